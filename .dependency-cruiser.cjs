@@ -16,7 +16,8 @@ const only = (folder, allowed, comment) => ({
 const CORE = '^src/core/';
 const CONFIG = '^src/config/(node-config|option-names|parse-url|ticks)\\.ts$';
 const TEXT = '^src/text/';
-const PROTOCOL = '^signaling/(protocol|circuit-frames)\\.ts$';
+const BASE = '^src/base/';
+const PROTOCOL = '^signaling/protocol/';
 
 module.exports = {
   forbidden: [
@@ -29,24 +30,25 @@ module.exports = {
     },
     only('config', [CORE, '^src/faults/rule\\.ts$'], 'The schema names message types and fault rules.'),
     only('text', [], 'Reads text files of people, for the page, the server and the tools.'),
+    only('base', [CORE], 'Small parts that the page and the worker share.'),
     only('storage', [CORE], 'An implementation of its own interface.'),
     only('transport', [CORE], 'An implementation of its own interface.'),
-    only('runtime', [CORE, '^src/storage/storage\\.ts$'], 'Drives a core through interfaces.'),
-    only('faults', [CORE, '^src/runtime/clock\\.ts$'], 'Disturbs messages on their way.'),
+    only('runtime', [CORE, BASE, '^src/storage/common/storage\\.ts$'], 'Drives a core through interfaces.'),
+    only('faults', [CORE, '^src/base/clock\\.ts$'], 'Disturbs messages on their way.'),
     only(
       'trace',
-      [CORE, '^src/storage/private-files\\.ts$', '^src/transport/stamps\\.ts$'],
+      [CORE, '^src/storage/common/private-files\\.ts$', '^src/transport/stamps\\.ts$'],
       'Reads what the core says.',
     ),
     only('check', [CORE, TEXT, '^src/trace/'], 'Judges histories and traces.'),
     only(
       'node',
-      [CORE, CONFIG, TEXT, '^src/(runtime|storage|transport)/'],
+      [CORE, BASE, CONFIG, TEXT, '^src/(runtime|storage|transport)/'],
       'An app ships it: without faults, traces and tests, which the lab plugs in.',
     ),
     only(
       'cluster',
-      [CORE, CONFIG, '^src/(node|runtime|transport)/', '^src/storage/opfs\\.ts$', PROTOCOL],
+      [CORE, BASE, CONFIG, '^src/(node|runtime|transport)/', '^src/storage/opfs\\.ts$', PROTOCOL],
       'The library: it knows neither the lab nor the tools.',
     ),
     only(
@@ -56,14 +58,14 @@ module.exports = {
     ),
     only(
       'instruments',
-      [CORE, '^src/(faults|node|runtime|storage|trace)/'],
+      [CORE, BASE, '^src/(faults|node|runtime|storage|trace)/'],
       'Plugs faults and traces into a node, for the lab, the simulator and the test kits.',
     ),
     only(
       'sim',
       [
         CORE,
-        '^src/(actions|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/',
+        '^src/(actions|base|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/',
         PROTOCOL,
       ],
       'The simulator knows none of its users.',
@@ -72,9 +74,9 @@ module.exports = {
       'testing',
       [
         CORE,
-        '^src/(check|cluster|config|faults|instruments|node|runtime|trace)/',
-        '^src/actions/protocol\\.ts$',
-        '^src/sim/tabs/platform/',
+        '^src/(base|check|cluster|config|faults|instruments|node|runtime|trace)/',
+        '^src/actions/common/protocol\\.ts$',
+        '^src/sim/platform/',
       ],
       'The test kits of apps. They know neither the lab nor the tools.',
     ),
@@ -93,7 +95,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|bench|mutate|scripts)/',
-        pathNot: ['^src/cluster/', '^src/sim/(tabs|days|guests|waits)/(action-|mesh-)?mutants\\.ts$'],
+        pathNot: ['^src/cluster/', '^src/sim/scenarios/[a-z]+/(action-|mesh-)?mutants\\.ts$'],
       },
       to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend|link-target)\\.ts$' },
     },

@@ -5,7 +5,7 @@ import { keepFormerBuilds } from './scripts/former-builds.ts';
 import { offlineBuild } from './scripts/offline-build.ts';
 import { slimPeer } from './scripts/slim-peer.mjs';
 import { translation } from './scripts/translation.ts';
-import { startServices } from './signaling/services.ts';
+import { startServices } from './signaling/site/services.ts';
 
 /** In `npm run dev`, what `npm start` serves beside the page: signaling, configuration, health. */
 function signalingPlugin(): Plugin {

@@ -14,20 +14,20 @@ const LONG = [
   'tests/unit/cluster/guests/network/network.test.ts',
   'tests/unit/lab/{consistency/library,learn/lessons/lessons}.test.ts',
   'tests/unit/scripts/{npm-shell,start}.test.ts',
-  'tests/unit/signaling/{fleet,redis,signaling-server,turn}.test.ts',
+  'tests/unit/signaling/{redis/fleet,redis/redis,server/server,options/turn}.test.ts',
   'tests/unit/testing/explore.test.ts',
   'tests/unit/tools/**/{*-command,mutate}.test.ts',
 ];
 /** `npm test` leaves these out too. They compute for long, so they run as bundles. */
 const HEAVY = [
   'tests/sim/{guest-fuzz,tabs}.test.ts',
-  'tests/unit/check/check-{linearizability,store}.test.ts',
-  'tests/unit/cluster/{cut-sockets,five-voters}.test.ts',
-  'tests/unit/cluster/data/{full-disk,lock-faults}.test.ts',
-  'tests/unit/cluster/supervisor/{departures,next-day,successors}.test.ts',
+  'tests/unit/check/{linearizability,store/store}.test.ts',
+  'tests/unit/cluster/{net/cut-sockets,app/five-voters}.test.ts',
+  'tests/unit/cluster/data/{writes/full-disk,locks/lock-faults}.test.ts',
+  'tests/unit/cluster/{member/departures,member/next-day,successors/successors}.test.ts',
   'tests/unit/core/raft/raft-random.test.ts',
   'tests/unit/lab/simulated/controller.test.ts',
-  'tests/unit/sim/tabs/paths.test.ts',
+  'tests/unit/sim/platform/paths.test.ts',
   'tests/unit/storage/wal/log-files.test.ts',
   'tests/unit/testing/{auction,block-direct,slow-networks}.test.ts',
 ];
@@ -40,12 +40,12 @@ const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */
 const ISOLATED = [
   'tests/unit/{bindings,lab,signaling}/**/*.test.ts',
-  'tests/unit/cluster/{browser,mesh}/*.test.ts',
-  'tests/unit/cluster/outside-browser.test.ts',
+  'tests/unit/cluster/{browser,mesh,net}/**/*.test.ts',
+  'tests/unit/cluster/open/outside-browser.test.ts',
   'tests/unit/cluster/supervisor/supervisor.test.ts',
-  'tests/unit/node/{claim,link-table}.test.ts',
-  'tests/unit/runtime/clock.test.ts',
-  'tests/unit/storage/private-files.test.ts',
+  'tests/unit/node/{platform/claim,network/links}.test.ts',
+  'tests/unit/base/clock.test.ts',
+  'tests/unit/storage/common/private-files.test.ts',
 ];
 
 export default defineConfig({

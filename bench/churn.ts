@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import { runMeeting, type MeetingPolicy, type MeetingResult } from '../src/sim/tabs/meeting.ts';
+import { runMeeting, type MeetingPolicy, type MeetingResult } from '../src/sim/scenarios/tabs/meeting.ts';
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 
 const POLICIES: readonly MeetingPolicy[] = [

@@ -1,5 +1,5 @@
-import type { MemberId } from '../src/core/ids.ts';
-import { CLUSTER_VERSION } from '../src/core/cluster-version.ts';
+import type { MemberId } from '../src/core/common/ids.ts';
+import { CLUSTER_VERSION } from '../src/core/common/cluster-version.ts';
 import type { Effect, Input, RaftOptions } from '../src/core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Configuration } from '../src/core/raft/log-entry.ts';
 import { step } from '../src/core/raft/raft.ts';

@@ -1,5 +1,5 @@
-import type { HistoryEvent, OperationName } from '../src/check/history.ts';
-import { createRandom, nextFraction, nextInteger } from '../src/core/random.ts';
+import type { HistoryEvent, OperationName } from '../src/check/history/history.ts';
+import { createRandom, nextFraction, nextInteger } from '../src/core/common/random.ts';
 
 /** The behaviour of the clients. */
 export interface Load {

@@ -1,5 +1,5 @@
 import { KeyValueMachine } from '../src/core/kv/machine.ts';
-import { CLUSTER_VERSION } from '../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../src/core/common/cluster-version.ts';
 import { rowOf, type Benchmark, type Row } from './benchmark.ts';
 import { cpuMs } from './cpu-time.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../scripts/setup.mjs';
-import { messageOf } from '../src/core/error-text.ts';
+import { messageOf } from '../src/core/common/error-text.ts';
 import { parseJson } from '../src/text/json.ts';
 import { readWhole } from '../src/tools/cli/read-text.ts';
 import { durationOf, exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';

@@ -1,6 +1,6 @@
 import { openGuest } from '../src/cluster/guest.ts';
 import type { Cluster } from '../src/cluster/index.ts';
-import { TabNetwork } from '../src/sim/tabs/platform/network.ts';
+import { TabNetwork } from '../src/sim/platform/network.ts';
 import { WRITE_BYTES } from './loads.ts';
 
 const OPTIONS = { app: 'bench', signaling: '/signaling' };

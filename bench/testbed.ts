@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,7 @@ import { promisify } from 'node:util';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../scripts/browser.mjs';
 import { ROOT } from '../scripts/setup.mjs';
-import type * as Files from '../signaling/app-files.ts';
+import type * as Files from '../signaling/site/app-files.ts';
 import type * as Server from '../signaling/http.ts';
 import type { Config } from '../src/config/schema.ts';
 import { decodeText } from '../src/text/decode.ts';
@@ -193,8 +194,10 @@ export class Testbed {
   }
 
   async #appFiles(): Promise<typeof Files> {
-    if (this.root === ROOT) return import('../signaling/app-files.ts');
-    return (await import(pathToFileURL(join(this.root, 'signaling/app-files.ts')).href)) as typeof Files;
+    if (this.root === ROOT) return import('../signaling/site/app-files.ts');
+    // Up to 0.3.0, the server's files are in one folder.
+    const folder = existsSync(join(this.root, 'signaling/site')) ? 'signaling/site' : 'signaling';
+    return (await import(pathToFileURL(join(this.root, folder, 'app-files.ts')).href)) as typeof Files;
   }
 
   async #writeConfig(amend: (config: Config) => Config): Promise<string> {

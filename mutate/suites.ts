@@ -25,7 +25,7 @@ const LEFT_OUT = [
 ];
 /** These tests replace globals or timers, as `ISOLATED` in vitest.config.ts says. */
 const ISOLATED =
-  /\/((browser|mesh)\/[\w-]+|outside-browser|supervisor|claim|link-table|clock|private-files)\.test\.ts$/;
+  /\/((browser|mesh|net)\/[\w/-]+|outside-browser|supervisor|claim|links|clock|private-files)\.test\.ts$/;
 /**
  * The tests run in stages, each in its own process, up to these totals of CPU time. Most edits fail in the first stage.
  */

@@ -125,7 +125,7 @@ function opfsOnDemand() {
     name: 'opfs-on-demand',
     resolveId: {
       filter: { id: /^\.\/load-opfs\.ts$/ },
-      handler: () => join(ROOT, 'src/node/load-opfs-file.ts'),
+      handler: () => join(ROOT, 'src/node/platform/load-opfs-file.ts'),
     },
   };
 }

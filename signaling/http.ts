@@ -4,15 +4,15 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createSecureServer } from 'node:https';
 import { Server as NetServer } from 'node:net';
 import { join } from 'node:path';
-import { AppFiles, isInside } from './app-files.ts';
-import { INVITATION, LAB_FRAGMENT, restoreLink } from './encoded-links.ts';
-import { PageFiles } from './files.ts';
-import { type Log, messageOf, textLog } from './log.ts';
-import type { SignalingLimits, StunAddress } from './options.ts';
-import { parseTarget } from './request-target.ts';
-import { respond, readConfig, startServices, wrongConfig } from './services.ts';
-import { Unanswered } from './unanswered.ts';
-import { offerUpgrades } from './upgrades.ts';
+import { AppFiles, isInside } from './site/app-files.ts';
+import { INVITATION, LAB_FRAGMENT, restoreLink } from './site/encoded-links.ts';
+import { PageFiles } from './site/files.ts';
+import { type Log, messageOf, textLog } from './requests/log.ts';
+import type { SignalingLimits, StunAddress } from './options/options.ts';
+import { parseTarget } from './requests/request-target.ts';
+import { respond, readConfig, startServices, wrongConfig } from './site/services.ts';
+import { Unanswered } from './site/unanswered.ts';
+import { offerUpgrades } from './requests/upgrades.ts';
 
 export interface ServerOptions {
   /** 0: any free port. */

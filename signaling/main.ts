@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { basename } from 'node:path';
-import { OWN_NAMES, type Reach, reachOf, urlOf } from './addresses.ts';
-import { type Certificate, certificateFor } from './certificate.ts';
+import { OWN_NAMES, type Reach, reachOf, urlOf } from './site/addresses.ts';
+import { type Certificate, certificateFor } from './site/certificate.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
-import { MissingClient } from './redis.ts';
-import { SIGNALING_PATH } from './protocol.ts';
-import { jsonLog, type Log, messageOf, textLog } from './log.ts';
+import { MissingClient } from './redis/redis.ts';
+import { SIGNALING_PATH } from './protocol/messages.ts';
+import { jsonLog, type Log, messageOf, textLog } from './requests/log.ts';
 
 /** The options of the command line. */
 export interface CommandOptions {

@@ -1,6 +1,6 @@
 import { openGuest, type Guest } from '../../src/cluster/guest.ts';
 import { openCluster, type Cluster, type LiveView } from '../../src/cluster/index.ts';
-import { createId } from '../../src/runtime/base64url.ts';
+import { createId } from '../../src/base/base64url.ts';
 
 /** Guests may read this prefix. It has a key that is written, and one that is not. */
 const PUBLIC = 'public/';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import WebSocket from 'ws';
 import { ROOT } from '../../scripts/setup.mjs';
-import { writeCircuitFrame } from '../../signaling/circuit-frames.ts';
+import { writeCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
 
 export type ForwarderKind = 'bare' | 'relay';
 

@@ -1,10 +1,10 @@
 import { SEAM, type CallerSeam } from '../cluster/extend.ts';
 import type { ErrorCode } from '../cluster/index.ts';
-import { Caller } from './caller.ts';
-import type { CallerContext } from './context.ts';
-import { EXECUTOR_KEY, RECEIPTS, RESPONSE, VERSION_KEY, type Response } from './protocol.ts';
-import { TICK_MS } from './runtime.ts';
-import { Views } from './views.ts';
+import { Caller } from './caller/caller.ts';
+import type { CallerContext } from './common/context.ts';
+import { EXECUTOR_KEY, RECEIPTS, RESPONSE, VERSION_KEY, type Response } from './common/protocol.ts';
+import { TICK_MS } from './member-runtime.ts';
+import { Views } from './caller/views.ts';
 
 const FIXED = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
 

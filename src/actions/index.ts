@@ -4,8 +4,8 @@ import { checkNames, SEAM } from '../cluster/extend.ts';
 import type { Guest } from '../cluster/guest.ts';
 import type { Cluster, Schemas } from '../cluster/index.ts';
 import { GuestRuntime } from './guest-runtime.ts';
-import { Runtime } from './runtime.ts';
-import type { ActionMap, Actions, ActionsOptions } from './types.ts';
+import { Runtime } from './member-runtime.ts';
+import type { ActionMap, Actions, ActionsOptions } from './common/types.ts';
 
 const MAX_MS = 3_600_000;
 
@@ -73,4 +73,4 @@ function isFunction(value: unknown): boolean {
   return typeof value === 'function';
 }
 
-export type * from './types.ts';
+export type * from './common/types.ts';

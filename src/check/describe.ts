@@ -4,9 +4,9 @@ import {
   type OperationValue,
   type RegisterOperation,
   type StoreOperation,
-} from './history.ts';
-import { casParts } from './models.ts';
-import type { RequestedChange, Condition } from './store/request.ts';
+} from './history/history.ts';
+import { casParts } from './history/models.ts';
+import type { RequestedChange, Condition } from './history/store-request.ts';
 
 /**
  * Describes an operation for people. The text omits `key`, which the reader already knows, and names other keys and

@@ -1,5 +1,5 @@
 import { describeOperation } from './describe.ts';
-import type { Operation } from './history.ts';
+import type { Operation } from './history/history.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
 
 /** How many operations an explanation lists. */

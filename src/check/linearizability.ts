@@ -1,6 +1,6 @@
-import type { Operation } from './history.ts';
-import { partsOf, titleOf } from './parts.ts';
-import { search, type SearchLimits, type SearchResult } from './search.ts';
+import type { Operation } from './history/history.ts';
+import { partsOf, titleOf } from './history/parts.ts';
+import { search, type SearchLimits, type SearchResult } from './search/search.ts';
 import { searchStore } from './store/search.ts';
 
 export type Verdict = 'linearizable' | 'not linearizable' | 'unknown';

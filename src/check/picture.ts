@@ -1,4 +1,4 @@
-import type { Operation } from './history.ts';
+import type { Operation } from './history/history.ts';
 import type { KeyResult } from './linearizability.ts';
 import { describeOperation } from './describe.ts';
 import { replay } from './replay.ts';

@@ -1,8 +1,8 @@
 import { show } from './describe.ts';
-import { isOfRegister, type Operation, type RegisterOperation } from './history.ts';
+import { isOfRegister, type Operation, type RegisterOperation } from './history/history.ts';
 import type { KeyResult } from './linearizability.ts';
-import { INITIAL, transition } from './models.ts';
-import { namesIn } from './parts.ts';
+import { INITIAL, transition } from './history/models.ts';
+import { namesIn } from './history/parts.ts';
 import { Names } from './store/names.ts';
 import { EMPTY, step, type State } from './store/state.ts';
 

@@ -1,7 +1,7 @@
 /** `tabraft/guest`: docs/guests.md. It has no node, and loads no worker. */
 
-import { open } from './guests/client/open-guest.ts';
-import type { Guest, GuestOptions } from './guests/types.ts';
+import { open } from './open/open-guest.ts';
+import type { Guest, GuestOptions } from './api/guest-types.ts';
 import type { Codec, Json, NoSchemas, Schemas } from './index.ts';
 
 /**
@@ -21,6 +21,6 @@ export async function openGuest(options: unknown): Promise<unknown> {
   return open(options);
 }
 
-export { ClusterError } from './cluster-error.ts';
-export { isGuestLink } from './guests/link.ts';
-export type * from './guests/types.ts';
+export { ClusterError } from './api/cluster-error.ts';
+export { isGuestLink } from './api/guest-link.ts';
+export type * from './api/guest-types.ts';

@@ -1,11 +1,11 @@
 /** The library's public interface: docs/library-reference.md. */
 
-import type { Codec, Json } from './data/codec.ts';
-import type { NoSchemas, Schemas } from './data/schemas.ts';
-import { open, prepare } from './open-cluster.ts';
-import type { ClusterOptions, CreateOptions } from './options.ts';
-import { deleteRoom, listRooms } from './rooms.ts';
-import type { Cluster, KnownCluster } from './types.ts';
+import type { Codec, Json } from './api/codec.ts';
+import type { NoSchemas, Schemas } from './api/schemas.ts';
+import { open, prepare } from './open/open-cluster.ts';
+import type { ClusterOptions, CreateOptions } from './api/options.ts';
+import { deleteRoom, listRooms } from './app/rooms.ts';
+import type { Cluster, KnownCluster } from './api/types.ts';
 
 /**
  * Opens this tab's place in a cluster. Resolves once the tab's node runs. `status` says whether other tabs can be
@@ -54,15 +54,15 @@ export async function deleteCluster(options: {
   await deleteRoom(platform, app, secret);
 }
 
-export { ClusterError, type ErrorCode, type Outcome } from './cluster-error.ts';
-export { isGuestLink } from './guests/link.ts';
-export type * from './types.ts';
+export { ClusterError, type ErrorCode, type Outcome } from './api/cluster-error.ts';
+export { isGuestLink } from './api/guest-link.ts';
+export type * from './api/types.ts';
 export type { LockMode } from '../core/kv/lock-mode.ts';
 export type { Quorum } from '../core/session/voting.ts';
-export type { MemberView, Role } from '../node/contract.ts';
-export type { Consistency } from '../runtime/results.ts';
+export type { MemberView, Role } from '../node/contract/contract.ts';
+export type { Consistency } from '../base/results.ts';
 export type { WorkerSource } from './browser/find-worker.ts';
-export type { Codec, Json } from './data/codec.ts';
+export type { Codec, Json } from './api/codec.ts';
 export type {
   LongestPrefix,
   NoSchemas,
@@ -74,12 +74,12 @@ export type {
   ValueAt,
   ValueUnder,
   Writable,
-} from './data/schemas.ts';
-export type { IceProblem, IceReport } from './mesh/ice-report.ts';
-export type { LinkChannel, PathKind } from './mesh/path.ts';
-export type { Diagnosis, LinkDiagnosis, NodeDiagnosis, StorageDiagnosis } from './diagnosis.ts';
-export type { LogEvent, LogFields, Logger, LogLevel } from './logger.ts';
-export type { AskForIceServers } from './mesh/ice-servers.ts';
-export type { ClusterOptions, CreateOptions } from './options.ts';
-export type { Outage } from './outage.ts';
-export type { ClusterStatus, Phase } from './status.ts';
+} from './api/schemas.ts';
+export type { IceProblem, IceReport } from './net/ice-report.ts';
+export type { LinkChannel, PathKind } from './net/path.ts';
+export type { Diagnosis, LinkDiagnosis, NodeDiagnosis, StorageDiagnosis } from './status/diagnosis.ts';
+export type { LogEvent, LogFields, Logger, LogLevel } from './status/logger.ts';
+export type { AskForIceServers } from './net/ice-servers.ts';
+export type { ClusterOptions, CreateOptions } from './api/options.ts';
+export type { Outage } from './status/outage.ts';
+export type { ClusterStatus, Phase } from './status/status.ts';

@@ -1,5 +1,5 @@
-import { guestValueIn } from './guests/link.ts';
-import { parseFragment } from './mesh/fragment.ts';
+import { guestValueIn } from './api/guest-link.ts';
+import { parseFragment } from './net/fragment.ts';
 
 /**
  * A text that is equal for all forms of one link, as `openCluster` and `openGuest` read it. A damaged link stands for itself.

@@ -6,8 +6,8 @@ import {
   writeRegister,
   writeRegisters,
 } from './abd/codec.ts';
-import { broken } from './assert.ts';
-import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
+import { broken } from './common/assert.ts';
+import { DecodeError, encoded, Reader, type Writer } from './common/bytes.ts';
 import {
   bool,
   bytes,
@@ -22,7 +22,7 @@ import {
   variant,
   type Field,
   type Fields,
-} from './fields.ts';
+} from './common/fields.ts';
 import { MAX_TEXT_BYTES } from './kv/limits.ts';
 import type { Message, MessageType } from './message.ts';
 import { MAX_BATCH_COMMANDS } from './raft/batch.ts';

@@ -1,5 +1,5 @@
 import { REGISTER_MESSAGE_TYPES, type RegisterMessage } from './abd/message.ts';
-import type { MemberId } from './ids.ts';
+import type { MemberId } from './common/ids.ts';
 import type { RaftMessage } from './raft/message.ts';
 
 interface Probe {

@@ -1,4 +1,4 @@
-import { nextInteger, type Random } from '../core/random.ts';
+import { nextInteger, type Random } from '../core/common/random.ts';
 import { PRESETS } from './presets.ts';
 import type { FaultRule } from './rule.ts';
 

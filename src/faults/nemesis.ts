@@ -1,4 +1,4 @@
-import { nextFraction, nextInteger } from '../core/random.ts';
+import { nextFraction, nextInteger } from '../core/common/random.ts';
 import type { FaultKind, FaultTarget, Undo } from './kinds.ts';
 
 /** How long a fault lasts, and how long the cluster is left alone before the next one. */

@@ -1,8 +1,8 @@
 import type { FaultRule } from './rule.ts';
-import type { MemberId } from '../core/ids.ts';
+import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
-import { createRandom, type Random } from '../core/random.ts';
-import type { Clock } from '../runtime/clock.ts';
+import { createRandom, type Random } from '../core/common/random.ts';
+import type { Clock } from '../base/clock.ts';
 import { judge, type Disturbance } from './rules.ts';
 
 export interface ProxyOptions {

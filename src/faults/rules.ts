@@ -1,5 +1,5 @@
 import type { FaultRule } from './rule.ts';
-import { nextFraction, nextInteger, type Random } from '../core/random.ts';
+import { nextFraction, nextInteger, type Random } from '../core/common/random.ts';
 
 /** What happens to one message. `rule` is the id of the rule that decided. */
 export type Verdict =

@@ -1,17 +1,17 @@
 import type { RegisterEffect, RegisterInput } from '../core/abd/interface.ts';
 import type { Registers } from '../core/abd/registers.ts';
-import type { MemberId } from '../core/ids.ts';
+import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import type { Effect, Input } from '../core/raft/interface.ts';
 import type { Raft } from '../core/raft/state.ts';
 import { MessageProxy, type FaultCount, type ProxyOptions } from '../faults/proxy.ts';
 import type { FaultRule } from '../faults/rule.ts';
-import type { NodeHooks } from '../node/replica.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { DriverEvent } from '../runtime/driver.ts';
-import type { Storage } from '../storage/storage.ts';
-import { Recording } from '../trace/recording.ts';
-import type { Stamp, Tracer } from '../trace/tracer.ts';
+import type { NodeHooks } from '../node/replica/replica.ts';
+import type { Clock } from '../base/clock.ts';
+import type { DriverEvent } from '../runtime/driver/driver.ts';
+import type { Storage } from '../storage/common/storage.ts';
+import { Recording } from '../trace/recording/recording.ts';
+import type { Stamp, Tracer } from '../trace/log/tracer.ts';
 import { NodeTrace, timed } from './node-trace.ts';
 import { RegisterWatch } from './register-watch.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultRule } from '../faults/rule.ts';
-import { unreachable } from '../core/assert.ts';
-import type { MemberId } from '../core/ids.ts';
+import { unreachable } from '../core/common/assert.ts';
+import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import { findMember } from '../core/raft/configuration.ts';
 import type { Effect, RaftEvent } from '../core/raft/interface.ts';
@@ -8,12 +8,12 @@ import type { Configuration, Entry } from '../core/raft/log-entry.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import type { FaultCount } from '../faults/proxy.ts';
 import { concerns } from '../faults/rules.ts';
-import type { DriverEvent } from '../runtime/driver.ts';
-import type { Storage, WriteBatch } from '../storage/storage.ts';
-import { payloadDigest } from '../trace/digest.ts';
-import { millis } from '../trace/fields.ts';
-import type { OperationTrace } from '../trace/operations.ts';
-import type { Stamp, Tracer } from '../trace/tracer.ts';
+import type { DriverEvent } from '../runtime/driver/driver.ts';
+import type { Storage, WriteBatch } from '../storage/common/storage.ts';
+import { payloadDigest } from '../trace/events/digest.ts';
+import { millis } from '../trace/events/fields.ts';
+import type { OperationTrace } from '../trace/events/operations.ts';
+import type { Stamp, Tracer } from '../trace/log/tracer.ts';
 import { ACT_OF } from './proxy-acts.ts';
 
 /** More entries are split into several events, so that the line of each fits into one message to another tab. */

@@ -1,5 +1,5 @@
 import type { FaultCount } from '../faults/proxy.ts';
-import type { ProxyAct } from '../trace/event.ts';
+import type { ProxyAct } from '../trace/events/event.ts';
 
 /** The event that a trace records for each count of the proxy. */
 export const ACT_OF = {

@@ -1,6 +1,6 @@
 import type { RegisterEffect, RegisterInput, RegisterResult } from '../core/abd/interface.ts';
 import type { Found, Register } from '../core/abd/register.ts';
-import type { MemberId, RequestId } from '../core/ids.ts';
+import type { MemberId, RequestId } from '../core/common/ids.ts';
 
 const MAX_HELD = 6;
 

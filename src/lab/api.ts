@@ -2,18 +2,18 @@
 
 import type { LinkChannel, PathKind } from '../cluster/extend.ts';
 import type { Shared } from '../cluster/index.ts';
-import type { HistoryEvent } from '../check/history.ts';
+import type { HistoryEvent } from '../check/history/history.ts';
 import type { FaultRule } from '../faults/rule.ts';
-import type { Role } from '../node/contract.ts';
-import type { Consistency, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
-import type { Span } from '../trace/export.ts';
-import type { TracePage } from '../trace/log.ts';
+import type { Role } from '../node/contract/contract.ts';
+import type { Consistency, ReadResult, SessionResult, WriteResult } from '../base/results.ts';
+import type { Span } from '../trace/merging/export.ts';
+import type { TracePage } from '../trace/log/log.ts';
 
 export type { FaultKind, FaultRule } from '../faults/rule.ts';
-export type { Role } from '../node/contract.ts';
-export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../runtime/results.ts';
-export type { Span } from '../trace/export.ts';
-export type { TracePage } from '../trace/log.ts';
+export type { Role } from '../node/contract/contract.ts';
+export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../base/results.ts';
+export type { Span } from '../trace/merging/export.ts';
+export type { TracePage } from '../trace/log/log.ts';
 
 export type Algorithm = 'raft' | 'abd';
 

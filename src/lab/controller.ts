@@ -9,7 +9,7 @@ import {
   TEXT,
 } from '../cluster/extend.ts';
 import type { PageConfig } from '../config/schema.ts';
-import type { NodeNotice } from '../node/contract.ts';
+import type { NodeNotice } from '../node/contract/contract.ts';
 import type { Tabraft } from './api.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';

@@ -1,5 +1,5 @@
 import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../config/schema.ts';
-import { messageOf } from '../core/error-text.ts';
+import { messageOf } from '../core/common/error-text.ts';
 import { decodeText, INVALID, INVALID_REASON } from '../text/decode.ts';
 import { freshOrLast } from './offline/last-config.ts';
 import { isGatewayError } from './offline/server.ts';

@@ -1,6 +1,6 @@
 import type { PageConfig } from '../config/schema.ts';
 import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/extend.ts';
-import { SIGNALING_PATH } from '../../signaling/protocol.ts';
+import { SIGNALING_PATH } from '../../signaling/protocol/messages.ts';
 import { classLinkIn } from './classroom/link.ts';
 import { LabController } from './controller.ts';
 import { loadConfig } from './load-config.ts';

@@ -1,5 +1,5 @@
 import type { PageConfig } from '../config/schema.ts';
-import type { NodeNotice } from '../node/contract.ts';
+import type { NodeNotice } from '../node/contract/contract.ts';
 import { logToConsole } from './console.ts';
 import { pageTime } from './page-time.ts';
 import type { Notice } from './view.ts';

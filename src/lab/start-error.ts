@@ -1,4 +1,4 @@
-import { messageOf } from '../core/error-text.ts';
+import { messageOf } from '../core/common/error-text.ts';
 import type { Fatal } from './shell/fatal-error.ts';
 
 /** The page cannot start. It has a title, and a line for each problem. */

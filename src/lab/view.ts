@@ -1,10 +1,10 @@
-import type { StopCode } from '../runtime/stop-code.ts';
+import type { StopCode } from '../runtime/driver/stop-code.ts';
 import type { FaultRule, LinkCounters, LogEntryView, Status, Tabraft, TestReport, Algorithm } from './api.ts';
 import { whyNotStartAnew, type Pairing } from '../cluster/extend.ts';
 import type { CheckResult } from '../check/linearizability.ts';
 import type { OpenWrite } from './consistency/open-write.ts';
-import type { TraceVerdict } from '../check/trace-invariants.ts';
-import type { TraceEvent } from '../trace/event.ts';
+import type { TraceVerdict } from '../check/traces/trace-invariants.ts';
+import type { TraceEvent } from '../trace/events/event.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { PersistenceView } from './persistence.ts';
 import type { SimulatedView, Steer } from './simulated/contract.ts';

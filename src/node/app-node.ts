@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../config/node-config.ts';
-import { readBackup, writeBackup } from './backup.ts';
-import type { NodeStatus } from './contract.ts';
-import { NetworkedReplica } from './networked-replica.ts';
+import { readBackup, writeBackup } from './operations/backup.ts';
+import type { NodeStatus } from './contract/contract.ts';
+import { NetworkedReplica } from './network/networked-replica.ts';
 import { statusKeyOf, type NodeKind } from './worker-main.ts';
 
 export type AppKind = NodeKind<NetworkedReplica<unknown>, NodeStatus, NodeConfig>;

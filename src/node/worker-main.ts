@@ -1,10 +1,10 @@
 import type { NodeConfig } from '../config/node-config.ts';
-import { assert } from '../core/assert.ts';
-import { sleep } from '../runtime/clock.ts';
-import { stopCodeOf } from '../runtime/stop-code.ts';
-import { StorageError, type Storage } from '../storage/storage.ts';
-import { BackupError } from './backup.ts';
-import { claimMember, memberLock, type Claim } from './claim.ts';
+import { assert } from '../core/common/assert.ts';
+import { sleep } from '../base/clock.ts';
+import { stopCodeOf } from '../runtime/driver/stop-code.ts';
+import { StorageError, type Storage } from '../storage/common/storage.ts';
+import { BackupError } from './operations/backup.ts';
+import { claimMember, memberLock, type Claim } from './platform/claim.ts';
 import type {
   Backup,
   ClaimOptions,
@@ -16,14 +16,14 @@ import type {
   StartResult,
   StorageKind,
   NodeReport,
-} from './contract.ts';
-import { serveOperations } from './operation-port.ts';
-import { foundCluster } from './options.ts';
-import { checksumOf, type BootstrapState } from './bootstrap-state.ts';
-import type { QuotaState } from './space.ts';
-import type { Identity } from './stores.ts';
-import type { WatchedSpace, WorkerPlatform } from './platform.ts';
-import type { Subscriptions } from './subscriptions.ts';
+} from './contract/contract.ts';
+import { serveOperations } from './operations/operation-port.ts';
+import { foundCluster } from './replica/options.ts';
+import { checksumOf, type BootstrapState } from './replica/bootstrap-state.ts';
+import type { QuotaState } from './space/space.ts';
+import type { Identity } from './platform/stores.ts';
+import type { WatchedSpace, WorkerPlatform } from './platform/platform.ts';
+import type { Subscriptions } from './operations/subscriptions.ts';
 
 /** A visible page renders ten times a second, so more frequent reports would be wasted. */
 const REPORT_PERIOD_MS = 100;

@@ -1,6 +1,6 @@
 import { expose } from 'comlink';
 import { APP_NODE } from './app-node.ts';
-import { BROWSER_WORKER } from './browser-platform.ts';
+import { BROWSER_WORKER } from './platform/browser-platform.ts';
 import { WorkerMain } from './worker-main.ts';
 
 // An app's worker.

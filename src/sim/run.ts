@@ -1,9 +1,9 @@
-import { runDays } from './days/run.ts';
-import { runGuests } from './guests/run.ts';
-import type { RunOptions, RunResult } from './result.ts';
-import { runTabs } from './tabs/run.ts';
-import { runWaits } from './waits/run.ts';
-import { createWorld, playWorld } from './world-run.ts';
+import { runDays } from './scenarios/days/run.ts';
+import { runGuests } from './scenarios/guests/run.ts';
+import type { RunOptions, RunResult } from './invariants/result.ts';
+import { runTabs } from './scenarios/tabs/run.ts';
+import { runWaits } from './scenarios/waits/run.ts';
+import { createWorld, playWorld } from './world/world-run.ts';
 
 /** Runs one seed. */
 export async function run(options: RunOptions): Promise<RunResult> {

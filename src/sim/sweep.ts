@@ -1,6 +1,6 @@
-import { MUST_HAPPEN_IN_DAYS } from './days/run.ts';
-import { MUST_HAPPEN_WITH_GUESTS } from './guests/run.ts';
-import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants.ts';
+import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
+import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
+import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants/catalog.ts';
 import { run } from './run.ts';
 import {
   APP_FAULT_KINDS,
@@ -13,9 +13,9 @@ import {
   type Fault,
   TAB_FAULT_KINDS,
   type TabAlgorithm,
-} from './schedule.ts';
-import type { RunOptions, RunResult } from './result.ts';
-import { MUST_HAPPEN_IN_WAITS } from './waits/run.ts';
+} from './common/schedule.ts';
+import type { RunOptions, RunResult } from './invariants/result.ts';
+import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
 type GoOn = boolean | Promise<boolean>;

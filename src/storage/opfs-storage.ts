@@ -1,7 +1,7 @@
-import { deleted, storageError } from './errors.ts';
+import { deleted, storageError } from './common/errors.ts';
 import { deleteOpfsMember, explained, ROOT } from './opfs.ts';
-import { isPrivateFileThere, openPrivateFiles, privateDirectory } from './private-files.ts';
-import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './storage.ts';
+import { isPrivateFileThere, openPrivateFiles, privateDirectory } from './common/private-files.ts';
+import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './common/storage.ts';
 import { openLogStorage } from './wal/storage.ts';
 
 const FILES = ['0', '1'] as const;

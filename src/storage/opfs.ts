@@ -1,6 +1,6 @@
-import { storageError } from './errors.ts';
-import { isHeld, privateEntries, removePrivateEntry } from './private-files.ts';
-import { StorageError, type StoreIdentity } from './storage.ts';
+import { storageError } from './common/errors.ts';
+import { isHeld, privateEntries, removePrivateEntry } from './common/private-files.ts';
+import { StorageError, type StoreIdentity } from './common/storage.ts';
 
 /** Members whose logs are in the origin's private file system. Each has a directory with two files. */
 

@@ -10,4 +10,4 @@ export function createTestNetwork(options: NetworkOptions = {}): TestNetwork {
 
 export { explore } from './simulated/explore.ts';
 export type * from './simulated/types.ts';
-export type * from './types.ts';
+export type * from './contract/types.ts';

@@ -1,4 +1,4 @@
-import { isWorthKeeping, Writer } from '../core/bytes.ts';
+import { isWorthKeeping, Writer } from '../core/common/bytes.ts';
 
 const CAPACITY = 16 * 1024;
 

@@ -1,4 +1,4 @@
-import { concatenate, DecodeError, Writer } from '../core/bytes.ts';
+import { concatenate, DecodeError, Writer } from '../core/common/bytes.ts';
 import { MAX_FRAME_BYTES } from './link.ts';
 
 /**

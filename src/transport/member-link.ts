@@ -1,5 +1,5 @@
-import { DecodeError, encoded, lendEncoded, Reader } from '../core/bytes.ts';
-import type { MemberId } from '../core/ids.ts';
+import { DecodeError, encoded, lendEncoded, Reader } from '../core/common/bytes.ts';
+import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import { readMemberId, writeMemberId } from '../core/raft/entry-codec.ts';
 import { BulkQueue } from './bulk-queue.ts';

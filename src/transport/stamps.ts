@@ -1,4 +1,4 @@
-import { DecodeError, type Reader, type Writer } from '../core/bytes.ts';
+import { DecodeError, type Reader, type Writer } from '../core/common/bytes.ts';
 
 /**
  * Data that may travel with each message over one link, such as the clocks of the lab's traces. Both directions of a

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { FRAME_VERSIONS } from '../../src/transport/framing.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
-import { Pairing } from '../../src/cluster/mesh/pairing.ts';
-import type { LinkHost } from '../../src/cluster/mesh/remote-context.ts';
-import { createSecret, deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
-import { createId } from '../../src/runtime/base64url.ts';
+import { Pairing } from '../../src/lab/pairing/pairing.ts';
+import type { LinkHost } from '../../src/cluster/mesh/remote/remote-context.ts';
+import { createSecret, deriveKeys, type ClusterKeys } from '../../src/cluster/net/secret.ts';
+import { createId } from '../../src/base/base64url.ts';
 import { browserMeshWeb } from '../../src/cluster/browser/mesh-web.ts';
 
 /** Finding a path takes some seconds, and machines are slow and shared. */

@@ -2,7 +2,7 @@ import * as Comlink from 'comlink';
 import type { StoredRegisters } from '../../src/core/abd/register.ts';
 import { openOpfsStorage } from '../../src/storage/opfs-storage.ts';
 import { deleteOpfsMember, listOpfsMembers } from '../../src/storage/opfs.ts';
-import { privateDirectory } from '../../src/storage/private-files.ts';
+import { privateDirectory } from '../../src/storage/common/private-files.ts';
 import {
   StorageError,
   type Storage,
@@ -10,9 +10,9 @@ import {
   type StoredState,
   type StoreIdentity,
   type WriteBatch,
-} from '../../src/storage/storage.ts';
-import type { StorageKind } from '../../src/node/contract.ts';
-import { deleteMember, listMembers, openMember, type Identity } from '../../src/node/stores.ts';
+} from '../../src/storage/common/storage.ts';
+import type { StorageKind } from '../../src/node/contract/contract.ts';
+import { deleteMember, listMembers, openMember, type Identity } from '../../src/node/platform/stores.ts';
 
 /** Only workers may open files for themselves: stores by number, and what a crash would leave of their files. */
 

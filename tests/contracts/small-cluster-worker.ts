@@ -1,9 +1,9 @@
 import { expose } from 'comlink';
 import type { NodeConfig } from '../../src/config/node-config.ts';
-import type { NodeStatus } from '../../src/node/contract.ts';
+import type { NodeStatus } from '../../src/node/contract/contract.ts';
 import { statusKeyOf, WorkerMain } from '../../src/node/worker-main.ts';
-import { NetworkedReplica } from '../../src/node/networked-replica.ts';
-import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
+import { NetworkedReplica } from '../../src/node/network/networked-replica.ts';
+import { BROWSER_WORKER } from '../../src/node/platform/browser-platform.ts';
 
 // An app's worker whose cluster is full with two members. It is an option of tests alone.
 

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { NO_REGISTERS, type Register } from '../../src/core/abd/register.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import type { Entry, HardState, Snapshot } from '../../src/core/raft/log-entry.ts';
-import type { MemberId } from '../../src/core/ids.ts';
-import type { Storage, StoredState, WriteBatch } from '../../src/storage/storage.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
+import type { Storage, StoredState, WriteBatch } from '../../src/storage/common/storage.ts';
 
 /** A store to test, and how to open it again where what it stores outlives it. */
 export interface StoreUnderTest {

@@ -1,19 +1,28 @@
 import { openDB } from 'idb';
-import { concatenate } from '../../src/core/bytes.ts';
+import { concatenate } from '../../src/core/common/bytes.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import type { Snapshot } from '../../src/core/raft/log-entry.ts';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { deleteStoredMember, listStoredMembers, openIndexedDbStorage } from '../../src/storage/indexeddb.ts';
-import { DATABASE_VERSION, databaseName } from '../../src/storage/member-database.ts';
+import {
+  deleteStoredMember,
+  listStoredMembers,
+  openIndexedDbStorage,
+} from '../../src/storage/indexeddb/indexeddb.ts';
+import { DATABASE_VERSION, databaseName } from '../../src/storage/indexeddb/member-database.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
-import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../../src/storage/reserve.ts';
+import {
+  fillReserve,
+  isReserveSpent,
+  releaseReserve,
+  reserveBytes,
+} from '../../src/storage/common/reserve.ts';
 import type {
   Storage,
   StorageError,
   StoredState,
   StoreIdentity,
   WriteBatch,
-} from '../../src/storage/storage.ts';
+} from '../../src/storage/common/storage.ts';
 import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
 import * as v0_2_0 from '../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../fixtures/0.3.0/node.js';

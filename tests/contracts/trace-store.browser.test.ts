@@ -1,6 +1,6 @@
 import * as Comlink from 'comlink';
 import { afterEach, expect, it } from 'vitest';
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import { traceStoreContract, type StoreUnderTest } from './trace-store-suite.ts';
 import type { TraceStoreWorker } from './trace-store-worker.ts';
 

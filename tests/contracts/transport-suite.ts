@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import type { Message } from '../../src/core/message.ts';
 import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
 import { MemberLink } from '../../src/transport/member-link.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import WebSocket from 'ws';
-import { writeCircuitFrame } from '../../signaling/circuit-frames.ts';
+import { writeCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
 import { startServer } from '../../signaling/http.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { agreedLeader, expect, openCluster, ROOT, Tab } from './support/fixtures.ts';

@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestReport, TestRunOptions } from '../../src/lab/api.ts';
-import { operationsOf, type HistoryEvent } from '../../src/check/history.ts';
+import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
 import { PRESETS } from '../../src/faults/presets.ts';
 import { runClient } from './support/client-command.ts';
 import type { Tab } from './support/fixtures.ts';

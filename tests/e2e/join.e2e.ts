@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { chromium, type BrowserContext } from '@playwright/test';
-import { certificateFor } from '../../signaling/certificate.ts';
+import { certificateFor } from '../../signaling/site/certificate.ts';
 import { startServer } from '../../signaling/http.ts';
 import { changeConfig } from './support/changed-config.ts';
 import { agreedLeader, expect, openCluster, ROOT, Tab, test, goTo, openMembers } from './support/fixtures.ts';

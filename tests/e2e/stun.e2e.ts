@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { reachOf } from '../../signaling/addresses.ts';
+import { reachOf } from '../../signaling/site/addresses.ts';
 import { startServer } from '../../signaling/http.ts';
 import { findProgram } from '../support/programs.ts';
 import { firefoxPath, startFirefox } from './support/firefox.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { certificateFor } from '../../signaling/certificate.ts';
+import { certificateFor } from '../../signaling/site/certificate.ts';
 import { startServer } from '../../signaling/http.ts';
 import { connectedTo, expect, ROOT, Tab, test } from './support/fixtures.ts';
 import { ip, isOwnNetwork, launchElsewhere, OWN_ADDRESS, repeatInOwnNetwork } from './support/own-network.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import { findMember, firstConfiguration } from '../../src/core/raft/configuration.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
 import type { Configuration } from '../../src/core/raft/log-entry.ts';

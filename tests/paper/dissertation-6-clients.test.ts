@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../src/core/kv/machine.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import type { Operation } from '../../src/core/raft/message.ts';
 import { RULES, type ReadRounds, type Rules } from '../../src/core/raft/rules.ts';
 import { ClientSession, encodeInSession, type SessionPlace } from '../../src/core/session/client.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import { KeyValueMachine } from '../../src/core/kv/machine.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
 import type { Configuration } from '../../src/core/raft/log-entry.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { drawFaults } from '../../src/sim/schedule.ts';
+import { drawFaults } from '../../src/sim/common/schedule.ts';
 import { COMMAND_LIMIT_MS, commandLine, runCommand } from '../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../src/check/history.ts';
-import { judgeHistory } from '../../src/sim/judge.ts';
-import { findMutant } from '../../src/sim/mutants.ts';
-import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/schedule.ts';
-import { World } from '../../src/sim/world.ts';
+import type { HistoryEvent } from '../../src/check/history/history.ts';
+import { judgeHistory } from '../../src/sim/invariants/judge.ts';
+import { findMutant } from '../../src/sim/mutants/catalog.ts';
+import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/common/schedule.ts';
+import { World } from '../../src/sim/world/world.ts';
 
 /** What clients of locks and keys saw. Nothing but their history can tell of a bug. */
 async function record(seed: number, mutant: string | null): Promise<readonly HistoryEvent[]> {

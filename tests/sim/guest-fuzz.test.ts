@@ -1,9 +1,9 @@
 import { assert, expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../src/actions/index.ts';
-import { PASSING } from '../../src/cluster/action-protocol.ts';
+import { PASSING } from '../../src/cluster/seam/action-protocol.ts';
 import type { Wire } from '../../src/cluster/extend.ts';
-import { GUEST_MUTANTS } from '../../src/sim/guests/mutants.ts';
-import { createRawGuest, type RawGuest } from '../../src/sim/guests/raw-guest.ts';
+import { GUEST_MUTANTS } from '../../src/sim/scenarios/guests/mutants.ts';
+import { createRawGuest, type RawGuest } from '../../src/sim/scenarios/guests/raw-guest.ts';
 import { Oracle } from '../../src/sim/workload/oracle.ts';
 import { SimTabs } from '../support/sim-tabs.ts';
 import { GuestFuzz } from './support/guest-fuzz.ts';

@@ -4,8 +4,8 @@ import { uneventfulTicks } from '../../src/core/raft/idle.ts';
 import { raftImage, raftOf, type RaftImage } from '../../src/core/raft/image.ts';
 import { step } from '../../src/core/raft/raft.ts';
 import type { Raft } from '../../src/core/raft/state.ts';
-import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/schedule.ts';
-import { World } from '../../src/sim/world.ts';
+import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/common/schedule.ts';
+import { World } from '../../src/sim/world/world.ts';
 
 /** All that `uneventfulTicks` says may be told late, but for how many there were; and the log by itself. */
 const rest = (raft: Raft): Record<string, unknown> & RaftImage['log'] => {

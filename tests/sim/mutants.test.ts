@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { Violation } from '../../src/sim/invariants.ts';
-import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants.ts';
+import type { Violation } from '../../src/sim/invariants/invariants.ts';
+import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
-import type { Algorithm } from '../../src/sim/schedule.ts';
+import type { Algorithm } from '../../src/sim/common/schedule.ts';
 
 /** The invariant that each mutant must break. The tables of the manual are the only list of them. */
 const INVARIANTS: ReadonlyMap<string, string> = new Map(

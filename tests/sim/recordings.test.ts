@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { TraceInvariants, type TraceInvariant } from '../../src/check/trace-invariants.ts';
-import type { MemberId } from '../../src/core/ids.ts';
-import type { TraceEvent } from '../../src/trace/event.ts';
-import { parseTrace } from '../../src/trace/lines.ts';
-import { mergeByCausality } from '../../src/trace/merge.ts';
-import { findMutant } from '../../src/sim/mutants.ts';
+import { TraceInvariants, type TraceInvariant } from '../../src/check/traces/trace-invariants.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
+import type { TraceEvent } from '../../src/trace/events/event.ts';
+import { parseTrace } from '../../src/trace/events/lines.ts';
+import { mergeByCausality } from '../../src/trace/merging/merge.ts';
+import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
-import { SimTraces } from '../../src/sim/traces.ts';
-import { nameOf } from '../../src/sim/world.ts';
-import { parseRecording, Replay } from '../../src/trace/replay.ts';
-import type { RunOptions, RunResult } from '../../src/sim/result.ts';
+import { SimTraces } from '../../src/sim/common/traces.ts';
+import { nameOf } from '../../src/sim/world/world.ts';
+import { parseRecording, Replay } from '../../src/trace/recording/replay.ts';
+import type { RunOptions, RunResult } from '../../src/sim/invariants/result.ts';
 
 interface Recorded {
   readonly result: RunResult;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { findMutant } from '../../src/sim/mutants.ts';
+import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
-import { drawFaults } from '../../src/sim/schedule.ts';
+import { drawFaults } from '../../src/sim/common/schedule.ts';
 import { algorithmOf, shrink, sweep } from '../../src/sim/sweep.ts';
-import { createWorld } from '../../src/sim/world-run.ts';
+import { createWorld } from '../../src/sim/world/world-run.ts';
 
 const goOn = (): boolean => true;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { run } from '../../src/sim/run.ts';
-import { ROUND_TRIPS } from '../../src/sim/waits/limits.ts';
+import { ROUND_TRIPS } from '../../src/sim/scenarios/waits/limits.ts';
 
 const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', mutant: null });
 

@@ -1,10 +1,10 @@
-import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/random.ts';
+import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/common/random.ts';
 import type {
   OperationName,
   OperationValue,
   RegisterEvent as HistoryEvent,
   Operation,
-} from '../../src/check/history.ts';
+} from '../../src/check/history/history.ts';
 
 /**
  * An obviously correct checker for a few operations: every order that keeps real time, with every choice

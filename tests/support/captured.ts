@@ -1,4 +1,4 @@
-import { concatenate, Reader, Writer } from '../../src/core/bytes.ts';
+import { concatenate, Reader, Writer } from '../../src/core/common/bytes.ts';
 import type { KeyValueMachine } from '../../src/core/kv/machine.ts';
 
 /** The whole snapshot of a machine, as it is on `level`. */

@@ -1,5 +1,5 @@
-import { concatenate } from '../../src/core/bytes.ts';
-import type { MemberId, RequestId } from '../../src/core/ids.ts';
+import { concatenate } from '../../src/core/common/bytes.ts';
+import type { MemberId, RequestId } from '../../src/core/common/ids.ts';
 import type { Effect, Input, RaftOptions } from '../../src/core/raft/interface.ts';
 import type {
   Configuration,
@@ -9,7 +9,7 @@ import type {
   Snapshot,
 } from '../../src/core/raft/log-entry.ts';
 import type { Operation, OperationResult, RaftMessage } from '../../src/core/raft/message.ts';
-import { FIRST_CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import { step } from '../../src/core/raft/raft.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';

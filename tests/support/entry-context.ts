@@ -1,5 +1,5 @@
 import type { EntryContext } from '../../src/core/kv/draft.ts';
-import { CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 
 /** As if the machine applied this entry. All sessions live, unless others are given. */
 export function entryAt(

@@ -1,4 +1,4 @@
-import { encoded } from '../../src/core/bytes.ts';
+import { encoded } from '../../src/core/common/bytes.ts';
 import {
   beginFrame,
   FRAME_VERSIONS,

@@ -1,5 +1,5 @@
 import { KeyValueMachine } from '../../src/core/kv/machine.ts';
-import { CLUSTER_VERSION } from '../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 
 /** Sets a key with the next revision. Null deletes it. */
 export function setIn(machine: KeyValueMachine, key: string, val: string | null): void {

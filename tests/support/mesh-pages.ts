@@ -1,9 +1,9 @@
 import { onTestFinished } from 'vitest';
 import { Mesh, type MeshOptions } from '../../src/cluster/mesh/mesh.ts';
-import type { MeshWeb } from '../../src/cluster/mesh/mesh-web.ts';
-import type { LinkHost } from '../../src/cluster/mesh/remote-context.ts';
-import { deriveKeys, type ClusterKeys } from '../../src/cluster/mesh/secret.ts';
-import type { SignalingState } from '../../src/cluster/mesh/signaling-client.ts';
+import type { MeshWeb } from '../../src/cluster/mesh/paths/mesh-web.ts';
+import type { LinkHost } from '../../src/cluster/mesh/remote/remote-context.ts';
+import { deriveKeys, type ClusterKeys } from '../../src/cluster/net/secret.ts';
+import type { SignalingState } from '../../src/cluster/net/signaling-client.ts';
 import { PortCarrier } from '../../src/transport/port.ts';
 import { SteeredWeb, type SteeredConnection } from './mesh-web.ts';
 

@@ -1,13 +1,13 @@
-import { readCircuitFrame } from '../../signaling/circuit-frames.ts';
-import type { ClientMessage, Ice, ServerMessage } from '../../signaling/protocol.ts';
+import { readCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
+import type { ClientMessage, Ice, ServerMessage } from '../../signaling/protocol/messages.ts';
 import type { MeshWeb, WebCrypto } from '../../src/cluster/extend.ts';
-import { SimBrowser } from '../../src/sim/tabs/platform/browser.ts';
-import { Thread } from '../../src/sim/tabs/platform/thread.ts';
-import { VirtualTime } from '../../src/sim/tabs/platform/virtual-time.ts';
-import { SimConnection } from '../../src/sim/tabs/platform/web/connection.ts';
-import { SimLinks } from '../../src/sim/tabs/platform/web/links.ts';
-import { SimPeer } from '../../src/sim/tabs/platform/web/peer.ts';
-import type { SimSocket, SocketData } from '../../src/sim/tabs/platform/web/socket.ts';
+import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
+import { Thread } from '../../src/sim/platform/device/thread.ts';
+import { VirtualTime } from '../../src/sim/platform/device/virtual-time.ts';
+import { SimConnection } from '../../src/sim/platform/web/connection.ts';
+import { SimLinks } from '../../src/sim/platform/web/links.ts';
+import { SimPeer } from '../../src/sim/platform/web/peer.ts';
+import type { SimSocket, SocketData } from '../../src/sim/platform/web/socket.ts';
 
 const HOP_MS = 2;
 

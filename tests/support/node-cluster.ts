@@ -1,21 +1,21 @@
 import type { FaultRule, Instruction, LinkCounters, Status, WriteResult } from '../../src/lab/api.ts';
 import type { ClusterPort, MemberAction } from '../../src/lab/consistency/cluster.ts';
 import { parseConfig, type PageConfig } from '../../src/config/schema.ts';
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { OWN_CAPABILITIES } from '../../src/cluster/mesh/messages.ts';
+import { OWN_CAPABILITIES } from '../../src/cluster/mesh/messages/messages.ts';
 import { pageTime } from '../../src/lab/page-time.ts';
 import { linkCounters } from '../../src/lab/tabs/remote-nodes.ts';
 import type { NodeState, PageView } from '../../src/lab/view.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
-import type { Storage } from '../../src/storage/storage.ts';
+import type { Storage } from '../../src/storage/common/storage.ts';
 import type { LabStatus } from '../../src/lab/node/contract.ts';
 import { LabNode } from '../../src/lab/node/lab-node.ts';
 import { liveRole } from '../../src/lab/node/live-role.ts';
-import type { ItemsResult } from '../../src/node/contract.ts';
-import { foundCluster } from '../../src/node/options.ts';
+import type { ItemsResult } from '../../src/node/contract/contract.ts';
+import { foundCluster } from '../../src/node/replica/options.ts';
 import { readyView } from '../ui/fake-controller.ts';
-import { BROWSER_WORKER } from '../../src/node/browser-platform.ts';
+import { BROWSER_WORKER } from '../../src/node/platform/browser-platform.ts';
 
 /** Timeouts that hold where other tests take the processor: a late heartbeat must not elect anybody. */
 const TIMING = { tickMs: 10, heartbeatMs: 50, electionTimeoutMs: [600, 1200], requestTimeoutMs: 4000 };

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../src/node/contract.ts';
+import type { NodeStatus } from '../../src/node/contract/contract.ts';
 
 /** The status of a healthy follower, with some changes. */
 export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {

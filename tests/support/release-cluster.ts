@@ -1,4 +1,4 @@
-import type { MemberId } from '../../src/core/ids.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import type { KeyValueMachine } from '../../src/core/kv/machine.ts';
 import { encodeTransaction, type Instruction } from '../../src/core/kv/instruction.ts';
 import type { Message } from '../../src/core/message.ts';
@@ -6,13 +6,13 @@ import { firstConfiguration } from '../../src/core/raft/configuration.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
 import type { OperationResult } from '../../src/core/raft/message.ts';
 import type { KnownVersion, Raft } from '../../src/core/raft/state.ts';
-import { createRandom } from '../../src/core/random.ts';
-import { createReplica } from '../../src/node/replica.ts';
-import type { Driver } from '../../src/runtime/driver.ts';
-import type { HeldLocks, LockMessage } from '../../src/runtime/held-locks.ts';
-import type { NodeSession } from '../../src/runtime/session.ts';
+import { createRandom } from '../../src/core/common/random.ts';
+import { createReplica } from '../../src/node/replica/replica.ts';
+import type { Driver } from '../../src/runtime/driver/driver.ts';
+import type { HeldLocks, LockMessage } from '../../src/runtime/calls/held-locks.ts';
+import type { NodeSession } from '../../src/runtime/session/session.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
-import type { Storage, StoredState } from '../../src/storage/storage.ts';
+import type { Storage, StoredState } from '../../src/storage/common/storage.ts';
 import { createMemoryLink } from './memory-carrier.ts';
 import type { Carrier } from '../../src/transport/link.ts';
 import { MemberLink } from '../../src/transport/member-link.ts';
@@ -25,7 +25,7 @@ import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
-import { rejectTooNew } from '../../src/runtime/version-gate.ts';
+import { rejectTooNew } from '../../src/runtime/calls/version-gate.ts';
 
 /** What a tab runs: an earlier release, or this one. A number is the cluster version that this one reads. */
 export type Release = Version | number;

@@ -1,9 +1,9 @@
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { ORDER_VERSION } from '../../src/core/cluster-version.ts';
+import { ORDER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { commandsOf, joinReplies } from '../../src/core/raft/batch.ts';
 import type { FailureCode, OperationResult } from '../../src/core/raft/message.ts';
-import { createState } from '../../src/node/replica.ts';
-import { NodeSession, type Request } from '../../src/runtime/session.ts';
+import { createState } from '../../src/node/replica/replica.ts';
+import { NodeSession, type Request } from '../../src/runtime/session/session.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export interface Sent {

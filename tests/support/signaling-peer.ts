@@ -1,7 +1,11 @@
 import { expect } from 'vitest';
 import WebSocket from 'ws';
-import { readCircuitFrame, writeCircuitFrame } from '../../signaling/circuit-frames.ts';
-import { parseServerMessage, type RefusalCode, type ServerMessage } from '../../signaling/protocol.ts';
+import { readCircuitFrame, writeCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
+import {
+  parseServerMessage,
+  type RefusalCode,
+  type ServerMessage,
+} from '../../signaling/protocol/messages.ts';
 
 /** A binary frame of the relay. */
 interface Frame {

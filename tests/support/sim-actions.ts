@@ -4,7 +4,7 @@ import {
   type ActionScope,
   type ActionsOptions,
 } from '../../src/actions/index.ts';
-import type { SimTab } from '../../src/sim/tabs/platform/tab.ts';
+import type { SimTab } from '../../src/sim/platform/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 export type Tx = ActionScope<unknown>;

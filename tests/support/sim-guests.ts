@@ -2,10 +2,10 @@ import { expect } from 'vitest';
 import { withActions, type ActionMap, type ActionsOptions } from '../../src/actions/index.ts';
 import { openGuest, type GuestOptions } from '../../src/cluster/guest.ts';
 import { IceServers } from '../../src/cluster/extend.ts';
-import { Line } from '../../src/cluster/guests/line.ts';
-import { parseGuestLink } from '../../src/cluster/guests/link.ts';
-import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol.ts';
-import type { SimTab } from '../../src/sim/tabs/platform/tab.ts';
+import { Line } from '../../src/cluster/guests/protocol/message-stream.ts';
+import { parseGuestLink } from '../../src/cluster/api/guest-link.ts';
+import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol/messages.ts';
+import type { SimTab } from '../../src/sim/platform/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 /** Opens a guest with JSON values, by default on a new device. It does not wait for a member. */

@@ -1,6 +1,6 @@
 import type { Cluster, ClusterOptions } from '../../src/cluster/index.ts';
-import { TabNetwork, type NetworkOptions } from '../../src/sim/tabs/platform/network.ts';
-import type { SimTab } from '../../src/sim/tabs/platform/tab.ts';
+import { TabNetwork, type NetworkOptions } from '../../src/sim/platform/network.ts';
+import type { SimTab } from '../../src/sim/platform/tab.ts';
 
 export interface OpenTab {
   readonly tab: SimTab;

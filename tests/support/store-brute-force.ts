@@ -1,5 +1,5 @@
-import type { Operation } from '../../src/check/history.ts';
-import type { RequestedChange, Condition } from '../../src/check/store/request.ts';
+import type { Operation } from '../../src/check/history/history.ts';
+import type { RequestedChange, Condition } from '../../src/check/history/store-request.ts';
 
 /**
  * Keys and locks that do one operation at a time. Shares no code with src/check. `holders` without a token belong to

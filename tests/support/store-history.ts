@@ -1,12 +1,12 @@
-import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/random.ts';
-import type { HistoryEvent, Operation } from '../../src/check/history.ts';
+import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/common/random.ts';
+import type { HistoryEvent, Operation } from '../../src/check/history/history.ts';
 import type {
   RequestedChange,
   Condition,
   Item,
   LockParameters,
   Transaction,
-} from '../../src/check/store/request.ts';
+} from '../../src/check/history/store-request.ts';
 import { after, EMPTY, isMet, type Store } from './store-brute-force.ts';
 
 export interface StoreShape {

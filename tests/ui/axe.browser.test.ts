@@ -1,8 +1,8 @@
 import axe from 'axe-core';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { TraceInvariants } from '../../src/check/trace-invariants.ts';
-import { formatEvent, RUN_LENGTH } from '../../src/trace/event.ts';
+import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
+import { formatEvent, RUN_LENGTH } from '../../src/trace/events/event.ts';
 import './all-views.ts';
 import { App } from '../../src/lab/shell/app.ts';
 import { CHALLENGES } from '../../src/lab/challenges/catalog.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
-import { NewerVersionError } from '../../src/core/cluster-version.ts';
+import { NewerVersionError } from '../../src/core/common/cluster-version.ts';
 import { PATIENCE_MS } from '../../src/lab/shell/banner-list.ts';
 import '../../src/lab/shell/library.ts';
 import '../../src/lab/shell/theme.css';

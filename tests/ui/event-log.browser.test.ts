@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { describeTraceEvent, Names } from '../../src/trace/describe.ts';
-import type { TraceEvent } from '../../src/trace/event.ts';
+import { describeTraceEvent, Names } from '../../src/trace/events/describe.ts';
+import type { TraceEvent } from '../../src/trace/events/event.ts';
 import '../../src/lab/shell/app.ts';
 import type { App } from '../../src/lab/shell/app.ts';
 import './all-views.ts';

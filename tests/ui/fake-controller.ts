@@ -9,12 +9,12 @@ import type {
   TestReport,
   WriteResult,
 } from '../../src/lab/api.ts';
-import { ClusterError } from '../../src/cluster/cluster-error.ts';
+import { ClusterError } from '../../src/cluster/api/cluster-error.ts';
 import type { Lock } from '../../src/cluster/index.ts';
-import type { Entered, ShownCode } from '../../src/cluster/mesh/pairing.ts';
-import { operationsOf, type HistoryEvent } from '../../src/check/history.ts';
-import { formatEvent } from '../../src/trace/event.ts';
-import { TraceInvariants } from '../../src/check/trace-invariants.ts';
+import type { Entered, ShownCode } from '../../src/lab/pairing/pairing.ts';
+import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
+import { formatEvent } from '../../src/trace/events/event.ts';
+import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
 import { checkOperations } from '../../src/check/linearizability.ts';
 import type {
   LessonAct,

@@ -6,7 +6,7 @@ import { App } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
-import type { TraceEvent } from '../../src/trace/event.ts';
+import type { TraceEvent } from '../../src/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf } from './cluster-of.ts';
 import { FakeController, readyView } from './fake-controller.ts';

@@ -7,7 +7,7 @@ import { App } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
-import { nextTask } from '../../src/storage/tasks.ts';
+import { nextTask } from '../../src/storage/common/tasks.ts';
 import { expectInSight } from './reachable.ts';
 
 let app: App;

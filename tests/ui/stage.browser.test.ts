@@ -3,7 +3,7 @@ import { cdp, page } from 'vitest/browser';
 import { isCalm } from '../../src/lab/common/reduced-motion.ts';
 import { pageTime } from '../../src/lab/page-time.ts';
 import type { ClientCall } from '../../src/lab/view.ts';
-import type { TraceEvent } from '../../src/trace/event.ts';
+import type { TraceEvent } from '../../src/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf, withLog, withReport, withStates, written, type Reports } from './cluster-of.ts';
 import { liveNode, readyView } from './fake-controller.ts';

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import jsQR from 'jsqr';
 import { page, userEvent } from 'vitest/browser';
-import { NewerVersionError } from '../../src/core/cluster-version.ts';
-import { TraceInvariants } from '../../src/check/trace-invariants.ts';
-import { RUN_LENGTH, type TraceEvent } from '../../src/trace/event.ts';
+import { NewerVersionError } from '../../src/core/common/cluster-version.ts';
+import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
+import { RUN_LENGTH, type TraceEvent } from '../../src/trace/events/event.ts';
 import indexHtml from '../../index.html?raw';
 import '../../src/lab/shell/app.ts';
 import './all-views.ts';

@@ -1,5 +1,5 @@
-import type { StoreOperation } from '../history.ts';
-import type { LockParameters } from './request.ts';
+import type { StoreOperation } from '../history/history.ts';
+import type { LockParameters } from '../history/store-request.ts';
 
 /** The sequential model of a lock. */
 export interface Lock {

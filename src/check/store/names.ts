@@ -1,6 +1,6 @@
-import { isOfRegister, type Operation } from '../history.ts';
-import { casParts } from '../models.ts';
-import type { RequestedChange, Item } from './request.ts';
+import { isOfRegister, type Operation } from '../history/history.ts';
+import { casParts } from '../history/models.ts';
+import type { RequestedChange, Item } from '../history/store-request.ts';
 
 /**
  * The values, revisions and versions of a key that responses and conditions name. No operation can distinguish the

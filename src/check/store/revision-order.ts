@@ -1,5 +1,5 @@
-import { Groups } from '../groups.ts';
-import type { Operation } from '../history.ts';
+import { Groups } from '../search/groups.ts';
+import type { Operation } from '../history/history.ts';
 
 const REVISIONS = 0;
 

@@ -1,9 +1,9 @@
-import { NONE } from '../effects.ts';
-import { FailedConfigurations, type Configuration } from '../failed.ts';
-import type { Operation } from '../history.ts';
-import { LongestOrders, orderOf, type Placed } from '../orders.ts';
-import type { SearchLimits, SearchResult } from '../search.ts';
-import { Timeline } from '../timeline.ts';
+import { NONE } from '../search/effects.ts';
+import { FailedConfigurations, type Configuration } from '../search/failed.ts';
+import type { Operation } from '../history/history.ts';
+import { LongestOrders, orderOf, type Placed } from '../search/orders.ts';
+import type { SearchLimits, SearchResult } from '../search/search.ts';
+import { Timeline } from '../search/timeline.ts';
 import { Successors, type Successor } from './successors.ts';
 import { Names } from './names.ts';
 import { States, type Known } from './states.ts';

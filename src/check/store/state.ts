@@ -1,8 +1,13 @@
-import { isOfRegister, type Operation, type RegisterOperation, type StoreOperation } from '../history.ts';
-import { transition } from '../models.ts';
+import {
+  isOfRegister,
+  type Operation,
+  type RegisterOperation,
+  type StoreOperation,
+} from '../history/history.ts';
+import { transition } from '../history/models.ts';
 import { acquire, FREE, isHeld, release, type Lock } from './lock.ts';
 import type { Names } from './names.ts';
-import type { RequestedChange, Condition } from './request.ts';
+import type { RequestedChange, Condition } from '../history/store-request.ts';
 
 interface StoredItem {
   readonly value: string;

@@ -1,4 +1,4 @@
-import type { Operation } from '../history.ts';
+import type { Operation } from '../history/history.ts';
 import type { Names } from './names.ts';
 import { contentOf, EMPTY, step, type State } from './state.ts';
 

@@ -1,6 +1,6 @@
-import type { Operation } from '../history.ts';
-import { nameOfKey, nameOfLock, namesIn } from '../parts.ts';
-import type { Timeline } from '../timeline.ts';
+import type { Operation } from '../history/history.ts';
+import { nameOfKey, nameOfLock, namesIn } from '../history/parts.ts';
+import type { Timeline } from '../search/timeline.ts';
 import type { Names } from './names.ts';
 import { differencesTo, type State } from './state.ts';
 import type { Known, States } from './states.ts';

@@ -1,5 +1,5 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
-import type { Catalog, CatalogEntry } from '../platform.ts';
+import type { Catalog, CatalogEntry } from '../supervisor/platform.ts';
 
 interface CatalogSchema extends DBSchema {
   clusters: { key: string; value: CatalogEntry };

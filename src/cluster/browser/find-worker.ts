@@ -1,6 +1,6 @@
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { watchWorker } from './node-worker.ts';
-import { RELOAD, type NodeWorker } from '../platform.ts';
+import { RELOAD, type NodeWorker } from '../supervisor/platform.ts';
 
 /** Where the node's worker is: the address of its file, or a function that starts it. */
 export type WorkerSource = string | URL | (() => Worker);

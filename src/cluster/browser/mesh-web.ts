@@ -1,6 +1,6 @@
 import Peer from 'simple-peer/simplepeer.min.js';
-import type { MeshWeb } from '../mesh/mesh-web.ts';
-import { queryNetworkPermission } from '../mesh/network-permission.ts';
+import type { MeshWeb } from '../mesh/paths/mesh-web.ts';
+import { queryNetworkPermission } from '../net/network-permission.ts';
 import { browserWeb } from './web.ts';
 
 export function browserMeshWeb(): MeshWeb {

@@ -1,4 +1,4 @@
-import { RELOAD, type NodeWorker, type WorkerFailure } from '../platform.ts';
+import { RELOAD, type NodeWorker, type WorkerFailure } from '../supervisor/platform.ts';
 
 /** `whenMissing`: the advice if the script cannot be loaded. The browser itself gives no reason. */
 export function watchWorker(worker: Worker, whenMissing = RELOAD): NodeWorker {

@@ -1,4 +1,4 @@
-import type { HintStorage, PageEvent } from '../platform.ts';
+import type { HintStorage, PageEvent } from '../supervisor/platform.ts';
 
 export function onPageEvent(listener: (event: PageEvent) => void): () => void {
   const listening = new AbortController();

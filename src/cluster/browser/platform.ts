@@ -1,7 +1,7 @@
-import { deviceClock } from '../../runtime/clock.ts';
+import { deviceClock } from '../../base/clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
-import { createSecret, deriveKeys } from '../mesh/secret.ts';
-import type { NodeWorker, Platform } from '../platform.ts';
+import { createSecret, deriveKeys } from '../net/secret.ts';
+import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';
 import { browserMeshWeb } from './mesh-web.ts';

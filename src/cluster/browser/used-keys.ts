@@ -1,4 +1,4 @@
-import type { UsedKeys } from '../platform.ts';
+import type { UsedKeys } from '../supervisor/platform.ts';
 
 /**
  * The frames of one origin in a tab share its `sessionStorage`, so they must agree on which frame uses which key. Each

@@ -1,6 +1,6 @@
-import { deviceClock } from '../../runtime/clock.ts';
-import type { Web } from '../web.ts';
-import { hasWebRtc } from './needs.ts';
+import { deviceClock } from '../../base/clock.ts';
+import type { Web } from '../net/web.ts';
+import { hasWebRtc } from '../net/needs.ts';
 import { inNextTask } from './next-task.ts';
 
 export const browserWeb: Web = {

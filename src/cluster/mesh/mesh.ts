@@ -1,9 +1,9 @@
-import { messageOf } from '../../core/error-text.ts';
-import { createId } from '../../runtime/base64url.ts';
-import type { IceServers } from './ice-servers.ts';
-import { Connection } from './connection.ts';
-import { LocalNetwork } from './local-network.ts';
-import type { MeshWeb } from './mesh-web.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { createId } from '../../base/base64url.ts';
+import type { IceServers } from '../net/ice-servers.ts';
+import { Connection } from './paths/connection.ts';
+import { LocalNetwork } from './paths/local-network.ts';
+import type { MeshWeb } from './paths/mesh-web.ts';
 import {
   isTopicMessage,
   MAX_KNOWN_PAGES,
@@ -13,14 +13,14 @@ import {
   type Readable,
   type SignalMessage,
   type TopicMessage,
-} from './messages.ts';
-import { Neighbourhood } from './neighbourhood.ts';
-import { Remote } from './remote.ts';
-import type { LinkHost, LinkState, RemoteContext } from './remote-context.ts';
-import { seal, unseal, type ClusterKeys } from './secret.ts';
-import { SignalingClient, type SignalingState } from './signaling-client.ts';
-import { ControlRouter, type KnownPeer } from './control-router.ts';
-import type { KnownMember, ObserverPlace } from './topology.ts';
+} from './messages/messages.ts';
+import { Neighbourhood } from './topology/neighbourhood.ts';
+import { Remote } from './remote/remote.ts';
+import type { LinkHost, LinkState, RemoteContext } from './remote/remote-context.ts';
+import { seal, unseal, type ClusterKeys } from '../net/secret.ts';
+import { SignalingClient, type SignalingState } from '../net/signaling-client.ts';
+import { ControlRouter, type KnownPeer } from './topology/control-router.ts';
+import type { KnownMember, ObserverPlace } from './topology/topology.ts';
 
 export interface MeshOptions {
   readonly keys: ClusterKeys;

@@ -1,4 +1,4 @@
-import type { Platform } from '../platform.ts';
+import type { Platform } from '../supervisor/platform.ts';
 import type { LogEnd } from '../supervisor/votes.ts';
 
 /** The copy with which a successor began: the end of its log, and the checksum of its keys. */

@@ -1,6 +1,6 @@
-import { WITHOUT_NODE } from '../mesh/remote-context.ts';
-import type { ClusterKeys } from '../mesh/secret.ts';
-import type { PageMesh, Platform } from '../platform.ts';
+import { WITHOUT_NODE } from '../mesh/remote/remote-context.ts';
+import type { ClusterKeys } from '../net/secret.ts';
+import type { PageMesh, Platform } from '../supervisor/platform.ts';
 import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import type { NetworkOptions } from '../supervisor/node-handle.ts';
 import { Lineage } from './lineage.ts';

@@ -1,9 +1,9 @@
 import { MAX_SNAPSHOT_BYTES } from '../../core/raft/log-entry.ts';
-import type { BootstrapState } from '../../node/bootstrap-state.ts';
-import { fromBase64Url, toBase64Url } from '../../runtime/base64url.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { ClusterError, invalid } from '../cluster-error.ts';
-import type { PageMesh } from '../platform.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
+import type { Clock } from '../../base/clock.ts';
+import { ClusterError, invalid } from '../api/cluster-error.ts';
+import type { PageMesh } from '../supervisor/platform.ts';
 import {
   COPY_CHUNK_BYTES,
   tell,

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { DEPARTURE_INTENTS } from '../../runtime/departures/placement.ts';
-import { Id, MAX_PAGES } from '../mesh/messages.ts';
-import type { PageMesh } from '../platform.ts';
+import { Id, MAX_PAGES } from '../mesh/messages/messages.ts';
+import type { PageMesh } from './platform.ts';
 
 /** The most bytes of a state that one message carries. */
 export const COPY_CHUNK_BYTES = 192 * 1024;

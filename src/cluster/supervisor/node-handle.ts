@@ -1,6 +1,6 @@
 import { transfer, wrap, type Remote } from 'comlink';
 import type { NodeConfig } from '../../config/node-config.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type {
   LinkCommand,
   LinkEvent,
@@ -9,18 +9,18 @@ import type {
   NodeStatus,
   NodeReport,
   StartOptions,
-} from '../../node/contract.ts';
-import type { BootstrapState } from '../../node/bootstrap-state.ts';
-import type { StopCode } from '../../runtime/stop-code.ts';
+} from '../../node/contract/contract.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import type { StopCode } from '../../runtime/driver/stop-code.ts';
 import { relay as relayChannel } from '../../transport/port.ts';
-import type { IceServers } from '../mesh/ice-servers.ts';
+import type { IceServers } from '../net/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
-import type { TopicMessage } from '../mesh/messages.ts';
-import { WITHOUT_NODE, type LinkHost } from '../mesh/remote-context.ts';
-import type { ClusterKeys } from '../mesh/secret.ts';
-import type { KnownPeer } from '../mesh/control-router.ts';
-import type { SignalingState } from '../mesh/signaling-client.ts';
-import { RELOAD, type NodeWorker, type PageMesh, type Platform } from '../platform.ts';
+import type { TopicMessage } from '../mesh/messages/messages.ts';
+import { WITHOUT_NODE, type LinkHost } from '../mesh/remote/remote-context.ts';
+import type { ClusterKeys } from '../net/secret.ts';
+import type { KnownPeer } from '../mesh/topology/control-router.ts';
+import type { SignalingState } from '../net/signaling-client.ts';
+import { RELOAD, type NodeWorker, type PageMesh, type Platform } from './platform.ts';
 import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
 
 /** How the page reaches other pages. */

@@ -1,11 +1,17 @@
 import type { Remote } from 'comlink';
-import { Reader } from '../../core/bytes.ts';
-import { IntegerMap } from '../../core/integer-map.ts';
-import type { Failure } from '../../runtime/results.ts';
+import { Reader } from '../../core/common/bytes.ts';
+import { IntegerMap } from '../../core/common/integer-map.ts';
+import type { Failure } from '../../base/results.ts';
 import { createBatchWriter } from '../../transport/batch-writer.ts';
-import type { CallOf, OperationName, ResultOf, NodeEvent, PageRequest } from '../../node/contract.ts';
-import { readResponse, writeCall } from '../../node/operation-codec.ts';
-import type { Clock } from '../../runtime/clock.ts';
+import type {
+  CallOf,
+  OperationName,
+  ResultOf,
+  NodeEvent,
+  PageRequest,
+} from '../../node/contract/contract.ts';
+import { readResponse, writeCall } from '../../node/contract/operation-codec.ts';
+import type { Clock } from '../../base/clock.ts';
 
 /** The worker enforces each deadline. If it hangs, the page gives up this much later. */
 export const WORKER_GRACE_MS = 2000;

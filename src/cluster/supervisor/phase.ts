@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/contract.ts';
+import type { NodeStatus } from '../../node/contract/contract.ts';
 import { missingVotes, reachableOf } from './votes.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 
 /** The pauses before the attempts to start a stopped node again. After the last attempt it stays stopped. */
 const PAUSES_MS = [0, 1000, 3000, 10_000, 30_000];

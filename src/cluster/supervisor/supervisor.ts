@@ -1,10 +1,10 @@
-import { messageOf } from '../../core/error-text.ts';
-import type { NodeNotice } from '../../node/contract.ts';
-import type { BootstrapState } from '../../node/bootstrap-state.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import type { NodeStop, StopView, NodeHandle, RunOptions } from './node-handle.ts';
-import type { ClusterKeys } from '../mesh/secret.ts';
+import type { ClusterKeys } from '../net/secret.ts';
 import { ATTEMPTS, Recovery } from './recovery.ts';
-import type { Catalog, Platform } from '../platform.ts';
+import type { Catalog, Platform } from './platform.ts';
 
 /** The part of a node's handle that the supervisor uses. */
 export type Supervised = Pick<

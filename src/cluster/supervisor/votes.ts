@@ -1,5 +1,5 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
-import type { NodeStatus, VotingStatus } from '../../node/contract.ts';
+import type { NodeStatus, VotingStatus } from '../../node/contract/contract.ts';
 
 /** Counts the votes in a node's status. */
 

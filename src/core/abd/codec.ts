@@ -1,4 +1,4 @@
-import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
+import { DecodeError, encoded, Reader, type Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from '../kv/limits.ts';
 import { readMemberId, writeMemberId } from '../raft/entry-codec.ts';
 import type { Found, Register } from './register.ts';

@@ -1,5 +1,5 @@
-import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
-import type { MemberId } from '../ids.ts';
+import { DecodeError, encoded, Reader, type Writer } from '../common/bytes.ts';
+import type { MemberId } from '../common/ids.ts';
 import { readMemberId, writeMemberId } from '../raft/entry-codec.ts';
 import { MAX_MEMBERS } from '../raft/log-entry.ts';
 

@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import type { FailureCode } from '../raft/message.ts';
 import type { Epoch } from './epochs.ts';
 import type { RegisterMessage } from './message.ts';

@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import type { Found, Register } from './register.ts';
 
 interface Envelope {

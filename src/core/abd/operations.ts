@@ -1,5 +1,5 @@
-import type { MemberId, RequestId } from '../ids.ts';
-import { IntegerMap } from '../integer-map.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
+import { IntegerMap } from '../common/integer-map.ts';
 import type { Epoch } from './epochs.ts';
 import type { RegisterOperation, RegisterOptions, RegisterResult } from './interface.ts';
 import type {

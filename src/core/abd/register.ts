@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 
 /**
  * Orders writes: by counter, then by writer, then by the writer's operation. No two writes have the same tag, not

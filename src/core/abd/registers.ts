@@ -1,5 +1,5 @@
-import { unreachable } from '../assert.ts';
-import type { MemberId, RequestId } from '../ids.ts';
+import { unreachable } from '../common/assert.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import type { Epoch } from './epochs.ts';
 import type {
   RegisterEffect,

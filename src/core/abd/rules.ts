@@ -1,4 +1,4 @@
-import type { RequestId, MemberId } from '../ids.ts';
+import type { RequestId, MemberId } from '../common/ids.ts';
 import { handoverQuorumOf, majorityOf } from './epochs.ts';
 import type { RegisterMessage } from './message.ts';
 import { compareTags, type Found, type ReplicaState, type Tag } from './register.ts';

@@ -1,4 +1,4 @@
-import { utf8Bytes } from '../bytes.ts';
+import { utf8Bytes } from '../common/bytes.ts';
 import { inWords } from '../raft/size-limit.ts';
 import type { RegisterOperation } from './interface.ts';
 import type { Register } from './register.ts';

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import type { RegisterTransferResponse } from './message.ts';
 import type { Register } from './register.ts';
 import type { RegisterRules } from './rules.ts';

@@ -1,5 +1,5 @@
-import { DecodeError, type Reader, type Writer } from '../bytes.ts';
-import { createRandom, mixSeed, nextFraction } from '../random.ts';
+import { DecodeError, type Reader, type Writer } from '../common/bytes.ts';
+import { createRandom, mixSeed, nextFraction } from '../common/random.ts';
 import { ItemTable, type TableView } from './item-table.ts';
 import { readItem, readKey, writeRecord } from './item.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';

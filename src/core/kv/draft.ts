@@ -1,5 +1,5 @@
-import { decodeText } from '../bytes.ts';
-import { RANGE_VERSION } from '../cluster-version.ts';
+import { decodeText } from '../common/bytes.ts';
+import { RANGE_VERSION } from '../common/cluster-version.ts';
 import type { Instruction, MachineInstruction, RangeInstruction } from './instruction.ts';
 import type { ItemTable } from './item-table.ts';
 import { isSameJson } from './json-equality.ts';

@@ -1,4 +1,4 @@
-import { DecodeError, Reader, utf16Length, Writer } from '../bytes.ts';
+import { DecodeError, Reader, utf16Length, Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** One key, as one entry of the log has changed it. A null value: the key did not exist. */

@@ -1,4 +1,4 @@
-import { DecodeError, encodePooled, Reader, type Writer } from '../bytes.ts';
+import { DecodeError, encodePooled, Reader, type Writer } from '../common/bytes.ts';
 import {
   COORDINATION_VERSION,
   FIRST_CLUSTER_VERSION,
@@ -8,7 +8,7 @@ import {
   PREFIX_VERSION,
   RANGE_VERSION,
   UnknownKindError,
-} from '../cluster-version.ts';
+} from '../common/cluster-version.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES } from './lock-mode.ts';
 import type { LockParameters } from './locks.ts';

@@ -1,5 +1,5 @@
-import { broken } from '../assert.ts';
-import { lendEncoded, type Reader } from '../bytes.ts';
+import { broken } from '../common/assert.ts';
+import { lendEncoded, type Reader } from '../common/bytes.ts';
 import { countedBytes, readEncodedItem, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { compareKeys, OrderedKeys } from './ordered-keys.ts';
 import type { KeyRange } from './range.ts';

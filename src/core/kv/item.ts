@@ -1,4 +1,4 @@
-import { utf8Bytes, type Reader, type Writer } from '../bytes.ts';
+import { utf8Bytes, type Reader, type Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** A key's value, and what the log says of it. Its revisions are indexes of entries. */

@@ -1,4 +1,4 @@
-import { DecodeError } from '../bytes.ts';
+import { DecodeError } from '../common/bytes.ts';
 import { decodeTransaction, encodeTransaction, type Instruction } from './instruction.ts';
 import { isSameJson } from './json-equality.ts';
 

@@ -1,4 +1,4 @@
-import { DecodeError, type Reader, type Writer } from '../bytes.ts';
+import { DecodeError, type Reader, type Writer } from '../common/bytes.ts';
 import { entryBytes } from './item.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 import { LOCK_MODES, type LockMode } from './lock-mode.ts';

@@ -1,5 +1,5 @@
-import { DecodeError, decodeText, encoded, encodeText, type Reader, type Writer } from '../bytes.ts';
-import { COORDINATION_VERSION, judgeUndecodable, SHORT_REPLY_VERSION } from '../cluster-version.ts';
+import { DecodeError, decodeText, encoded, encodeText, type Reader, type Writer } from '../common/bytes.ts';
+import { COORDINATION_VERSION, judgeUndecodable, SHORT_REPLY_VERSION } from '../common/cluster-version.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
 import { History, type StoredChange } from './history.ts';
 import {

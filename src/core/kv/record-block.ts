@@ -1,4 +1,4 @@
-import { Reader } from '../bytes.ts';
+import { Reader } from '../common/bytes.ts';
 
 /** How many records a block has at most. */
 export const BLOCK_SLOTS = 128;

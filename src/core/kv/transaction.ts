@@ -1,4 +1,4 @@
-import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
+import { DecodeError, encoded, Reader, type Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** What a condition compared, other than a value. */

@@ -1,4 +1,4 @@
-import { DecodeError, encoded, Reader, sameBytes } from '../bytes.ts';
+import { DecodeError, encoded, Reader, sameBytes } from '../common/bytes.ts';
 import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import type { CommandOperation } from './message.ts';
 

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { findMember, isVoter } from './configuration.ts';
 import type { Member } from './log-entry.ts';
 import { HELD_BACK_MS, mostHeldBack } from './idle-learners.ts';

@@ -1,10 +1,10 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import {
   encodeVersionOnlySnapshot,
   FIRST_CLUSTER_VERSION,
   versionOfSnapshot,
   NewerVersionError,
-} from '../cluster-version.ts';
+} from '../common/cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { allMembers } from './configuration.ts';
 import type { Input } from './interface.ts';

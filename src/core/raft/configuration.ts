@@ -1,5 +1,5 @@
-import { assert, unreachable } from '../assert.ts';
-import type { MemberId } from '../ids.ts';
+import { assert, unreachable } from '../common/assert.ts';
+import type { MemberId } from '../common/ids.ts';
 import { MAX_MEMBERS, type Configuration, type Member } from './log-entry.ts';
 import type { ConfigurationChange } from './message.ts';
 

@@ -1,7 +1,7 @@
-import { unreachable } from '../assert.ts';
-import { DecodeError, encoded, Reader, type Writer } from '../bytes.ts';
-import type { MemberId } from '../ids.ts';
-import { FIRST_CLUSTER_VERSION, UNKNOWN_CLUSTER_VERSION } from '../cluster-version.ts';
+import { unreachable } from '../common/assert.ts';
+import { DecodeError, encoded, Reader, type Writer } from '../common/bytes.ts';
+import type { MemberId } from '../common/ids.ts';
+import { FIRST_CLUSTER_VERSION, UNKNOWN_CLUSTER_VERSION } from '../common/cluster-version.ts';
 import {
   MAX_COMMAND_BYTES,
   MAX_MEMBERS,

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { learnerPosition } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';
 import type { Configuration } from './log-entry.ts';

@@ -1,5 +1,5 @@
-import { FIRST_CLUSTER_VERSION } from '../cluster-version.ts';
-import { IntegerMap } from '../integer-map.ts';
+import { FIRST_CLUSTER_VERSION } from '../common/cluster-version.ts';
+import { IntegerMap } from '../common/integer-map.ts';
 import { RaftLog } from './log.ts';
 import type { Rules } from './rules.ts';
 import type { Leadership, Raft } from './state.ts';

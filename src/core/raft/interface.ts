@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import type { Configuration, Entry, HardState, HeldSnapshot, SnapshotMetadata } from './log-entry.ts';
 import type { Operation, OperationResult, RaftMessage, SnapshotRequest } from './message.ts';
 

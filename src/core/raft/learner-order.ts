@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { isVoter } from './configuration.ts';
 import type { Configuration } from './log-entry.ts';
 

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 
 /**
  * Limits that every writer of an entry keeps, so that no server stores or sends what it cannot read back. The codecs

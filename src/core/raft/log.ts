@@ -1,4 +1,4 @@
-import { assert, broken } from '../assert.ts';
+import { assert, broken } from '../common/assert.ts';
 import type { Entry } from './log-entry.ts';
 import { PackedEntries } from './packed-entries.ts';
 

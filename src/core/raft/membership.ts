@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { hearObserver, mayPropose } from './children.ts';
 import { allMembers, applyChanges, findMember, isVoter, leaveJoint, voters } from './configuration.ts';
 import { keepsOut } from './cluster-versions.ts';

@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import type { Entry, SnapshotMetadata } from './log-entry.ts';
 
 /** What happens to one member in a configuration change. */

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { findMember } from './configuration.ts';
 import { MAX_ANCESTORS } from './log-entry.ts';
 import { sendJoinRequest, wantsToJoin } from './membership.ts';

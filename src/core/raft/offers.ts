@@ -1,4 +1,4 @@
-import { OFFER_VERSION } from '../cluster-version.ts';
+import { OFFER_VERSION } from '../common/cluster-version.ts';
 import { versionInForce, versionOf } from './cluster-versions.ts';
 import { MAX_PLACEMENTS, type CommitOffer } from './message.ts';
 import { configurationInForce, send, waitFor, type Leadership, type Origin, type Raft } from './state.ts';

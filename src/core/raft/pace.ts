@@ -1,5 +1,5 @@
-import type { MemberId } from '../ids.ts';
-import { FIRST_CLUSTER_VERSION } from '../cluster-version.ts';
+import type { MemberId } from '../common/ids.ts';
+import { FIRST_CLUSTER_VERSION } from '../common/cluster-version.ts';
 import { versionOf } from './cluster-versions.ts';
 import { learnerPosition } from './learner-order.ts';
 import type { RaftOptions } from './interface.ts';

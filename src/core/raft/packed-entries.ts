@@ -1,4 +1,4 @@
-import { broken } from '../assert.ts';
+import { broken } from '../common/assert.ts';
 import { decodeEntries, encodeEntries } from './entry-codec.ts';
 import type { Entry } from './log-entry.ts';
 

@@ -1,5 +1,5 @@
-import { unreachable } from '../assert.ts';
-import type { MemberId } from '../ids.ts';
+import { unreachable } from '../common/assert.ts';
+import type { MemberId } from '../common/ids.ts';
 import { forgetSilent, hearChild, supplyChildren } from './children.ts';
 import * as election from './election.ts';
 import type { CommandResponse, Effect, Input } from './interface.ts';

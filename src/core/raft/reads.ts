@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import { findMember } from './configuration.ts';
 import type { ReadIndexRequest, ReadIndexResponse } from './message.ts';
 import { broadcastHeartbeat, noteUse, tellCommitIndex } from './replication.ts';

@@ -1,5 +1,5 @@
-import { assert } from '../assert.ts';
-import type { MemberId } from '../ids.ts';
+import { assert } from '../common/assert.ts';
+import type { MemberId } from '../common/ids.ts';
 import { allMembers, findMember, isQuorum } from './configuration.ts';
 import { isHeldBack } from './idle-learners.ts';
 import { totalBytes } from './log.ts';

@@ -1,4 +1,4 @@
-import type { MemberId, RequestId } from '../ids.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
 import { electorates, isQuorum, quorumIndex } from './configuration.ts';
 import type { Configuration } from './log-entry.ts';
 import type { LeaderOperation, RaftMessage } from './message.ts';

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { isVoter, voters } from './configuration.ts';
 import type { Configuration, Member } from './log-entry.ts';
 import type { ConfigurationChange } from './message.ts';

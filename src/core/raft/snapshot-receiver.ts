@@ -1,6 +1,10 @@
-import { concatenate } from '../bytes.ts';
-import type { MemberId } from '../ids.ts';
-import { FIRST_CLUSTER_VERSION, isVersionOnlySnapshot, versionOfSnapshot } from '../cluster-version.ts';
+import { concatenate } from '../common/bytes.ts';
+import type { MemberId } from '../common/ids.ts';
+import {
+  FIRST_CLUSTER_VERSION,
+  isVersionOnlySnapshot,
+  versionOfSnapshot,
+} from '../common/cluster-version.ts';
 import { crc32 } from './checksum.ts';
 import { findMember } from './configuration.ts';
 import { checkClusterVersion } from './cluster-versions.ts';

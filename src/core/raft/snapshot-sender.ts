@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import type { HeldSnapshot } from './log-entry.ts';
 import type { Route, SnapshotResponse } from './message.ts';
 import { awaitSnapshot, beginSnapshot, messageBytes, type Progress } from './progress.ts';

@@ -1,7 +1,7 @@
-import type { MemberId, RequestId } from '../ids.ts';
-import { IntegerMap } from '../integer-map.ts';
-import { FIRST_CLUSTER_VERSION, versionOfSnapshot } from '../cluster-version.ts';
-import { createRandom, nextInteger, type Random } from '../random.ts';
+import type { MemberId, RequestId } from '../common/ids.ts';
+import { IntegerMap } from '../common/integer-map.ts';
+import { FIRST_CLUSTER_VERSION, versionOfSnapshot } from '../common/cluster-version.ts';
+import { createRandom, nextInteger, type Random } from '../common/random.ts';
 import { EMPTY_CONFIGURATION, findMember, isVoter } from './configuration.ts';
 import type { Effect, InitialState, RaftEvent, RaftOptions, RaftRole } from './interface.ts';
 import { RaftLog } from './log.ts';

@@ -1,4 +1,4 @@
-import type { MemberId } from '../ids.ts';
+import type { MemberId } from '../common/ids.ts';
 import { isVoter } from './configuration.ts';
 import { forceCampaign } from './election.ts';
 import type { OperationResult, TimeoutNow } from './message.ts';

@@ -1,5 +1,5 @@
 import type { CommandOperation } from '../raft/message.ts';
-import { IntegerMap } from '../integer-map.ts';
+import { IntegerMap } from '../common/integer-map.ts';
 import { encodeEnvelope } from './envelope.ts';
 
 /** A command's place in its client's session. */

@@ -1,5 +1,5 @@
-import { DecodeError, encoded, encodePooled, Reader } from '../bytes.ts';
-import { compress, readCompressed, readCompressedLength } from '../compression.ts';
+import { DecodeError, encoded, encodePooled, Reader } from '../common/bytes.ts';
+import { compress, readCompressed, readCompressedLength } from '../common/compression.ts';
 import {
   COMPRESSION_VERSION,
   CLUSTER_VERSION,
@@ -7,7 +7,7 @@ import {
   ORDER_VERSION,
   UnknownKindError,
   VOTING_VERSION,
-} from '../cluster-version.ts';
+} from '../common/cluster-version.ts';
 import { MAX_COMMAND_BYTES } from '../raft/log-entry.ts';
 import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 

@@ -1,6 +1,6 @@
 import { EpochMachine } from '../abd/epochs.ts';
-import { concatenate, DecodeError, encoded, Writer, type Reader } from '../bytes.ts';
-import { IntegerMap } from '../integer-map.ts';
+import { concatenate, DecodeError, encoded, Writer, type Reader } from '../common/bytes.ts';
+import { IntegerMap } from '../common/integer-map.ts';
 import {
   COORDINATION_VERSION,
   FIRST_CLUSTER_VERSION,
@@ -9,7 +9,7 @@ import {
   SHORT_REPLY_VERSION,
   VOTING_VERSION,
   writeClusterVersion,
-} from '../cluster-version.ts';
+} from '../common/cluster-version.ts';
 import type { EntryContext } from '../kv/draft.ts';
 import type { ArrivingState } from '../kv/machine.ts';
 import { followedBy } from '../kv/chunks.ts';

@@ -1,5 +1,5 @@
 import { decodeEpochCommand } from '../abd/epochs.ts';
-import { DecodeError } from '../bytes.ts';
+import { DecodeError } from '../common/bytes.ts';
 import { checkTransaction } from '../kv/instruction.ts';
 import type { Operation } from '../raft/message.ts';
 import { compressEnvelope, decodeEnvelope } from './envelope.ts';

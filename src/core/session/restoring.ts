@@ -1,4 +1,4 @@
-import { concatenate, DecodeError, Reader } from '../bytes.ts';
+import { concatenate, DecodeError, Reader } from '../common/bytes.ts';
 import type { ArrivingState } from '../kv/machine.ts';
 
 /** Reads a snapshot that comes in chunks, beside the machine's current state. Both methods throw `DecodeError`. */

@@ -1,4 +1,4 @@
-import { DecodeError, type Reader, type Writer } from '../bytes.ts';
+import { DecodeError, type Reader, type Writer } from '../common/bytes.ts';
 import { MAX_MEMBERS } from '../raft/log-entry.ts';
 
 export const QUORUMS = ['fixed', 'dynamic'] as const;

@@ -1,6 +1,6 @@
 import { whyNotStartAnew, type SharedData } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
 import type { Agent } from '../consistency/library/agent.ts';
 import type { Tests } from '../consistency/page-tests.ts';

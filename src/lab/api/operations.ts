@@ -12,7 +12,7 @@ import type {
   WriteResult,
 } from '../api.ts';
 import { MAX_RULES, parseFaultRule, type PageConfig } from '../../config/schema.ts';
-import { createRandom, nextInteger } from '../../core/random.ts';
+import { createRandom, nextInteger } from '../../core/common/random.ts';
 import { strangerAmong } from '../../faults/rules.ts';
 import type { LabNodeApi, LabStatus } from '../node/contract.ts';
 import {

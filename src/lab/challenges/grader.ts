@@ -1,7 +1,7 @@
-import { operationsOf } from '../../check/history.ts';
+import { operationsOf } from '../../check/history/history.ts';
 import { checkOperations, type Verdict } from '../../check/linearizability.ts';
 import { snapshotIndex } from '../../core/raft/state.ts';
-import type { SimNode } from '../../sim/node.ts';
+import type { SimNode } from '../../sim/nodes/node.ts';
 import type { Call } from '../../sim/steered/calls.ts';
 import type { Act } from '../../sim/steered/script.ts';
 import type { SteeredRun } from '../../sim/steered/steered-run.ts';

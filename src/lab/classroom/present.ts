@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { screensOf } from '../learn/lessons/screens.ts';
 import { pageTime } from '../page-time.ts';
 import * as text from './texts/present.ts';

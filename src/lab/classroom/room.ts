@@ -1,6 +1,6 @@
 import { browserMeshWeb, Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../cluster/extend.ts';
 import type { PageConfig } from '../../config/schema.ts';
-import { createId } from '../../runtime/base64url.ts';
+import { createId } from '../../base/base64url.ts';
 import { createIceServers } from '../ice-servers.ts';
 import { CLASS } from './link.ts';
 

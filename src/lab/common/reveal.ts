@@ -1,4 +1,4 @@
-import type { Operation } from '../../check/history.ts';
+import type { Operation } from '../../check/history/history.ts';
 import type { Story } from '../../trace/story/telling.ts';
 
 export interface EventPlace {

@@ -1,11 +1,11 @@
 import type { Consistency, Failure, Instruction, ReadResult, WriteResult } from '../api.ts';
-import type { HistoryEvent } from '../../check/history.ts';
-import { nextFraction, nextInteger, type Random } from '../../core/random.ts';
+import type { HistoryEvent } from '../../check/history/history.ts';
+import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { ClientSession } from '../../core/session/client.ts';
 import type { Cluster } from './cluster.ts';
 import type { Algorithm, Endpoint } from './endpoint.ts';
 import { digestOf, type OpenWrite, type Try } from './open-write.ts';
-import { Recorder, type Asked } from '../../check/recorder.ts';
+import { Recorder, type Asked } from '../../check/history/recorder.ts';
 import { sleep } from './time.ts';
 
 /** How long a client waits, and how often it tries. */

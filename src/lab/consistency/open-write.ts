@@ -1,7 +1,7 @@
 import type { Instruction } from '../api.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { encodeInSession, type SessionPlace } from '../../core/session/client.ts';
-import { payloadDigest } from '../../trace/digest.ts';
+import { payloadDigest } from '../../trace/events/digest.ts';
 
 /** One attempt of a client at one member. Times are milliseconds by the clock of the history. */
 export interface Try {

@@ -1,11 +1,11 @@
 import * as Comlink from 'comlink';
 import type { TestReport, TestRunOptions, Tabraft } from '../api.ts';
-import type { HistoryEvent } from '../../check/history.ts';
+import type { HistoryEvent } from '../../check/history/history.ts';
 import type { ClusterPort, MemberAction } from './cluster.ts';
 import type { TestResult } from './runner.ts';
 import type { TestOptions } from './test-run.ts';
 import { findTest, RULE_PREFIX, TESTS } from './tests/catalog.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../page-time.ts';
 import type { TestView } from '../view.ts';
 import type { TestListener, TestWorkerApi } from './test-contract.ts';

@@ -1,7 +1,7 @@
 import type { TestReport } from '../api.ts';
-import { operationsOf, type HistoryEvent } from '../../check/history.ts';
+import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
-import { createRandom } from '../../core/random.ts';
+import { createRandom } from '../../core/common/random.ts';
 import type { OpenWrite } from './open-write.ts';
 import {
   Cancelled,

@@ -1,7 +1,7 @@
 import type { FaultRule, TestFigure, WriteResult } from '../api.ts';
-import type { HistoryEvent } from '../../check/history.ts';
-import { nextInteger, type Random } from '../../core/random.ts';
-import { messageOf } from '../../core/error-text.ts';
+import type { HistoryEvent } from '../../check/history/history.ts';
+import { nextInteger, type Random } from '../../core/common/random.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { Undo } from '../../faults/kinds.ts';
 import { presetRules } from '../../faults/presets.ts';
 import { Client, type Patience } from './client.ts';

@@ -1,7 +1,11 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { TRACE_INVARIANTS, type EventReference, type TraceVerdict } from '../../check/trace-invariants.ts';
-import { countOf, runOf } from '../../trace/event.ts';
+import {
+  TRACE_INVARIANTS,
+  type EventReference,
+  type TraceVerdict,
+} from '../../check/traces/trace-invariants.ts';
+import { countOf, runOf } from '../../trace/events/event.ts';
 import { controls } from '../common/controls.ts';
 import { formatTime } from '../common/texts/format.ts';
 import { icon } from '../common/icons.ts';

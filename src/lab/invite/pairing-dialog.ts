@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import type { Entered, ShownCode } from '../../cluster/extend.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { OpenPairing } from '../view.ts';
 import { ActionEvent } from '../common/action.ts';
 import './code-scanner.ts';

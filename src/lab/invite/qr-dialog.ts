@@ -1,6 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { controls } from '../common/controls.ts';
 import { largeDialog } from '../common/dialog-styles.ts';
 import { icon } from '../common/icons.ts';

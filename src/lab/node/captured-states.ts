@@ -1,4 +1,4 @@
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { StatesPage } from './contract.ts';
 
 /** One page of a large state takes some milliseconds, so the node does its other work in between. */

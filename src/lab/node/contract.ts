@@ -1,9 +1,9 @@
 import type { PageConfig } from '../../config/schema.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import type { NodeApi, NodeStatus } from '../../node/contract.ts';
-import type { Consistency, Failure, SessionResult, WriteResult } from '../../runtime/results.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import type { TracePage } from '../../trace/log.ts';
+import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
+import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
+import type { TraceEvent } from '../../trace/events/event.ts';
+import type { TracePage } from '../../trace/log/log.ts';
 import type { LiveRole } from './live-role.ts';
 import type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 

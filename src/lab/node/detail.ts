@@ -1,5 +1,5 @@
 import type { Found } from '../../core/abd/register.ts';
-import type { MemberId } from '../../core/ids.ts';
+import type { MemberId } from '../../core/common/ids.ts';
 import { electorates, findMember } from '../../core/raft/configuration.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';

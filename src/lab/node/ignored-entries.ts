@@ -1,4 +1,4 @@
-import { DecodeError } from '../../core/bytes.ts';
+import { DecodeError } from '../../core/common/bytes.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope, uncompressedLength } from '../../core/session/envelope.ts';
 

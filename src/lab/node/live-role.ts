@@ -1,4 +1,4 @@
-import type { Role } from '../../node/contract.ts';
+import type { Role } from '../../node/contract/contract.ts';
 
 /** What nodes say of themselves to all pages. Earlier releases do not know observers, so these call themselves learners. */
 export type LiveRole = Exclude<Role, 'observer'>;

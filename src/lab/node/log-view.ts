@@ -1,6 +1,6 @@
 import type { LogEntryView } from '../api.ts';
 import { decodeEpochCommand } from '../../core/abd/epochs.ts';
-import { DecodeError } from '../../core/bytes.ts';
+import { DecodeError } from '../../core/common/bytes.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';
 import type { Entry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope } from '../../core/session/envelope.ts';

@@ -1,6 +1,6 @@
-import type { MemberId } from '../../core/ids.ts';
-import type { DriverEvent } from '../../runtime/driver.ts';
-import type { NodeNotice } from '../../node/contract.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { DriverEvent } from '../../runtime/driver/driver.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
 
 /** Describes an event for the person at the page. Null: only traces record it. */
 export function describeEvent(

@@ -1,4 +1,4 @@
-import type { MemberId } from '../../core/ids.ts';
+import type { MemberId } from '../../core/common/ids.ts';
 import type { FaultCount } from '../../faults/proxy.ts';
 import { ACT_OF } from '../../instruments/proxy-acts.ts';
 import type { LinkTraffic } from '../api.ts';

@@ -1,22 +1,22 @@
 import { expose } from 'comlink';
 import type { PageConfig } from '../../config/schema.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
-import type { Identity } from '../../node/stores.ts';
-import { after, wallClock } from '../../runtime/clock.ts';
-import { whyNoPrivateFiles } from '../../storage/private-files.ts';
-import type { TracePage } from '../../trace/log.ts';
-import { deleteStoredTrace, openOpfsTrace } from '../../trace/opfs-store.ts';
-import { countRun, deleteRunCount } from '../../trace/run-counter.ts';
-import { sample } from '../../trace/sample.ts';
-import { MemoryTrace, type TraceStore } from '../../trace/store.ts';
-import { Tracer } from '../../trace/tracer.ts';
+import type { Identity } from '../../node/platform/stores.ts';
+import { after, wallClock } from '../../base/clock.ts';
+import { whyNoPrivateFiles } from '../../storage/common/private-files.ts';
+import type { TracePage } from '../../trace/log/log.ts';
+import { deleteStoredTrace, openOpfsTrace } from '../../trace/log/opfs-store.ts';
+import { countRun, deleteRunCount } from '../../trace/log/run-counter.ts';
+import { sample } from '../../trace/events/sample.ts';
+import { MemoryTrace, type TraceStore } from '../../trace/log/store.ts';
+import { Tracer } from '../../trace/log/tracer.ts';
 import type { KnownContent, LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
 import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
-import { BROWSER_WORKER } from '../../node/browser-platform.ts';
+import { BROWSER_WORKER } from '../../node/platform/browser-platform.ts';
 
 /** The lab's kind of node, with a trace beside its storage. */
 class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {

@@ -1,5 +1,5 @@
 import type { PageConfig } from '../../config/schema.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { loadConfig } from '../load-config.ts';
 import type { OfflineView } from '../view.ts';
 import { buildCache, pageCache, type KeepResponse, type KeepRequest } from './contract.ts';

@@ -1,4 +1,4 @@
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { Builds } from './builds.ts';
 import { buildIn, type KeepResponse } from './contract.ts';
 import { ask, patienceMs, within } from './server.ts';

@@ -1,7 +1,7 @@
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import './announcer.ts';
 import { styles } from './app-styles.ts';
 import '../diagram/cluster.ts';

@@ -1,6 +1,6 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { TestRunOptions } from '../api.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { PageController } from '../view.ts';
 import { isAsked, type Action, type Command } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';

@@ -1,10 +1,10 @@
 import { ClusterError } from '../../cluster/index.ts';
 import type { PageConfig } from '../../config/schema.ts';
-import type { OperationResponse, OperationCall } from '../../node/contract.ts';
+import type { OperationResponse, OperationCall } from '../../node/contract/contract.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import type { Act } from '../../sim/steered/script.ts';
-import { formatEvent } from '../../trace/event.ts';
-import { EVER, exportRange } from '../../trace/export.ts';
+import { formatEvent } from '../../trace/events/event.ts';
+import { EVER, exportRange } from '../../trace/merging/export.ts';
 import type { Instruction, LogEntryView, NodeAction, Tabraft } from '../api.ts';
 import { createOperations, type OperationDeps } from '../api/operations.ts';
 import { describeEntry } from '../node/log-view.ts';

@@ -1,5 +1,5 @@
 import { applyUrlOverrides, parseConfig, type PageConfig } from '../../config/schema.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { linkOf } from '../../sim/steered/link.ts';
 import { MAX_TEXT_BYTES, type Setup } from '../../sim/steered/script.ts';

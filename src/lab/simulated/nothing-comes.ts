@@ -1,5 +1,5 @@
 import type { Milestone } from '../../sim/steered/steered-run.ts';
-import type { World } from '../../sim/world.ts';
+import type { World } from '../../sim/world/world.ts';
 import * as text from './texts/player.ts';
 
 /** Says that the milestone does not come soon, and what would bring it about in this state. */

@@ -1,11 +1,11 @@
-import type { OperationResponse } from '../../node/contract.ts';
-import { findMutant } from '../../sim/mutants.ts';
+import type { OperationResponse } from '../../node/contract/contract.ts';
+import { findMutant } from '../../sim/mutants/catalog.ts';
 import type { Done } from '../../sim/steered/actor.ts';
 import { scriptIn } from '../../sim/steered/link.ts';
 import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../sim/steered/script.ts';
 import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
 import { Timeline } from '../../sim/steered/timeline.ts';
-import { nextTask } from '../../storage/tasks.ts';
+import { nextTask } from '../../storage/common/tasks.ts';
 import type { SimulatedView } from './contract.ts';
 import { whyNothingComes } from './nothing-comes.ts';
 import * as text from './texts/player.ts';

@@ -1,4 +1,4 @@
-import { judgeHistory } from '../../sim/judge.ts';
+import { judgeHistory } from '../../sim/invariants/judge.ts';
 import { SteeredRun } from '../../sim/steered/steered-run.ts';
 import type { Transit } from '../diagram/stage/flights.ts';
 import { WorldView } from '../simulated/world-view.ts';

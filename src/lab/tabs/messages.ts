@@ -6,7 +6,7 @@ import type { LinkTraffic, NodeAction } from '../api.ts';
 import type { BriefEntry, LogSummary, NodeDetail } from '../node/contract.ts';
 import type { LiveRole } from '../node/live-role.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../node/shorten.ts';
-import { MAX_TIME_MS } from '../../trace/fields.ts';
+import { MAX_TIME_MS } from '../../trace/events/fields.ts';
 import { ROUNDS_AT_REST } from './pace.ts';
 import { SIGHTS } from './visibility.ts';
 

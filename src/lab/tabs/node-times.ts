@@ -1,8 +1,8 @@
-import type { MemberId } from '../../core/ids.ts';
-import { CommonTime } from '../../trace/common-time.ts';
-import { countOf, runOf, type TraceEvent } from '../../trace/event.ts';
-import { Lead } from '../../trace/clock-offset.ts';
-import type { Offset } from '../../trace/offsets.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { CommonTime } from '../../trace/merging/common-time.ts';
+import { countOf, runOf, type TraceEvent } from '../../trace/events/event.ts';
+import { Lead } from '../../trace/merging/clock-offset.ts';
+import type { Offset } from '../../trace/merging/offsets.ts';
 
 /** Pages of earlier releases do not tell their node's time. But a node with others records something this often. */
 const SILENCE_MS = 1000;

@@ -1,5 +1,5 @@
 import type { LinkCounters, LinkTraffic, NodeAction } from '../api.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';
 import { RollCall } from './roll-call.ts';

@@ -1,7 +1,7 @@
-import type { MemberId } from '../../core/ids.ts';
-import { parseTrace } from '../../trace/lines.ts';
-import type { Operation } from '../../check/history.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { parseTrace } from '../../trace/events/lines.ts';
+import type { Operation } from '../../check/history/history.ts';
+import type { TraceEvent } from '../../trace/events/event.ts';
 import { storyOf } from '../../trace/story/story.ts';
 import type { Story, Telling } from '../../trace/story/telling.ts';
 import { storyOfTries } from '../../trace/story/tried-story.ts';

@@ -1,5 +1,5 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { SHOWN_CHARACTERS } from '../common/texts/format.ts';
 import { hasEnded, type PageController } from '../view.ts';

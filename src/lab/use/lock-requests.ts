@@ -1,6 +1,6 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { Tabraft } from '../api.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { PageController } from '../view.ts';
 
 /** The shortest time between two looks at the locks while entries are applied. */

@@ -1,7 +1,7 @@
 import { ClusterError } from '../../cluster/extend.ts';
 import type { Written } from '../../cluster/index.ts';
 import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { Story } from '../../trace/story/telling.ts';
 import { transientIsolation } from '../tabs/transient-rules.ts';
 import { onlyMembers } from './texts/operation-records.ts';

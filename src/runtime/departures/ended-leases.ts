@@ -3,9 +3,9 @@ import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
 import type { SessionMachine } from '../../core/session/machine.ts';
-import type { Clock } from '../clock.ts';
-import { LEASE_TTL_MS } from '../lease.ts';
-import type { Request } from '../session.ts';
+import type { Clock } from '../../base/clock.ts';
+import { LEASE_TTL_MS } from '../session/lease.ts';
+import type { Request } from '../session/session.ts';
 
 /** The maximum number of leases to release early. Further leases expire by themselves. */
 const MAX_LEASES = 256;

@@ -1,9 +1,9 @@
-import type { MemberId } from '../../core/ids.ts';
+import type { MemberId } from '../../core/common/ids.ts';
 import type { Member } from '../../core/raft/log-entry.ts';
 import { allMembers, electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
 import { nextStep, wantedVoters } from './placement.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
-import { sleep } from '../clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
 
 const POLL_MS = 10;

@@ -1,4 +1,4 @@
-import type { MemberId } from '../../core/ids.ts';
+import type { MemberId } from '../../core/common/ids.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { ConfigurationChange, LeaderOperation } from '../../core/raft/message.ts';
 

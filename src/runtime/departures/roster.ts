@@ -1,6 +1,6 @@
-import type { MemberId } from '../../core/ids.ts';
+import type { MemberId } from '../../core/common/ids.ts';
 import type { DepartureIntent } from './placement.ts';
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../../base/clock.ts';
 
 /** What a tab announces about itself and its browser. */
 export interface Presence {

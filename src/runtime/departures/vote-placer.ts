@@ -1,5 +1,5 @@
-import type { MemberId } from '../../core/ids.ts';
-import { VOTING_VERSION } from '../../core/cluster-version.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { VOTING_VERSION } from '../../core/common/cluster-version.ts';
 import { versionOf } from '../../core/raft/cluster-versions.ts';
 import type { Member } from '../../core/raft/log-entry.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
@@ -8,9 +8,9 @@ import { nextStep, wantedVoters, type Placed } from './placement.ts';
 import { configurationInForce, type Leadership, type Raft } from '../../core/raft/state.ts';
 import { isCaughtUp, silentTicks } from '../../core/raft/server-placement.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
-import type { Clock } from '../clock.ts';
-import type { Pinger } from '../pinger.ts';
-import type { Request } from '../session.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Pinger } from '../round-trips/pinger.ts';
+import type { Request } from '../session/session.ts';
 import type { Roster } from './roster.ts';
 
 /** A voter that has been silent for this long gives its vote to a learner. */

@@ -1,8 +1,8 @@
-import type { Recorder } from '../../check/recorder.ts';
+import type { Recorder } from '../../check/history/recorder.ts';
 import type { LockMode } from '../../core/kv/lock-mode.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
-import type { AssembledParts } from '../assembled-parts.ts';
-import type { Process } from '../scheduler.ts';
+import type { AssembledParts } from '../common/assembled-parts.ts';
+import type { Process } from '../common/scheduler.ts';
 import { STOLEN, Tokens } from '../workload/tokens.ts';
 
 /** A node believes that it holds a lock. */

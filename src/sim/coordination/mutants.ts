@@ -1,10 +1,10 @@
-import type { Reader } from '../../core/bytes.ts';
+import type { Reader } from '../../core/common/bytes.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
-import type { LockRules } from '../../runtime/held-locks.ts';
-import { resultOf } from '../../runtime/session.ts';
-import type { AssembledParts } from '../assembled-parts.ts';
+import type { LockRules } from '../../runtime/calls/held-locks.ts';
+import { resultOf } from '../../runtime/session/session.ts';
+import type { AssembledParts } from '../common/assembled-parts.ts';
 
 /** A mutant of locks, sessions or watches. */
 export interface CoordinationMutant {

@@ -1,12 +1,12 @@
 import { OperationCalls, SharedData, TEXT } from '../../cluster/extend.ts';
 import { ClusterError, type ErrorCode, type Shared } from '../../cluster/index.ts';
 import { APP_DEFAULTS } from '../../config/node-config.ts';
-import { NodeOperations } from '../../node/node-operations.ts';
-import { serveOperations } from '../../node/operation-port.ts';
-import type { AssembledParts } from '../assembled-parts.ts';
-import { createChannel } from '../tabs/platform/port.ts';
-import { Thread } from '../tabs/platform/thread.ts';
-import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
+import { NodeOperations } from '../../node/operations/node-operations.ts';
+import { serveOperations } from '../../node/operations/operation-port.ts';
+import type { AssembledParts } from '../common/assembled-parts.ts';
+import { createChannel } from '../platform/device/port.ts';
+import { Thread } from '../platform/device/thread.ts';
+import type { VirtualTime } from '../platform/device/virtual-time.ts';
 
 /** A page for one run of a simulated node. It freezes and ends with the node, and its ports have no delay. */
 export class NodePage extends Thread {

@@ -1,5 +1,5 @@
-import type { Answer, Asked, Recorder } from '../../check/recorder.ts';
-import type { RequestedChange } from '../../check/store/request.ts';
+import type { Answer, Asked, Recorder } from '../../check/history/recorder.ts';
+import type { RequestedChange } from '../../check/history/store-request.ts';
 import { ClusterError, type Change, type Shared, type Transaction } from '../../cluster/index.ts';
 import type { NodePage } from './page.ts';
 

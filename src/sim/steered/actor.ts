@@ -4,11 +4,11 @@ import { patienceTicks } from '../../core/raft/pace.ts';
 import { ownKind } from '../../core/raft/state.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import type { OperationResponse } from '../../node/contract.ts';
-import { NodeOperations } from '../../node/node-operations.ts';
-import type { Failure } from '../../runtime/results.ts';
-import type { SimNode } from '../node.ts';
-import { nameOf, type World } from '../world.ts';
+import type { OperationResponse } from '../../node/contract/contract.ts';
+import { NodeOperations } from '../../node/operations/node-operations.ts';
+import type { Failure } from '../../base/results.ts';
+import type { SimNode } from '../nodes/node.ts';
+import { nameOf, type World } from '../world/world.ts';
 import type { Act } from './script.ts';
 
 /** The extra delay of a message that a person has delayed. */

@@ -1,6 +1,6 @@
-import type { RegisterEvent } from '../../check/history.ts';
-import type { OperationResponse } from '../../node/contract.ts';
-import type { Process } from '../scheduler.ts';
+import type { RegisterEvent } from '../../check/history/history.ts';
+import type { OperationResponse } from '../../node/contract/contract.ts';
+import type { Process } from '../common/scheduler.ts';
 import type { Done } from './actor.ts';
 import type { Act } from './script.ts';
 

@@ -1,7 +1,7 @@
 import { withActions, type ActionScope } from '../../actions/index.ts';
 import { SEAM, type Seam } from '../../cluster/extend.ts';
 import { ClusterError, type Cluster } from '../../cluster/index.ts';
-import { drawOne } from '../../core/random.ts';
+import { drawOne } from '../../core/common/random.ts';
 import type { App } from './app.ts';
 import type { Ledger, Run } from './ledger.ts';
 import { COUNTER, decide, NOTES, readIn, SEATS, type Deed } from './rules.ts';

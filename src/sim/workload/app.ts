@@ -1,7 +1,7 @@
 import { ClusterError, type Shared } from '../../cluster/index.ts';
-import { nextFraction } from '../../core/random.ts';
-import type { Thread } from '../tabs/platform/thread.ts';
-import type { Span } from '../tabs/platform/virtual-time.ts';
+import { nextFraction } from '../../core/common/random.ts';
+import type { Thread } from '../platform/device/thread.ts';
+import type { Span } from '../platform/device/virtual-time.ts';
 import type { Referee } from './referee.ts';
 
 /** The documented codes that a valid call can end with, among tabs of one release. */

@@ -1,6 +1,6 @@
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Item } from '../../core/kv/item.ts';
-import { createState, type Replica } from '../../node/replica.ts';
+import { createState, type Replica } from '../../node/replica/replica.ts';
 
 /** The keys and the lock queues after one log entry. */
 export interface Version {

@@ -1,9 +1,9 @@
-import { TraceHash } from '../../trace/hash.ts';
-import type { Violation } from '../invariants.ts';
-import type { Mutant } from '../mutants.ts';
-import type { RunResult } from '../result.ts';
+import { TraceHash } from '../../trace/events/hash.ts';
+import type { Violation } from '../invariants/invariants.ts';
+import type { Mutant } from '../mutants/catalog.ts';
+import type { RunResult } from '../invariants/result.ts';
 import { Oracle } from './oracle.ts';
-import type { VirtualTime } from '../tabs/platform/virtual-time.ts';
+import type { VirtualTime } from '../platform/device/virtual-time.ts';
 
 /** The guarantees of docs/library.md, docs/library-reference.md and docs/actions.md. */
 export const INVARIANTS = {

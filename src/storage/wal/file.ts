@@ -1,4 +1,4 @@
-import { storageError } from '../errors.ts';
+import { storageError } from '../common/errors.ts';
 import type { FilePlace } from './live.ts';
 import type { Source } from './format.ts';
 

@@ -1,15 +1,15 @@
-import { concatenate } from '../../core/bytes.ts';
+import { concatenate } from '../../core/common/bytes.ts';
 import type { StoredRegisters } from '../../core/abd/register.ts';
-import { FIRST_CLUSTER_VERSION } from '../../core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { storedVersion } from '../../core/raft/cluster-versions.ts';
 import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
-import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../errors.ts';
-import { checkBatch } from '../extent.ts';
-import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../chunks.ts';
-import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../storage.ts';
-import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '../stored.ts';
-import { writeAll } from '../private-files.ts';
+import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../common/errors.ts';
+import { checkBatch } from '../common/extent.ts';
+import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../common/chunks.ts';
+import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../common/storage.ts';
+import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '../common/stored.ts';
+import { writeAll } from '../common/private-files.ts';
 import { FileReader, readExactly, type LogFile } from './file.ts';
 import {
   encodeHead,

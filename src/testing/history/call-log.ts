@@ -1,5 +1,5 @@
-import { EXECUTOR_KEY } from '../../actions/protocol.ts';
-import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract.ts';
+import { EXECUTOR_KEY } from '../../actions/common/protocol.ts';
+import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract/contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */
 export interface Moment {

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../check/history.ts';
+import type { HistoryEvent } from '../../check/history/history.ts';
 import type { Moment } from './call-log.ts';
 import type { TimedOperation } from './operations.ts';
 

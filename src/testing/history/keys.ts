@@ -1,6 +1,6 @@
 import { isWithin, type KeyRange } from '../../core/kv/range.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
-import type { InitialItem } from '../contract.ts';
+import type { InitialItem } from '../contract/contract.ts';
 import type { RecordedCall } from './call-log.ts';
 
 /** What the calls of one cluster say about its keys. The checker's model needs this for ranges, prefixes and JSON. */

@@ -1,12 +1,12 @@
-import type { HistoryEvent } from '../../check/history.ts';
-import type { Answer, Asked } from '../../check/recorder.ts';
-import type { Condition, RequestedChange, Transaction } from '../../check/store/request.ts';
+import type { HistoryEvent } from '../../check/history/history.ts';
+import type { Answer, Asked } from '../../check/history/recorder.ts';
+import type { Condition, RequestedChange, Transaction } from '../../check/history/store-request.ts';
 import { originalName } from '../../cluster/extend.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { boundsOfPrefix, isWithin, type KeyRange } from '../../core/kv/range.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
-import type { ItemView } from '../../node/item-view.ts';
-import type { Call, InitialItem } from '../contract.ts';
+import type { ItemView } from '../../node/contract/item-view.ts';
+import type { Call, InitialItem } from '../contract/contract.ts';
 import type { Moment, RecordedCall } from './call-log.ts';
 import type { KnownKeys } from './keys.ts';
 

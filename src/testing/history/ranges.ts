@@ -1,6 +1,6 @@
 import { isWithin } from '../../core/kv/range.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
-import type { InitialItem } from '../contract.ts';
+import type { InitialItem } from '../contract/contract.ts';
 import type { RecordedCall } from './call-log.ts';
 import type { KnownKeys } from './keys.ts';
 

@@ -1,5 +1,5 @@
 import { explanationOf } from '../../check/explain.ts';
-import { operationsOf, type HistoryEvent } from '../../check/history.ts';
+import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import type { CallLog } from './call-log.ts';
 import { eventsOf } from './events.ts';

@@ -9,7 +9,7 @@ import {
   type OpeningStatus,
   type TabAction,
   type Uplink,
-} from '../contract.ts';
+} from '../contract/contract.ts';
 import { DirectBlocks } from './direct-blocks.ts';
 import { PageFaults } from './page-faults.ts';
 import { recordCalls, recordReads, type BeginCall } from './record-calls.ts';

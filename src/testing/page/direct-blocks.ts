@@ -1,5 +1,5 @@
 import type { PageMesh, Platform } from '../../cluster/extend.ts';
-import { NO_FAULTS, type DirectBlock, type FaultView, type Uplink } from '../contract.ts';
+import { NO_FAULTS, type DirectBlock, type FaultView, type Uplink } from '../contract/contract.ts';
 
 /** Tells the meshes of one page, those of its stand-ins included, which direct paths the test has blocked. */
 export class DirectBlocks {

@@ -1,14 +1,14 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { boundsOfPrefix } from '../../core/kv/range.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
-import { mixSeed } from '../../core/random.ts';
+import { mixSeed } from '../../core/common/random.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { APP_NODE, type AppKind } from '../../node/app-node.ts';
-import { itemView } from '../../node/item-view.ts';
-import { NetworkedReplica } from '../../node/networked-replica.ts';
-import type { Replica } from '../../node/replica.ts';
+import { itemView } from '../../node/contract/item-view.ts';
+import { NetworkedReplica } from '../../node/network/networked-replica.ts';
+import type { Replica } from '../../node/replica/replica.ts';
 import type { HostedParts } from '../../node/worker-main.ts';
-import { Tracer } from '../../trace/tracer.ts';
+import { Tracer } from '../../trace/log/tracer.ts';
 import {
   NO_FAULTS,
   type FaultView,
@@ -16,7 +16,7 @@ import {
   type NodeAction,
   type NodeControl,
   type Uplink,
-} from '../contract.ts';
+} from '../contract/contract.ts';
 
 /** An app's node with the lab's fault proxy and trace. One object serves one worker. */
 export class TestedNode implements NodeControl {

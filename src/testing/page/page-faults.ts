@@ -1,10 +1,10 @@
-import { REQUEST, RESPONSE } from '../../actions/protocol.ts';
+import { REQUEST, RESPONSE } from '../../actions/common/protocol.ts';
 import type { TopicMessage, Topics } from '../../cluster/extend.ts';
-import type { MemberId } from '../../core/ids.ts';
+import type { MemberId } from '../../core/common/ids.ts';
 import { MessageProxy } from '../../faults/proxy.ts';
 import type { FaultRule } from '../../faults/rule.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { NO_FAULTS, PAGE_MESSAGES, type FaultView } from '../contract.ts';
+import type { Clock } from '../../base/clock.ts';
+import { NO_FAULTS, PAGE_MESSAGES, type FaultView } from '../contract/contract.ts';
 
 const MAX_KEPT_MESSAGES = 10_000;
 

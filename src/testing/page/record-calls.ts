@@ -1,7 +1,7 @@
 import { EXECUTOR_KEY, type SharedData } from '../../cluster/extend.ts';
 import type { Lock, LockOptions } from '../../cluster/index.ts';
-import type { WriteResult } from '../../runtime/results.ts';
-import type { Answer, Call } from '../contract.ts';
+import type { WriteResult } from '../../base/results.ts';
+import type { Answer, Call } from '../contract/contract.ts';
 
 /** Reports a call, and returns the functions that report its end. */
 export type BeginCall = (call: Call) => { answer(response: Answer): void; release(): void };

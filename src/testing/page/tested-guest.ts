@@ -1,6 +1,6 @@
 import { SEAM, type GuestData } from '../../cluster/extend.ts';
 import type { Guest, GuestOptions } from '../../cluster/guest.ts';
-import { DIGEST, type OpeningStatus } from '../contract.ts';
+import { DIGEST, type OpeningStatus } from '../contract/contract.ts';
 
 /** A guest that a page under test has opened. */
 export class TestedGuest {

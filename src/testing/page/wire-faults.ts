@@ -1,8 +1,8 @@
 import type { GuestNetwork, Wire } from '../../cluster/extend.ts';
-import { createRandom, mixSeed, type Random } from '../../core/random.ts';
+import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
 import { judge } from '../../faults/rules.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract.ts';
+import type { Clock } from '../../base/clock.ts';
+import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract/contract.ts';
 
 /** A text that was dropped or held tries again after this time, as on any reliable connection. */
 const RETRY_MS = 200;

@@ -1,4 +1,4 @@
-import type { AgentCalls, NodeControl, Registration, Report } from '../contract.ts';
+import type { AgentCalls, NodeControl, Registration, Report } from '../contract/contract.ts';
 
 /** The names and messages by which the test, its pages and their workers find each other. */
 

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import type { TestInfo } from '@playwright/test';
-import { formatHistory } from '../../check/history.ts';
+import { formatHistory } from '../../check/history/history.ts';
 import { renderHtml } from '../../check/visualize.ts';
 import type { Pages } from './pages.ts';
 

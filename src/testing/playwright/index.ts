@@ -12,4 +12,4 @@ export const test: TabraftTest = createTest(() => ({ page: beside('page.js'), wo
 export { expect } from '@playwright/test';
 export type { TabraftTest } from './fixtures.ts';
 export type * from './types.ts';
-export type * from '../types.ts';
+export type * from '../contract/types.ts';

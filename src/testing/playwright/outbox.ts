@@ -1,4 +1,4 @@
-import type { Report } from '../contract.ts';
+import type { Report } from '../contract/contract.ts';
 
 /**
  * Sends a page's reports to the test. The browser drops the reports of a page that is being unloaded. So a write goes

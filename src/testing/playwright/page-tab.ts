@@ -1,6 +1,6 @@
 import type { Frame, Page } from '@playwright/test';
-import type { AgentCalls, Uplink } from '../contract.ts';
-import type { Session, SessionTab } from '../session.ts';
+import type { AgentCalls, Uplink } from '../contract/contract.ts';
+import type { Session, SessionTab } from '../conductor/session.ts';
 import { AGENT, type Bridge, type PageMessage } from './bridge.ts';
 
 /** Playwright's error when the document of a call is gone. The next document registers itself. */

@@ -1,6 +1,6 @@
 import type { Browser, BrowserContext, Page } from '@playwright/test';
-import { checkOptions, Conductor, countOf } from '../conductor.ts';
-import { Session } from '../session.ts';
+import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
+import { Session } from '../conductor/session.ts';
 import { BINDING, WORKER_PATH, type PageMessage } from './bridge.ts';
 import { digestOf } from './digest.ts';
 import { PageTab } from './page-tab.ts';

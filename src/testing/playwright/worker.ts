@@ -1,8 +1,8 @@
 import { expose } from 'comlink';
-import { BROWSER_WORKER } from '../../node/browser-platform.ts';
+import { BROWSER_WORKER } from '../../node/platform/browser-platform.ts';
 import { WorkerMain } from '../../node/worker-main.ts';
-import { wallClock } from '../../runtime/clock.ts';
-import type { Registration } from '../contract.ts';
+import { wallClock } from '../../base/clock.ts';
+import type { Registration } from '../contract/contract.ts';
 import { TestedNode } from '../page/node.ts';
 import type { WorkerCalls, WorkerMessage } from './bridge.ts';
 

@@ -1,5 +1,5 @@
-import type { SimBrowser } from '../../sim/tabs/platform/browser.ts';
-import type { Session } from '../session.ts';
+import type { SimBrowser } from '../../sim/platform/device/browser.ts';
+import type { Session } from '../conductor/session.ts';
 import type { SimulatedTab } from './tab.ts';
 import type { TabOptions, TestBrowser } from './types.ts';
 

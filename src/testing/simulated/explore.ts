@@ -1,7 +1,7 @@
 import { env } from 'node:process';
-import { messageOf } from '../../core/error-text.ts';
-import { checkOptions, countOf } from '../conductor.ts';
-import type { Milliseconds } from '../types.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { checkOptions, countOf } from '../conductor/conductor.ts';
+import type { Milliseconds } from '../contract/types.ts';
 import { runSeed, type SeedRun } from './run-seed.ts';
 import { shrink } from './shrink.ts';
 import type { Explored, ExploreOptions, Scenario } from './types.ts';

@@ -1,11 +1,11 @@
 import type { AppSetup, TestHook } from '../../cluster/extend.ts';
 import { ClusterError, type Cluster, type ClusterOptions } from '../../cluster/index.ts';
 import type { AppKind } from '../../node/app-node.ts';
-import type { SimBrowser } from '../../sim/tabs/platform/browser.ts';
-import type { TabNetwork } from '../../sim/tabs/platform/network.ts';
-import { SimTab } from '../../sim/tabs/platform/tab.ts';
-import type { Thread } from '../../sim/tabs/platform/thread.ts';
-import type { NodeControl, Uplink } from '../contract.ts';
+import type { SimBrowser } from '../../sim/platform/device/browser.ts';
+import type { TabNetwork } from '../../sim/platform/network.ts';
+import { SimTab } from '../../sim/platform/tab.ts';
+import type { Thread } from '../../sim/platform/device/thread.ts';
+import type { NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent, type OpenedTab } from '../page/agent.ts';
 import { TestedNode } from '../page/node.ts';
 import { isUpkeep } from '../page/record-calls.ts';

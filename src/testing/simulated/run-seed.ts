@@ -1,5 +1,5 @@
-import { mixSeed } from '../../core/random.ts';
-import type { TabNemesis } from '../nemesis.ts';
+import { mixSeed } from '../../core/common/random.ts';
+import type { TabNemesis } from '../conductor/nemesis.ts';
 import { SimulatedNetwork } from './network.ts';
 import { showRecorded, timelineOf, type ShownCall } from './timeline.ts';
 import type { ExploreOptions, Scenario } from './types.ts';

@@ -1,5 +1,5 @@
 import * as timers from 'node:timers';
-import type { VirtualTime } from '../../sim/tabs/platform/virtual-time.ts';
+import type { VirtualTime } from '../../sim/platform/device/virtual-time.ts';
 
 /** Taken now, because a test may fake the timers later, and jsdom has none. */
 export const { setImmediate: nextTask } = timers;

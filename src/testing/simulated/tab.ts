@@ -2,7 +2,7 @@ import { TEST_HOOK, type TestHook } from '../../cluster/extend.ts';
 import { openGuest } from '../../cluster/guest.ts';
 import * as library from '../../cluster/index.ts';
 import type { Undo } from '../../faults/kinds.ts';
-import type { Session, SessionTab } from '../session.ts';
+import type { Session, SessionTab } from '../conductor/session.ts';
 import type { InstrumentedTab } from './instrumented-tab.ts';
 import type { TestBrowser, TestTab } from './types.ts';
 

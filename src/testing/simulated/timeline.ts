@@ -1,9 +1,9 @@
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
-import type { Answer, Call } from '../contract.ts';
+import type { Answer, Call } from '../contract/contract.ts';
 import { isOfExecutor, type RecordedCall } from '../history/call-log.ts';
-import type { NemesisRecord } from '../nemesis.ts';
+import type { NemesisRecord } from '../conductor/nemesis.ts';
 
 const SHOWN_CALLS = 20;
 const MAX_CHARS = 100;

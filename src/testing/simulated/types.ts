@@ -11,7 +11,7 @@ import type {
   openCluster,
   Schemas,
 } from '../../cluster/index.ts';
-import type { Faults, Milliseconds, NemesisFault, Repeated } from '../types.ts';
+import type { Faults, Milliseconds, NemesisFault, Repeated } from '../contract/types.ts';
 
 export interface NetworkOptions {
   /** Decides all delays, ids and random faults. Absent: 1. */

@@ -1,4 +1,4 @@
-import type { DeviceClock } from '../../runtime/clock.ts';
+import type { DeviceClock } from '../../base/clock.ts';
 
 /** Above the ids of real timers, which `clearTimeout` still gets. */
 const FIRST_ID = 2 ** 40;

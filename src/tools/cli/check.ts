@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import type { Operation, ParsedHistory } from '../../check/history.ts';
+import type { Operation, ParsedHistory } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { describeOperation } from '../../check/describe.ts';
 import { explanationOf } from '../../check/explain.ts';
-import { foreignOperation, isModelName, MODELS, type ModelName } from '../../check/models.ts';
-import { HistoryReader } from '../../check/read-history.ts';
+import { foreignOperation, isModelName, MODELS, type ModelName } from '../../check/history/models.ts';
+import { HistoryReader } from '../../check/formats/read-history.ts';
 import { renderHtml } from '../../check/visualize.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readChunks } from './read-text.ts';

@@ -1,12 +1,12 @@
-import { TraceInvariants, type TraceVerdict } from '../../check/trace-invariants.ts';
-import type { MemberId } from '../../core/ids.ts';
-import { CommonTime } from '../../trace/common-time.ts';
-import { Names } from '../../trace/describe.ts';
-import { runOf, type TraceEvent } from '../../trace/event.ts';
-import { indented, textTime, type TraceFormat } from '../../trace/formats.ts';
-import { Gaps, type Gap } from '../../trace/gaps.ts';
-import { joinStreams, mergeByCausality } from '../../trace/merge.ts';
-import { ClockOffsets, type Offset } from '../../trace/offsets.ts';
+import { TraceInvariants, type TraceVerdict } from '../../check/traces/trace-invariants.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { CommonTime } from '../../trace/merging/common-time.ts';
+import { Names } from '../../trace/events/describe.ts';
+import { runOf, type TraceEvent } from '../../trace/events/event.ts';
+import { indented, textTime, type TraceFormat } from '../../trace/merging/formats.ts';
+import { Gaps, type Gap } from '../../trace/events/gaps.ts';
+import { joinStreams, mergeByCausality } from '../../trace/merging/merge.ts';
+import { ClockOffsets, type Offset } from '../../trace/merging/offsets.ts';
 import {
   readEvents,
   readMessages,

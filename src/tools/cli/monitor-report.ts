@@ -1,6 +1,10 @@
-import { TRACE_INVARIANTS, type EventReference, type TraceVerdict } from '../../check/trace-invariants.ts';
-import { countOf, runOf } from '../../trace/event.ts';
-import { textTime } from '../../trace/formats.ts';
+import {
+  TRACE_INVARIANTS,
+  type EventReference,
+  type TraceVerdict,
+} from '../../check/traces/trace-invariants.ts';
+import { countOf, runOf } from '../../trace/events/event.ts';
+import { textTime } from '../../trace/merging/formats.ts';
 import type { MonitorReport } from './merge-files.ts';
 import { plural } from './plural.ts';
 

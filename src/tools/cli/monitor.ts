@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../core/error-text.ts';
-import { TRACE_FORMATS, traceFormat } from '../../trace/formats.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { TRACE_FORMATS, traceFormat } from '../../trace/merging/formats.ts';
 import { HOME } from './home/checkout.ts';
 import { mergeFiles, type MergeOutput, type MonitorReport } from './merge-files.ts';
 import { describeReport } from './monitor-report.ts';

@@ -1,12 +1,17 @@
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { jsonError } from '../../text/json.ts';
 import { LineSplitter } from '../../text/lines.ts';
-import { countOf, runOf, RUN_LENGTH } from '../../trace/event.ts';
-import { toJson } from '../../trace/plain.ts';
-import type { RecordedRest } from '../../trace/recording.ts';
-import { parseRecording, Replay, type ParsedRecording, type ReplayedStep } from '../../trace/replay.ts';
-import { describeState, describeStep } from '../../trace/replay-text.ts';
+import { countOf, runOf, RUN_LENGTH } from '../../trace/events/event.ts';
+import { toJson } from '../../trace/recording/plain.ts';
+import type { RecordedRest } from '../../trace/recording/recording.ts';
+import {
+  parseRecording,
+  Replay,
+  type ParsedRecording,
+  type ReplayedStep,
+} from '../../trace/recording/replay.ts';
+import { describeState, describeStep } from '../../trace/recording/replay-text.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../../sim/mutants.ts';
+import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../../sim/mutants/catalog.ts';
 import { run } from '../../sim/run.ts';
-import { ALGORITHMS, isOfTabs, type Algorithm, type Fault } from '../../sim/schedule.ts';
+import { ALGORITHMS, isOfTabs, type Algorithm, type Fault } from '../../sim/common/schedule.ts';
 import {
   algorithmOf,
   MIN_SEEDS_FOR_FULL_COVERAGE,
@@ -14,12 +14,12 @@ import {
   type SweepResult,
 } from '../../sim/sweep.ts';
 import { linkOf } from '../../sim/steered/link.ts';
-import { SimTraces } from '../../sim/traces.ts';
-import { nameOf } from '../../sim/world.ts';
+import { SimTraces } from '../../sim/common/traces.ts';
+import { nameOf } from '../../sim/world/world.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/invariants/result.ts';
 import { plural } from './plural.ts';
 
 const USAGE = usageOf(

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { MemberId } from '../../core/ids.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { TraceEvent } from '../../trace/events/event.ts';
 import { INVALID, INVALID_REASON } from '../../text/decode.ts';
 import { jsonError } from '../../text/json.ts';
-import { parseEvent } from '../../trace/lines.ts';
+import { parseEvent } from '../../trace/events/lines.ts';
 import { readLines } from './read-text.ts';
 
 const MESSAGE = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z) (\S+) (.*)$/;

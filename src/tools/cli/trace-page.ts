@@ -1,5 +1,5 @@
-import { formatEvent } from '../../trace/event.ts';
-import type { TraceFormat } from '../../trace/formats.ts';
+import { formatEvent } from '../../trace/events/event.ts';
+import type { TraceFormat } from '../../trace/merging/formats.ts';
 import { HOME } from './home/checkout.ts';
 
 /** A browser can hold and draw this many events without trouble. */

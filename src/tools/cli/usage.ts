@@ -1,5 +1,5 @@
 import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { HOME } from './home/checkout.ts';
 
 export { UsageError };

@@ -5,7 +5,7 @@ import type { ConsoleMessage, Page } from 'playwright';
 import type { FaultRule, LinkCounters, NodeAction, Status, Tabraft } from '../../lab/api.ts';
 import type { ClusterPort, MemberAction } from '../../lab/consistency/cluster.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../lab/consistency/endpoint.ts';
-import { messageOf } from '../../core/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
 
 declare global {

@@ -1,5 +1,5 @@
-import type { MemberId } from '../../core/ids.ts';
-import type { TraceEvent } from '../event.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { TraceEvent } from '../events/event.ts';
 import { listOf, type EventOf, type Telling } from './telling.ts';
 
 /** An entry that a leader has stored. */

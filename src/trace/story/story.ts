@@ -1,7 +1,7 @@
-import type { MemberId } from '../../core/ids.ts';
-import { NOOP_DIGEST } from '../digest.ts';
-import type { TraceEvent } from '../event.ts';
-import type { Span } from '../export.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { NOOP_DIGEST } from '../events/digest.ts';
+import type { TraceEvent } from '../events/event.ts';
+import type { Span } from '../merging/export.ts';
 import { entryIn, fateOf, type Stored } from './entry-fate.ts';
 import { SLACK_MS, type EventOf, type Story, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';

@@ -1,5 +1,5 @@
-import type { MemberId } from '../../core/ids.ts';
-import type { TraceEvent } from '../event.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { TraceEvent } from '../events/event.ts';
 import { entryIn, fateOf, type Fate, type Stored } from './entry-fate.ts';
 import { isResultOf } from './story.ts';
 import { listOf, type Story, type Telling } from './telling.ts';

@@ -1,6 +1,6 @@
-import type { MemberId } from '../../core/ids.ts';
-import type { TraceEvent } from '../event.ts';
-import type { Span } from '../export.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { TraceEvent } from '../events/event.ts';
+import type { Span } from '../merging/export.ts';
 import { SLACK_MS, type Telling } from './telling.ts';
 
 /** Explains why the node could not work. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { build, type Plugin } from 'vite';
-import type { Algorithm } from '../../../src/sim/schedule.ts';
+import type { Algorithm } from '../../../src/sim/common/schedule.ts';
 import { ROOT } from './fixtures.ts';
 
 const RULES = join(ROOT, 'src/instruments/rules.ts');

@@ -4,7 +4,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { join } from 'node:path';
 import { chromium, type BrowserContext } from '@playwright/test';
 import sirv from 'sirv';
-import { certificateFor, type Certificate } from '../../../signaling/certificate.ts';
+import { certificateFor, type Certificate } from '../../../signaling/site/certificate.ts';
 import { startServer } from '../../../signaling/http.ts';
 import { ROOT, test as base } from './fixtures.ts';
 import { LAUNCH } from './launch.ts';

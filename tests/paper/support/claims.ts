@@ -1,4 +1,4 @@
-import type { MemberId } from '../../../src/core/ids.ts';
+import type { MemberId } from '../../../src/core/common/ids.ts';
 import type { RaftOptions } from '../../../src/core/raft/interface.ts';
 import type { Configuration, Entry, Payload } from '../../../src/core/raft/log-entry.ts';
 import type {

@@ -1,5 +1,5 @@
-import { unreachable } from '../../../src/core/assert.ts';
-import type { MemberId } from '../../../src/core/ids.ts';
+import { unreachable } from '../../../src/core/common/assert.ts';
+import type { MemberId } from '../../../src/core/common/ids.ts';
 import { electorates } from '../../../src/core/raft/configuration.ts';
 import type { Configuration, Entry, Payload } from '../../../src/core/raft/log-entry.ts';
 import type {

@@ -1,4 +1,4 @@
-import { unreachable } from '../../../src/core/assert.ts';
+import { unreachable } from '../../../src/core/common/assert.ts';
 import type { Effect, Input, RaftEvent } from '../../../src/core/raft/interface.ts';
 import type { Progress } from '../../../src/core/raft/progress.ts';
 import { isPaused } from '../../../src/core/raft/progress.ts';

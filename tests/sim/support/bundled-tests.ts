@@ -1,9 +1,10 @@
 import { rename } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import type { Plugin } from 'vite';
 
+const TESTS = join(import.meta.dirname, '../..');
 /** Vitest leaves the files in `node_modules` to Node. */
 const BUNDLES = join(import.meta.dirname, '../../../node_modules/.cache/tabraft');
 
@@ -16,7 +17,7 @@ export const bundledTests: Plugin = {
   enforce: 'pre',
   async load(id) {
     if (!id.endsWith('.test.ts')) return null;
-    const file = join(BUNDLES, `${basename(id, '.ts')}.mjs`);
+    const file = join(BUNDLES, `${relative(TESTS, id).replaceAll(/\W/g, '-')}.mjs`);
     const own = `${file}.${process.pid}`;
     const { metafile } = await build({
       metafile: true,

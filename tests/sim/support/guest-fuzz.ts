@@ -1,7 +1,13 @@
 import { DOOR_KEY, GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
-import { RECEIPTS } from '../../../src/cluster/action-protocol.ts';
+import { RECEIPTS } from '../../../src/cluster/seam/action-protocol.ts';
 import { MAX_WIRE_CHARS } from '../../../src/cluster/extend.ts';
-import { createRandom, drawOne, nextFraction, nextInteger, type Random } from '../../../src/core/random.ts';
+import {
+  createRandom,
+  drawOne,
+  nextFraction,
+  nextInteger,
+  type Random,
+} from '../../../src/core/common/random.ts';
 
 const KEYS = [
   'open/a',

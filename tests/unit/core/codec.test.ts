@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { InvariantViolation } from '../../../src/core/assert.ts';
-import { DecodeError, Writer } from '../../../src/core/bytes.ts';
+import { InvariantViolation } from '../../../src/core/common/assert.ts';
+import { DecodeError, Writer } from '../../../src/core/common/bytes.ts';
 import { MESSAGE_TYPES, type Message, type MessageType } from '../../../src/core/message.ts';
 import { decodeEntries, encodeEntries, isUnknown } from '../../../src/core/raft/entry-codec.ts';
 import type { Entry, Member, Payload } from '../../../src/core/raft/log-entry.ts';
@@ -11,7 +11,7 @@ import {
   type LeaderOperation,
   type OperationResult,
 } from '../../../src/core/raft/message.ts';
-import type { MemberId } from '../../../src/core/ids.ts';
+import type { MemberId } from '../../../src/core/common/ids.ts';
 import { decodeMessage, encodeMessage } from '../../../src/core/message-codec.ts';
 import { MemberLink } from '../../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../../src/transport/stamps.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { APP_DEFAULTS, type NodeConfig } from '../../../src/config/node-config.ts';
-import type { NodeReport, NodeStatus } from '../../../src/node/contract.ts';
-import type { WorkerPlatform } from '../../../src/node/platform.ts';
-import type { SpaceDeps } from '../../../src/node/space.ts';
-import type { StoreHandlers } from '../../../src/node/stores.ts';
+import type { NodeReport, NodeStatus } from '../../../src/node/contract/contract.ts';
+import type { WorkerPlatform } from '../../../src/node/platform/platform.ts';
+import type { SpaceDeps } from '../../../src/node/space/space.ts';
+import type { StoreHandlers } from '../../../src/node/platform/stores.ts';
 import {
   statusKeyOf,
   WorkerMain,
@@ -11,7 +11,7 @@ import {
   type HostedReplica,
 } from '../../../src/node/worker-main.ts';
 import { MemoryStorage } from '../../../src/storage/memory.ts';
-import { StorageError } from '../../../src/storage/storage.ts';
+import { StorageError } from '../../../src/storage/common/storage.ts';
 import { id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { nodeStatus } from '../../support/node-status.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readStartOptions } from '../../../scripts/start-options.mjs';
-import { reachOf, urlOf } from '../../../signaling/addresses.ts';
+import { reachOf, urlOf } from '../../../signaling/site/addresses.ts';
 import { runSource } from '../../e2e/support/command.ts';
 
 const DEFAULTS = {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
-import { certificateFor } from '../../../signaling/certificate.ts';
+import { certificateFor } from '../../../signaling/site/certificate.ts';
 import {
   type RunningServer,
   type ServerOptions,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Answer, Call } from '../../../src/testing/contract.ts';
+import type { Answer, Call } from '../../../src/testing/contract/contract.ts';
 import { CallLog } from '../../../src/testing/history/call-log.ts';
 import { checkHistories, problemOf } from '../../../src/testing/history/verdict.ts';
 

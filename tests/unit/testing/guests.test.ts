@@ -1,7 +1,7 @@
 import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import { openGuest } from '../../../src/cluster/guest.ts';
-import { Session } from '../../../src/cluster/guests/host/session.ts';
+import { Session } from '../../../src/cluster/guests/server/session/guest-session.ts';
 import { createTestNetwork, explore, type TestNetwork } from '../../../src/testing/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };

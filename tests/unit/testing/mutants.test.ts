@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ClusterLocks } from '../../../src/cluster/data/locks.ts';
-import { SharedData } from '../../../src/cluster/data/shared-data.ts';
+import { ClusterLocks } from '../../../src/cluster/data/locks/locks.ts';
+import { SharedData } from '../../../src/cluster/data/writes/shared-data.ts';
 import type { Cluster } from '../../../src/cluster/index.ts';
 import { createTestNetwork } from '../../../src/testing/index.ts';
 

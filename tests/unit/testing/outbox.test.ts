@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Call, Report } from '../../../src/testing/contract.ts';
+import type { Call, Report } from '../../../src/testing/contract/contract.ts';
 import { Outbox } from '../../../src/testing/playwright/outbox.ts';
 
 const reportOf = (call: Call): Report => ({ type: 'call', id: 1, cluster: 'c', atMs: 0, call });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Instruction } from '../../../src/core/kv/instruction.ts';
-import type { Answer } from '../../../src/testing/contract.ts';
+import type { Answer } from '../../../src/testing/contract/contract.ts';
 import { CallLog } from '../../../src/testing/history/call-log.ts';
 import { checkHistories, problemOf } from '../../../src/testing/history/verdict.ts';
 

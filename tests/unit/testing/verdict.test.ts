@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Instruction } from '../../../src/core/kv/instruction.ts';
 import { boundsOfPrefix, type KeyRange } from '../../../src/core/kv/range.ts';
-import type { ItemView } from '../../../src/node/item-view.ts';
-import type { Answer, Call, InitialItem } from '../../../src/testing/contract.ts';
+import type { ItemView } from '../../../src/node/contract/item-view.ts';
+import type { Answer, Call, InitialItem } from '../../../src/testing/contract/contract.ts';
 import { CallLog, hasSucceeded } from '../../../src/testing/history/call-log.ts';
 import { checkHistories, problemOf, type CheckedHistory } from '../../../src/testing/history/verdict.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createRandom, nextInteger } from '../../../src/core/random.ts';
+import { createRandom, nextInteger } from '../../../src/core/common/random.ts';
 import { decodeText, INVALID, TextFileDecoder } from '../../../src/text/decode.ts';
 import { parseJson } from '../../../src/text/json.ts';
 import { LineSplitter } from '../../../src/text/lines.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecodeError } from '../../../src/core/bytes.ts';
+import { DecodeError } from '../../../src/core/common/bytes.ts';
 import { Assembler, FRAME_VERSIONS } from '../../../src/transport/framing.ts';
 import { MAX_FRAME_BYTES } from '../../../src/transport/link.ts';
 import { framesOf, helloFrame } from '../../support/frames.ts';

@@ -1,23 +1,23 @@
-import { createCallerSeam, SEAM, type CallerSeam } from '../../caller-seam.ts';
-import { Channels, type Message } from '../../channels.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import { createLiveView } from '../../data/live.ts';
-import type { ReadDeps } from '../../data/readable-data.ts';
-import { nextChange } from '../../next-change.ts';
-import type { Platform } from '../../platform.ts';
-import { SharedClock } from '../../shared-clock.ts';
-import type { PeerTopics } from '../../topics.ts';
-import type * as T from '../../types.ts';
-import { tabOf, type Grant } from '../grants.ts';
+import { createCallerSeam, SEAM, type CallerSeam } from '../../seam/caller-seam.ts';
+import { Channels, type Message } from '../../topics/channels.ts';
+import { ClusterError } from '../../api/cluster-error.ts';
+import { createLiveView } from '../../data/reads/live.ts';
+import type { ReadDeps } from '../../data/reads/readable-data.ts';
+import { nextChange } from '../../status/next-change.ts';
+import type { Platform } from '../../supervisor/platform.ts';
+import { SharedClock } from '../../topics/shared-clock.ts';
+import type { PeerTopics } from '../../topics/topics.ts';
+import type * as T from '../../api/types.ts';
+import { tabOf, type Grant } from '../protocol/grants.ts';
 import type { HostSearch } from '../network/network.ts';
-import { GUEST_PROTOCOL, type MemberMessage } from '../protocol.ts';
-import { Permit } from '../rights.ts';
-import type { Guest, GuestStatus } from '../types.ts';
+import { GUEST_PROTOCOL, type MemberMessage } from '../protocol/messages.ts';
+import { Permit } from '../protocol/rights.ts';
+import type { Guest, GuestStatus } from '../../api/guest-types.ts';
 import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
 import { GuestPresence } from './guest-presence.ts';
 import { phaseOf, REVOKED } from './guest-status.ts';
-import { Heard } from './heard.ts';
+import { Heard } from './duplicate-filter.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: Pick<Platform, 'clock' | 'createSecret' | 'onPageEvent'>;

@@ -1,7 +1,7 @@
-import type { DeviceClock } from '../../../runtime/clock.ts';
-import { Line, TICK_MS } from '../line.ts';
+import type { DeviceClock } from '../../../base/clock.ts';
+import { Line, TICK_MS } from '../protocol/message-stream.ts';
 import type { Host, HostSearch } from '../network/network.ts';
-import type { GuestRequest, MemberMessage, Refusal } from '../protocol.ts';
+import type { GuestRequest, MemberMessage, Refusal } from '../protocol/messages.ts';
 
 /** A further member is dialled if the last one has not responded within this time. */
 const STAGGER_MS = 1500;

@@ -1,14 +1,14 @@
 import type { KeyRange } from '../../../core/kv/range.ts';
-import type { WatchResponse } from '../../../node/contract.ts';
-import type { ItemView } from '../../../node/item-view.ts';
-import { closed, ClusterError } from '../../cluster-error.ts';
-import { consistencyOf, timeoutOf } from '../../data/call-options.ts';
-import { ReadableData, type ReadDeps } from '../../data/readable-data.ts';
-import type { ReaderPort, Watch } from '../../data/watch.ts';
-import type { ReadOptions } from '../../types.ts';
-import { MAX_WATCHES, type GuestRequest, type MemberMessage, type RequestOf } from '../protocol.ts';
-import { keyScopeOf, type Permit } from '../rights.ts';
-import type { GuestStatus } from '../types.ts';
+import type { WatchResponse } from '../../../node/contract/contract.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import { closed, ClusterError } from '../../api/cluster-error.ts';
+import { consistencyOf, timeoutOf } from '../../data/calls/call-options.ts';
+import { ReadableData, type ReadDeps } from '../../data/reads/readable-data.ts';
+import type { ReaderPort, Watch } from '../../data/reads/watch.ts';
+import type { ReadOptions } from '../../api/types.ts';
+import { MAX_WATCHES, type GuestRequest, type MemberMessage, type RequestOf } from '../protocol/messages.ts';
+import { keyScopeOf, type Permit } from '../protocol/rights.ts';
+import type { GuestStatus } from '../../api/guest-types.ts';
 
 type Result = Extract<MemberMessage, { type: 'result' }>;
 type Call = Omit<RequestOf<'read'>, 'id'> | Omit<RequestOf<'presence'>, 'id'>;

@@ -1,13 +1,13 @@
-import { sleep } from '../../../runtime/clock.ts';
-import { checkKey, checkValue } from '../../../runtime/text-checks.ts';
-import { MAX_NAME_BYTES } from '../../channels.ts';
-import { invalid } from '../../cluster-error.ts';
-import { check } from '../../data/call-options.ts';
-import { instructionsOfChange } from '../../data/instructions.ts';
-import type { Write } from '../../data/layer.ts';
-import { createLiveView } from '../../data/live.ts';
-import type { LiveView, Presence } from '../../types.ts';
-import { MAX_PRESENCE_BYTES } from '../protocol.ts';
+import { sleep } from '../../../base/clock.ts';
+import { checkKey, checkValue } from '../../../base/text-checks.ts';
+import { MAX_NAME_BYTES } from '../../topics/channels.ts';
+import { invalid } from '../../api/cluster-error.ts';
+import { check } from '../../data/calls/call-options.ts';
+import { instructionsOfChange } from '../../data/writes/instructions.ts';
+import type { Write } from '../../data/transactions/layer.ts';
+import { createLiveView } from '../../data/reads/live.ts';
+import type { LiveView, Presence } from '../../api/types.ts';
+import { MAX_PRESENCE_BYTES } from '../protocol/messages.ts';
 import type { GuestData } from './guest-data.ts';
 
 /** A guest writes its entry at most this often. */

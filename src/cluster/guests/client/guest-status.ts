@@ -1,6 +1,6 @@
-import { WAIT_MESSAGES, type WaitCause } from '../../long-waits.ts';
-import type { Refusal } from '../protocol.ts';
-import type { GuestStatus } from '../types.ts';
+import { WAIT_MESSAGES, type WaitCause } from '../../status/long-waits.ts';
+import type { Refusal } from '../protocol/messages.ts';
+import type { GuestStatus } from '../../api/guest-types.ts';
 import type { Dialer } from './dialer.ts';
 
 /** A guest may take this long to find a member. Until then, users need not be told. */

@@ -1,6 +1,6 @@
-import { usesTurn } from '../../mesh/ice-report.ts';
-import type { IceServers } from '../../mesh/ice-servers.ts';
-import type { Web } from '../../web.ts';
+import { usesTurn } from '../../net/ice-report.ts';
+import type { IceServers } from '../../net/ice-servers.ts';
+import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
 
 /** One description, and the candidates of a device with many interfaces. Each makes the browser send packets. */

@@ -1,5 +1,5 @@
-import type { Web } from '../../web.ts';
-import { createDoor, digest } from './door.ts';
+import type { Web } from '../../net/web.ts';
+import { createDoor, digest } from './guest-keys.ts';
 import { listen } from './listen.ts';
 import type { GuestNetwork } from './network.ts';
 import { search } from './search.ts';

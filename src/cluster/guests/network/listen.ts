@@ -1,13 +1,13 @@
-import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
-import type { IceServers } from '../../mesh/ice-servers.ts';
-import type { Web } from '../../web.ts';
+import { HOST_PREFIX } from '../../../../signaling/protocol/messages.ts';
+import type { IceServers } from '../../net/ice-servers.ts';
+import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
-import { checkX25519, createKeyPair, keyPairOf, prologueOf, roomKeyOf, roomOf } from './door.ts';
+import { checkX25519, createKeyPair, keyPairOf, prologueOf, roomKeyOf, roomOf } from './guest-keys.ts';
 import type { Door, GuestNetworkOptions, Wire } from './network.ts';
 import { respond, type Bytes, type KeyPair } from './noise.ts';
 import { Offers, Payload, SecureWire, sendPayload, type Route } from './secure-wire.ts';
-import { Station } from './station.ts';
-import { Turns } from './turns.ts';
+import { Station } from './wire-router.ts';
+import { Turns } from './job-limiter.ts';
 
 /** The least time between two handshakes of one peer. */
 const HANDSHAKE_PAUSE_MS = 1000;

@@ -1,6 +1,6 @@
-import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
-import { sleep } from '../../../runtime/clock.ts';
-import type { Web } from '../../web.ts';
+import { HOST_PREFIX } from '../../../../signaling/protocol/messages.ts';
+import { sleep } from '../../../base/clock.ts';
+import type { Web } from '../../net/web.ts';
 import type { Carrier, CarrierHandlers } from './carrier.ts';
 import type { Bytes } from './noise.ts';
 

@@ -1,5 +1,5 @@
 import type { NetworkOptions } from '../../supervisor/node-handle.ts';
-import type { PathKind } from '../../mesh/path.ts';
+import type { PathKind } from '../../net/path.ts';
 
 /** How guests reach members (docs/decisions/0064). */
 export interface GuestNetwork {

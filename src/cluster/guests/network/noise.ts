@@ -1,4 +1,4 @@
-import { concatenate } from '../../../core/bytes.ts';
+import { concatenate } from '../../../core/common/bytes.ts';
 
 /**
  * Noise_NK_25519_AESGCM_SHA256 (The Noise Protocol Framework, revision 34) on WebCrypto. The initiator knows the

@@ -1,9 +1,9 @@
-import type { Web } from '../../web.ts';
-import { createKeyPair, prologueOf, publicKeyOf, roomOf } from './door.ts';
+import type { Web } from '../../net/web.ts';
+import { createKeyPair, prologueOf, publicKeyOf, roomOf } from './guest-keys.ts';
 import type { GuestNetworkOptions, HostSearch } from './network.ts';
 import { initiate, type Bytes } from './noise.ts';
 import { Offers, Payload, SecureWire, sendPayload } from './secure-wire.ts';
-import { Station } from './station.ts';
+import { Station } from './wire-router.ts';
 
 /** The guest's half of the network. */
 export function search(

@@ -1,7 +1,7 @@
-import { concatenate } from '../../../core/bytes.ts';
-import type { IceServers } from '../../mesh/ice-servers.ts';
-import type { PathKind } from '../../mesh/path.ts';
-import type { Web } from '../../web.ts';
+import { concatenate } from '../../../core/common/bytes.ts';
+import type { IceServers } from '../../net/ice-servers.ts';
+import type { PathKind } from '../../net/path.ts';
+import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES, type Carrier } from './carrier.ts';
 import { DirectPath } from './direct-path.ts';
 import { MAX_WIRE_CHARS, type Wire } from './network.ts';

@@ -1,11 +1,11 @@
-import { HOST_PREFIX } from '../../../../signaling/protocol.ts';
-import { fromBase64Url, toBase64Url } from '../../../runtime/base64url.ts';
-import { SignalingClient, type SignalingOptions } from '../../mesh/signaling-client.ts';
-import type { Web } from '../../web.ts';
+import { HOST_PREFIX } from '../../../../signaling/protocol/messages.ts';
+import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
+import { SignalingClient, type SignalingOptions } from '../../net/signaling-client.ts';
+import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES, type Carrier, type CarrierHandlers } from './carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
 import type { Bytes } from './noise.ts';
-import { Turns } from './turns.ts';
+import { Turns } from './job-limiter.ts';
 
 /** Below the server's default limits for text messages. It closes a connection that exceeds them. */
 const TEXT_RATE = { atOnce: 1, perSecond: 40, burst: 400 };

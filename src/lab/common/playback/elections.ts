@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../../trace/event.ts';
-import { firstAt } from '../../../trace/first-at.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
+import { firstAt } from '../../../trace/merging/first-at.ts';
 import type { Span } from '../../view.ts';
 
 /** What belongs to an election before its winner is known, and after it (milliseconds). */

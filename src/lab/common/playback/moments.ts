@@ -1,6 +1,6 @@
 import type { FaultRule, MemberStatus } from '../../api.ts';
 import type { LiveRole } from '../../node/live-role.ts';
-import { firstAt } from '../../../trace/first-at.ts';
+import { firstAt } from '../../../trace/merging/first-at.ts';
 import type { FirstRoles, LaneRole } from '../../inspect/timeline/model.ts';
 import type { LiveNode, PageView, Picture } from '../../view.ts';
 

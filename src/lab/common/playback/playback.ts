@@ -1,5 +1,5 @@
 import { pageTime } from '../../page-time.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
 import { flightsAt, type Flight, type InFlight } from '../../diagram/stage/flights.ts';
 import type { Span } from '../../view.ts';
 

@@ -1,5 +1,5 @@
 import type { Entry, KeyChange } from '../../../cluster/index.ts';
-import { nextInteger } from '../../../core/random.ts';
+import { nextInteger } from '../../../core/common/random.ts';
 import type { Caller } from './caller.ts';
 
 const ACCOUNTS = 4;

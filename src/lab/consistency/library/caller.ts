@@ -1,6 +1,6 @@
-import type { HistoryEvent } from '../../../check/history.ts';
-import { Recorder, type Asked } from '../../../check/recorder.ts';
-import type { Transaction } from '../../../check/store/request.ts';
+import type { HistoryEvent } from '../../../check/history/history.ts';
+import { Recorder, type Asked } from '../../../check/history/recorder.ts';
+import type { Transaction } from '../../../check/history/store-request.ts';
 import type { TransactionResult } from '../../../cluster/index.ts';
 import type { TestRun } from '../test-run.ts';
 import type { AgentCalls } from './agent.ts';

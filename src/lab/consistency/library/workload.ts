@@ -1,5 +1,5 @@
-import type { HistoryEvent } from '../../../check/history.ts';
-import { nextFraction, nextInteger } from '../../../core/random.ts';
+import type { HistoryEvent } from '../../../check/history/history.ts';
+import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import type { TestRun } from '../test-run.ts';
 import { Bank, describeChanges } from './bank.ts';
 import { Caller } from './caller.ts';

@@ -1,4 +1,4 @@
-import { nextFraction, nextInteger } from '../../../core/random.ts';
+import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../faults/nemesis.ts';
 import type { Client } from '../client.ts';
 import { LibraryWorkload } from '../library/workload.ts';

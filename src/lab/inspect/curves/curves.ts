@@ -1,6 +1,6 @@
 import { LitElement, css, html, unsafeCSS } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { messageOf } from '../../../core/error-text.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
 import { controls } from '../../common/controls.ts';
 import { formatTime } from '../../common/texts/format.ts';
 import { InSight } from '../../common/in-sight.ts';

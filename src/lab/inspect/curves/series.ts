@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/event.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
 import type { LiveNode, LiveView } from '../../view.ts';
 
 /** The time that the curves show, in seconds. */

@@ -1,7 +1,7 @@
 import { LitElement, css, html, type TemplateResult } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { LogEntryView } from '../../api.ts';
-import { messageOf } from '../../../core/error-text.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
 import { controls } from '../../common/controls.ts';
 import { label } from '../../common/label.ts';
 import { momentAt } from '../../common/playback/moment-at.ts';

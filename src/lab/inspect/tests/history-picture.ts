@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing, unsafeCSS, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import type { Operation } from '../../../check/history.ts';
+import type { Operation } from '../../../check/history/history.ts';
 import type { CheckResult, KeyResult } from '../../../check/linearizability.ts';
 import { drawKey, ordersOf, PICTURE_STYLE } from '../../../check/picture.ts';
 import type { Story } from '../../../trace/story/telling.ts';

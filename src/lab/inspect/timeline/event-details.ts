@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
-import { describeTraceEvent, type NameOf } from '../../../trace/describe.ts';
-import { countOf, runOf, type TraceEvent } from '../../../trace/event.ts';
+import { describeTraceEvent, type NameOf } from '../../../trace/events/describe.ts';
+import { countOf, runOf, type TraceEvent } from '../../../trace/events/event.ts';
 import { storyOfResult } from '../../../trace/story/story.ts';
 import type { Story } from '../../../trace/story/telling.ts';
 import './event-entry.ts';

@@ -1,4 +1,4 @@
-import type { EventKind, TraceEvent } from '../../../trace/event.ts';
+import type { EventKind, TraceEvent } from '../../../trace/events/event.ts';
 import { flightKind } from '../../diagram/stage/flights.ts';
 
 /** The subjects of events. The reader can leave each out of the picture. */

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/event.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
 import { groupOf, type Group } from './groups.ts';
 import type { Span } from '../../api.ts';
 import * as text from '../texts/timeline/model.ts';

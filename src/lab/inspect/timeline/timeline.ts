@@ -1,9 +1,9 @@
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import type { Span } from '../../api.ts';
-import { Names } from '../../../trace/describe.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
-import { TRACE_FORMATS, type TraceFormatName } from '../../../trace/formats.ts';
+import { Names } from '../../../trace/events/describe.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
+import { TRACE_FORMATS, type TraceFormatName } from '../../../trace/merging/formats.ts';
 import { controls } from '../../common/controls.ts';
 import { label } from '../../common/label.ts';
 import { Palette } from '../../common/palette.ts';

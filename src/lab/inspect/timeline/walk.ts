@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/event.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
 import { groupOf, LANDMARKS, type Landmark } from './groups.ts';
 import type { Lane } from './model.ts';
 import type { Filter } from './rows.ts';

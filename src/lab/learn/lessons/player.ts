@@ -1,4 +1,4 @@
-import { messageOf } from '../../../core/error-text.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
 import { isOfLesson } from './rule-prefix.ts';
 import type { LessonRun } from './run.ts';
 import type { StageDeps } from './stage.ts';

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../core/error-text.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
 import type { LessonMoment, LessonView, Picture, Span } from '../../view.ts';
 import { NotSeen, Stage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';

@@ -1,7 +1,7 @@
 import type { FaultRule, Failure, Instruction, NodeAction, ReadResult, WriteResult } from '../../api.ts';
 import type { ClusterPort } from '../../consistency/cluster.ts';
-import { messageOf } from '../../../core/error-text.ts';
-import { systemClock, type Clock } from '../../../runtime/clock.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import { systemClock, type Clock } from '../../../base/clock.ts';
 import { timeOf, type FollowCall, type PageView, type Picture } from '../../view.ts';
 import { LESSON_KEY } from '../../common/entry-label.ts';
 import { LESSON_VOTERS } from './catalog.ts';

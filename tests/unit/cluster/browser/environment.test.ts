@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { workerStarter } from '../../../../src/cluster/browser/find-worker.ts';
-import { findMissingNeed } from '../../../../src/cluster/browser/needs.ts';
+import { findMissingNeed } from '../../../../src/cluster/net/needs.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_PAGES } from '../../../../src/cluster/mesh/messages.ts';
+import { MAX_PAGES } from '../../../../src/cluster/mesh/messages/messages.ts';
 import { parseDeparture } from '../../../../src/cluster/supervisor/departure-messages.ts';
 
 const ID = 'a'.repeat(16);

@@ -1,16 +1,16 @@
 import { expose } from 'comlink';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { MeshHandlers } from '../../../../src/cluster/mesh/mesh.ts';
-import type { LinkHost } from '../../../../src/cluster/mesh/remote-context.ts';
-import type { SignalingState } from '../../../../src/cluster/mesh/signaling-client.ts';
-import type { WorkerFailure } from '../../../../src/cluster/platform.ts';
+import type { LinkHost } from '../../../../src/cluster/mesh/remote/remote-context.ts';
+import type { SignalingState } from '../../../../src/cluster/net/signaling-client.ts';
+import type { WorkerFailure } from '../../../../src/cluster/supervisor/platform.ts';
 import {
   NodeHandle,
   type HandleOptions,
   type NodeStop,
 } from '../../../../src/cluster/supervisor/node-handle.ts';
 import { APP_DEFAULTS, type NodeConfig } from '../../../../src/config/node-config.ts';
-import type { LinkCommand, NodeNotice, NodeStatus } from '../../../../src/node/contract.ts';
+import type { LinkCommand, NodeNotice, NodeStatus } from '../../../../src/node/contract/contract.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 

@@ -5,9 +5,9 @@ import {
   type Instruction,
 } from '../../../../src/core/kv/instruction.ts';
 import { OperationCalls } from '../../../../src/cluster/supervisor/operation-calls.ts';
-import type { CallOf, OperationCall, OperationHandlers } from '../../../../src/node/contract.ts';
-import { serveOperations } from '../../../../src/node/operation-port.ts';
-import { systemClock } from '../../../../src/runtime/clock.ts';
+import type { CallOf, OperationCall, OperationHandlers } from '../../../../src/node/contract/contract.ts';
+import { serveOperations } from '../../../../src/node/operations/operation-port.ts';
+import { systemClock } from '../../../../src/base/clock.ts';
 
 const WRITTEN = { outcome: 'ok', index: 7, term: 2 } as const;
 const set = (key: string): Instruction[] => [{ op: 'SET', key, val: 'v' }];

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterCatalog } from '../../../../src/cluster/browser/catalog.ts';
 import { Supervisor, type Supervised } from '../../../../src/cluster/supervisor/supervisor.ts';
-import { deriveKeys, createSecret } from '../../../../src/cluster/mesh/secret.ts';
-import type { BootstrapState } from '../../../../src/node/bootstrap-state.ts';
+import { deriveKeys, createSecret } from '../../../../src/cluster/net/secret.ts';
+import type { BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
 import type { RunOptions } from '../../../../src/cluster/supervisor/node-handle.ts';
-import { deviceClock } from '../../../../src/runtime/clock.ts';
+import { deviceClock } from '../../../../src/base/clock.ts';
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 const APP = 'seats';

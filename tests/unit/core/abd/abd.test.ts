@@ -7,7 +7,7 @@ import {
   type EpochCommand,
 } from '../../../../src/core/abd/epochs.ts';
 import { compareTags, NO_REGISTERS } from '../../../../src/core/abd/register.ts';
-import { DecodeError, Reader, Writer } from '../../../../src/core/bytes.ts';
+import { DecodeError, Reader, Writer } from '../../../../src/core/common/bytes.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { RegisterCluster } from '../../../support/register-cluster.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { concatenate, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
+import { concatenate, encoded, Reader, Writer } from '../../../../src/core/common/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { ArrivingItems } from '../../../../src/core/kv/chunks.ts';
-import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { ChunkedRestoring } from '../../../../src/core/session/restoring.ts';
 import { entryAt } from '../../../support/entry-context.ts';

@@ -8,7 +8,7 @@ import {
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { boundsOfPrefix } from '../../../../src/core/kv/range.ts';
 import { decodeResult, type TransactionResult } from '../../../../src/core/kv/transaction.ts';
-import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeInSession } from '../../../../src/core/session/client.ts';
 import { decodeReply, encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { concatenate, encodeText, Writer } from '../../../../src/core/bytes.ts';
-import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { concatenate, encodeText, Writer } from '../../../../src/core/common/bytes.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 import { ItemTable } from '../../../../src/core/kv/item-table.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';

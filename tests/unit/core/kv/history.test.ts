@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { encoded, encodeText, Reader } from '../../../../src/core/bytes.ts';
+import { encoded, encodeText, Reader } from '../../../../src/core/common/bytes.ts';
 import { History, type StoredChange } from '../../../../src/core/kv/history.ts';
 
 const bytesOf = (history: History) => encoded((writer) => history.snapshot(writer));

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { concatenate, DecodeError, encoded, Reader, Writer } from '../../../../src/core/bytes.ts';
+import { concatenate, DecodeError, encoded, Reader, Writer } from '../../../../src/core/common/bytes.ts';
 import { ItemTable, type TableView } from '../../../../src/core/kv/item-table.ts';
 import { entryBytes, type Item } from '../../../../src/core/kv/item.ts';
 import { ArrivingItems, itemChunks } from '../../../../src/core/kv/chunks.ts';

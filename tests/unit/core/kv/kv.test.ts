@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecodeError } from '../../../../src/core/bytes.ts';
+import { DecodeError } from '../../../../src/core/common/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
-import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import {
   checkTransaction,
   decodeTransaction,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { encoded, Reader } from '../../../../src/core/bytes.ts';
+import { encoded, Reader } from '../../../../src/core/common/bytes.ts';
 import { entryBytes } from '../../../../src/core/kv/item.ts';
 import { LockTable, type LockRequest, type LockParameters } from '../../../../src/core/kv/locks.ts';
 import { OwnerIndex } from '../../../../src/core/kv/owner-index.ts';

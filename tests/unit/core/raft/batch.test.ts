@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { DecodeError } from '../../../../src/core/bytes.ts';
-import { OFFER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { DecodeError } from '../../../../src/core/common/bytes.ts';
+import { OFFER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/core/message-codec.ts';
 import { joinReplies, splitReplies } from '../../../../src/core/raft/batch.ts';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Writer } from '../../../../src/core/bytes.ts';
+import { Writer } from '../../../../src/core/common/bytes.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import {
@@ -7,7 +7,7 @@ import {
   FIRST_CLUSTER_VERSION,
   CLUSTER_VERSION,
   NewerVersionError,
-} from '../../../../src/core/cluster-version.ts';
+} from '../../../../src/core/common/cluster-version.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/core/message-codec.ts';
 import { encodeEntries } from '../../../../src/core/raft/entry-codec.ts';
 import { raftImage, raftOf } from '../../../../src/core/raft/image.ts';
@@ -18,9 +18,9 @@ import type { AppendRequest, RaftMessage } from '../../../../src/core/raft/messa
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
-import { NetworkedReplica } from '../../../../src/node/networked-replica.ts';
+import { NetworkedReplica } from '../../../../src/node/network/networked-replica.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
-import { decodeRun } from '../../../../src/storage/stored.ts';
+import { decodeRun } from '../../../../src/storage/common/stored.ts';
 import {
   bytes,
   command,
@@ -30,7 +30,7 @@ import {
   logOf,
   nameOf,
 } from '../../../support/core-cluster.ts';
-import { BROWSER_WORKER } from '../../../../src/node/browser-platform.ts';
+import { BROWSER_WORKER } from '../../../../src/node/platform/browser-platform.ts';
 
 /** Capitals read cluster version 2, the others cluster version 1. All are voters, and A leads. */
 function clusterOf(names: string, overrides = {}): CoreCluster {

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import type { Effect, Input } from '../../../../src/core/raft/interface.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';

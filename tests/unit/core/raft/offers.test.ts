@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { OFFER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { OFFER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import type { Input } from '../../../../src/core/raft/interface.ts';
 import type { Configuration, Entry } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';

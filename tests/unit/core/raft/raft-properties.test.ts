@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { MemberId } from '../../../../src/core/ids.ts';
+import type { MemberId } from '../../../../src/core/common/ids.ts';
 import {
   applyChanges,
   electorates,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { createRandom, nextFraction, nextInteger, type Random } from '../../../../src/core/random.ts';
-import type { RequestId } from '../../../../src/core/ids.ts';
+import { createRandom, nextFraction, nextInteger, type Random } from '../../../../src/core/common/random.ts';
+import type { RequestId } from '../../../../src/core/common/ids.ts';
 import { RULES, type Rules } from '../../../../src/core/raft/rules.ts';
 import { command, CoreCluster } from '../../../support/core-cluster.ts';
 

@@ -8,7 +8,7 @@ import {
   type Instruction,
   type ValueInstruction,
 } from '../../../../src/core/kv/instruction.ts';
-import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { decodeSnapshotMetadata, encodeSnapshotMetadata } from '../../../../src/core/raft/entry-codec.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../../../src/core/raft/log-entry.ts';

@@ -3,7 +3,7 @@ import {
   encodeVersionOnlySnapshot,
   FIRST_CLUSTER_VERSION,
   CLUSTER_VERSION,
-} from '../../../../src/core/cluster-version.ts';
+} from '../../../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
 import { MAX_SNAPSHOT_BYTES, type SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
-import { createState } from '../../../../src/node/replica.ts';
+import { createState } from '../../../../src/node/replica/replica.ts';
 
 /** Applies a command of session 3 with entry 5, which also ends session 2. Returns the revision at each call of the hook. */
 function revisionsAtHook(sequence: number, after: number): number[] {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../../src/core/kv/transaction.ts';
-import { CLUSTER_VERSION } from '../../../../src/core/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import {
   decodeReply,
   encodeEnvelope,
@@ -9,7 +9,7 @@ import {
   type Reply,
 } from '../../../../src/core/session/envelope.ts';
 import { MAX_REPLIES } from '../../../../src/core/session/machine.ts';
-import { createState } from '../../../../src/node/replica.ts';
+import { createState } from '../../../../src/node/replica/replica.ts';
 
 function rig(clusterVersion = CLUSTER_VERSION) {
   const { machine, values } = createState();

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { encoded } from '../../../../src/core/bytes.ts';
+import { encoded } from '../../../../src/core/common/bytes.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { decodeResult } from '../../../../src/core/kv/transaction.ts';
 import { encodeInSession } from '../../../../src/core/session/client.ts';
 import { decodeReply, encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
 import { ChunkedRestoring } from '../../../../src/core/session/restoring.ts';
-import { createState } from '../../../../src/node/replica.ts';
+import { createState } from '../../../../src/node/replica/replica.ts';
 
 describe('the stored reply to a failed condition', () => {
   it.each([

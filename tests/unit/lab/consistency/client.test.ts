@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure, Instruction, LinkCounters, Status } from '../../../../src/lab/api.ts';
-import type { HistoryEvent } from '../../../../src/check/history.ts';
+import type { HistoryEvent } from '../../../../src/check/history/history.ts';
 import { Client } from '../../../../src/lab/consistency/client.ts';
 import type { OpenWrite } from '../../../../src/lab/consistency/open-write.ts';
 import { Cluster, type ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
@@ -8,11 +8,11 @@ import { runTest, type TestResult } from '../../../../src/lab/consistency/runner
 import { TestRun } from '../../../../src/lab/consistency/test-run.ts';
 import { findTest, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
-import { createRandom } from '../../../../src/core/random.ts';
+import { createRandom } from '../../../../src/core/common/random.ts';
 import type { SessionPlace } from '../../../../src/core/session/client.ts';
-import { systemClock } from '../../../../src/runtime/clock.ts';
-import { ClientSessions } from '../../../../src/runtime/client-sessions.ts';
-import { payloadDigest } from '../../../../src/trace/digest.ts';
+import { systemClock } from '../../../../src/base/clock.ts';
+import { ClientSessions } from '../../../../src/runtime/session/client-sessions.ts';
+import { payloadDigest } from '../../../../src/trace/events/digest.ts';
 import { useVirtualTime } from '../../../support/virtual-time.ts';
 
 useVirtualTime();

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { operationsOf } from '../../../../src/check/history.ts';
+import { operationsOf } from '../../../../src/check/history/history.ts';
 import { checkOperations } from '../../../../src/check/linearizability.ts';
 import type { Cluster, Shared } from '../../../../src/cluster/index.ts';
-import { createRandom } from '../../../../src/core/random.ts';
+import { createRandom } from '../../../../src/core/common/random.ts';
 import type { ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
 import { createAgent, type Agent } from '../../../../src/lab/consistency/library/agent.ts';
 import { LibraryWorkload } from '../../../../src/lab/consistency/library/workload.ts';

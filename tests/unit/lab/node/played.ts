@@ -1,6 +1,6 @@
 import { WorldView } from '../../../../src/lab/simulated/world-view.ts';
 import { findNode } from '../../../../src/sim/steered/actor.ts';
-import type { SimNode } from '../../../../src/sim/node.ts';
+import type { SimNode } from '../../../../src/sim/nodes/node.ts';
 import type { Act } from '../../../../src/sim/steered/script.ts';
 import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';
 

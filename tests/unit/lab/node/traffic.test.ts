@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Traffic } from '../../../../src/lab/node/traffic.ts';
-import type { MemberId } from '../../../../src/core/ids.ts';
+import type { MemberId } from '../../../../src/core/common/ids.ts';
 
 const peer = (number: number): MemberId => String(number).padStart(16, '0') as MemberId;
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createRandom, nextInteger } from '../../../../src/core/random.ts';
+import { createRandom, nextInteger } from '../../../../src/core/common/random.ts';
 import { CHALLENGES } from '../../../../src/lab/challenges/catalog.ts';
 import { perform } from '../../../../src/lab/shell/perform.ts';
 import { LESSONS } from '../../../../src/lab/learn/lessons/catalog.ts';
@@ -8,7 +8,7 @@ import { SimulatedController } from '../../../../src/lab/simulated/controller.ts
 import { keep, restore } from '../../../../src/lab/simulated/kept-run.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
 import { SAFETY_RULES } from '../../../../src/lab/simulated/safety-rules.ts';
-import { findMutant } from '../../../../src/sim/mutants.ts';
+import { findMutant } from '../../../../src/sim/mutants/catalog.ts';
 import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../../../src/sim/steered/script.ts';
 import { elected, linkOfNow, opened, responseOf, runFor, runUntil, shownBy } from './support.ts';

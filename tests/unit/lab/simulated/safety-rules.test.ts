@@ -6,7 +6,7 @@ import { CHALLENGES } from '../../../../src/lab/challenges/catalog.ts';
 import { challenges } from '../../../../src/lab/challenges/texts/challenges.ts';
 import { SAFETY_RULES, type SafetyRule } from '../../../../src/lab/simulated/safety-rules.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';
-import { findMutant } from '../../../../src/sim/mutants.ts';
+import { findMutant } from '../../../../src/sim/mutants/catalog.ts';
 import { id } from '../../../support/core-cluster.ts';
 
 type Name = SafetyRule['mutant'];

@@ -5,8 +5,8 @@ import type { KnownContent, LabStatus, Watched } from '../../../../src/lab/node/
 import { detailOf } from '../../../../src/lab/node/detail.ts';
 import { LiveFeed, type LiveDeps } from '../../../../src/lab/tabs/live.ts';
 import { parseLabMessage, type LabMessage } from '../../../../src/lab/tabs/messages.ts';
-import { nameOf } from '../../../../src/sim/world.ts';
-import { sample } from '../../../../src/trace/sample.ts';
+import { nameOf } from '../../../../src/sim/world/world.ts';
+import { sample } from '../../../../src/trace/events/sample.ts';
 import { isolate, Played, write } from '../node/played.ts';
 
 beforeEach(() => {

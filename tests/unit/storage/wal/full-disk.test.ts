@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberId } from '../../../../src/core/ids.ts';
+import type { MemberId } from '../../../../src/core/common/ids.ts';
 import { Log, type LogOptions } from '../../../../src/storage/wal/log.ts';
 import { openLogStorage } from '../../../../src/storage/wal/storage.ts';
-import { fakeFiles, type FakeFile } from '../../../../src/sim/fake-files.ts';
+import { fakeFiles, type FakeFile } from '../../../../src/sim/disk/fake-files.ts';
 import { batch, entries, snapshotAt } from '../../../contracts/storage-suite.ts';
 
 const identity = { clusterId: 'cluster-of-tests', memberId: 'member-A00000000' as MemberId };

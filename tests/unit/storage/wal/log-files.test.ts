@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { concatenate } from '../../../../src/core/bytes.ts';
-import type { MemberId } from '../../../../src/core/ids.ts';
+import { concatenate } from '../../../../src/core/common/bytes.ts';
+import type { MemberId } from '../../../../src/core/common/ids.ts';
 import type { StoredRegisters } from '../../../../src/core/abd/register.ts';
 import { encodeHead, LOG_VERSION, CHUNKED_FORMAT_VERSION } from '../../../../src/storage/wal/format.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import { Log, type LogOptions } from '../../../../src/storage/wal/log.ts';
-import type { StoredState, WriteBatch } from '../../../../src/storage/storage.ts';
+import type { StoredState, WriteBatch } from '../../../../src/storage/common/storage.ts';
 import { batch, entries, snapshotAt } from '../../../contracts/storage-suite.ts';
-import type { FakeFile } from '../../../../src/sim/fake-files.ts';
-import { Countdown, Crash, crashedFiles, fakeFiles } from '../../../../src/sim/fake-files.ts';
+import type { FakeFile } from '../../../../src/sim/disk/fake-files.ts';
+import { Countdown, Crash, crashedFiles, fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
 
 const MEMBER = 'member-A00000000' as MemberId;
 const identity = { clusterId: 'cluster-of-tests', memberId: MEMBER };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceDetail, TraceEvent } from '../../../../src/trace/event.ts';
+import type { TraceDetail, TraceEvent } from '../../../../src/trace/events/event.ts';
 import { storyOf, storyOfResult } from '../../../../src/trace/story/story.ts';
 import type { Story } from '../../../../src/trace/story/telling.ts';
 import { storyOfTries } from '../../../../src/trace/story/tried-story.ts';

@@ -1,5 +1,5 @@
 import type { MessageType } from '../../../../core/message.ts';
-import type { MessageFacts, TraceEvent } from '../../../../trace/event.ts';
+import type { MessageFacts, TraceEvent } from '../../../../trace/events/event.ts';
 import { momentAt } from '../../../common/playback/moment-at.ts';
 import type { Moments } from '../../../common/playback/moments.ts';
 import { cellAt } from '../../../inspect/logs/grid.ts';

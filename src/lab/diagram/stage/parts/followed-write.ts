@@ -1,6 +1,6 @@
 import type { Moment } from '../../../common/playback/moments.ts';
 import { cellAt } from '../../../inspect/logs/grid.ts';
-import type { TraceEvent } from '../../../../trace/event.ts';
+import type { TraceEvent } from '../../../../trace/events/event.ts';
 import type { ClientCall, LiveNode } from '../../../view.ts';
 
 /** How long a message of the write is drawn. */

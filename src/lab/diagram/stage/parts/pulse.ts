@@ -1,5 +1,5 @@
 import type { ReactiveController } from 'lit';
-import type { TraceEvent } from '../../../../trace/event.ts';
+import type { TraceEvent } from '../../../../trace/events/event.ts';
 import { isCalm } from '../../../common/reduced-motion.ts';
 import { edgeOf } from '../places.ts';
 import type { StageHost } from './host.ts';

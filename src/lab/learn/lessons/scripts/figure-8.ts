@@ -1,4 +1,4 @@
-import { toBase64Url } from '../../../../runtime/base64url.ts';
+import { toBase64Url } from '../../../../base/base64url.ts';
 import type { LessonRun } from '../run.ts';
 import { actorIn, heldBetween, leaderIn, termAt, uncommitted, type Actor, type Scene } from '../scene.ts';
 import { NotSeen, type Stage } from '../stage.ts';

@@ -9,7 +9,7 @@ import {
   prologueOf,
   publicKeyOf,
   roomOf,
-} from '../../../../../src/cluster/guests/network/door.ts';
+} from '../../../../../src/cluster/guests/network/guest-keys.ts';
 import { MAX_STRANGERS } from '../../../../../src/cluster/guests/network/listen.ts';
 import {
   ADDRESS_LENGTH,
@@ -19,7 +19,7 @@ import {
 } from '../../../../../src/cluster/guests/network/network.ts';
 import { initiate } from '../../../../../src/cluster/guests/network/noise.ts';
 import { Payload } from '../../../../../src/cluster/guests/network/secure-wire.ts';
-import { IceServers } from '../../../../../src/cluster/mesh/ice-servers.ts';
+import { IceServers } from '../../../../../src/cluster/net/ice-servers.ts';
 import { joinRoom, startSite } from '../../../../support/signaling-site.ts';
 
 // Node has no WebRTC. wires.test.ts and guests.e2e.ts move wires to data channels.

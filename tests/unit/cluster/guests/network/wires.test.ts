@@ -1,6 +1,6 @@
 import { assert, describe, expect, test } from 'vitest';
 import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/cluster/guests/network/network.ts';
-import { IceServers } from '../../../../../src/cluster/mesh/ice-servers.ts';
+import { IceServers } from '../../../../../src/cluster/net/ice-servers.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 const OPTIONS = {

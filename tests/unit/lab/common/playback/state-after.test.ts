@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { stateAfter } from '../../../../../src/lab/common/playback/state-after.ts';
 import { detailOf } from '../../../../../src/lab/node/detail.ts';
 import type { LiveNode } from '../../../../../src/lab/view.ts';
-import type { SimNode } from '../../../../../src/sim/node.ts';
-import { drawFaults, drawMix } from '../../../../../src/sim/schedule.ts';
-import { dateOf, SimTraces } from '../../../../../src/sim/traces.ts';
-import { World } from '../../../../../src/sim/world.ts';
-import type { TraceEvent } from '../../../../../src/trace/event.ts';
-import { parseTrace } from '../../../../../src/trace/lines.ts';
+import type { SimNode } from '../../../../../src/sim/nodes/node.ts';
+import { drawFaults, drawMix } from '../../../../../src/sim/common/schedule.ts';
+import { dateOf, SimTraces } from '../../../../../src/sim/common/traces.ts';
+import { World } from '../../../../../src/sim/world/world.ts';
+import type { TraceEvent } from '../../../../../src/trace/events/event.ts';
+import { parseTrace } from '../../../../../src/trace/events/lines.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 
 const nameOf = (id: string): string => id.slice(-2);

@@ -4,7 +4,7 @@ import { decision } from '../../../../../src/lab/diagram/texts/ring/message-pane
 import { WorldView } from '../../../../../src/lab/simulated/world-view.ts';
 import type { Act, Setup } from '../../../../../src/sim/steered/script.ts';
 import { SteeredRun } from '../../../../../src/sim/steered/steered-run.ts';
-import { nameOf } from '../../../../../src/sim/world.ts';
+import { nameOf } from '../../../../../src/sim/world/world.ts';
 
 const PLAIN: Setup = {
   kind: 'plain',

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Moment } from '../../../../../src/lab/common/playback/moments.ts';
 import { SlowMotion } from '../../../../../src/lab/diagram/stage/parts/slow-motion.ts';
 import type { ClientCall, LiveNode } from '../../../../../src/lab/view.ts';
-import type { TraceEvent } from '../../../../../src/trace/event.ts';
+import type { TraceEvent } from '../../../../../src/trace/events/event.ts';
 import { eventOf } from '../../../../support/trace-events.ts';
 import { logOf, momentWith, noOp, written, type Member } from './support.ts';
 

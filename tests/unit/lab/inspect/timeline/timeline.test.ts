@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { TraceDetail, TraceEvent } from '../../../../../src/trace/event.ts';
-import { firstAt } from '../../../../../src/trace/first-at.ts';
+import type { TraceDetail, TraceEvent } from '../../../../../src/trace/events/event.ts';
+import { firstAt } from '../../../../../src/trace/merging/first-at.ts';
 import { groupOf, GROUPS, LANDMARKS, relationTo } from '../../../../../src/lab/inspect/timeline/groups.ts';
 import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
 import { Layout } from '../../../../../src/lab/inspect/timeline/paint.ts';
@@ -13,7 +13,7 @@ import {
   timeLabel,
   zoom,
 } from '../../../../../src/lab/inspect/timeline/scale.ts';
-import { EVENT_KINDS } from '../../../../../src/trace/event.ts';
+import { EVENT_KINDS } from '../../../../../src/trace/events/event.ts';
 import { A, B, eventOf } from '../../../../support/trace-events.ts';
 
 const at = (

@@ -1,0 +1,326 @@
+import { Server } from 'node:net';
+import { originOf } from '../requests/admission.ts';
+import { checkNames } from '../../src/config/option-names.ts';
+import { isRedisUrl } from '../../src/config/redis-url.ts';
+import { RELAY_RATES } from '../../src/config/relay-rates.ts';
+import { parseIceServers } from '../../src/config/schema.ts';
+import type { IceSettings } from './ice.ts';
+import { MAX_FRAME_BYTES, SIGNALING_PATH } from '../protocol/messages.ts';
+import { parseTrust, type ProxyTrust } from '../requests/proxies.ts';
+import type { HttpServer } from '../requests/upgrades.ts';
+
+/** Where a signaling server listens, and its limits. */
+export interface SignalingOptions {
+  /**
+   * The server whose upgrades to `path` the signaling server takes. The app's own listeners get all other upgrades. If
+   * there are none, a WebSocket gets 404, and any other upgrade is an ordinary request. Without `server`, the app calls
+   * `handleUpgrade`.
+   */
+  server?: HttpServer;
+  /** The path at which clients connect, without a query, or several. Default: `/signaling`. */
+  path?: string | readonly string[];
+  /**
+   * The sites whose pages may connect, such as `https://example.org`, besides the server's own: pages whose address has
+   * the same host name, at any port, and pages from this machine. `*` admits all pages. Default: none besides its own.
+   */
+  origins?: readonly string[];
+  /**
+   * The host names under which the server's own pages reach it, besides IP addresses and the names of this machine.
+   * `.example.org` includes the subdomains. A list protects a server in a private network from DNS rebinding. Default:
+   * true, which admits any name.
+   */
+  allowedHosts?: true | readonly string[];
+  /**
+   * The reverse proxies whose `X-Forwarded-For` names the client: their number, or their addresses and subnets, such as
+   * `loopback` or `10.0.0.0/8`. Use a number only if no client can bypass the proxies. Default: false, so all clients
+   * behind a proxy share the limits of its address.
+   */
+  trustProxy?: false | number | string | readonly string[];
+  /** Limits on what clients may use. A missing limit has its default. */
+  limits?: Partial<SignalingLimits>;
+  /**
+   * The Redis or Valkey over which several servers share their rooms, such as `redis://10.0.0.5`. Needs the package
+   * `@redis/client`. Default: there is only this server.
+   */
+  redis?: string | null;
+  /** Whether the server carries the encrypted traffic of tabs that cannot connect directly. Default: true. */
+  relay?: boolean;
+  /** The STUN and TURN servers for pages that have none of their own. Every page that joins gets them. Default: none. */
+  iceServers?: readonly {
+    readonly urls: string | readonly string[];
+    readonly username?: string;
+    readonly credential?: string;
+  }[];
+  /** The secret from which the server makes credentials for the TURN servers in `iceServers` that have none. */
+  turnSecret?: string | null | undefined;
+  /**
+   * Answers STUN over UDP, and tells the pages so. True: on port 3478 of all addresses of this machine. If the port cannot
+   * be used, the server logs an error and runs without STUN. Default: false.
+   */
+  stun?: boolean | { readonly port?: number; readonly host?: string };
+}
+
+/** Limits on what the clients of a signaling server may use. */
+export interface SignalingLimits {
+  /** The largest text frame. A larger one is rejected as `too-large` and its connection is closed. Default: 65536. */
+  frameBytes: number;
+  /** The number of rooms. A cluster has one, and a second one for guests. One address can open `connectionsPerAddress` of them. Default: 10000. */
+  rooms: number;
+  /** The number of tabs in one cluster. No page accepts a list of more than 1024. Default: 500. */
+  peersPerRoom: number;
+  /** The number of guests of one cluster. They do not count for `peersPerRoom`. Default: 500. */
+  guestsPerRoom: number;
+  /** The byte rate at which the server reads one guest. A message counts 512 bytes more than its length. Default: 262144. */
+  guestBytesPerSecond: number;
+  /** The byte rate at which the server reads all guests of one cluster. Default: 4194304. */
+  roomGuestsBytesPerSecond: number;
+  /**
+   * The number of connections from one address. All tabs of a machine share an address, and so do all machines behind
+   * one router, such as a school, or in one /64 of IPv6. Guests may join while a quarter is free. Default: 1000.
+   */
+  connectionsPerAddress: number;
+  /** The rate at which each connection's token bucket refills, up to `messagesBurst`. Default: 50. */
+  messagesPerSecond: number;
+  /**
+   * The number of messages that a connection may send at once. A page that joins introduces itself to up to 64 others, with
+   * some messages for each. Default: 500.
+   */
+  messagesBurst: number;
+  /** A connection that is in no room for this long is closed. Default: 10000. */
+  joinTimeoutMs: number;
+  /**
+   * How many messages that a correct client never sends are accepted over a connection's life. One more closes the
+   * connection. Default: 20.
+   */
+  violations: number;
+  /**
+   * The number of bytes of messages queued for one receiver. Further ones are rejected as `peer-busy`. Default:
+   * 1048576.
+   */
+  sendBufferBytes: number;
+  /** The time between pings. A connection that leaves two in a row unanswered is closed. Default: 15000. */
+  heartbeatMs: number;
+  /** The time for a connection to close after it was told to. It is then terminated. Default: 1000. */
+  closeGraceMs: number;
+  /**
+   * The byte rate of the relay for the pages of one room. A frame counts 512 bytes more than its length. Senders over a
+   * rate are read more slowly. Default: 16777216.
+   */
+  relayRoomBytesPerSecond: number;
+  /** The byte rate of the relay for the pages at one address. Default: 33554432. */
+  relayAddressBytesPerSecond: number;
+  /** The byte rate of the relay for all pages. Default: 67108864. */
+  relayServerBytesPerSecond: number;
+  /** The bytes of frames that the relay queues for one receiver. Further frames are dropped. Default: 8388608. */
+  relayReceiverBufferBytes: number;
+  /**
+   * The bytes of frames that the relay queues for all receivers. Beyond that, the connection with the longest queue is
+   * closed. Default: 134217728.
+   */
+  relayServerBufferBytes: number;
+  /** The bytes of frames that the relay queues for Redis. Further frames are dropped. Default: 33554432. */
+  relayRedisBufferBytes: number;
+  /** The STUN responses a second for one address. Default: 500. */
+  stunAddressRequestsPerSecond: number;
+  /** The STUN responses a second for all addresses. Default: 10000. */
+  stunServerRequestsPerSecond: number;
+}
+
+const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
+  frameBytes: MAX_FRAME_BYTES,
+  rooms: 10_000,
+  peersPerRoom: 500,
+  guestsPerRoom: 500,
+  guestBytesPerSecond: 256 * 1024,
+  roomGuestsBytesPerSecond: 4 * 1024 * 1024,
+  connectionsPerAddress: 1000,
+  messagesPerSecond: 50,
+  messagesBurst: 500,
+  joinTimeoutMs: 10_000,
+  violations: 20,
+  sendBufferBytes: 1024 * 1024,
+  heartbeatMs: 15_000,
+  closeGraceMs: 1000,
+  ...RELAY_RATES,
+  relayReceiverBufferBytes: 8 * 1024 * 1024,
+  relayServerBufferBytes: 128 * 1024 * 1024,
+  relayRedisBufferBytes: 32 * 1024 * 1024,
+  stunAddressRequestsPerSecond: 500,
+  stunServerRequestsPerSecond: 10_000,
+};
+
+/** The longest time that Node's timers accept, in ms. It is also enough for all other limits. */
+const MAX_LIMIT = 2 ** 31 - 1;
+const STUN_PORT = 3478;
+const OPTIONS = [
+  'server',
+  'path',
+  'origins',
+  'allowedHosts',
+  'limits',
+  'redis',
+  'relay',
+  'iceServers',
+  'turnSecret',
+  'stun',
+  'trustProxy',
+];
+
+export interface StunAddress {
+  readonly port: number;
+  /** Null: all addresses of this machine. */
+  readonly host: string | null;
+}
+
+export interface CheckedOptions {
+  server: HttpServer | null;
+  paths: readonly string[];
+  origins: readonly string[];
+  /** Null: any. */
+  allowedHosts: readonly string[] | null;
+  limits: Readonly<SignalingLimits>;
+  redis: string | null;
+  relay: boolean;
+  ice: IceSettings;
+  stun: StunAddress | null;
+  /** Null: the server trusts no proxy. */
+  trust: ProxyTrust | null;
+}
+
+/**
+ * Checks the options and fills in the defaults. Throws a `TypeError` for invalid options, because callers may not use
+ * TypeScript.
+ */
+export function checkOptions(options: SignalingOptions): CheckedOptions {
+  const given = checkKeys(options, 'the options', OPTIONS);
+  const { server = null, path = SIGNALING_PATH, origins = [], allowedHosts = true, limits = {} } = given;
+  const {
+    redis = null,
+    relay = true,
+    iceServers = [],
+    turnSecret = null,
+    stun = false,
+    trustProxy = false,
+  } = given;
+  // An Express app accepts listeners too, but would never report an upgrade.
+  if (server !== null && !(server instanceof Server)) {
+    throw problem('server', 'expected a server of node:http or node:https, such as app.listen() returns');
+  }
+  if (typeof relay !== 'boolean') throw problem('relay', `expected true or false, received ${shown(relay)}`);
+  return {
+    server: server as HttpServer | null,
+    paths: (Array.isArray(path) && path.length > 0 ? path : [path]).map(checkPath),
+    origins: checkOrigins(origins),
+    allowedHosts: checkAllowedHosts(allowedHosts),
+    limits: checkLimits(limits),
+    redis: checkRedis(redis),
+    relay,
+    ice: checkIce(iceServers, turnSecret),
+    stun: checkStun(stun),
+    trust: checkTrust(trustProxy),
+  };
+}
+
+function checkPath(path: unknown): string {
+  if (typeof path === 'string' && /^\/[^\s?#]*$/.test(path)) return path;
+  throw problem('path', `expected a path such as /live/signaling, received ${shown(path)}`);
+}
+
+function checkAllowedHosts(hosts: unknown): readonly string[] | null {
+  if (hosts === true) return null;
+  if (Array.isArray(hosts) && hosts.every((host) => typeof host === 'string')) {
+    return hosts.map((host) => host.toLowerCase());
+  }
+  throw problem(
+    'allowedHosts',
+    `expected true or a list of names such as example.org, received ${shown(hosts)}`,
+  );
+}
+
+/** It rejects `true`, with which other servers believe any header that a client has forged. */
+function checkTrust(proxies: unknown): ProxyTrust | null {
+  if (proxies === false) return null;
+  const trust = parseTrust(proxies);
+  if (trust !== null) return trust;
+  const expected = 'expected the number of proxies, or their addresses, such as loopback or 10.0.0.0/8';
+  throw problem('trustProxy', `${expected}, received ${shown(proxies)}`);
+}
+
+/** No message repeats the secret or a credential. */
+function checkIce(iceServers: unknown, turnSecret: unknown): IceSettings {
+  if (turnSecret !== null && (typeof turnSecret !== 'string' || turnSecret === '')) {
+    throw problem('turnSecret', 'expected the secret of the TURN servers');
+  }
+  const checked = parseIceServers(iceServers, turnSecret !== null);
+  if (!checked.ok) throw new TypeError(`createSignalingServer: ${checked.problems.join('; ')}`);
+  return { iceServers: checked.config, turnSecret };
+}
+
+function checkStun(stun: unknown): StunAddress | null {
+  if (stun === false) return null;
+  if (stun !== true && typeof stun !== 'object') {
+    throw problem(
+      'stun',
+      `expected true, false or an object such as { port: 3478 }, received ${shown(stun)}`,
+    );
+  }
+  const { port = STUN_PORT, host = null } = stun === true ? {} : checkKeys(stun, 'stun', ['port', 'host']);
+  if (typeof port !== 'number' || !Number.isInteger(port) || port < 0 || port > 65_535) {
+    throw problem('stun.port', `expected an integer from 0 to 65535, received ${shown(port)}`);
+  }
+  if (host !== null && (typeof host !== 'string' || host === '')) {
+    throw problem('stun.host', `expected an address of this machine, received ${shown(host)}`);
+  }
+  return { port, host };
+}
+
+/** The address may hold a password, so no message repeats it. */
+function checkRedis(redis: unknown): string | null {
+  if (redis === null || (typeof redis === 'string' && isRedisUrl(redis))) return redis;
+  throw problem('redis', 'expected an address such as redis://10.0.0.5:6379');
+}
+
+function checkOrigins(origins: unknown): readonly string[] {
+  const expected = 'expected a list of addresses such as https://example.org';
+  if (!Array.isArray(origins)) throw problem('origins', `${expected}, received ${shown(origins)}`);
+  return origins.map((address: unknown) => {
+    if (address === '*') return address;
+    const origin = typeof address === 'string' ? originOf(address) : null;
+    if (origin === null) throw problem('origins', `${expected}, or "*", received ${shown(address)}`);
+    return origin;
+  });
+}
+
+function checkLimits(limits: unknown): Readonly<SignalingLimits> {
+  const checked = { ...DEFAULT_LIMITS };
+  const names = Object.keys(DEFAULT_LIMITS) as (keyof SignalingLimits)[];
+  const given = checkKeys(limits, 'limits', names);
+  for (const name of names) {
+    const value = given[name];
+    if (value === undefined) continue;
+    const least = name === 'violations' ? 0 : 1;
+    if (!Number.isInteger(value) || Number(value) < least || Number(value) > MAX_LIMIT) {
+      const expected = `expected an integer from ${least} to ${MAX_LIMIT}`;
+      throw problem(`limits.${name}`, `${expected}, received ${shown(value)}`);
+    }
+    checked[name] = Number(value);
+  }
+  return checked;
+}
+
+function checkKeys(value: unknown, name: string, known: readonly string[]): Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) {
+    throw problem(name, `expected an object, received ${shown(value)}`);
+  }
+  const wrongName = checkNames(value, known);
+  if (wrongName !== null) throw problem(name, wrongName);
+  return { ...value };
+}
+
+function problem(name: string, text: string): TypeError {
+  return new TypeError(`createSignalingServer: ${name}: ${text}`);
+}
+
+function shown(value: unknown): string {
+  return typeof value === 'string' ? `"${value.slice(0, 80)}"` : String(value);
+}

@@ -1,0 +1,128 @@
+import type { IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import { hostname, networkInterfaces } from 'node:os';
+import type { Log } from './log.ts';
+import type { RefusalCode } from '../protocol/messages.ts';
+import { parseTarget } from './request-target.ts';
+
+/** Why a request is rejected. The reason says what to configure. */
+export interface Rejection {
+  readonly code: RefusalCode;
+  readonly reason: string;
+}
+
+interface AdmissionOptions {
+  /** The pages that may use the server besides its own: origins, or `*` for all. Read for each request. */
+  readonly origins: () => readonly string[];
+  /**
+   * The names under which the server is known, besides those of this machine and of `origins`. `.example.org` includes the
+   * subdomains. Null: any, because an app's server cannot know its public names.
+   */
+  readonly names: readonly string[] | null;
+  /** Advice on how to add an origin to the list. It ends a sentence of the rejection. */
+  readonly advice: (origin: string) => string;
+  /** Advice on how to add a name of the server. Absent: the operator adds the origin with that name. */
+  readonly nameAdvice?: (name: string) => string;
+  readonly log: Log;
+}
+
+/** Bounds what a client can put into the log or into a response. */
+const MAX_LOGGED = 20;
+const MAX_SHOWN = 120;
+
+/**
+ * Decides which web pages may use a server. Without it, every page of the internet could use a server that only its
+ * visitor can reach, such as one at localhost.
+ *
+ * It admits programs other than browsers, because they can send any `Origin` or none.
+ */
+export class Admission {
+  readonly #logged = new Set<string>();
+
+  constructor(private readonly options: AdmissionOptions) {}
+
+  /** Checks an upgrade to signaling. Null: it is admitted. */
+  judgePage(request: IncomingMessage): Rejection | null {
+    const { origin } = request.headers;
+    if (origin === undefined) return null;
+    const listed = this.options.origins();
+    if (listed.includes('*') || listed.includes(originOf(origin) ?? '')) return null;
+    const page = nameIn(origin);
+    if (page !== null && isOfThisMachine(page)) return null;
+    // The page has the host name that it connects to. That proves nothing if a foreign site controls the name.
+    if (page !== null && ownNames(request).includes(page)) return this.judgeHost(request);
+    const shown = origin.slice(0, MAX_SHOWN);
+    const reason = `pages of ${shown} may not use this server; to let them, ${this.options.advice(shown)}`;
+    return this.#log({ code: 'foreign-origin', reason });
+  }
+
+  /**
+   * Checks the name by which a request reached the server. A foreign site can point a name of its own at this machine,
+   * and then read the server's responses (DNS rebinding). It cannot do so with an address. Null: the name is known.
+   */
+  judgeHost(request: IncomingMessage): Rejection | null {
+    const host = hostOf(request);
+    const { names, origins, advice, nameAdvice } = this.options;
+    if (names === null || host === undefined) return null;
+    const name = nameIn(`http://${host}`);
+    if (name !== null) {
+      if (isIP(name) !== 0 || isOfThisMachine(name)) return null;
+      const listed = origins();
+      if (listed.includes('*') || listed.map(nameIn).includes(name)) return null;
+      if (names.some((own) => (own.startsWith('.') ? `.${name}`.endsWith(own) : own === name))) return null;
+    }
+    const shown = host.slice(0, MAX_SHOWN);
+    const remedy = nameAdvice?.(shown.replace(/:\d+$/, '')) ?? advice(`https://${shown}`);
+    const reason = `this server does not know the name ${shown}; if the name is its own, ${remedy}`;
+    return this.#log({ code: 'unknown-host', reason });
+  }
+
+  /** Logs each distinct rejection once. */
+  #log(rejection: Rejection): Rejection {
+    const { reason } = rejection;
+    if (this.#logged.size < MAX_LOGGED && !this.#logged.has(reason)) {
+      this.#logged.add(reason);
+      this.options.log.error(`tabraft refused a page: ${reason}`);
+    }
+    return rejection;
+  }
+}
+
+/** Returns the origin of a page's address, such as `https://example.org`. Null: it is no such address. */
+export function originOf(address: string): string | null {
+  return /^https?:/i.test(address) && URL.canParse(address) ? new URL(address).origin : null;
+}
+
+/**
+ * The names by which the client reached the server. A proxy may have replaced `Host`, and some proxies then tell the
+ * original name. No browser lets a page set this header for a WebSocket.
+ */
+function ownNames(request: IncomingMessage): (string | null)[] {
+  const forwarded = request.headers['x-forwarded-host'];
+  const hosts = [hostOf(request), ...(typeof forwarded === 'string' ? forwarded.split(',') : [])];
+  return hosts.map((host) => (host === undefined ? null : nameIn(`http://${host.trim()}`)));
+}
+
+/** A host in the request's target takes precedence over the header (RFC 9112, section 3.2.2). */
+function hostOf({ url, headers }: IncomingMessage): string | undefined {
+  return parseTarget(url).host ?? headers.host;
+}
+
+/** The host name in an address, without the port. An IPv6 address has no brackets. */
+function nameIn(address: string): string | null {
+  if (!URL.canParse(address)) return null;
+  const name = new URL(address).hostname.toLowerCase().replace(/^\[(.*)\]$/, '$1');
+  return name.replace(/\.$/, '') || null;
+}
+
+/**
+ * Includes `localhost` of another machine. A page from there belongs to that machine's user, and not to a public site.
+ */
+function isOfThisMachine(name: string): boolean {
+  if (name === 'localhost' || name.endsWith('.localhost') || name === '::1' || /^127(\.\d+){3}$/.test(name))
+    return true;
+  const own = hostname().toLowerCase();
+  const [short = own] = own.split('.');
+  if ([own, short, `${short}.local`].includes(name)) return true;
+  return Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === name));
+}

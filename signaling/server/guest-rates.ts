@@ -1,0 +1,34 @@
+import { ByteRate } from './byte-rate.ts';
+import type { Connection } from './connection.ts';
+import type { SignalingLimits } from '../options/options.ts';
+import { FRAME_COST_BYTES } from './relay-queues.ts';
+
+/**
+ * Reads each guest within a byte rate, and the guests of one room within another. Texts count as frames do. So guests
+ * cannot use up the rates of the relay, or the bandwidth of their hosts.
+ */
+export class GuestRates {
+  readonly #own: ByteRate<Connection>;
+  readonly #room: ByteRate;
+
+  constructor(limits: Readonly<SignalingLimits>) {
+    this.#own = new ByteRate(limits.guestBytesPerSecond);
+    this.#room = new ByteRate(limits.roomGuestsBytesPerSecond);
+  }
+
+  hold(guest: Connection, room: string, bytes: number): void {
+    const nowMs = performance.now();
+    const cost = bytes + FRAME_COST_BYTES;
+    const ownMs = this.#own.take(guest, cost, nowMs);
+    const waitMs = Math.max(ownMs, this.#room.take(room, cost, nowMs));
+    if (waitMs === 0 || !guest.throttle.delay(waitMs, nowMs)) return;
+    const [rate, whom] = waitMs === ownMs ? [this.#own, 'one guest'] : [this.#room, 'the guests of one room'];
+    const reason = `the server reads at most ${rate.bytesPerSecond} bytes a second from ${whom}`;
+    guest.notify({ code: 'rate-limited', reason });
+  }
+
+  /** Frees the byte rates of idle guests and rooms. */
+  sweep(): void {
+    for (const rate of [this.#own, this.#room]) rate.sweep(performance.now());
+  }
+}

@@ -1,0 +1,47 @@
+import { createHash } from 'node:crypto';
+import type { Rejection } from '../requests/admission.ts';
+import { GUEST_ROOM_PREFIX, HOST_PREFIX } from '../protocol/messages.ts';
+
+/**
+ * A cluster with guests has a second room. Its name ends with the hash of a key that only members have. They join it as
+ * hosts. Every other peer there is a guest. The peers of all other rooms are members.
+ */
+export type Role = 'member' | 'host' | 'guest';
+
+const HASH_BYTES = 16;
+const HASH_CHARS = 22;
+
+export function roleOf(room: string, peer: string): Role {
+  if (!room.startsWith(GUEST_ROOM_PREFIX) || room.length !== GUEST_ROOM_PREFIX.length + HASH_CHARS)
+    return 'member';
+  return peer.startsWith(HOST_PREFIX) ? 'host' : 'guest';
+}
+
+/** Members reach each other. Guests reach only hosts, and hosts only guests. */
+export function reaches(room: string, from: string, to: string): boolean {
+  const role = roleOf(room, from);
+  return role === 'member' || role !== roleOf(room, to);
+}
+
+/** Null: the peer is no host, or has the room's key. */
+export function judgeKey(room: string, peer: string, key = ''): Rejection | null {
+  if (roleOf(room, peer) !== 'host') return null;
+  const hash = createHash('sha256').update(key).digest().toString('base64url', 0, HASH_BYTES);
+  if (room === GUEST_ROOM_PREFIX + hash) return null;
+  return { code: 'malformed', reason: 'a host needs the key of its room' };
+}
+
+/**
+ * The guest of a full room that loses its place to a newcomer: the newest one of the address with the most places. That
+ * address must keep as many places as the newcomer's gets, or the two would take turns. `guests` has the oldest first.
+ */
+export function whoMakesRoom<T extends { readonly address: string | null }>(
+  guests: readonly T[],
+  newcomer: T,
+): T | undefined {
+  const places = new Map<string | null, number>();
+  const placesOf = ({ address }: T): number => places.get(address) ?? 0;
+  for (const guest of guests) places.set(guest.address, placesOf(guest) + 1);
+  const most = Math.max(placesOf(newcomer) + 2, ...places.values());
+  return guests.findLast((guest) => placesOf(guest) === most);
+}

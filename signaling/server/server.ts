@@ -1,0 +1,335 @@
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { type RawData, type WebSocket, WebSocketServer } from 'ws';
+import { Admission, type Rejection } from '../requests/admission.ts';
+import { MAX_CIRCUIT_FRAME_BYTES } from '../protocol/circuit-frames.ts';
+import { Connection } from './connection.ts';
+import { Counts, type SignalingHealth } from './counts.ts';
+import { Fleet } from '../redis/fleet.ts';
+import { GuestRates } from './guest-rates.ts';
+import { judgeKey, roleOf } from './guests.ts';
+import { iceField, type IceSettings } from '../options/ice.ts';
+import { type Log, textLog } from '../requests/log.ts';
+import {
+  type CheckedOptions,
+  checkOptions,
+  type SignalingLimits,
+  type SignalingOptions,
+  type StunAddress,
+} from '../options/options.ts';
+import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } from '../protocol/messages.ts';
+import { clientKeyOf, type ProxyTrust, seemsProxied } from '../requests/proxies.ts';
+import { openRedis } from '../redis/redis.ts';
+import { Relay } from './relay.ts';
+import { RelayQueues } from './relay-queues.ts';
+import { parseTarget } from '../requests/request-target.ts';
+import { Rooms } from './rooms.ts';
+import { StunResponder } from './stun.ts';
+import { type HttpServer, offerUpgrades } from '../requests/upgrades.ts';
+
+/**
+ * Rejections that a correct client never causes. The others are normal: a receiver has left or is slow, or a room is
+ * full.
+ */
+const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
+  'malformed',
+  'rate-limited',
+  'not-joined',
+  'already-joined',
+]);
+
+/** Credentials for TURN last a day, so a page always has some that last for most of one. */
+const ICE_RENEWAL_MS = 60 * 60 * 1000;
+
+/** Guests may fill this part of the connections of an address. The rest stays for members behind the same router. */
+const GUESTS_SHARE = 3 / 4;
+
+const SHUTTING_DOWN: Rejection = { code: 'shutting-down', reason: 'the signaling server is shutting down' };
+
+/** A running signaling server. */
+export interface SignalingServer {
+  /** The current state of the server. */
+  health(): SignalingHealth;
+  /** The state and the counts since the start, in the text format of Prometheus. */
+  metrics(): string;
+  /**
+   * Tells every client and closes all connections. Resolves once they are closed. The HTTP server keeps running.
+   * Close it after this server, because it waits for open connections.
+   */
+  close(): Promise<void>;
+  /**
+   * Takes an upgrade to the server's path and returns true. Returns false for any other upgrade and leaves it alone.
+   * For apps that handle upgrades themselves.
+   */
+  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean;
+}
+
+/**
+ * Starts a signaling server, with which the tabs of a cluster find each other. If `server` is set, it takes that
+ * server's upgrades to `path`. Otherwise the app calls `handleUpgrade`. Throws a `TypeError` that names an invalid
+ * option.
+ */
+export function createSignalingServer(options: SignalingOptions = {}): SignalingServer {
+  const checked = checkOptions(options);
+  const { server, origins, allowedHosts, ice, stun } = checked;
+  const admission = new Admission({
+    origins: () => origins,
+    names: allowedHosts,
+    advice: (origin) => `add "${origin}" to the option origins of createSignalingServer`,
+    nameAdvice: (name) => `add "${name}" to allowedHosts`,
+    log: textLog,
+  });
+  const proxyOption = 'the option trustProxy of createSignalingServer';
+  const signaling = new Server(checked, { admission, ice: () => ice, proxyOption, log: textLog });
+  if (stun !== null) signaling.startStunWith(server, stun);
+  return signaling;
+}
+
+/**
+ * The settings that differ between an app's server and the command. The command reads its configuration for each page.
+ */
+interface Surroundings {
+  readonly admission: Admission;
+  readonly ice: () => IceSettings;
+  /** The option with which the operator names the proxies, for a warning. */
+  readonly proxyOption: string;
+  readonly log: Log;
+}
+
+/** Takes connections, reads their messages and enforces their limits. `Rooms` and `Relay` do the rest. */
+export class Server implements SignalingServer {
+  readonly counts = new Counts();
+  readonly stun: StunResponder;
+  readonly #paths: readonly string[];
+  readonly #limits: Readonly<SignalingLimits>;
+  /** Null: the server trusts no proxy. */
+  readonly #trust: ProxyTrust | null;
+  readonly #rooms: Rooms;
+  /** Null: it is off. */
+  readonly #relay: Relay | null;
+  readonly #guestRates: GuestRates;
+  readonly #sockets: WebSocketServer;
+  readonly #connections = new Set<Connection>();
+  readonly #perAddress = new Map<string, number>();
+  readonly #heartbeat: NodeJS.Timeout;
+  readonly #detach: (() => void) | null;
+  #isClosing = false;
+  #hasWarnedOfProxy = false;
+
+  /** Throws `MissingClient`. */
+  constructor(
+    { server, paths, limits, redis, relay, trust }: CheckedOptions,
+    private readonly surroundings: Surroundings,
+  ) {
+    this.#paths = paths;
+    this.#limits = limits;
+    this.#trust = trust;
+    const queues = new RelayQueues(limits, this.#connections, this.counts.relay);
+    this.#rooms = new Rooms(limits, queues);
+    this.#guestRates = new GuestRates(limits);
+    this.#relay = relay ? new Relay(limits, this.#rooms, queues, this.counts.relay) : null;
+    this.stun = new StunResponder(limits, this.counts.stun);
+    if (redis !== null) {
+      this.#rooms.fleet = new Fleet(
+        (channels, handlers) => openRedis(redis, channels, handlers, surroundings.log),
+        this.#rooms,
+        this.#relay,
+        Math.ceil(limits.heartbeatMs / 3),
+      );
+    }
+    // Reads frames of up to twice the limit, so that the server can send a rejection. `ws` closes the connection on a
+    // larger one.
+    const maxPayload = 2 * Math.max(limits.frameBytes, relay ? MAX_CIRCUIT_FRAME_BYTES : 0);
+    this.#sockets = new WebSocketServer({ noServer: true, maxPayload });
+    this.#heartbeat = setInterval(() => {
+      for (const connection of this.#connections) connection.ping();
+      this.#relay?.sweep();
+      this.#guestRates.sweep();
+    }, limits.heartbeatMs);
+    // Only connections keep the process alive, not this timer.
+    this.#heartbeat.unref();
+    this.#detach = server && offerUpgrades(server, (...upgrade) => this.handleUpgrade(...upgrade));
+  }
+
+  /** Waits for the HTTP server to listen. Until then its predecessor may hold the port, as in a restart of Vite. */
+  startStunWith(server: HttpServer | null, address: StunAddress): void {
+    const start = (): void => {
+      if (this.#isClosing) return;
+      this.stun
+        .listen(address)
+        .catch((error: unknown) => this.surroundings.log.error(`tabraft: ${String(error)}`));
+    };
+    if (server === null || server.listening) start();
+    else server.once('listening', start);
+  }
+
+  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
+    if (!this.#paths.includes(parseTarget(request.url).path)) return false;
+    const rejection = this.surroundings.admission.judgePage(request);
+    if (rejection === null) this.#warnOfProxy(request);
+    // A rejected page still gets a connection, because browsers hide why an upgrade has failed.
+    this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
+      if (rejection === null) this.#accept(webSocket, clientKeyOf(request, this.#trust));
+      else this.#open(webSocket, null).dismiss(rejection);
+    });
+    return true;
+  }
+
+  health(): SignalingHealth {
+    const { size: rooms, peers } = this.#rooms;
+    const { refused, relay, stun } = this.counts;
+    return {
+      connections: this.#connections.size,
+      rooms,
+      peers,
+      refused,
+      ...structuredClone({ relay, stun }),
+    };
+  }
+
+  metrics(): string {
+    return this.counts.toMetrics(this.health(), this.#rooms.fleet?.size ?? 0);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    this.#detach?.();
+    clearInterval(this.#heartbeat);
+    this.stun.close();
+    const gone = [...this.#connections].map(
+      ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
+    );
+    this.#rooms.clear();
+    this.#rooms.fleet?.close();
+    for (const connection of this.#connections) connection.dismiss(SHUTTING_DOWN);
+    await Promise.all(gone);
+    this.#sockets.close();
+  }
+
+  #warnOfProxy(request: IncomingMessage): void {
+    if (this.#trust !== null || this.#hasWarnedOfProxy || !seemsProxied(request)) return;
+    this.#hasWarnedOfProxy = true;
+    const { log, proxyOption } = this.surroundings;
+    log.warn(
+      'tabraft seems to run behind a reverse proxy, so all clients share the limits of one address. ' +
+        `Name the proxy with ${proxyOption} (docs/signaling.md).`,
+    );
+  }
+
+  #accept(socket: WebSocket, address: string): void {
+    const { connectionsPerAddress } = this.#limits;
+    const fromAddress = (this.#perAddress.get(address) ?? 0) + 1;
+    this.#perAddress.set(address, fromAddress);
+    const connection = this.#open(socket, address);
+    if (this.#isClosing) {
+      connection.dismiss(SHUTTING_DOWN);
+    } else if (fromAddress > connectionsPerAddress) {
+      const reason = `at most ${connectionsPerAddress} connections from one address`;
+      connection.dismiss({ code: 'too-many-connections', reason });
+    } else {
+      connection.expectJoin();
+    }
+  }
+
+  #open(socket: WebSocket, address: string | null): Connection {
+    const connection = new Connection(socket, address, this.#limits, this.counts);
+    this.#connections.add(connection);
+    socket.on('message', (data, isBinary) => this.#onFrame(connection, data, isBinary));
+    socket.on('close', () => this.#onClose(connection));
+    socket.on('error', ({ message }) => this.#dismiss(connection, { code: 'malformed', reason: message }));
+    return connection;
+  }
+
+  #onClose(connection: Connection): void {
+    this.#connections.delete(connection);
+    this.#rooms.vacate(connection);
+    if (connection.address === null) return;
+    const others = (this.#perAddress.get(connection.address) ?? 1) - 1;
+    if (others === 0) this.#perAddress.delete(connection.address);
+    else this.#perAddress.set(connection.address, others);
+  }
+
+  #dismiss(connection: Connection, rejection: Rejection): void {
+    connection.dismiss(rejection);
+    this.#rooms.vacate(connection);
+  }
+
+  #onFrame(connection: Connection, data: RawData, isBinary: boolean): void {
+    if (connection.isDismissed) return;
+    connection.hear();
+    const rejection = this.#read(connection, data, isBinary);
+    if (rejection === null) return;
+    if (rejection.code === 'too-large' || rejection.code === 'too-many-connections') {
+      this.#dismiss(connection, rejection);
+      return;
+    }
+    connection.reject(rejection);
+    if (VIOLATIONS.has(rejection.code)) connection.violations += 1;
+    if (connection.violations > this.#limits.violations) {
+      const reason = `${connection.violations} messages that a correct client never sends`;
+      this.#dismiss(connection, { code: 'too-many-violations', reason });
+    }
+  }
+
+  #read(connection: Connection, data: RawData, isBinary: boolean): Rejection | null {
+    const { place } = connection;
+    if (place !== null && roleOf(place.room, place.peer) === 'guest' && Buffer.isBuffer(data)) {
+      this.#guestRates.hold(connection, place.room, data.length);
+    }
+    // The relay has byte rates in place of the rate of messages.
+    if (isBinary && this.#relay !== null && place?.circuits === true && Buffer.isBuffer(data)) {
+      return this.#relay.forward(connection, place, data);
+    }
+    const { messagesPerSecond, messagesBurst, frameBytes } = this.#limits;
+    if (!connection.takeToken()) {
+      const reason = `at most ${messagesPerSecond} messages a second, ${messagesBurst} at once`;
+      return { code: 'rate-limited', reason };
+    }
+    if (isBinary || !Buffer.isBuffer(data)) return { code: 'malformed', reason: 'not a text frame' };
+    if (data.length > frameBytes)
+      return { code: 'too-large', reason: `a frame has at most ${frameBytes} bytes` };
+    const parsed = parseClientMessage(data.toString('utf8'));
+    if (!parsed.ok) return { code: parsed.isUnknown ? 'unknown-type' : 'malformed', reason: parsed.reason };
+    this.counts.receive(parsed.message.type);
+    return this.#onMessage(connection, parsed.message);
+  }
+
+  #onMessage(connection: Connection, message: ClientMessage): Rejection | null {
+    switch (message.type) {
+      case 'ping': {
+        const isIceOld = Date.now() - connection.iceAtMs > ICE_RENEWAL_MS;
+        connection.send({ type: 'pong', ...(isIceOld && this.#iceFor(connection)) });
+        return null;
+      }
+      case 'join': {
+        const { room, peer, key } = message;
+        const rejection =
+          roleOf(room, peer) === 'guest' ? this.#judgeGuest(connection) : judgeKey(room, peer, key);
+        if (rejection !== null) return rejection;
+        const hasCircuits = message.circuits === true && this.#relay !== null;
+        const offer = { ...(hasCircuits && { circuits: true as const }), ...this.#iceFor(connection) };
+        return this.#rooms.join(connection, room, peer, offer);
+      }
+      case 'relay':
+        return this.#rooms.relay(connection, message.to, message.payload);
+      case 'leave':
+        if (!this.#rooms.vacate(connection)) return { code: 'not-joined', reason: 'leave before join' };
+        connection.expectJoin();
+        return null;
+    }
+  }
+
+  #judgeGuest({ address }: Connection): Rejection | null {
+    const limit = Math.ceil(this.#limits.connectionsPerAddress * GUESTS_SHARE);
+    if ((this.#perAddress.get(address ?? '') ?? 0) <= limit) return null;
+    return {
+      code: 'too-many-connections',
+      reason: `guests join up to ${limit} connections from one address`,
+    };
+  }
+
+  #iceFor(connection: Connection): { ice?: Ice } {
+    connection.iceAtMs = Date.now();
+    return iceField(this.surroundings.ice(), this.stun.port);
+  }
+}

@@ -1,0 +1,157 @@
+import type { Stats } from 'node:fs';
+import { type FileHandle, open, readFile, realpath, stat } from 'node:fs/promises';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { isAbsolute, join, relative, sep } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { Compressor, type FileVersion } from './compressor.ts';
+import { answerConditions, sendContent } from './file-response.ts';
+import { mediaTypeOf } from './media-types.ts';
+import { parseTarget } from '../requests/request-target.ts';
+import { respond } from './services.ts';
+
+/** The error codes for a path that leads to no file. */
+const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
+
+/** A part of the path starts with a dot. `.well-known` is exempt, because it is public. */
+const HIDDEN = /\/\.(?!well-known\/)/;
+
+/** The files of an app's build, with `index.html` for the routes that the app handles in the page. */
+export class AppFiles {
+  readonly #compressor = new Compressor();
+
+  constructor(private readonly folder: string) {}
+
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { path, query } = parseTarget(request.url);
+    if (HIDDEN.test(path.replace(/%2e/gi, '.').replace(/%2f|%5c|\\/gi, '/')) || !path.startsWith('/')) {
+      respond(response, 404, 'Not found\n');
+      return;
+    }
+    const name = decode(path);
+    const isFolder = name.endsWith('/');
+    if (await this.#send(isFolder ? [`${name}index.html`] : [name, `${name}.html`], request, response))
+      return;
+    if (!isFolder && (await this.#find(`${name}/index.html`)) !== null) {
+      // Relative URLs in that page need the slash. A relative redirect also works beneath a proxy's path.
+      response.writeHead(302, { Location: `.${path.slice(path.lastIndexOf('/'))}/${query}` }).end();
+      return;
+    }
+    response.setHeader('Vary', 'Accept');
+    // A missing script or image must not get a page. A route may have a dot too, but then a browser asks for HTML.
+    const isRoute = !/\.[^/]*$/.test(name) || request.headers.accept?.includes('text/html') === true;
+    if (!isRoute || !(await this.#send(['/index.html'], request, response)))
+      respond(response, 404, 'Not found\n');
+  }
+
+  /** Sends the first of these files that exists. Returns false if none does. */
+  async #send(
+    names: readonly string[],
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<boolean> {
+    for (const name of names) {
+      const file = await this.#find(name);
+      if (file === null) continue;
+      await this.#sendFile(file, mediaTypeOf(name), request, response);
+      return true;
+    }
+    return false;
+  }
+
+  async #sendFile(
+    path: string,
+    mediaType: string,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
+    const handle = await open(path);
+    try {
+      const stats = await handle.stat();
+      const file = { path, tag: tagOf(stats), mediaType, sizeBytes: stats.size, read: () => readFile(path) };
+      // A range counts the bytes of the file as it is.
+      const copy = rangeOf(request) === undefined ? await this.#compressor.copyFor(request, file) : null;
+      if (copy === null) await streamFile(handle, file, request, response);
+      else sendContent(request, response, mediaType, copy);
+    } finally {
+      await handle.close();
+    }
+  }
+
+  /**
+   * Returns null unless the path leads to a visible file inside the folder. The folder may be a link that each deploy
+   * replaces.
+   */
+  async #find(name: string): Promise<string | null> {
+    if (name.includes('\0')) return null;
+    try {
+      const [folder, file] = await Promise.all([realpath(this.folder), realpath(join(this.folder, name))]);
+      const isPublic =
+        isInside(folder, file) && !HIDDEN.test(`/${relative(folder, file).replaceAll(sep, '/')}`);
+      return isPublic && (await stat(file)).isFile() ? file : null;
+    } catch (error) {
+      if (error instanceof Error && 'code' in error && MISSING.has(String(error.code))) return null;
+      throw error;
+    }
+  }
+}
+
+export function isInside(folder: string, file: string): boolean {
+  const path = relative(folder, file);
+  return !isAbsolute(path) && path.split(sep)[0] !== '..';
+}
+
+/** A route may have a `%` that starts no escape. */
+function decode(path: string): string {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
+}
+
+/** Sends a file as it is, or the requested range of it. */
+async function streamFile(
+  handle: FileHandle,
+  { tag, mediaType, sizeBytes }: FileVersion,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  response.setHeader('Accept-Ranges', 'bytes');
+  if (answerConditions(request, response, tag)) return;
+  const { 'if-range': partOf = tag } = request.headers;
+  const part = partOf === tag ? partIn(rangeOf(request), sizeBytes) : null;
+  const { start, end } = part ?? { start: 0, end: sizeBytes - 1 };
+  if (part !== null && start > end) {
+    response.writeHead(416, { 'Content-Range': `bytes */${sizeBytes}` }).end();
+    return;
+  }
+  if (part !== null) response.setHeader('Content-Range', `bytes ${start}-${end}/${sizeBytes}`);
+  response.writeHead(part === null ? 200 : 206, {
+    'Content-Type': mediaType,
+    'Content-Length': end - start + 1,
+  });
+  if (request.method === 'HEAD' || sizeBytes === 0) response.end();
+  else await pipeline(handle.createReadStream({ start, end }), response).catch(unlessClientLeft);
+}
+
+/** Only GET has ranges (RFC 9110, section 14.2). */
+function rangeOf({ method, headers }: IncomingMessage): string | undefined {
+  return method === 'GET' ? headers.range : undefined;
+}
+
+/** Some builders give all files one fixed `mtime`, and a new `index.html` often has the size of the old one. */
+function tagOf({ size, mtimeMs, ctimeMs }: Stats): string {
+  return `"${size}-${mtimeMs}-${ctimeMs}"`;
+}
+
+/** Safari plays audio and video only from a server that supports ranges. Null: the header names no single range. */
+function partIn(range: string | undefined, size: number): { start: number; end: number } | null {
+  const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(range ?? '') ?? [];
+  if (first === '') return last === '' ? null : { start: Math.max(0, size - Number(last)), end: size - 1 };
+  return { start: Number(first), end: Math.min(last === '' ? Infinity : Number(last), size - 1) };
+}
+
+function unlessClientLeft(error: unknown): void {
+  if (!(error instanceof Error && 'code' in error && error.code === 'ERR_STREAM_PREMATURE_CLOSE'))
+    throw error;
+}

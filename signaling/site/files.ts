@@ -1,0 +1,104 @@
+import { open } from 'node:fs/promises';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Compressor } from './compressor.ts';
+import { sendContent } from './file-response.ts';
+import { mediaTypeOf } from './media-types.ts';
+import { parseTarget } from '../requests/request-target.ts';
+import { respond } from './services.ts';
+
+/** Built files have plain names. Nothing is decoded and no part starts with a dot, so no path leaves the folder. */
+const PLAIN_PATH = /^(?:\/[\w-][\w.-]*)*\/?$/;
+
+/** The error codes for a missing file. */
+const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG']);
+
+/** A file that was written this recently may not be complete. */
+const SETTLED_MS = 100;
+/** How long a request waits for a file that is being written. */
+const PATIENCE_MS = 3000;
+/** A browser that finds no page asks again after this time. */
+const REFRESH_SECONDS = 2;
+
+interface Copy {
+  /** Changes with the content. */
+  readonly tag: string;
+  readonly content: Buffer;
+}
+
+/**
+ * The files of a built page. A build may delete, replace and write them at any time. A response therefore has one
+ * complete version of a file, or an error.
+ */
+export class PageFiles {
+  /** Clients that read slowly share one copy of a file. The copy is freed when the last of them ends. */
+  readonly #copies = new Map<string, { readonly tag: string; readonly content: WeakRef<Buffer> }>();
+  readonly #compressor = new Compressor();
+
+  constructor(private readonly folder: string) {}
+
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { path } = parseTarget(request.url);
+    const name = path.endsWith('/') ? `${path}index.html` : path;
+    const file = join(this.folder, name);
+    const copy = PLAIN_PATH.test(path) ? await this.#read(file) : 'missing';
+    // The server has started with a page. If it is gone, a build has deleted it and will write another one.
+    if (copy === 'changing' || (copy === 'missing' && name === '/index.html')) {
+      response.setHeader('Retry-After', REFRESH_SECONDS);
+      response.setHeader('Refresh', REFRESH_SECONDS);
+      respond(response, 503, 'The page is being built. It loads by itself once it is there.\n');
+    } else if (copy === 'missing') {
+      respond(response, 404, 'Not found\n');
+    } else {
+      const { tag, content } = copy;
+      const mediaType = mediaTypeOf(name);
+      const version = {
+        path: file,
+        tag,
+        mediaType,
+        sizeBytes: content.length,
+        read: () => Promise.resolve(content),
+      };
+      sendContent(request, response, mediaType, (await this.#compressor.copyFor(request, version)) ?? copy);
+    }
+  }
+
+  async #read(file: string): Promise<Copy | 'missing' | 'changing'> {
+    const deadlineMs = performance.now() + PATIENCE_MS;
+    for (;;) {
+      const copy = await this.#readOnce(file);
+      if (copy !== 'changing' || performance.now() > deadlineMs) return copy;
+      await sleep(SETTLED_MS);
+    }
+  }
+
+  async #readOnce(file: string): Promise<Copy | 'missing' | 'changing'> {
+    const handle = await open(file).catch(nullIfMissing);
+    if (handle === null) return 'missing';
+    try {
+      const before = await handle.stat();
+      if (!before.isFile()) return 'missing';
+      const { size, mtimeMs } = before;
+      // A build first empties a file that it replaces. No file of a finished build is empty.
+      if (size === 0 || Math.abs(Date.now() - mtimeMs) < SETTLED_MS) return 'changing';
+      const tag = `"${size}-${mtimeMs}"`;
+      const known = this.#copies.get(file);
+      const shared = known?.tag === tag ? known.content.deref() : undefined;
+      if (shared !== undefined) return { tag, content: shared };
+
+      const content = await handle.readFile();
+      const after = await handle.stat();
+      if (content.length !== size || after.size !== size || after.mtimeMs !== mtimeMs) return 'changing';
+      this.#copies.set(file, { tag, content: new WeakRef(content) });
+      return { tag, content };
+    } finally {
+      await handle.close();
+    }
+  }
+}
+
+function nullIfMissing(error: unknown): null {
+  if (error instanceof Error && 'code' in error && MISSING.has(String(error.code))) return null;
+  throw error;
+}

@@ -1,0 +1,169 @@
+import { readFileSync } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { basename } from 'node:path';
+import { NODE_DEFAULTS } from '../../src/config/node-config.ts';
+import { type Checked, type Config, parseConfig } from '../../src/config/schema.ts';
+import { decodeText } from '../../src/text/decode.ts';
+import { parseJson } from '../../src/text/json.ts';
+import { TextError } from '../../src/text/place.ts';
+import { Admission, originOf } from '../requests/admission.ts';
+import { type IceSettings, withCredentials } from '../options/ice.ts';
+import { type Log, messageOf, textLog } from '../requests/log.ts';
+import { checkOptions, type SignalingOptions } from '../options/options.ts';
+import { parseTarget } from '../requests/request-target.ts';
+import { Server } from '../server/server.ts';
+
+/** These options take precedence over the configuration. */
+export interface ServiceOptions extends Pick<
+  SignalingOptions,
+  'server' | 'path' | 'limits' | 'redis' | 'trustProxy'
+> {
+  /** The cluster's options (docs/configuration.md). Null: the defaults. */
+  readonly configFile: string | null;
+  /** The pages that may use the server, besides those that the configuration lists. */
+  readonly origins?: readonly string[];
+  /** The name under which the server listens, if it has one. */
+  readonly host?: string | null;
+  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
+  readonly turnSecret?: string | null;
+  /** False: the relay is off, whatever the configuration says. */
+  readonly relay?: boolean;
+  /** The page is an app's. It has no use for the lab's `/config.json`, and its host chooses the server's name. */
+  readonly isApp?: boolean;
+  readonly log?: Log;
+}
+
+export interface Services {
+  readonly signaling: Server;
+  /** Answers `/healthz`, `/metrics` and the lab's `/config.json`, and passes all other requests to `next`. */
+  serveData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
+}
+
+/** Starts the services beside the page: signaling, configuration and health. The dev server uses it too. */
+export function startServices(services: ServiceOptions): Services {
+  const {
+    configFile,
+    origins = [],
+    host,
+    turnSecret = null,
+    isApp = false,
+    log = textLog,
+    ...options
+  } = services;
+  let lastValid: Config | null = null;
+  /** The last valid configuration stays in use if an edit makes the file invalid. */
+  const currentConfig = (): Config | null => {
+    const checked = readConfig(configFile, turnSecret);
+    if (checked.ok) lastValid = checked.config;
+    return lastValid;
+  };
+  const ownNames = typeof host === 'string' ? [host.toLowerCase()] : [];
+  const admission = new Admission({
+    origins: () =>
+      [...origins, ...(currentConfig()?.signaling.origins ?? [])].map((page) => originOf(page) ?? page),
+    names: isApp ? null : ownNames,
+    advice: (origin) =>
+      `start it with --origin ${origin}, or add "${origin}" to signaling.origins in its configuration`,
+    log,
+  });
+  const ice = (): IceSettings => iceOf(currentConfig());
+  const surroundings = { admission, ice, proxyOption: '--trust-proxy', log };
+  const signaling = new Server(checkOptions(withConfig(options, currentConfig())), surroundings);
+  const startedAtMs = performance.now();
+  /** Reads the file for each request, so that an edit needs no restart. */
+  const serveConfig = (request: IncomingMessage, response: ServerResponse): void => {
+    const rejection = admission.judgeHost(request);
+    if (rejection !== null) {
+      signaling.counts.reject('unknown-host');
+      respond(response, 403, { problems: [rejection.reason] });
+      return;
+    }
+    const checked = readConfig(configFile, turnSecret);
+    if (checked.ok) {
+      respond(response, 200, forPages(checked.config));
+      return;
+    }
+    log.error(wrongConfig(configFile, ` ${checked.problems.join('; ')}`));
+    respond(response, 500, { problems: checked.problems });
+  };
+  return {
+    signaling,
+    serveData(request, response, next) {
+      const { path } = parseTarget(request.url);
+      if (path === '/config.json' && !isApp) {
+        serveConfig(request, response);
+      } else if (path === '/healthz') {
+        const uptimeSeconds = Math.floor((performance.now() - startedAtMs) / 1000);
+        respond(response, 200, { status: 'ok', uptimeSeconds, signaling: signaling.health() });
+      } else if (path === '/metrics') {
+        response.writeHead(200, {
+          'Content-Type': 'text/plain; version=0.0.4; charset=utf-8',
+          'Cache-Control': 'no-cache',
+        });
+        response.end(signaling.metrics());
+      } else {
+        next();
+      }
+    },
+  };
+}
+
+/** Adds the options that the server reads from its configuration only at its start. */
+function withConfig(options: SignalingOptions, config: Config | null): SignalingOptions {
+  if (config === null) return options;
+  const { redis, relay, connectionsPerAddress } = config.signaling;
+  const { relayRoomBytesPerSecond, relayAddressBytesPerSecond, relayServerBytesPerSecond } = config.signaling;
+  const rates = { relayRoomBytesPerSecond, relayAddressBytesPerSecond, relayServerBytesPerSecond };
+  return {
+    ...options,
+    limits: { connectionsPerAddress, ...rates, ...options.limits },
+    redis: options.redis ?? redis,
+    relay: relay && options.relay !== false,
+  };
+}
+
+/**
+ * Returns the configuration for pages, without the server's own keys. Pages reject unknown keys, and a page of release
+ * 0.0.1 may still connect. So a newer key is sent only if it differs from its default.
+ */
+function forPages(config: Config): object {
+  const { signaling, timing } = config;
+  const { url, reconnectMs } = signaling;
+  const { removeLearnerMs, ...known } = timing;
+  const hasDefault = removeLearnerMs === NODE_DEFAULTS.timing.removeLearnerMs;
+  return {
+    ...config,
+    timing: hasDefault ? known : timing,
+    signaling: { url, reconnectMs },
+    iceServers: withCredentials(iceOf(config)),
+  };
+}
+
+function iceOf(config: Config | null): IceSettings {
+  return { iceServers: config?.iceServers ?? [], turnSecret: config?.signaling.turnSecret ?? null };
+}
+
+/** Reads and checks a configuration file. Null: the defaults. `turnSecret` takes precedence over the file's. */
+export function readConfig(file: string | null, turnSecret: string | null = null): Checked<Config> {
+  if (file === null) return parseConfig({}, turnSecret);
+  try {
+    return parseConfig(parseJson(decodeText(readFileSync(file))), turnSecret);
+  } catch (error) {
+    const reason = error instanceof TextError ? 'not JSON' : 'cannot be read';
+    const message = messageOf(error);
+    return { ok: false, problems: [`${basename(file)}: ${reason}: ${message}`] };
+  }
+}
+
+export function wrongConfig(configFile: string | null, problems: string): string {
+  return `${basename(configFile ?? 'The built-in configuration')} is wrong:${problems}`;
+}
+
+export function respond(response: ServerResponse, status: number, body: string | object): void {
+  const isText = typeof body === 'string';
+  response.writeHead(status, {
+    'Content-Type': isText ? 'text/plain; charset=utf-8' : 'application/json; charset=utf-8',
+    'Cache-Control': 'no-cache',
+  });
+  response.end(isText ? body : JSON.stringify(body));
+}

@@ -1,0 +1,98 @@
+import type {
+  Entry,
+  Json,
+  LiveScope,
+  NoSchemas,
+  Schema,
+  Schemas,
+  Snapshot,
+  TransactionScope,
+  ValueAt,
+  ValueUnder,
+  Writable,
+} from '../../cluster/index.ts';
+
+export interface Timer {
+  /** The name of the action to run. */
+  readonly action: string;
+  readonly args?: readonly unknown[];
+  /** When to run it, by the cluster's `now()`. */
+  readonly at: number;
+}
+
+/** What an action gets as its first argument. Its writes and timers take effect together, or not at all. */
+export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Omit<
+  TransactionScope<V, S>,
+  'put'
+> {
+  put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>): void;
+  /** Sets a timer. It replaces the timer with this id. */
+  schedule(id: string, timer: Timer): void;
+  /** Removes the timer with this id, if there is one. */
+  cancel(id: string): void;
+  /** The `self.id` of the browser that has called the action, or whose action has set the timer. */
+  readonly caller: string;
+  /** The invitation with which that browser came. Null: it is a member. */
+  readonly invitation: { readonly id: string; readonly label: string | null } | null;
+  /** The cluster's time when this run began. */
+  readonly now: number;
+  /** The id of the timer that runs the action. Null: a tab has called it. */
+  readonly timer: string | null;
+  /** This run only shows the caller what will probably happen. Nothing of it is stored. */
+  readonly isPrediction: boolean;
+}
+
+/** An app's actions by name. */
+export type ActionMap<V = Json, S extends Schemas = NoSchemas> = Readonly<
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- with `never`, a parameter with a default value would have no values
+  Record<string, (tx: ActionScope<V, S>, ...args: any[]) => unknown>
+>;
+
+/** The arguments of an action, without `tx`. */
+export type ArgumentsOf<F> = F extends (tx: never, ...args: infer A) => unknown ? A : never;
+export type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
+
+export interface TimerFailure {
+  /** The timer's id. */
+  readonly timer: string;
+  readonly action: string;
+}
+
+export interface ActionsOptions<A> {
+  /** Raise it when a deploy changes the actions or the shape of the data. Only the highest version executes. */
+  readonly version: number;
+  readonly actions: A;
+  /** For an action, a Standard Schema of each argument. The action gets their outputs. */
+  readonly args?: { readonly [N in keyof A]?: readonly Schema[] };
+  /** How long a call of `run` may take. Default: 30,000. */
+  readonly timeoutMs?: number;
+  /** How long an action may run. All others wait for it. Default: 2000. */
+  readonly deadlineMs?: number;
+  /** Called in each open tab if the action of a timer has failed. Default: the error goes to the console. */
+  readonly onTimerError?: (error: Error, failure: TimerFailure) => void;
+}
+
+export interface ActionEntry<V> extends Entry<V> {
+  /** The entry is predicted. Its revisions and its version are 0. */
+  readonly pending?: true;
+}
+
+export interface ActionSnapshot<V> extends Snapshot<V> {
+  readonly entries: readonly ActionEntry<V>[];
+  /** A pending action of this tab sets or deletes a key of this view. */
+  readonly pending: boolean;
+}
+
+/** A live view that also shows this tab's pending actions. Its functions need no `this`. */
+export interface ActionView<V> {
+  readonly getSnapshot: () => ActionSnapshot<V>;
+  readonly subscribe: (listener: (snapshot: ActionSnapshot<V>) => void) => () => void;
+  readonly close: () => void;
+}
+
+/** The actions of a cluster. They end when it closes. The functions need no `this`. */
+export interface Actions<A, V = Json, S extends Schemas = NoSchemas> {
+  /** Resolves with the action's result once its writes are committed. Rejects with its error, or a `ClusterError`. */
+  readonly run: <N extends keyof A & string>(name: N, ...args: ArgumentsOf<A[N]>) => Promise<ResultOf<A[N]>>;
+  readonly live: <P extends string>(scope: LiveScope<P>) => ActionView<ValueUnder<V, S, P>>;
+}

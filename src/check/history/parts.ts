@@ -1,0 +1,136 @@
+import { isOfRegister, type Operation, type RegisterOperation, type StoreOperation } from './history.ts';
+import { keyOf } from './store-request.ts';
+
+/** Operations that those of other parts cannot influence. */
+export type Part =
+  | { readonly kind: 'register'; readonly key: string; readonly operations: readonly RegisterOperation[] }
+  /** Locks, and keys that are read or changed together. */
+  | {
+      readonly kind: 'store';
+      readonly keys: readonly string[];
+      readonly locks: readonly string[];
+      readonly operations: readonly Operation[];
+    };
+
+/**
+ * Divides a history into parts. Each key and each lock is a separate part, unless an operation joins it with others. A
+ * transaction joins all that it names, and `entries` joins all keys with its prefix.
+ */
+export function partsOf(operations: readonly Operation[]): Part[] {
+  const others = operations.filter((operation) => !isOfRegister(operation));
+  const names = others.length === 0 ? null : joinNames(operations, others);
+  const registers = new Map<string, RegisterOperation[]>();
+  const stores = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    const joined = names?.groupOf(firstName(operation)) ?? null;
+    if (joined !== null) addTo(stores, joined, operation);
+    else if (isOfRegister(operation)) addTo(registers, operation.key, operation);
+  }
+  return [
+    ...[...registers].map(([key, list]): Part => ({ kind: 'register', key, operations: list })),
+    ...[...stores.values()].map((list): Part => {
+      const named = list.map(namesIn);
+      const keys = [...new Set(named.flatMap((one) => one.keys))].sort();
+      const locks = [...new Set(named.flatMap((one) => one.locks))].sort();
+      return { kind: 'store', keys, locks, operations: list };
+    }),
+  ];
+}
+
+/** How many names a title has at most. */
+const MAX_NAMED = 3;
+
+/** Names the keys and locks of a part for people. */
+export function titleOf(part: Part): string {
+  if (part.kind === 'register') return titleOfNames('key', [part.key]);
+  const named = [titleOfNames('lock', part.locks), titleOfNames('key', part.keys)].filter(
+    (title) => title !== '',
+  );
+  return named.length === 0 ? 'no key' : named.join(' with ');
+}
+
+function titleOfNames(what: string, names: readonly string[]): string {
+  if (names.length === 0) return '';
+  const shown = names.slice(0, MAX_NAMED).map((name) => JSON.stringify(name));
+  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
+  return `${what}${names.length === 1 ? '' : 's'} ${shown.join(', ')}${more}`;
+}
+
+function addTo<T>(lists: Map<string, T[]>, name: string, item: T): void {
+  const list = lists.get(name);
+  if (list === undefined) lists.set(name, [item]);
+  else list.push(item);
+}
+
+function joinNames(operations: readonly Operation[], others: readonly StoreOperation[]): JoinedNames {
+  const names = new JoinedNames();
+  for (const operation of others) {
+    const { keys, locks } = namesIn(operation);
+    names.join([firstName(operation), ...keys.map(nameOfKey), ...locks.map(nameOfLock)]);
+  }
+  const prefixes = new Set(others.flatMap(({ f, key }) => (f === 'entries' ? [key] : [])));
+  if (prefixes.size === 0) return names;
+  const keys = new Set(operations.flatMap((operation) => namesIn(operation).keys));
+  for (const prefix of prefixes)
+    names.join([nameOfPrefix(prefix), ...[...keys].filter((key) => key.startsWith(prefix)).map(nameOfKey)]);
+  return names;
+}
+
+export const nameOfKey = (key: string): string => `key ${key}`;
+export const nameOfLock = (lock: string): string => `lock ${lock}`;
+const nameOfPrefix = (prefix: string): string => `prefix ${prefix}`;
+
+/** A name in the group of the operation. */
+function firstName(operation: Operation): string {
+  if (isOfRegister(operation)) return nameOfKey(operation.key);
+  if (operation.f === 'entries') return nameOfPrefix(operation.key);
+  const { keys, locks } = namesIn(operation);
+  const key = keys[0];
+  const lock = locks[0];
+  return key === undefined ? nameOfLock(lock ?? '') : nameOfKey(key);
+}
+
+/** The keys and locks that the operation reads or changes. */
+export function namesIn(operation: Operation): {
+  readonly keys: readonly string[];
+  readonly locks: readonly string[];
+} {
+  if (isOfRegister(operation)) return { keys: [operation.key], locks: [] };
+  const { f, key, input, output } = operation;
+  if (f === 'entries') return { keys: (output ?? []).map((item) => item.key), locks: [] };
+  if (f !== 'transact') return { keys: [], locks: [key] };
+  const compared = input.if.flatMap((condition) => ('key' in condition ? [condition.key] : []));
+  return {
+    keys: [...compared, ...[...input.then, ...input.else].map(keyOf)],
+    locks: input.if.flatMap((condition) => ('lock' in condition ? [condition.lock] : [])),
+  };
+}
+
+/**
+ * Disjoint sets of names (union-find). Each name points to the representative of its set, perhaps through other names.
+ */
+class JoinedNames {
+  readonly #parents = new Map<string, string>();
+
+  join(names: readonly string[]): void {
+    const [first = ''] = names;
+    for (const name of names) this.#parents.set(this.#top(name), this.#top(first));
+  }
+
+  /** Null: the name was never joined. */
+  groupOf(name: string): string | null {
+    return this.#parents.has(name) ? this.#top(name) : null;
+  }
+
+  #top(name: string): string {
+    let top = name;
+    for (
+      let parent = this.#parents.get(top);
+      parent !== undefined && parent !== top;
+      parent = this.#parents.get(top)
+    )
+      top = parent;
+    if (top !== name) this.#parents.set(name, top);
+    return top;
+  }
+}

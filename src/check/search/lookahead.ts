@@ -1,0 +1,78 @@
+import { CAS_APPLIED, GET, INITIAL_STATE, NONE, type Effects } from './effects.ts';
+import { Groups } from './groups.ts';
+import type { RegisterOperation } from '../history/history.ts';
+
+/**
+ * Predicts whether all observed values can still appear. An observation is a read, or a cas that applied. A source of a
+ * value is a cas, or an operation that may leave this value regardless of the previous one.
+ *
+ * Without appends, only an unplaced source can bring back an overwritten value. So the search must not overwrite a
+ * value if an observation of it remains, and no source can be called in time.
+ *
+ * With appends, a value may also grow into the observed one. Then only the next observation counts.
+ */
+export class Lookahead {
+  readonly #observations: Groups;
+  readonly #sources: Groups;
+  /** The lengths of the values that sources leave. Only if there are appends. */
+  readonly #lengths: readonly number[];
+  /** The states that appends may turn into the observed one, for the newest of these. */
+  #starts: { readonly of: number; readonly states: readonly number[] } = { of: NONE, states: [] };
+
+  /** `returned` has the operations that returned, in the order of their returns. `except` has no place in any order. */
+  constructor(
+    private readonly operations: readonly RegisterOperation[],
+    private readonly effects: Effects,
+    returned: Int32Array,
+    except: RegisterOperation | null,
+    isPlaced: Uint8Array,
+  ) {
+    const { kinds, expected, left, stateCount, hasAppends } = effects;
+    const seen = returned.filter(
+      (operation) =>
+        (kinds[operation] === GET || kinds[operation] === CAS_APPLIED) && operations[operation] !== except,
+    );
+    const group = hasAppends ? new Int32Array(operations.length) : expected;
+    this.#observations = new Groups(seen, group, hasAppends ? 1 : stateCount, isPlaced);
+    const sources = left.map((_, operation) => operation).filter((operation) => left[operation] !== NONE);
+    this.#sources = new Groups(sources, left, stateCount, isPlaced);
+    this.#lengths = hasAppends ? [...new Set(Array.from(left, (state) => effects.lengthOf(state)))] : [];
+  }
+
+  /** Whether every observed value can appear at all. */
+  isPossible(): boolean {
+    if (this.effects.hasAppends) return true;
+    for (let state = 0; state < this.effects.stateCount; state += 1)
+      if (state !== INITIAL_STATE && !this.#mayLose(state, NONE)) return false;
+    return true;
+  }
+
+  /** Whether `operation` may be placed now, when it turns the one state into the other. */
+  allows(operation: number, before: number, after: number): boolean {
+    if (!this.effects.hasAppends) return before === after || this.#mayLose(before, operation);
+    const next = this.#observations.first(0, operation);
+    if (next === NONE) return true;
+    const seen = this.effects.expected[next] ?? NONE;
+    if (this.effects.mayGrow(after, seen)) return true;
+    if (this.#starts.of !== seen)
+      this.#starts = { of: seen, states: this.effects.startsOf(seen, this.#lengths) };
+    return this.#starts.states.some((state) => this.#hasSource(state, next, operation));
+  }
+
+  wasTakenBack(operation: number): void {
+    this.#observations.wasTakenBack(operation);
+    this.#sources.wasTakenBack(operation);
+  }
+
+  #mayLose(state: number, operation: number): boolean {
+    const next = this.#observations.first(state, operation);
+    return next === NONE || this.#hasSource(state, next, operation);
+  }
+
+  /** Whether a source other than `operation` can be called before the observation returns. */
+  #hasSource(state: number, observation: number, operation: number): boolean {
+    const source = this.#sources.first(state, operation);
+    if (source === NONE) return false;
+    return (this.operations[source]?.call ?? 0) < (this.operations[observation]?.return ?? 0);
+  }
+}

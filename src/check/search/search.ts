@@ -1,0 +1,259 @@
+import { CAS_REJECTED, Effects, GET, INITIAL_STATE, NONE, PUT, UNSEEN } from './effects.ts';
+import { FailedConfigurations, type Configuration } from './failed.ts';
+import { Lookahead } from './lookahead.ts';
+import type { RegisterOperation } from '../history/history.ts';
+import { LongestOrders, orderOf, type Placed } from './orders.ts';
+import { Timeline } from './timeline.ts';
+import { UnknownOutcomes } from './unknown-outcomes.ts';
+
+export interface SearchLimits {
+  /** Called regularly. False ends the search without a verdict. */
+  mayGoOn(): boolean;
+  /** The limit for the estimated memory of tried configurations. Reaching it ends the search without a verdict. */
+  readonly maxBytes: number;
+}
+
+export type SearchResult =
+  /** The operations in an order that explains the history. */
+  | { readonly verdict: 'linearizable'; readonly order: readonly number[] }
+  | {
+      readonly verdict: 'not linearizable' | 'unknown';
+      /** The longest orders found, each with an operation that longer ones lack. Only if the search was asked for it. */
+      readonly longest: readonly (readonly number[])[];
+      /** The position of a return. All operations that returned before it can be explained. */
+      readonly stuckAt: number;
+    };
+
+const CHECK_EVERY = 1024;
+
+/**
+ * Searches an order of the operations of one key that the model allows. If an operation returned before another was
+ * called, it must come first. The algorithm is that of Wing & Gong (1993), with Lowe's memory of tried configurations
+ * (2017).
+ *
+ * The search places an operation only if no other one that is left returned before its call. So a configuration is the
+ * first return that is left, the operations called before it that are left, the spent operations of unknown outcome, and
+ * the value. Its size follows the concurrency, not the length of the history.
+ *
+ * These cuts keep the result exact. Each says that some order that goes on from here can be changed into one that the
+ * search tries:
+ *
+ * - A read, or a cas that did not apply, is placed as soon as it is allowed. In every order, it could be moved
+ *   forward to this place.
+ * - Of two open puts that leave the same value, the one that returns first is placed first. They could change places.
+ * - An open put whose value nobody saw is placed before any other put. It could be moved to the place before the
+ *   first put that follows, where nobody notices it. This needs a key without appends and without cas that did not
+ *   apply: these would notice that it is gone from its old place.
+ * - An operation with an unknown outcome is placed only if the next operation depends on it (`UnknownOutcomes`).
+ * - A configuration need not be tried if a failed one differs only in having placed fewer operations with an unknown
+ *   outcome. Every continuation of the new one also continues the failed one.
+ * - A value that is still to be seen is not given up unless it can come back (`Lookahead`).
+ *
+ * `unexplained` is an operation that is known to have no place in any order. With it, the search also collects the
+ * longest orders without it.
+ */
+export function search(
+  operations: readonly RegisterOperation[],
+  limits: SearchLimits,
+  unexplained: RegisterOperation | null = null,
+): SearchResult {
+  return new Search(operations, limits, unexplained).run();
+}
+
+/** A choice of the search. */
+interface Frame extends Placed {
+  readonly stateBefore: number;
+  /** No other operation needs to be tried at this place. */
+  readonly isForced: boolean;
+  readonly previous: Frame | null;
+}
+
+class Search {
+  readonly #effects: Effects;
+  readonly #kinds: Uint8Array;
+  readonly #timeline: Timeline;
+  readonly #isPlaced: Uint8Array;
+  readonly #unknown: UnknownOutcomes;
+  readonly #lookahead: Lookahead;
+  readonly #failed: FailedConfigurations;
+  readonly #configuration: Configuration;
+  #state = INITIAL_STATE;
+  #left: number;
+  #frame: Frame | null = null;
+  #steps = 0;
+  readonly #longest = new LongestOrders();
+  #stuckAt = 0;
+
+  constructor(
+    private readonly operations: readonly RegisterOperation[],
+    private readonly limits: SearchLimits,
+    private readonly unexplained: RegisterOperation | null,
+  ) {
+    const count = operations.length;
+    this.#effects = new Effects(operations);
+    this.#kinds = this.#effects.kinds;
+    this.#isPlaced = new Uint8Array(count);
+    this.#timeline = new Timeline(operations);
+    const { returned, slotCount } = this.#timeline;
+    this.#left = returned.length;
+    this.#unknown = new UnknownOutcomes(operations, this.#effects, this.#isPlaced);
+    this.#lookahead = new Lookahead(operations, this.#effects, returned, unexplained, this.#isPlaced);
+    const open = new Uint32Array(Math.ceil(slotCount / 32));
+    this.#configuration = { first: 0, state: 0, open, spent: this.#unknown.spent };
+    this.#failed = new FailedConfigurations(open.length, this.#unknown.spent.length, limits.maxBytes);
+  }
+
+  run(): SearchResult {
+    if (!this.#lookahead.isPossible()) return this.#end('not linearizable');
+    let from = NONE;
+    while (this.#left > 0) {
+      this.#steps += 1;
+      if (this.#steps % CHECK_EVERY === 0 && !this.limits.mayGoOn()) return this.#end('unknown');
+      if (this.#effects.bytes > this.limits.maxBytes) return this.#end('unknown');
+      if (from === NONE) {
+        const forced = this.#forced();
+        if (forced !== NONE) {
+          this.#place(forced, this.#state, true);
+          continue;
+        }
+      }
+      const hasFailed = from === NONE && this.#failed.has(this.#here());
+      const candidate = hasFailed ? NONE : this.#candidateAfter(from);
+      if (candidate !== NONE) {
+        this.#place(candidate, this.#effects.after(candidate, this.#state), false);
+        from = NONE;
+        continue;
+      }
+      if (from === NONE) this.#noteDeadEnd();
+      if (!hasFailed && !this.#failed.add(this.#here())) return this.#end('unknown');
+      from = this.#backtrack();
+      if (from === NONE) return this.#end('not linearizable');
+    }
+    return { verdict: 'linearizable', order: orderOf(this.#frame) };
+  }
+
+  #end(verdict: 'not linearizable' | 'unknown'): SearchResult {
+    return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
+  }
+
+  // ── Candidates: whatever was called before the first return of one that is not placed yet ───────
+
+  #forced(): number {
+    const count = this.operations.length;
+    const { expected } = this.#effects;
+    for (let node = this.#timeline.first(); node < count; node = this.#timeline.after(node)) {
+      const kind = this.#kinds[node];
+      if (
+        kind === GET
+          ? expected[node] === this.#state
+          : kind === CAS_REJECTED && expected[node] !== this.#state
+      )
+        return node;
+    }
+    return NONE;
+  }
+
+  /** The next operation to try after `from`. Those with an unknown outcome come last. */
+  #candidateAfter(from: number): number {
+    const count = this.operations.length;
+    if (from === NONE || this.operations[from]?.outcome === 'ok') {
+      for (
+        let node = from === NONE ? this.#timeline.first() : this.#timeline.after(from);
+        node < count;
+        node = this.#timeline.after(node)
+      ) {
+        const state = this.#effects.after(node, this.#state);
+        if (state !== NONE && this.#lookahead.allows(node, this.#state, state) && this.#isFirstPut(node))
+          return node;
+      }
+    }
+    return this.#unknown.next(from, this.#state, this.#timeline.firstReturn(), (operation) => {
+      const state = this.#effects.after(operation, this.#state);
+      return (
+        state !== this.#state &&
+        this.#isOfUse(operation, state) &&
+        this.#lookahead.allows(operation, this.#state, state)
+      );
+    });
+  }
+
+  /** False: another open put can be placed before this one without a loss. */
+  #isFirstPut(put: number): boolean {
+    if (this.#kinds[put] !== PUT) return true;
+    const count = this.operations.length;
+    const { left, hasAppends, hasRejections } = this.#effects;
+    const isSeen = left[put] !== UNSEEN && !hasAppends && !hasRejections;
+    const end = this.operations[put]?.return ?? 0;
+    for (let node = this.#timeline.first(); node < count; node = this.#timeline.after(node)) {
+      if (node === put || this.#kinds[node] !== PUT) continue;
+      if (isSeen && left[node] === UNSEEN) return false;
+      if (left[node] === left[put] && (this.operations[node]?.return ?? 0) < end) return false;
+    }
+    return true;
+  }
+
+  /**
+   * Whether this operation can observe the preceding one, which has an unknown outcome and leaves `state`. A put
+   * cannot, and neither can an operation that is not allowed there. An order with the fewest unknown outcomes has no
+   * unobserved one.
+   */
+  #isOfUse(operation: number, state: number): boolean {
+    const count = this.operations.length;
+    for (let node = this.#timeline.first(); node < count; node = this.#timeline.after(node))
+      if (this.#kinds[node] !== PUT && this.#effects.after(node, state) !== NONE) return true;
+    return this.#unknown.isNoticed(operation, state, this.#timeline.firstReturn());
+  }
+
+  #here(): Configuration {
+    const configuration = this.#configuration;
+    configuration.first = this.#timeline.readOpen(configuration.open);
+    configuration.state = this.#state;
+    return configuration;
+  }
+
+  // ── Placing and taking back ───────────────────────────────────────────────────────────────────
+
+  #place(operation: number, state: number, isForced: boolean): void {
+    const previous = this.#frame;
+    const depth = (previous?.depth ?? 0) + 1;
+    this.#frame = { operation, stateBefore: this.#state, isForced, depth, previous };
+    this.#state = state;
+    this.#isPlaced[operation] = 1;
+    if (this.operations[operation]?.outcome === 'ok') {
+      this.#left -= 1;
+      this.#timeline.place(operation);
+    } else {
+      this.#unknown.spend(operation);
+    }
+  }
+
+  /**
+   * Takes back the last choice that had an alternative, and returns its operation. The search continues after it.
+   * NONE: there was no such choice.
+   */
+  #backtrack(): number {
+    for (;;) {
+      const frame = this.#frame;
+      if (frame === null) return NONE;
+      const { operation, stateBefore, isForced } = frame;
+      this.#frame = frame.previous;
+      this.#isPlaced[operation] = 0;
+      if (this.operations[operation]?.outcome === 'ok') {
+        this.#left += 1;
+        this.#timeline.takeBack(operation);
+      } else {
+        this.#unknown.giveBack(operation);
+      }
+      this.#lookahead.wasTakenBack(operation);
+      this.#state = stateBefore;
+      if (!isForced) return operation;
+    }
+  }
+
+  // ── Explaining ────────────────────────────────────────────────────────────────────────────────
+
+  #noteDeadEnd(): void {
+    this.#stuckAt = Math.max(this.#stuckAt, this.#timeline.firstReturn());
+    if (this.unexplained !== null && this.#frame !== null) this.#longest.add(this.#frame);
+  }
+}

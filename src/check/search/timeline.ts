@@ -1,0 +1,127 @@
+import { NONE } from './effects.ts';
+import type { Operation } from '../history/history.ts';
+
+/**
+ * The calls and returns of the operations that returned, in their order, as a linked list. Operation i has its call at i
+ * and its return at `count` + i. Operations that the search has placed are not in the list.
+ */
+export class Timeline {
+  readonly #next: Int32Array;
+  readonly #previous: Int32Array;
+  readonly #head: number;
+  /** Each operation's slot. Operations that are open at the same time have different slots. */
+  readonly #slots: Int32Array;
+  /** The operations that returned, in the order of their returns. */
+  readonly returned: Int32Array;
+  /** How many operations are open at once, at most. */
+  readonly slotCount: number;
+  readonly #count: number;
+
+  constructor(private readonly operations: readonly Pick<Operation, 'call' | 'return' | 'outcome'>[]) {
+    const count = operations.length;
+    this.#count = count;
+    this.#head = 2 * count;
+    this.#next = new Int32Array(2 * count + 1).fill(NONE);
+    this.#previous = new Int32Array(2 * count + 1).fill(NONE);
+    this.#slots = new Int32Array(count);
+    this.returned = returnedOf(operations);
+    this.slotCount = this.#link();
+  }
+
+  /** The first call or return that is left. */
+  first(): number {
+    return this.#next[this.#head] ?? NONE;
+  }
+
+  after(node: number): number {
+    return this.#next[node] ?? NONE;
+  }
+
+  /** The operation whose return is the first that is left. */
+  firstReturning(): number {
+    let node = this.first();
+    while (node < this.#count) node = this.after(node);
+    return node - this.#count;
+  }
+
+  /** The position of the first return that is left. */
+  firstReturn(): number {
+    return this.operations[this.firstReturning()]?.return ?? 0;
+  }
+
+  /**
+   * Sets the bits of the operations that were called before the first remaining return. Returns the operation of that
+   * return.
+   */
+  readOpen(open: Uint32Array): number {
+    open.fill(0);
+    let node = this.first();
+    for (; node < this.#count; node = this.after(node)) {
+      const slot = this.#slots[node] ?? 0;
+      open[slot >>> 5] = (open[slot >>> 5] ?? 0) | (1 << (slot & 31));
+    }
+    return node - this.#count;
+  }
+
+  place(operation: number): void {
+    this.#lift(operation);
+    this.#lift(this.#count + operation);
+  }
+
+  /** Call this in the reverse order of `place`, so that the operation finds its former neighbours. */
+  takeBack(operation: number): void {
+    this.#unlift(this.#count + operation);
+    this.#unlift(operation);
+  }
+
+  #lift(node: number): void {
+    const before = this.#previous[node] ?? NONE;
+    const after = this.after(node);
+    this.#next[before] = after;
+    if (after !== NONE) this.#previous[after] = before;
+  }
+
+  #unlift(node: number): void {
+    const before = this.#previous[node] ?? NONE;
+    const after = this.after(node);
+    this.#next[before] = node;
+    if (after !== NONE) this.#previous[after] = node;
+  }
+
+  /** Links all calls and returns. Returns how many slots they need. */
+  #link(): number {
+    const free: number[] = [];
+    let slots = 0;
+    let last = this.#head;
+    const append = (node: number): void => {
+      this.#next[last] = node;
+      this.#previous[node] = last;
+      last = node;
+    };
+    let call = 0;
+    for (const returning of this.returned) {
+      const end = this.operations[returning]?.return ?? 0;
+      for (; call < this.#count && (this.operations[call]?.call ?? 0) < end; call += 1) {
+        if (this.operations[call]?.outcome !== 'ok') continue;
+        this.#slots[call] = free.pop() ?? slots++;
+        append(call);
+      }
+      free.push(this.#slots[returning] ?? 0);
+      append(this.#count + returning);
+    }
+    return slots;
+  }
+}
+
+function returnedOf(operations: readonly Pick<Operation, 'return' | 'outcome'>[]): Int32Array {
+  const count = operations.length;
+  // Numbers are sorted faster than objects.
+  const keys = new Float64Array(count);
+  let returned = 0;
+  for (const [operation, { outcome, return: end }] of operations.entries()) {
+    if (outcome !== 'ok') continue;
+    keys[returned] = end * count + operation;
+    returned += 1;
+  }
+  return Int32Array.from(keys.subarray(0, returned).sort(), (key) => key % count);
+}

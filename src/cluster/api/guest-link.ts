@@ -1,0 +1,48 @@
+import { badInvitation } from './cluster-error.ts';
+import { parseFragment, valuesIn } from '../net/fragment.ts';
+
+/** A guest's link is `#g=`, the address of the cluster's door, and the invitation's token. */
+export interface GuestLink {
+  readonly address: string;
+  readonly token: string;
+}
+
+/** The address has `ADDRESS_LENGTH` characters, and the token 22. A sentence may go on behind the link. */
+const WHOLE = /^([\w-]{65})([\w-]{22})[^A-Za-z0-9]*$/;
+/** An app may use the name `g` in its fragment, but hardly with so long a value. */
+const RESEMBLES = /^[\w-]{40}/;
+
+export function linkOf({ address, token }: GuestLink): string {
+  return `#g=${address}${token}`;
+}
+
+/** Whether a link or a fragment is meant for `openGuest`, even if it is damaged. */
+export function isGuestLink(text: string): boolean {
+  return typeof text === 'string' && guestValueIn(text) !== undefined && !isMemberLink(text);
+}
+
+/** Throws `bad-invitation` with the reason. */
+export function parseGuestLink(text: string): GuestLink {
+  if (isMemberLink(text))
+    throw badInvitation(
+      'This is a member’s link, with #c=. It opens with openCluster. Links for guests come from invite().',
+    );
+  const value = guestValueIn(text);
+  const [, address, token] = WHOLE.exec(value ?? '') ?? [];
+  if (address !== undefined && token !== undefined) return { address, token };
+  const fault = value === undefined ? 'This is no guest’s link' : 'The link is damaged';
+  throw badInvitation(`${fault}: it has to end with #g= and 87 letters, digits, - or _.`);
+}
+
+function isMemberLink(text: string): boolean {
+  return parseFragment(fragmentIn(text)).kind === 'secret';
+}
+
+/** Links grow at their end, so the last value counts. */
+export function guestValueIn(text: string): string | undefined {
+  return valuesIn(fragmentIn(text), 'g').findLast((value) => RESEMBLES.test(value));
+}
+
+function fragmentIn(text: string): string {
+  return text.slice(Math.max(0, text.indexOf('#')));
+}

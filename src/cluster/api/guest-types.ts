@@ -1,0 +1,60 @@
+import type { NoSchemas, Schemas } from './schemas.ts';
+import type { PathKind } from '../net/path.ts';
+import type { ClusterOptions } from './options.ts';
+import type { Cluster, InvitationTerms } from './types.ts';
+
+/** The options that only members need are accepted and ignored, so that an app can share one object. */
+export interface GuestOptions<V = string, S extends Schemas = NoSchemas> extends ClusterOptions<V, S> {
+  /** The result of `invite`, a link that ends with it, or `location.hash`. */
+  readonly invitation: string;
+}
+
+/**
+ * `joining`: the guest looks for a member. `waiting`: no member is open, or none has room. `no-quorum`: members are open,
+ * but too few. `revoked`: the invitation was revoked or has expired, or this guest was removed. That is final.
+ */
+export type GuestPhase = 'joining' | 'waiting' | 'no-quorum' | 'ready' | 'revoked' | 'closed';
+
+export interface GuestStatus {
+  readonly phase: GuestPhase;
+  /** A message for the user. Null: there is no problem. */
+  readonly message: string | null;
+  /** The phase is `ready`. */
+  readonly hasQuorum: boolean;
+  readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
+  /** The path to the member that serves this guest. Null: none does. */
+  readonly path: PathKind | null;
+  /** What this guest may do. Null: no member has told it yet. */
+  readonly invitation: InvitationTerms | null;
+}
+
+export interface GuestEventMap {
+  /** `status` has changed. */
+  change: Event & { readonly status: GuestStatus };
+}
+
+/** A client of a cluster, with the rights of its invitation. What they do not cover fails with the code `forbidden`. */
+export interface Guest<V = string, S extends Schemas = NoSchemas>
+  extends
+    Pick<Cluster<V, S>, 'get' | 'entries' | 'watch' | 'live' | 'presence' | 'channel' | 'now' | 'self'>,
+    EventTarget {
+  readonly status: GuestStatus;
+  /** Resolves once a member serves this guest. Rejects if it is revoked or closed first, or with the signal's reason. */
+  ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  /** Actions in flight end as `unknown`. */
+  close(): Promise<void>;
+  /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
+  [Symbol.asyncDispose](): Promise<void>;
+  addEventListener<K extends keyof GuestEventMap>(
+    type: K,
+    listener: (event: GuestEventMap[K]) => void,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  addEventListener(...given: Parameters<EventTarget['addEventListener']>): void;
+  removeEventListener<K extends keyof GuestEventMap>(
+    type: K,
+    listener: (event: GuestEventMap[K]) => void,
+    options?: boolean | EventListenerOptions,
+  ): void;
+  removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
+}

@@ -1,0 +1,221 @@
+import { checkNames } from '../../config/option-names.ts';
+import { parseUrl } from '../../config/parse-url.ts';
+import { QUORUMS, type Quorum, type VotingPolicy } from '../../core/session/voting.ts';
+import { badInvitation } from './cluster-error.ts';
+import { BYTES, JSON_CODEC, TEXT, type Codec } from './codec.ts';
+import type { NoSchemas, Schemas } from './schemas.ts';
+import type { WorkerSource } from '../browser/find-worker.ts';
+import { isGuestLink } from './guest-link.ts';
+import { parseLogger, type Log, type Logger } from '../status/logger.ts';
+import { readIceServers, type AskForIceServers } from '../net/ice-servers.ts';
+import { DAMAGED_LINK, parseFragment } from '../net/fragment.ts';
+
+export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
+  /** The app's name. Clusters of different apps never meet, not even with the same invitation. */
+  readonly app: string;
+  /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
+  readonly signaling?: string | URL | undefined;
+  /**
+   * Another cluster's `invitation`, a link that ends with it, or `location.hash`. If it names no cluster, this
+   * browser's own cluster of the app is opened, or founded if there is none.
+   */
+  readonly invitation?: string | undefined;
+  /**
+   * STUN and TURN servers, for direct paths between networks. Absent: those of the signaling server. A function is called
+   * again before further connections, at most every 30 seconds, because the credentials of TURN servers may expire.
+   */
+  readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
+  /**
+   * Whether tabs that find no WebRTC path talk through the signaling server, which cannot read their traffic. Default:
+   * true.
+   */
+  readonly relay?: boolean | undefined;
+  /** The location of the node's worker, if the bundler does not put it beside the library. */
+  readonly worker?: WorkerSource | undefined;
+  /**
+   * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster. A
+   * stored member stays where it was created. Browsers without OPFS use IndexedDB.
+   */
+  readonly storage?: 'indexeddb' | 'opfs' | undefined;
+  /** Converts values to strings and back. Absent: values are strings. */
+  readonly codec?: 'json' | 'bytes' | Codec<V> | undefined;
+  /** A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads. */
+  readonly schemas?: S | undefined;
+  /**
+   * `fixed`, the default: once three browsers have voted, any two of them can write, even after all tabs were closed.
+   * `dynamic`: the voters follow the tabs that are present, down to one; after all have left, the last one must come
+   * back first. The tab that founds a cluster chooses this, and other tabs follow it.
+   */
+  readonly quorum?: Quorum | undefined;
+  /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
+  readonly voters?: 3 | 5 | undefined;
+  /**
+   * Gets elections, membership, connections and retries: `console`, an object like it, or a function that takes each
+   * event. Absent: only warnings go to the console.
+   */
+  readonly logger?: Logger | undefined;
+}
+
+export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extends Omit<
+  ClusterOptions<V, S>,
+  'invitation'
+> {
+  /** The result of `export`, or a file that holds it. The new cluster starts with its keys. */
+  readonly from?: Blob | undefined;
+}
+
+export interface ParsedOptions<V> {
+  readonly app: string;
+  readonly signalingUrl: string | null;
+  /** Null: no invitation. */
+  readonly secret: string | null;
+  /** Null: those of the signaling server. */
+  readonly iceServers: RTCIceServer[] | AskForIceServers | null;
+  readonly relay?: boolean;
+  readonly worker: WorkerSource | null;
+  readonly codec: Codec<V>;
+  readonly voting: VotingPolicy;
+  readonly storage?: 'indexeddb' | 'opfs';
+  readonly schemas?: Schemas;
+  readonly from?: Blob;
+  readonly log?: Log;
+}
+
+const COMMON = ['iceServers', 'relay', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger', 'storage'];
+/** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
+const NAMES = {
+  openCluster: ['app', 'signaling', 'invitation', ...COMMON],
+  createCluster: ['app', 'signaling', 'from', ...COMMON],
+};
+export type OpeningCall = keyof typeof NAMES;
+const MAX_APP_LENGTH = 100;
+
+/**
+ * Throws a `TypeError` that names the option, or a `ClusterError` for an invalid invitation. `base`: the base of
+ * relative URLs.
+ */
+export function parseOptions<V>(
+  options: unknown,
+  base: string,
+  call: OpeningCall | 'listClusters' | 'deleteCluster' | 'openGuest' = 'openCluster',
+): ParsedOptions<V> {
+  if (typeof options !== 'object' || options === null)
+    throw new TypeError(`${call}: expected an object of options`);
+  const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
+  if (problem !== null) throw new TypeError(`${call}: ${problem}`);
+  const given = options as Partial<Record<string, unknown>>;
+  const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
+  const { codec, quorum, voters, schemas, from, logger } = given;
+  const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
+  // A null may be a file input without a file. An empty cluster in its place would be mistaken for a restored one.
+  if (from !== undefined && !isFile)
+    throw new TypeError(`from: expected a Blob or a File, received ${from === null ? 'null' : typeof from}`);
+  return {
+    app: parseApp(app),
+    signalingUrl: parseSignaling(signaling, base),
+    secret: call === 'openGuest' ? null : parseInvitation(invitation),
+    iceServers: parseIceServers(iceServers),
+    ...(relay !== undefined && relay !== null && { relay: parseRelay(relay) }),
+    worker: parseWorker(worker),
+    codec: parseCodec(codec) as Codec<V>,
+    voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
+    ...(storage !== undefined && storage !== null && { storage: parseStorage(storage) }),
+    ...(schemas !== undefined && { schemas: parseSchemas(schemas) }),
+    ...(from !== undefined && { from: from as Blob }),
+    ...(logger !== undefined && logger !== null && { log: parseLogger(logger) }),
+  };
+}
+
+function parseApp(app: unknown): string {
+  const isName =
+    typeof app === 'string' && app !== '' && app.length <= MAX_APP_LENGTH && !/\p{Surrogate}/u.test(app);
+  if (isName) return app;
+  throw new TypeError(`app: expected the app's name, of 1 to ${MAX_APP_LENGTH} characters`);
+}
+
+function parseSignaling(signaling: unknown, base: string): string | null {
+  if (signaling === undefined || signaling === null) return null;
+  const text = signaling instanceof URL ? signaling.href : signaling;
+  const url = typeof text === 'string' && text !== '' ? parseUrl(text, base) : null;
+  if (url !== null) {
+    url.protocol = url.protocol.replace(/^http/, 'ws');
+    url.hash = '';
+    if (/^wss?:$/.test(url.protocol)) return url.href;
+  }
+  throw new TypeError(
+    `signaling: expected an address such as wss://example.org/signaling, received ${shown(signaling)}`,
+  );
+}
+
+function parseInvitation(invitation: unknown): string | null {
+  if (invitation === undefined || invitation === null || invitation === '') return null;
+  if (typeof invitation !== 'string')
+    throw new TypeError(`invitation: expected a text, received ${shown(invitation)}`);
+  const text = invitation.trim();
+  const start = text.indexOf('#');
+  const fragment = parseFragment(start === -1 ? text : text.slice(start));
+  if (fragment.kind === 'secret') return fragment.secret;
+  if (isGuestLink(text))
+    throw badInvitation(
+      'This is a guest’s link. It opens with openGuest of tabraft/guest, and makes no member.',
+    );
+  if (fragment.kind === 'invalid') throw badInvitation(DAMAGED_LINK);
+  // The fragment of a page's URL may hold something else. A pasted text without an invitation is truncated.
+  if (start === 0) return null;
+  throw badInvitation('This is no invitation: it has to end with #c= and 22 characters.');
+}
+
+function parseIceServers(servers: unknown): RTCIceServer[] | AskForIceServers | null {
+  if (servers === undefined || servers === null) return null;
+  return typeof servers === 'function' ? (servers as AskForIceServers) : readIceServers(servers);
+}
+
+function parseRelay(relay: unknown): boolean {
+  if (typeof relay === 'boolean') return relay;
+  throw new TypeError(`relay: expected true or false, received ${shown(relay)}`);
+}
+
+function parseWorker(worker: unknown): WorkerSource | null {
+  if (worker === undefined || worker === null) return null;
+  if (typeof worker === 'string' || typeof worker === 'function' || worker instanceof URL)
+    return worker as WorkerSource;
+  throw new TypeError("worker: expected the address of tabraft's worker.js, or a function that starts it");
+}
+
+function parseStorage(storage: unknown): 'indexeddb' | 'opfs' {
+  if (storage === 'indexeddb' || storage === 'opfs') return storage;
+  throw new TypeError(`storage: expected "indexeddb" or "opfs", received ${shown(storage)}`);
+}
+
+function parseCodec(codec: unknown): Codec<unknown> {
+  if (codec === undefined || codec === null) return TEXT;
+  if (codec === 'json') return JSON_CODEC;
+  if (codec === 'bytes') return BYTES;
+  const { encode, decode } = codec as Partial<Codec<unknown>>;
+  if (typeof encode === 'function' && typeof decode === 'function') return codec as Codec<unknown>;
+  throw new TypeError('codec: expected "json", "bytes", or an object with the functions encode and decode');
+}
+
+function parseSchemas(schemas: unknown): Schemas {
+  const isSchema = (given: unknown): boolean => '~standard' in Object(given);
+  if (
+    typeof schemas === 'object' &&
+    schemas !== null &&
+    !isSchema(schemas) &&
+    Object.values(schemas).every(isSchema)
+  )
+    return { ...schemas };
+  throw new TypeError('schemas: expected an object with a Standard Schema for each key prefix');
+}
+
+function parseVoting(given: unknown, voters: unknown): VotingPolicy {
+  const quorum = QUORUMS.find((known) => known === given);
+  if (quorum === undefined)
+    throw new TypeError(`quorum: expected "fixed" or "dynamic", received ${shown(given)}`);
+  if (voters !== 3 && voters !== 5) throw new TypeError(`voters: expected 3 or 5, received ${shown(voters)}`);
+  return { quorum, voters };
+}
+
+function shown(value: unknown): string {
+  return typeof value === 'string' ? JSON.stringify(value) : String(value);
+}

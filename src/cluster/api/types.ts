@@ -1,0 +1,424 @@
+import type { Consistency } from '../../base/results.ts';
+import type { LockMode } from '../../core/kv/lock-mode.ts';
+import type { ClusterError } from './cluster-error.ts';
+import type { Json } from './codec.ts';
+import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './schemas.ts';
+import type { Diagnosis } from '../status/diagnosis.ts';
+import type { ClusterStatus } from '../status/status.ts';
+
+export interface Entry<V> {
+  readonly key: string;
+  readonly value: V;
+  /** The revision of the newest change. */
+  readonly revision: number;
+  /** The revision at which the key was created. */
+  readonly createdRevision: number;
+  /** How often the key was set since its creation. */
+  readonly version: number;
+}
+
+export type Condition<V> =
+  /** Holds if the key has this value. Null: if the key does not exist. */
+  | { readonly key: string; readonly value: V | null }
+  /** Holds if this was the key's newest change. 0: if the key does not exist. */
+  | { readonly key: string; readonly revision: number }
+  /** Holds if the key was set exactly this many times. 0: if it does not exist. */
+  | { readonly key: string; readonly version: number }
+  /** Holds as long as the lock is held with this token. */
+  | { readonly lock: string; readonly token: number };
+
+export type Change<V> =
+  | { readonly put: string; readonly value: V; readonly ephemeral?: boolean; readonly delete?: never }
+  | { readonly delete: string; readonly put?: never }
+  /** Deletes all keys that start with this. */
+  | { readonly deletePrefix: string; readonly put?: never; readonly delete?: never };
+
+export interface Transaction<V> {
+  readonly if?: readonly Condition<V>[];
+  readonly then?: readonly Change<V>[];
+  /** The changes that are made instead if a condition does not hold. */
+  readonly else?: readonly Change<V>[];
+}
+
+/** `revision` is a position in the cluster's log: of two changes, the later one has the higher revision. */
+export interface Written {
+  readonly revision: number;
+}
+
+export interface TransactionResult extends Written {
+  /** False: a condition did not hold. Then only the changes in `else` were made. */
+  readonly applied: boolean;
+}
+
+/** A change of a key. A null value means that the key does not exist. */
+export interface KeyChange<V> {
+  readonly key: string;
+  readonly value: V | null;
+  readonly revision: number;
+  /** The previous value, if the watch has the option `previous`. */
+  readonly previous?: V | null;
+}
+
+/** A range of keys, in the order in which `sort` puts them. */
+export interface Range<P extends string = string> {
+  /** All keys that start with this. */
+  readonly prefix?: P;
+  /** The first key, inclusive. */
+  readonly from?: string;
+  /** The end, exclusive. */
+  readonly to?: string;
+  readonly limit?: number;
+  /** Begins with the last key. */
+  readonly reverse?: boolean;
+}
+
+export interface CallOptions {
+  /** How long the call may take. Default: 5000. */
+  readonly timeoutMs?: number;
+}
+
+export interface ReadOptions extends CallOptions {
+  /**
+   * `linearizable`, the default: a majority confirms that the value is the newest. `local`: this tab's own copy, at
+   * once and even without a majority. It may be stale.
+   */
+  readonly consistency?: Consistency;
+}
+
+export interface PutOptions extends CallOptions {
+  /** The key is deleted soon after this tab is gone. */
+  readonly ephemeral?: boolean;
+}
+
+/** The keys to watch. `from`: the revision of the first change to report, in place of the state. */
+export type Watched<P extends string = string> = LiveScope<P> & { readonly from?: number };
+
+/** One key, or all keys that start with `prefix`. */
+export type LiveScope<P extends string = string> = { readonly key: P } | { readonly prefix: P };
+
+export interface WatchOptions {
+  /** Ends the watch when it aborts. */
+  readonly signal?: AbortSignal;
+  /** Also reports the value before each change. */
+  readonly previous?: boolean;
+  /**
+   * Called if the reader was too slow, or asked for changes that the cluster no longer has. The next changes lead to
+   * the state at `revision`. `keys` are the watched keys that exist at that revision. All others are gone.
+   */
+  readonly onMissed?: (revision: number, keys: readonly string[]) => void;
+}
+
+/** What a watch with `batch: true` yields. After each batch, a mirror has the state at `revision`. */
+export interface WatchBatch<V> {
+  /**
+   * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has the
+   * changes of one transaction.
+   */
+  readonly type: 'state' | 'changes';
+  readonly revision: number;
+  readonly changes: readonly KeyChange<V>[];
+}
+
+/** A lock that this tab holds. */
+export interface Lock {
+  readonly name: string;
+  readonly mode: LockMode;
+  /**
+   * Each later holder of the lock has a higher one. A resource that remembers the highest token it has seen can reject
+   * a former holder, and so can a transaction with the condition `{ lock, token }`.
+   */
+  readonly token: number;
+  /** Aborts when the lock is lost. */
+  readonly signal: AbortSignal;
+}
+
+export interface LockOptions {
+  /** `exclusive`, the default: the lock has no other holder. `shared`: others may share it. */
+  readonly mode?: LockMode;
+  /** The callback gets null if the lock is not free. */
+  readonly ifAvailable?: boolean;
+  /** Takes the lock from its holder. */
+  readonly steal?: boolean;
+  /** Ends the wait for the lock when it aborts. */
+  readonly signal?: AbortSignal;
+}
+
+export interface LockInfo {
+  readonly name: string;
+  readonly mode: LockMode;
+  /** An id that all locks of one tab share. */
+  readonly clientId: string;
+}
+
+/** Locks across browsers and devices, with the signature and meaning of `navigator.locks`. */
+export interface LockManager {
+  request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
+  request<T>(
+    name: string,
+    options: LockOptions & { readonly ifAvailable?: false },
+    callback: (lock: Lock) => T,
+  ): Promise<Awaited<T>>;
+  request<T>(name: string, options: LockOptions, callback: (lock: Lock | null) => T): Promise<Awaited<T>>;
+  query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
+}
+
+export interface RetryOptions {
+  /** How long all attempts together may take. Default: 30,000. */
+  readonly timeoutMs?: number;
+  /** Ends the call with the signal's reason, unless its commit is already in flight. */
+  readonly signal?: AbortSignal;
+}
+
+export interface Updated<V> extends Written {
+  /** What the callback returned. Null: the key was deleted. */
+  readonly value: V | null;
+}
+
+/** The reads and writes of one attempt of `runTransaction`. Reads see the attempt's own writes, with revision 0. */
+export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
+  get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
+  /** The transaction also conflicts with a key that appears in the range meanwhile. */
+  entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  put<K extends string>(
+    key: K,
+    value: Writable<ValueAt<V, S, K>>,
+    options?: { readonly ephemeral?: boolean },
+  ): void;
+  delete(key: string): void;
+}
+
+/** The keys of a view after one whole revision. It is frozen, and so are its plain values. */
+export interface Snapshot<V> {
+  /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
+  readonly loaded: boolean;
+  readonly revision: number;
+  /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
+  readonly entries: readonly Entry<V>[];
+  /** An entry is left out because it is `undecodable`, or the view has ended because the node has stopped. */
+  readonly error: ClusterError | null;
+}
+
+/** A store for React's `useSyncExternalStore`, Svelte and others. Its functions need no `this`. */
+export interface LiveView<V> {
+  /** Returns the same object until a key changes. */
+  readonly getSnapshot: () => Snapshot<V>;
+  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (snapshot: Snapshot<V>) => void) => () => void;
+  /** Stops the updates. They also stop when the cluster closes. */
+  readonly close: () => void;
+}
+
+/** A view with one entry for each open tab that has set a value. */
+export interface Presence<V> extends LiveView<V> {
+  /** The key of this tab's entry. A member’s reload keeps it. A guest’s starts with `name/` and its `self.id`. */
+  readonly key: string;
+  /**
+   * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
+   * lost. Resolves once this value or a later one is stored.
+   */
+  readonly set: (value: Writable<V> | null) => Promise<void>;
+  /** Call it once for each call of `presence`. The last one removes this tab's entry, and stops the updates. */
+  readonly close: () => void;
+}
+
+export interface ChannelMessage<T> {
+  /** The `self.id` of the sender's browser. */
+  readonly from: string;
+  /** Differs between the tabs of one browser. A reload changes it. */
+  readonly tab: string;
+  readonly value: T;
+}
+
+/** Carries small JSON values to the other tabs that are present. Nothing is stored. Its functions need no `this`. */
+export interface Channel<T> {
+  /** False: the value was dropped, because this tab exceeds its rate, or its node does not run. True does not mean that it arrives. */
+  readonly send: (value: Writable<T>) => boolean;
+  /** Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (message: ChannelMessage<T>) => void) => () => void;
+  /** Ends the subscriptions of this object. */
+  readonly close: () => void;
+}
+
+/** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
+export interface Shared<V = string, S extends Schemas = NoSchemas> {
+  /** Null: there is no such key. */
+  get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
+  /** The existing keys in a range, with their values, all at one revision. */
+  entries<P extends string = ''>(
+    range?: Range<P>,
+    options?: ReadOptions,
+  ): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
+  /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
+  delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written>;
+  /** Makes all changes if all conditions hold, else none. The transaction is atomic. */
+  transact(
+    transaction: Transaction<Writable<ValueAt<V, S, string>>>,
+    options?: CallOptions,
+  ): Promise<TransactionResult>;
+  /** Yields whole states and whole transactions, in place of single changes. */
+  watch<P extends string>(
+    scope: Watched<P>,
+    options: WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>>>;
+  /**
+   * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
+   * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
+   */
+  watch<P extends string>(
+    scope: Watched<P>,
+    options?: WatchOptions,
+  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>>>;
+  readonly locks: LockManager;
+}
+
+export interface StartAnewOptions {
+  /**
+   * What to do if another tab has started anew. `join`, the default, joins it, and throws `newer-copy` if that would drop
+   * writes which this browser has. `force` joins it even then. `ignore` founds another cluster.
+   */
+  readonly successor?: 'join' | 'force' | 'ignore';
+}
+
+/** What a guest may do. Everything else is `forbidden`. */
+export interface Rights {
+  /** It may read and watch the keys that start with one of these. */
+  readonly read: readonly string[];
+  /** The names of the actions that it may run. */
+  readonly actions: readonly string[];
+  /** The names of the channels on which it may send and listen. */
+  readonly channels: readonly string[];
+  /** The names of the presences that it may see and join. */
+  readonly presence: readonly string[];
+}
+
+export interface InviteOptions extends Partial<Rights>, CallOptions {
+  /** For your own use. Actions and the guest see it. */
+  readonly label?: string | undefined;
+  /** By the cluster's `now()`. Absent: the invitation holds until it is revoked. */
+  readonly expiresAt?: number | undefined;
+}
+
+export interface InvitationTerms extends Rights {
+  /** It is no secret, and lets nobody in. */
+  readonly id: string;
+  readonly label: string | null;
+  readonly expiresAt: number | null;
+}
+
+export interface Invitation extends InvitationTerms {
+  /** What `invite` has returned. */
+  readonly link: string;
+  /** The guests that are connected now, as far as this tab has heard: their `self.id`, and how many tabs each has open. */
+  readonly guests: readonly { readonly id: string; readonly tabs: number }[];
+  /** The ids of the guests that were removed from this invitation. */
+  readonly removed: readonly string[];
+}
+
+export interface RevokeOptions extends CallOptions {
+  /** Removes only the guest with this `self.id`. The link keeps working for others. */
+  readonly guest?: string;
+}
+
+/** The events of a cluster. */
+export interface ClusterEventMap {
+  /** `status` has changed. */
+  change: Event & { readonly status: ClusterStatus };
+}
+
+/** This tab's place in a cluster. All calls throw a `ClusterError` if they do not succeed. */
+export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shared<V, S>, EventTarget {
+  /**
+   * Reads a key, calls `change`, and writes what it returns. Null deletes the key. If another write came in between, it
+   * starts over, so `change` may run several times.
+   */
+  update<K extends string>(
+    key: K,
+    change: (value: ValueAt<V, S, K> | undefined) => MaybePromise<Writable<ValueAt<V, S, K>> | null>,
+    options?: RetryOptions,
+  ): Promise<Updated<ValueAt<V, S, K>>>;
+  /**
+   * Like `update`, for several keys. It is serializable. Resolves with what the callback returns. If it throws, nothing
+   * is written.
+   */
+  runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
+  /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
+  live<P extends string>(scope: LiveScope<P>): LiveView<ValueUnder<V, S, P>>;
+  /**
+   * The tabs that are present. The entries are ephemeral keys under `name/`. Each call with one name returns the same
+   * object, which stays open until each caller has closed it.
+   */
+  presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
+  /** Each call returns a new object. */
+  channel<T = Json>(name: string): Channel<T>;
+  /**
+   * Milliseconds since 1970, nearly the same in all tabs. It never runs backwards within a page. It is 0 until this browser
+   * has first reached the cluster, which `ready` waits for.
+   */
+  now(): number;
+  /** `id` names this browser in this cluster. It survives reloads, and differs between clusters. */
+  readonly self: { readonly id: string };
+  /** Resolves with the end of a link for guests, `#g=…`, once the invitation is stored. `openGuest` opens it. */
+  invite(options: InviteOptions): Promise<string>;
+  /** The invitations that are neither revoked nor expired, oldest first. */
+  invitations(options?: ReadOptions): Promise<Invitation[]>;
+  /**
+   * Takes a link or an invitation's `id`. Once this has resolved, no later write reaches its guests, and none of their
+   * actions takes effect. False: there was no such invitation.
+   */
+  revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
+  /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
+  export(options?: ReadOptions): Promise<Blob>;
+  /**
+   * Resolves once writes are possible. Rejects if the cluster is closed or stopped first, or with the signal's reason.
+   */
+  ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  addEventListener<K extends keyof ClusterEventMap>(
+    type: K,
+    listener: (event: ClusterEventMap[K]) => void,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  addEventListener(...given: Parameters<EventTarget['addEventListener']>): void;
+  removeEventListener<K extends keyof ClusterEventMap>(
+    type: K,
+    listener: (event: ClusterEventMap[K]) => void,
+    options?: boolean | EventListenerOptions,
+  ): void;
+  removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
+  /**
+   * The end of a link that lets other browsers into this cluster: `#c=…`. Anyone with the link can read and write all
+   * keys.
+   */
+  readonly invitation: string;
+  readonly status: ClusterStatus;
+  /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */
+  diagnose(): Promise<Diagnosis>;
+  /**
+   * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
+   * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.
+   * Resolves once this tab has the new cluster's data, which `invitation` names from then on. If it throws, the tab
+   * keeps its copy. It founds no cluster while a majority can be reached, and waits a few seconds to be sure.
+   */
+  startAnew(options?: StartAnewOptions): Promise<void>;
+  /**
+   * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
+   * the next time that the cluster is opened. Calls in flight end as `unknown`.
+   */
+  close(): Promise<void>;
+  /**
+   * Gives up this tab's vote and membership, deletes its copy, and closes. The last member keeps its copy. If the
+   * others cannot take over in time, it still closes, keeps the copy, and throws `not-handed-over`.
+   */
+  leave(): Promise<void>;
+  /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+export type MaybePromise<T> = T | Promise<T>;
+
+/** A cluster that this browser knows. */
+export interface KnownCluster {
+  readonly invitation: string;
+  /** When a tab of this browser last opened it, in milliseconds since 1970. */
+  readonly openedAt: number;
+}

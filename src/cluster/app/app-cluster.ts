@@ -1,0 +1,363 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
+import { closed, ClusterError } from '../api/cluster-error.ts';
+import type { PageEvent } from '../supervisor/platform.ts';
+import { AppHandle } from '../member/app-handle.ts';
+import type { NetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
+import { Redirects } from './redirects.ts';
+import { SuccessorRedirects } from '../successors/successor-redirect.ts';
+import { choiceOf, FreshStart, type Choice } from './start-anew.ts';
+import { StandIns } from '../member/stand-ins.ts';
+import { compareLogs, electionTimeoutOf } from '../supervisor/votes.ts';
+import type { Cluster, StartAnewOptions } from '../api/types.ts';
+import { ChangeLog } from '../status/change-log.ts';
+import { ClusterCalls } from './cluster-calls.ts';
+import { diagnose, type Diagnosis } from '../status/diagnosis.ts';
+import { ElectionTimer } from '../status/election-timer.ts';
+import { logNotice } from '../status/logger.ts';
+import { WAIT_MESSAGES } from '../status/long-waits.ts';
+import { FailedConnections } from '../status/failed-connections.ts';
+import type { GuestNetwork } from '../guests/network/network.ts';
+import { nextChange } from '../status/next-change.ts';
+import { othersOf } from '../status/outage.ts';
+import { fragmentOf } from '../net/fragment.ts';
+import { missingPermission } from '../net/network-permission.ts';
+import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from '../status/status.ts';
+import { ClusterTab, type TabSetup } from '../member/cluster-tab.ts';
+
+export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
+  readonly network: NetworkOptions;
+  /** Absent: this tab serves no guests. */
+  readonly guestNetwork?: GuestNetwork | undefined;
+  /** Gets the notices unless there is a `log`. */
+  readonly onNotice: (notice: NodeNotice) => void;
+  /** Called before the tab starts. The test kits attach here. */
+  onCreated?(cluster: Cluster<V>, tab: ClusterTab<AppHandle, NodeConfig, V>): void;
+}
+
+/** A tab that has just started may take this long to find the others. Until then, users need not be told. */
+const SETTLING_MS = 3000;
+
+/** A page is unloaded or frozen within this time after the browser's event. */
+const DEPARTURE_MS = 3000;
+
+const HELD = 'A write waits for the transaction of another tab.';
+const NOT_HANDED_OVER =
+  'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
+
+/** `Cluster` on top of this tab's member. */
+export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
+  #status: ClusterStatus;
+  /** Defined only where the browser has the symbol. */
+  declare [Symbol.asyncDispose]: () => Promise<void>;
+  /** Checks the status again once the tab has had time to settle. */
+  #settling: (() => void) | null = null;
+  readonly #tab: ClusterTab<AppHandle, NodeConfig, V>;
+  readonly #setup: AppSetup<V>;
+  #standIns: StandIns;
+  /** The run that fetches a successor's data for `startAnew`. */
+  #fetching: AppHandle | null = null;
+  readonly #successorRedirects: SuccessorRedirects;
+  readonly #redirects: Redirects<V>;
+  readonly #electionTimer: ElectionTimer;
+  /** The node restarts after the page was frozen or cached. One return brings several events. */
+  #isComingBack = false;
+  readonly #failedConnections: FailedConnections;
+  /** Null: the app has no logger. */
+  readonly #changeLog: ChangeLog | null;
+  readonly #stopListening: () => void;
+  #isDeleted = false;
+  #startingAnew: { readonly choice: Choice; readonly done: Promise<void> } | null = null;
+
+  /** Resolves once this tab's node runs, whether or not another tab can be reached. */
+  static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
+    const { log } = given;
+    const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
+    try {
+      return await ClusterTab.open(setup, (tab: ClusterTab<AppHandle, NodeConfig, V>) =>
+        new AppCluster(tab, setup).#start(),
+      );
+    } catch (error) {
+      if (error instanceof ClusterError) throw error;
+      const message = `The cluster cannot be opened: ${messageOf(error)}`;
+      throw new ClusterError('not-running', 'failed', message, { cause: error });
+    }
+  }
+
+  private constructor(tab: ClusterTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
+    super(tab, setup);
+    this.#tab = tab;
+    this.#setup = setup;
+    this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
+    this.#standIns = this.#createStandIns();
+    this.#successorRedirects = new SuccessorRedirects(setup, (twin) => {
+      tab.supervisor.run?.survivors?.setForked(true, twin);
+      this.#onChange();
+    });
+    this.#redirects = new Redirects(tab);
+    // A call ends in the middle of other work, and the app's listeners may make new calls.
+    tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
+    if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
+    this.#electionTimer = new ElectionTimer(setup.platform.clock, () => this.#onChange());
+    this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
+      if (advice !== null) setup.onNotice({ level: 'warning', text: advice });
+      this.#onChange();
+    });
+    this.#stopListening = setup.platform.onDeletion((clusterId) => {
+      if (clusterId !== tab.supervisor.keys.clusterId) return;
+      this.#onDeleted().catch(this.#report);
+    });
+    // `await using` looks for this method. Older browsers do not have the symbol.
+    if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
+    this.#status = this.#buildStatus(false);
+  }
+
+  async #start(): Promise<this> {
+    const { network, onNotice } = this.#setup;
+    const { supervisor } = this.#tab;
+    this.#setup.onCreated?.(this, this.#tab);
+    try {
+      await this.#tab.start({
+        createHandle: (options) => new AppHandle({ ...options, network }),
+        onPageEvent: (event) => this.#onPageEvent(event),
+        trouble: () => this.#buildStatus(true).message,
+        onChange: () => this.#onChange(),
+        onNotice,
+      });
+      const reason = supervisor.run?.stoppedReason ?? null;
+      if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
+      // A member that was removed earlier is being replaced.
+      if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
+      // The node's first report may still be in flight. Without it, the status would name no members.
+      if (supervisor.run?.status === null) await supervisor.run.refresh();
+      return this;
+    } catch (error) {
+      // Nobody knows the secret of a cluster whose creation has failed.
+      await this.#close((run) => run.end(this.#setup.bootstrap === true));
+      throw error;
+    }
+  }
+
+  get invitation(): string {
+    return fragmentOf(this.#tab.supervisor.keys.secret);
+  }
+
+  get status(): ClusterStatus {
+    return this.#status;
+  }
+
+  async diagnose(): Promise<Diagnosis> {
+    return diagnose(this.#tab.supervisor.run, this.#setup, () => this.#status);
+  }
+
+  async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    for (;;) {
+      signal?.throwIfAborted();
+      const { phase, message } = this.#status;
+      if (this.#tab.supervisor.isClosed) throw closed();
+      if (phase === 'stopped') throw notRunning(message ?? '');
+      if (phase === 'ready') return;
+      await nextChange(this, signal);
+    }
+  }
+
+  /** A second call waits for the first one. If that fails, a call with another choice makes its own attempt. */
+  async startAnew(options?: StartAnewOptions): Promise<void> {
+    const choice = choiceOf(options);
+    const first = (this.#startingAnew ??= {
+      choice,
+      done: this.#startAnew(choice).finally(() => (this.#startingAnew = null)),
+    });
+    await (first.choice === choice ? first.done : first.done.catch(() => this.startAnew(options)));
+  }
+
+  async #startAnew(choice: Choice): Promise<void> {
+    const { supervisor } = this.#tab;
+    const createRun = (options: RunOptions): AppHandle => {
+      this.#fetching = this.#createRun(options, () => undefined);
+      this.#onChange();
+      return this.#fetching;
+    };
+    const start = new FreshStart({ tab: this.#tab, run: this.#run(), standIns: this.#standIns, createRun });
+    try {
+      await start.start(choice);
+      this.#run(); // throws if the cluster was closed meanwhile
+    } catch (error) {
+      if (supervisor.isClosed) throw closed();
+      if (error instanceof ClusterError) throw error;
+      throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
+    } finally {
+      this.#fetching = null;
+      if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
+      this.#onChange();
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#close();
+  }
+
+  async leave(): Promise<void> {
+    const { supervisor, catalog } = this.#tab;
+    if (supervisor.isClosed) throw closed();
+    const hasSiblings = (supervisor.run?.status?.voting?.siblings?.stored.length ?? 0) > 1;
+    const ended = { result: 'failed' as LeaveResult };
+    await this.#close(async (run) => (ended.result = await run.leave()));
+    const { result } = ended;
+    if (result === 'removed' && !hasSiblings) await catalog.forget(supervisor.keys.secret);
+    if (result === 'failed' || result === 'unknown')
+      throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
+  }
+
+  /** Other browsers get this tab's vote first. A tab that was starting may have stored something, so each tab erases. */
+  async #onDeleted(): Promise<void> {
+    const { supervisor, catalog } = this.#tab;
+    const status = supervisor.run?.status ?? null;
+    const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
+    this.#isDeleted = true;
+    await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
+    await this.#setup.platform.erase(supervisor.keys.clusterId);
+    await catalog.forget(supervisor.keys.secret);
+  }
+
+  /** The stand-ins end last, because the hand-over may need their votes. */
+  async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
+    this.#successorRedirects.update(null);
+    await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
+    await Promise.all([this.#standIns.close(), this.#startingAnew?.done.catch(() => undefined)]);
+    this.#electionTimer.update(null);
+    this.#settling?.();
+    this.#stopListening();
+    this.#failedConnections.update([]);
+    this.#setStatus(this.#isDeleted ? DELETED : CLOSED);
+  }
+
+  #createStandIns(): StandIns {
+    const { supervisor } = this.#tab;
+    return new StandIns({
+      clock: this.#setup.platform.clock,
+      createRun: (options, onChange) => this.#createRun({ ...options, keys: supervisor.keys }, onChange),
+      onFailure: () => this.#onChange(),
+    });
+  }
+
+  /** Creates a run beside the tab's own. */
+  #createRun(options: RunOptions, onChange: () => void): AppHandle {
+    const { platform, config, network } = this.#setup;
+    return new AppHandle({ ...options, platform, config, network, onChange, onNotice: () => undefined });
+  }
+
+  #onPageEvent(event: PageEvent): void {
+    const { supervisor } = this.#tab;
+    if (event === 'departing') {
+      supervisor.run?.depart();
+      this.#fetching?.depart();
+      this.#standIns.depart();
+      // A page whose timers still run has not gone after all.
+      this.#setup.platform.clock.after(DEPARTURE_MS, () => this.#onPageEvent('resumed'));
+    } else if ((event === 'restored' || supervisor.run?.hasDeparted === true) && !this.#isComingBack) {
+      this.#isComingBack = true;
+      supervisor
+        .restart(false)
+        .catch(this.#report)
+        .finally(() => (this.#isComingBack = false));
+    }
+  }
+
+  /** Called when the member's state has changed. */
+  #onChange(): void {
+    if (this.#status.phase === 'closed') return;
+    const { run, keys, isClosed } = this.#tab.supervisor;
+    const status = run?.isRunning === true && !isClosed ? run.status : null;
+    this.#standIns.setHost(status, run?.newestLog ?? null);
+    this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
+    const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
+    this.#successorRedirects.update(speaks && this.#fetching === null ? keys : null);
+    // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
+    const next = isClosed
+      ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
+      : this.#buildStatus(this.#isSettled());
+    const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
+    this.#electionTimer.update(status && awaitsLeader ? electionTimeoutOf(status) : null);
+    if (run && status) this.#redirects.update(run, this.#findsNoCopy(run)).catch(this.#report);
+    this.#setStatus(next);
+  }
+
+  #findsNoCopy({ newestLog, signaling, mesh }: AppHandle): boolean {
+    const isLooking =
+      signaling.state === 'connecting' || mesh?.peers().some(({ state }) => state === 'connecting') === true;
+    return newestLog?.lastIndex === 0 && this.#isSettled() && !isLooking && !this.#standIns.isSearching;
+  }
+
+  readonly #report = (error: unknown): void =>
+    this.#setup.onNotice({ level: 'error', text: messageOf(error) });
+
+  /** False for some seconds after a start. The status is checked again then. */
+  #isSettled(): boolean {
+    const { clock } = this.#tab.setup.platform;
+    const settledInMs = this.#tab.supervisor.startedAt + SETTLING_MS - clock.now();
+    if (settledInMs <= 0) return true;
+    this.#settling ??= clock.after(settledInMs, () => {
+      this.#settling = null;
+      this.#onChange();
+    });
+    return false;
+  }
+
+  #buildStatus(isSettled: boolean): ClusterStatus {
+    const { run } = this.#tab.supervisor;
+    const successor = run?.lineage.successor ?? null;
+    const newestLog = run?.newestLog ?? null;
+    const peers = run?.peers() ?? [];
+    return clusterStatus({
+      isSettled,
+      status: run?.status ?? null,
+      stoppedReason: run?.stoppedReason ?? null,
+      isRestarting: run?.isRestarting ?? false,
+      signaling: run?.signaling ?? { state: 'connecting', detail: null },
+      listed: run?.mesh?.listedMembers() ?? [],
+      standIns: this.#standIns.members,
+      failedConnections: this.#failedConnections.count,
+      broken: this.#standIns.broken,
+      newestLog,
+      hearsOfLeader: run?.hearsOfLeader ?? false,
+      isElectionOverdue: this.#electionTimer.isOverdue,
+      knowsSuccessor: successor !== null,
+      isSuccessorOlder: newestLog !== null && compareLogs(newestLog, successor?.base ?? newestLog) > 0,
+      isForked: run?.lineage.isForked ?? false,
+      isLinked: peers.some(({ state }) => state === 'connected'),
+      permission: missingPermission(peers),
+      lacksTime: !this.identity.clock.isSet,
+      waitMessage: this.#waitMessage(),
+    });
+  }
+
+  #waitMessage(): string | null {
+    const { waits, calls } = this.#tab.data;
+    if (waits.awaited === null) return null;
+    return waits.awaited === 'cluster' && calls.isHolding ? HELD : WAIT_MESSAGES[waits.awaited];
+  }
+
+  #setStatus(status: ClusterStatus): void {
+    if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
+      this.#status = status;
+      this.dispatchEvent(Object.assign(new Event('change'), { status }));
+    }
+    this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
+  }
+
+  /** Throws if no node runs. */
+  #run(): AppHandle {
+    const { run } = this.#tab.supervisor;
+    if (this.#tab.supervisor.isClosed) throw closed();
+    if (run === null) throw notRunning('This tab’s node is starting.');
+    if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
+    return run;
+  }
+}
+
+function notRunning(reason: string): ClusterError {
+  return new ClusterError('not-running', 'failed', reason);
+}

@@ -1,0 +1,166 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import { checkNames } from '../../config/option-names.ts';
+import { SEAM } from '../seam/caller-seam.ts';
+import { Channels } from '../topics/channels.ts';
+import type { ClusterTab } from '../member/cluster-tab.ts';
+import { invalid } from '../api/cluster-error.ts';
+import type { QuorumState } from '../data/presence/absent-entries.ts';
+import { consistencyOf, timeoutOf } from '../data/calls/call-options.ts';
+import { createLiveView } from '../data/reads/live.ts';
+import { Presences } from '../data/presence/presence.ts';
+import type { Writable } from '../api/schemas.ts';
+import { Transactions } from '../data/transactions/transactions.ts';
+import { Doorkeeper, type GuestSetup } from '../guests/server/guest-server.ts';
+import { Invitations } from '../guests/server/invitations.ts';
+import { Identity } from '../member/identity.ts';
+import { createSeam, type Seam } from './member-seam.ts';
+import type { ClusterStatus } from '../status/status.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import type { NodeHandle } from '../supervisor/node-handle.ts';
+import { ENDED, nullIfGone } from '../supervisor/operation-calls.ts';
+import type * as T from '../api/types.ts';
+
+type CallsDeps<V> = ClusterTab<AppHandle, NodeConfig, V>;
+
+/** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
+export abstract class ClusterCalls<V> extends EventTarget {
+  readonly self: { readonly id: string };
+  readonly [SEAM]: Seam<V>;
+  protected readonly identity: Identity;
+  readonly #deps: CallsDeps<V>;
+  readonly #channels: Channels;
+  readonly #transactions: Transactions<V>;
+  readonly #presences: Presences<V>;
+  readonly #invitations: Invitations<V>;
+
+  constructor(deps: CallsDeps<V>, guests: GuestSetup) {
+    super();
+    this.#deps = deps;
+    this.#transactions = new Transactions(deps.data);
+    this.identity = new Identity(deps);
+    this.self = Object.freeze({ id: this.identity.id });
+    this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
+    this[SEAM] = createSeam(deps, this.identity.clock);
+    this.#presences = new Presences({
+      data: deps.data,
+      memberOf: () => deps.supervisor.run?.memberId ?? null,
+      quorumOf: () => quorumOf(this.status),
+      isReached: (member) => isReached(deps.supervisor.run, member),
+    });
+    deps.listeners.add(() => this.#presences.onChange());
+    this.#invitations = new Invitations(new Doorkeeper(deps, guests, this.identity.clock, this.#channels));
+  }
+
+  abstract get status(): ClusterStatus;
+
+  get locks(): T.LockManager {
+    return this.#deps.data.locks;
+  }
+
+  async get(key: string, options?: T.ReadOptions): Promise<T.Entry<V> | null> {
+    return this.#deps.data.get(key, options);
+  }
+
+  async entries(range?: T.Range, options?: T.ReadOptions): Promise<T.Entry<V>[]> {
+    return this.#deps.data.entries(range, options);
+  }
+
+  /** The writes are not `async`: each further promise costs time and garbage, and thousands may be in flight. */
+  put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
+    return this.#deps.data.put(key, value, options);
+  }
+
+  delete(key: string | { readonly prefix: string }, options?: T.CallOptions): Promise<T.Written> {
+    return this.#deps.data.delete(key, options);
+  }
+
+  transact(transaction: T.Transaction<Writable<V>>, options?: T.CallOptions): Promise<T.TransactionResult> {
+    return this.#deps.data.transact(transaction, options);
+  }
+
+  async update(
+    key: string,
+    change: (value: V | undefined) => unknown,
+    options?: T.RetryOptions,
+  ): Promise<T.Updated<V>> {
+    return this.#transactions.update(key, change, options);
+  }
+
+  async runTransaction<R>(
+    callback: (tx: T.TransactionScope<V>) => R,
+    options?: T.RetryOptions,
+  ): Promise<Awaited<R>> {
+    return this.#transactions.run(callback, options);
+  }
+
+  watch(
+    scope: T.Watched,
+    options: T.WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<T.WatchBatch<V>>;
+  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<T.KeyChange<V>>;
+  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<unknown> {
+    return this.#deps.data.watch(scope, options);
+  }
+
+  live(scope: T.LiveScope): T.LiveView<V> {
+    return createLiveView(this.#deps.data, scope);
+  }
+
+  presence(name: string): T.Presence<V> {
+    return this.#presences.hold(name);
+  }
+
+  channel<M>(name: string): T.Channel<M> {
+    return this.#channels.open(name);
+  }
+
+  now(): number {
+    return this.identity.clock.now();
+  }
+
+  async invite(options: T.InviteOptions): Promise<string> {
+    return this.#invitations.invite(options).finally(this.#deps.data.waits.begin('cluster'));
+  }
+
+  async invitations(options?: T.ReadOptions): Promise<T.Invitation[]> {
+    return this.#invitations.list(options);
+  }
+
+  async revoke(invitation: string, options?: T.RevokeOptions): Promise<boolean> {
+    return this.#invitations.revoke(invitation, options).finally(this.#deps.data.waits.begin('cluster'));
+  }
+
+  /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
+  async export(options: T.ReadOptions = {}): Promise<Blob> {
+    const { data, supervisor, setup } = this.#deps;
+    const problem = checkNames(options, ['consistency', 'timeoutMs']);
+    if (problem !== null) throw invalid(problem);
+    const call = { method: 'capture', consistency: consistencyOf(options) } as const;
+    const captured = await data.calls.call(
+      call,
+      timeoutOf(options, data.deps.config),
+      call.consistency === 'local' ? 'first' : 'last',
+    );
+    if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
+    const { run } = supervisor;
+    const file =
+      run?.isRunning === true
+        ? await run.node.backup(setup.app ?? '', captured.value).catch(nullIfGone)
+        : null;
+    if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
+    return file;
+  }
+}
+
+function quorumOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
+  if (hasQuorum) return 'present';
+  return outage === null || outage.cause === 'election' ? 'unknown' : 'lost';
+}
+
+function isReached(run: NodeHandle | null, member: string): boolean {
+  const { members = [], voting } = run?.status ?? {};
+  return (
+    members.some(({ id, reachable }) => id === member && reachable) &&
+    voting?.ending?.includes(member) !== true
+  );
+}

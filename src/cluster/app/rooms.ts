@@ -1,0 +1,34 @@
+import { fragmentOf } from '../net/fragment.ts';
+import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
+import { Lineage } from '../successors/lineage.ts';
+import type { KnownCluster } from '../api/types.ts';
+
+export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
+  const known = await platform.openCatalog(app).list();
+  return known
+    .filter(({ successor }) => successor === undefined)
+    .map(({ secret, openedAt }) => ({ invitation: fragmentOf(secret), openedAt }));
+}
+
+/** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
+export async function deleteRoom(platform: Platform, app: string, secret: string): Promise<void> {
+  const catalog = platform.openCatalog(app);
+  const known = await catalog.list();
+  const last = lastSuccessor(known, secret);
+  const related = known.map((entry) => entry.secret).filter((each) => lastSuccessor(known, each) === last);
+  const all = await Promise.all(
+    [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
+  );
+  // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks.
+  const hinted = all.flatMap(({ clusterId }) => {
+    const { successor, fork } = new Lineage(platform, clusterId);
+    return [successor, fork].flatMap((each) => each?.secret ?? []);
+  });
+  for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
+    all.push(await platform.deriveKeys(each, app));
+  for (const { clusterId } of all) platform.announceDeletion(clusterId);
+  for (const { clusterId } of all) await platform.erase(clusterId);
+  // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
+  // it again.
+  for (const keys of all) await catalog.forget(keys.secret);
+}

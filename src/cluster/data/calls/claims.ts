@@ -1,0 +1,121 @@
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { boundsOfPrefix, keyAfter, type Bounds } from '../../../core/kv/range.ts';
+import type { Clock } from '../../../base/clock.ts';
+import type { Topics } from '../../topics/topics.ts';
+
+/** A claim ends this long after its last renewal, because its tab may be gone, or its callback may hang. */
+const CLAIM_MS = 5000;
+/** A claim that waits for its turn is renewed this often. */
+const RENEW_MS = 1000;
+
+/** A claim, as pages send it. No keys: it has ended. */
+type Message = readonly [id: string, ticket: number, keys: readonly Bounds[]];
+
+interface Known {
+  readonly ticket: number;
+  readonly keys: readonly Bounds[];
+  readonly cancel: () => void;
+}
+
+/** What a transaction that has lost a conflict uses to get its turn. */
+export interface Claim {
+  /** Claims the keys that the conditions cover. Resolves once no earlier claim covers a key that the changes write. */
+  turn(instructions: readonly Instruction[]): Promise<void>;
+  release(): void;
+}
+
+/**
+ * Keeps transactions from starving (docs/decisions/0062). A transaction that has lost a conflict claims the keys that it
+ * read, and all tabs hold back their later writes of these keys. Safety never depends on a claim.
+ */
+export class Claims {
+  /** Each is called when a claim has ended or changed. */
+  readonly listeners = new Set<() => void>();
+  readonly #known = new Map<string, Known>();
+  /** The highest ticket so far. Claims take turns by their tickets, as in Lamport's bakery algorithm. */
+  #lastTicket = 0;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly topics?: Topics,
+  ) {
+    topics?.on('claim', (message: Message) => this.#note(message));
+  }
+
+  /** Returns a function that says whether a write must still wait for a claim from before this call. Null: it need not. */
+  holding(instructions: readonly Instruction[]): (() => boolean) | null {
+    if (this.#known.size === 0) return null;
+    const ticket = this.#lastTicket + 1;
+    const isHeld = (): boolean => this.#isBehind('', ticket, instructions);
+    return isHeld() ? isHeld : null;
+  }
+
+  take(): Claim {
+    const ticket = (this.#lastTicket += 1);
+    const id = `${this.topics?.page ?? ''}/${ticket}`;
+    let stopWaiting = (): void => undefined;
+    const announce = (keys: readonly Bounds[]): void => {
+      this.topics?.broadcast('claim', [id, ticket, keys]);
+      this.#note([id, ticket, keys]);
+    };
+    const turn = (instructions: readonly Instruction[]): Promise<void> =>
+      new Promise((resolve) => {
+        let cancel: () => void;
+        const renew = (): void => {
+          cancel = this.clock.after(RENEW_MS, renew);
+          announce(instructions.filter(({ op }) => op.startsWith('ASSERT')).map(boundsOf));
+        };
+        const check = (): void => {
+          if (this.#isBehind(id, ticket, instructions)) return;
+          stopWaiting();
+          resolve();
+        };
+        stopWaiting = () => (cancel(), void this.listeners.delete(check));
+        this.listeners.add(check);
+        renew();
+      });
+    const release = (): void => {
+      stopWaiting();
+      announce([]);
+    };
+    return { turn, release };
+  }
+
+  /** The tab closes, so it sends the writes that it holds. */
+  close(): void {
+    for (const id of [...this.#known.keys()]) this.#note([id, 0, []]);
+  }
+
+  #note([id, ticket, given]: Message): void {
+    const keys = given.map(({ from, to }) => ({ from, to }));
+    this.#known.get(id)?.cancel();
+    if (ticket > this.#lastTicket) this.#lastTicket = ticket;
+    if (keys.length === 0) this.#known.delete(id);
+    else
+      this.#known.set(id, {
+        ticket,
+        keys,
+        cancel: this.clock.after(CLAIM_MS, () => this.#note([id, 0, []])),
+      });
+    for (const listener of [...this.listeners]) listener();
+  }
+
+  #isBehind(ownId: string, ownTicket: number, instructions: readonly Instruction[]): boolean {
+    const written = instructions.filter(({ op }) => !op.startsWith('ASSERT') && op !== 'ELSE').map(boundsOf);
+    for (const [id, { ticket, keys }] of this.#known) {
+      const isEarlier = ticket < ownTicket || (ticket === ownTicket && id < ownId);
+      if (isEarlier && keys.some((one) => written.some((other) => overlap(one, other)))) return true;
+    }
+    return false;
+  }
+}
+
+function boundsOf(instruction: Instruction): Bounds {
+  const { op, key } = instruction;
+  if (op === 'ASSERT_RANGE') return { from: instruction.from, to: instruction.to };
+  return op === 'DELETE_PREFIX' ? boundsOfPrefix(key) : { from: key, to: keyAfter(key) };
+}
+
+function overlap(one: Bounds, other: Bounds): boolean {
+  return (one.to === null || other.from < one.to) && (other.to === null || one.from < other.to);
+}

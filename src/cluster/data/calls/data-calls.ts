@@ -1,0 +1,134 @@
+import type { NodeConfig } from '../../../config/node-config.ts';
+import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
+import type { SessionPlace } from '../../../core/session/client.ts';
+import type { CallOf, OperationName, PageRequest, ResultOf } from '../../../node/contract/contract.ts';
+import { CallQueue } from '../../../runtime/calls/call-queue.ts';
+import type { Clock } from '../../../base/clock.ts';
+import type { Failure, WriteResult } from '../../../base/results.ts';
+import type { LongWaits } from '../../status/long-waits.ts';
+import type { OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { Topics } from '../../topics/topics.ts';
+import { Claims } from './claims.ts';
+
+const STARTING: Failure = {
+  outcome: 'failed',
+  code: 'not-running',
+  reason: 'This tab’s node did not start in time, so nothing was done.',
+};
+
+const HELD: Failure = {
+  outcome: 'failed',
+  code: 'timed-out',
+  reason: 'An earlier write of this tab waited for a transaction, so nothing was done.',
+};
+
+/**
+ * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
+ * call at all, such as a guest's.
+ */
+export type Place = 'last' | 'first' | 'apart';
+
+/**
+ * The one path from a page to its node. Calls wait here in their order while the node restarts, and behind a write that
+ * waits for a claim.
+ */
+export class DataCalls {
+  /** Why calls fail without waiting. Null: a node runs, or will run. */
+  stop: Failure | null = null;
+  readonly claims: Claims;
+  #node: OperationCalls | null = null;
+  readonly #queue: CallQueue;
+
+  constructor(
+    private readonly clock: Clock,
+    { limits }: NodeConfig,
+    private readonly waits: LongWaits,
+    topics?: Topics,
+  ) {
+    this.#queue = new CallQueue(clock, limits.pendingRequests, STARTING);
+    this.claims = new Claims(clock, topics);
+    this.claims.listeners.add(() => this.#queue.resume());
+  }
+
+  get node(): OperationCalls | null {
+    return this.#node;
+  }
+
+  /** Calls wait behind a write that a claim holds back. */
+  get isHolding(): boolean {
+    return this.#node !== null && !this.#queue.isEmpty;
+  }
+
+  setNode(node: OperationCalls | null, stop: Failure | null): void {
+    this.#node = node;
+    this.stop = stop;
+    if (stop === null) this.#queue.resume();
+    else this.#queue.expire(stop);
+  }
+
+  write(
+    instructions: readonly Instruction[],
+    timeoutMs: number,
+    session: SessionPlace | null = null,
+    place: Place = 'last',
+  ): Promise<WriteResult> {
+    const needsOwner = instructions.some(({ op }) => op === 'OWN');
+    const call = {
+      method: 'transact',
+      command: encodeTransaction(instructions),
+      session,
+      needsOwner,
+    } as const;
+    const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
+    if (isHeld === null) return this.call(call, timeoutMs, place);
+    // The write keeps half of its time for itself.
+    let isOverdue = false;
+    const cancel = this.clock.after(timeoutMs / 2, () => {
+      isOverdue = true;
+      this.#queue.resume();
+    });
+    return this.#enqueue(call, timeoutMs, () => isOverdue || !isHeld()).finally(cancel);
+  }
+
+  call<M extends OperationName>(
+    call: CallOf<M>,
+    timeoutMs: number,
+    place: Place = 'last',
+  ): Promise<ResultOf<M> | Failure> {
+    if (this.#node !== null && (place !== 'last' || this.#queue.isEmpty))
+      return this.#node.call(call, timeoutMs, this.waits.begin('cluster'));
+    return this.#enqueue(call, timeoutMs, () => true);
+  }
+
+  #enqueue<M extends OperationName>(
+    call: CallOf<M>,
+    timeoutMs: number,
+    mayStart: () => boolean,
+  ): Promise<ResultOf<M> | Failure> {
+    const endWait = this.waits.begin('cluster');
+    return new Promise((resolve) => {
+      const start = (leftMs: number): boolean => {
+        if (this.#node === null || !mayStart()) return false;
+        resolve(this.#node.call(call, leftMs, endWait));
+        return true;
+      };
+      const fail = (failure: Failure): void => {
+        endWait();
+        resolve(failure === STARTING && this.#node !== null ? HELD : failure);
+      };
+      if (this.stop === null) this.#queue.add({ timeoutMs, start, fail });
+      else fail(this.stop);
+    });
+  }
+
+  /** Sends a request once a node runs. Returns a function that withdraws it, and says whether it was still unsent. */
+  post(request: PageRequest): () => boolean {
+    const start = (): boolean => {
+      this.#node?.post(request);
+      return this.#node !== null;
+    };
+    const call = { timeoutMs: Infinity, start };
+    this.#queue.add(call);
+    return () => this.#queue.cancel(call);
+  }
+}

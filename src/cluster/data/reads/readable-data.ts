@@ -1,0 +1,172 @@
+import type { NodeConfig } from '../../../config/node-config.ts';
+import { checkNames } from '../../../config/option-names.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import type { StoredChange } from '../../../core/kv/history.ts';
+import type { KeyRange } from '../../../core/kv/range.ts';
+import type { WatchScope } from '../../../node/contract/contract.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import { checkKey } from '../../../base/text-checks.ts';
+import { ClusterError, invalid } from '../../api/cluster-error.ts';
+import { LongWaits } from '../../status/long-waits.ts';
+import type { Platform } from '../../supervisor/platform.ts';
+import type {
+  Entry,
+  KeyChange,
+  Range,
+  ReadOptions,
+  WatchBatch,
+  Watched,
+  WatchOptions,
+} from '../../api/types.ts';
+import { check, checkOptions } from '../calls/call-options.ts';
+import type { Codec } from '../../api/codec.ts';
+import { keyRangeOf } from './key-range.ts';
+import { validate, type Schemas } from '../../api/schemas.ts';
+import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
+import { Watch, type Unpack } from './watch.ts';
+
+/** A node that has responded to a write has applied it. A view lags behind only if that node has ended or hung since. */
+export const SHOWN_WITHIN_MS = 5000;
+
+export interface ReadDeps<V> {
+  readonly codec: Codec<V>;
+  readonly schemas?: Schemas;
+  readonly config: NodeConfig;
+  readonly platform: Pick<Platform, 'clock'>;
+}
+
+/** The reads and watches of a cluster's keys. A member's node serves them, in this tab or for a guest. */
+export abstract class ReadableData<V> {
+  /** Each is given the keys or prefixes of a write. It returns what the write must wait for, so that a view shows it. */
+  readonly views = new Set<
+    (keys: readonly string[], revision: number, withinMs: number) => Promise<void> | null
+  >();
+  readonly waits: LongWaits;
+  readonly #watches = new Set<Watch<unknown>>();
+
+  constructor(readonly deps: ReadDeps<V>) {
+    this.waits = new LongWaits(deps.platform.clock);
+  }
+
+  /** Why all calls fail from now on. Null: they are served, or wait. */
+  abstract get failure(): ClusterError | null;
+
+  /** Reads several keys at one revision, without decoding them. */
+  abstract items(
+    of: readonly string[] | KeyRange,
+    options: ReadOptions | undefined,
+  ): Promise<readonly ItemView[]>;
+
+  /** Connects the watch to the current source. */
+  protected abstract feed(watch: Watch<unknown>): void;
+
+  async get(key: string, options?: ReadOptions): Promise<Entry<V> | null> {
+    check(
+      checkKey(key, this.deps.config.limits.keyBytes) ?? checkOptions(options, ['consistency', 'timeoutMs']),
+    );
+    const [entry] = await this.#read([key], options);
+    return entry ?? null;
+  }
+
+  async entries(range: Range = {}, options?: ReadOptions): Promise<Entry<V>[]> {
+    check(checkOptions(options, ['consistency', 'timeoutMs']));
+    return this.#read(keyRangeOf(range), options);
+  }
+
+  async #read(of: readonly string[] | KeyRange, options: ReadOptions | undefined): Promise<Entry<V>[]> {
+    return (await this.items(of, options)).map((item) => ({
+      ...item,
+      value: this.decode(item.key, item.value),
+    }));
+  }
+
+  /** Resolves once the views of these keys or prefixes have reached the revision, or after `withinMs`. */
+  async untilShown(keys: readonly string[], revision: number, withinMs = SHOWN_WITHIN_MS): Promise<void> {
+    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, revision, withinMs) ?? []));
+  }
+
+  watch(
+    scope: Watched,
+    options: WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<WatchBatch<V>>;
+  watch(scope: Watched, options?: WatchOptions): AsyncIterableIterator<KeyChange<V>>;
+  watch(
+    watched: Watched,
+    options: WatchOptions & { readonly batch?: boolean } = {},
+  ): AsyncIterableIterator<unknown> {
+    const scope = this.scopeOf(watched);
+    check(checkNames(options, ['signal', 'previous', 'onMissed', 'batch']));
+    const { failure } = this;
+    if (failure !== null) throw failure;
+    const { signal, onMissed, batch = false } = options;
+    const decode = ({ key, value, revision, previous }: StoredChange): KeyChange<V> => {
+      const valueOf = (text: string | null): V | null => (text === null ? null : this.decode(key, text));
+      return {
+        key,
+        value: valueOf(value),
+        revision,
+        ...(options.previous === true && { previous: valueOf(previous) }),
+      };
+    };
+    const unpack = reportingGaps<unknown>(
+      scope,
+      onMissed,
+      batch ? asBatches(decode) : asChanges(scope, decode),
+    );
+    return this.open(scope, unpack, signal);
+  }
+
+  /** Starts a watch whose reader gets what `unpack` makes of the node's messages. */
+  open<T>(scope: WatchScope, unpack: Unpack<T>, signal?: AbortSignal): Watch<T> {
+    const end = (): void => watch.end(null);
+    const watch = new Watch(scope, unpack, () => {
+      this.#watches.delete(watch);
+      signal?.removeEventListener('abort', end);
+    });
+    signal?.addEventListener('abort', end);
+    this.#watches.add(watch);
+    if (signal?.aborted === true) end();
+    else this.feed(watch);
+    return watch;
+  }
+
+  /** The next source is of another cluster. Its log may differ from what the watches have seen. */
+  forgetRevisions(): void {
+    for (const watch of this.#watches) {
+      watch.forgetRevision();
+      this.feed(watch);
+    }
+  }
+
+  /** Ends all watches. Null: without an error. */
+  end(error: ClusterError | null): void {
+    for (const watch of this.#watches) watch.end(error);
+  }
+
+  protected feedAll(): void {
+    for (const watch of this.#watches) this.feed(watch);
+  }
+
+  scopeOf(watched: Watched): WatchScope {
+    check(checkNames(watched, ['key', 'prefix', 'from']));
+    const { key, prefix, from } = watched as Partial<Record<'key' | 'prefix', unknown>> & { from?: number };
+    if (from !== undefined && !(Number.isSafeInteger(from) && from > 0))
+      throw invalid(`from: expected a revision, received ${String(from)}`);
+    if (typeof prefix !== 'string') check(checkKey(key, this.deps.config.limits.keyBytes));
+    else if (key !== undefined) throw invalid('expected a key or a prefix, not both');
+    return {
+      ...(typeof prefix === 'string' ? { prefix } : { key: String(key) }),
+      ...(from !== undefined && { from }),
+    };
+  }
+
+  decode(key: string, text: string): V {
+    try {
+      const { codec, schemas } = this.deps;
+      return schemas === undefined ? codec.decode(text) : validate(schemas, key, codec.decode(text));
+    } catch (error) {
+      const message = `The codec cannot decode the value of the key "${key}": ${messageOf(error)}`;
+      throw new ClusterError('undecodable', 'failed', message, { cause: error });
+    }
+  }
+}

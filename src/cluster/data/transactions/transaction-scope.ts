@@ -1,0 +1,62 @@
+import { checkNames } from '../../../config/option-names.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import { checkKey } from '../../../base/text-checks.ts';
+import { invalid } from '../../api/cluster-error.ts';
+import type { Change, Entry, Range, TransactionScope } from '../../api/types.ts';
+import { instructionsOfChange } from '../writes/instructions.ts';
+import { keyRangeOf } from '../reads/key-range.ts';
+import { Layer, type Source, type Write } from './layer.ts';
+import type { ReadableData } from '../reads/readable-data.ts';
+
+/** A callback that reads in an endless loop would never yield to a timer. */
+const MAX_READS = 100_000;
+
+/** One run of a callback. Its writes stay in the page until it has returned. */
+export interface OpenScope<V> {
+  /** What the callback gets. */
+  readonly tx: TransactionScope<V>;
+  readonly writes: Map<string, Write>;
+  /** Throws if the scope has ended. */
+  readonly write: (write: Write) => void;
+  /** Later calls of `tx` throw. */
+  readonly end: () => void;
+}
+
+export function openScope<V>(data: ReadableData<V>, source: Source): OpenScope<V> {
+  const { codec, config, schemas } = data.deps;
+  const layer = new Layer(source);
+  let isOver = false;
+  let reads = 0;
+  const check = (problem: string | null): void => {
+    if (isOver) throw invalid('This transaction has ended. Await its reads within the callback.');
+    if (problem !== null) throw invalid(problem);
+  };
+  const countRead = (): string | null =>
+    (reads += 1) > MAX_READS ? `expected at most ${MAX_READS} reads` : null;
+  const entryOf = (item: ItemView): Entry<V> => ({ ...item, value: data.decode(item.key, item.value) });
+  const write = (each: Write): void => {
+    check(null);
+    layer.writes.set(each.key, each);
+  };
+  const change = (key: string, given: Change<V>): void => {
+    check(checkKey(key, config.limits.keyBytes));
+    write(instructionsOfChange(given, codec, config.limits, schemas)[0] as Write);
+  };
+  const tx = {
+    async get(key: string): Promise<Entry<V> | null> {
+      check(checkKey(key, config.limits.keyBytes) ?? countRead());
+      const item = await layer.item(key);
+      return item === undefined ? null : entryOf(item);
+    },
+    async entries(range: Range = {}): Promise<Entry<V>[]> {
+      check(countRead());
+      return (await layer.range(keyRangeOf(range))).map(entryOf);
+    },
+    put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
+      check(checkNames(options, ['ephemeral']));
+      change(key, { put: key, value: value as V, ...options });
+    },
+    delete: (key: string) => change(key, { delete: key }),
+  };
+  return { tx, writes: layer.writes, write, end: () => void (isOver = true) };
+}

@@ -1,0 +1,188 @@
+import { checkNames } from '../../../config/option-names.ts';
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import type { KeyRange } from '../../../core/kv/range.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { Failure, WriteResult } from '../../../base/results.ts';
+import { ClusterError } from '../../api/cluster-error.ts';
+import type { Log } from '../../status/logger.ts';
+import type { Platform } from '../../supervisor/platform.ts';
+import { WORKER_GRACE_MS, type OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { Topics } from '../../topics/topics.ts';
+import type {
+  CallOptions,
+  Change,
+  PutOptions,
+  ReadOptions,
+  Shared,
+  Transaction,
+  TransactionResult,
+  Written,
+} from '../../api/types.ts';
+import { check, checkOptions, consistencyOf, timeoutOf } from '../calls/call-options.ts';
+import { DataCalls, type Place } from '../calls/data-calls.ts';
+import { instructionsOf, instructionsOfChange } from './instructions.ts';
+import { ClusterLocks } from '../locks/locks.ts';
+import { ReadableData, SHOWN_WITHIN_MS, type ReadDeps } from '../reads/readable-data.ts';
+import type { Writable } from '../../api/schemas.ts';
+import type { Watch } from '../reads/watch.ts';
+
+export interface DataDeps<V> extends ReadDeps<V> {
+  readonly log?: Log;
+  /** Absent: the page has no connections of its own. */
+  readonly topics?: Topics;
+  readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
+  readonly errorOf: (failure: Failure) => ClusterError;
+  /** The shortest election timeout, which follows the round trips. */
+  readonly electionTimeoutMs?: () => number;
+}
+
+/** A call that the library makes by itself may take so many election timeouts. */
+const OWN_TIMEOUTS = 5;
+
+/** The keys and locks of a cluster, as this tab's node serves them. They outlive its restarts. */
+export class SharedData<V> extends ReadableData<V> implements Shared<V> {
+  readonly calls: DataCalls;
+  readonly locks: ClusterLocks;
+  constructor(override readonly deps: DataDeps<V>) {
+    super(deps);
+    const {
+      platform: { clock },
+      config,
+      errorOf,
+    } = deps;
+    this.calls = new DataCalls(clock, config, this.waits, deps.topics);
+    this.locks = new ClusterLocks({
+      clock,
+      calls: this.calls,
+      waits: this.waits,
+      timeoutMs: () => this.ownTimeoutMs,
+      errorOf,
+    });
+  }
+
+  get failure(): ClusterError | null {
+    return this.calls.stop && this.deps.errorOf(this.calls.stop);
+  }
+
+  /** The timeout of a call that the library makes by itself. It grows on a slow network. */
+  get ownTimeoutMs(): number {
+    const { config, electionTimeoutMs } = this.deps;
+    return Math.max(config.timing.requestTimeoutMs, OWN_TIMEOUTS * (electionTimeoutMs?.() ?? 0));
+  }
+
+  /**
+   * Makes a call that may be repeated. It gets another attempt if the round trips have risen while it timed out, or if its
+   * lease has ended.
+   */
+  async withOwnTimeout<T>(call: (timeoutMs: number) => Promise<T>): Promise<T> {
+    const timeoutMs = this.ownTimeoutMs;
+    try {
+      return await call(timeoutMs);
+    } catch (error) {
+      const code = error instanceof ClusterError ? error.code : null;
+      const wasTooShort = (code === 'timed-out' || code === 'no-leader') && this.ownTimeoutMs > timeoutMs;
+      if (wasTooShort || code === 'session-expired') return this.withOwnTimeout(call);
+      throw error;
+    }
+  }
+
+  async items(
+    of: readonly string[] | KeyRange,
+    options: ReadOptions | undefined,
+    place: Place = options?.consistency === 'local' ? 'first' : 'last',
+  ): Promise<readonly ItemView[]> {
+    const call = {
+      method: 'items',
+      of,
+      consistency: consistencyOf(options),
+      ...(place === 'apart' && { isUnordered: true }),
+    } as const;
+    const result = await this.calls.call(call, timeoutOf(options, this.deps.config), place);
+    // A read changes nothing, so there is nothing that may have happened.
+    if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
+    return result.items;
+  }
+
+  async put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
+    check(checkOptions(options, ['ephemeral', 'timeoutMs']));
+    const { codec, config, schemas } = this.deps;
+    const change = { put: key, value: value as V, ephemeral: options?.ephemeral };
+    const instructions = instructionsOfChange(change as Change<V>, codec, config.limits, schemas);
+    const timeoutMs = timeoutOf(options, config);
+    const deadline = this.deps.platform.clock.now() + timeoutMs;
+    const result = await this.calls.write(instructions, timeoutMs);
+    if (this.views.size > 0) await this.#untilShown(instructions, result, deadline);
+    if (result.outcome === 'ok') return { revision: result.index };
+    throw this.deps.errorOf(result);
+  }
+
+  async delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written> {
+    const isKey = typeof key !== 'object' || (key as unknown) === null;
+    if (!isKey) check(checkNames(key, ['prefix']));
+    const change = isKey ? { delete: key as string } : { deletePrefix: key.prefix };
+    const { revision } = await this.transact({ then: [change] }, options);
+    return { revision };
+  }
+
+  async transact(transaction: Transaction<Writable<V>>, options?: CallOptions): Promise<TransactionResult> {
+    check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
+    const { codec, config, schemas } = this.deps;
+    const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, schemas);
+    return this.commit(instructions, timeoutOf(options, config));
+  }
+
+  /** Like `transact`, for instructions that are known to be valid. */
+  async commit(
+    instructions: readonly Instruction[],
+    timeoutMs: number,
+    place?: Place,
+  ): Promise<TransactionResult> {
+    const deadline = this.deps.platform.clock.now() + timeoutMs;
+    const result = await this.calls.write(instructions, timeoutMs, null, place);
+    if (this.views.size > 0) await this.#untilShown(instructions, result, deadline);
+    if (result.outcome === 'ok') return { applied: true, revision: result.index };
+    if (result.code === 'assertion' && result.index !== undefined)
+      return { applied: false, revision: result.index };
+    throw this.deps.errorOf(result);
+  }
+
+  async #untilShown(
+    instructions: readonly Instruction[],
+    { index }: WriteResult,
+    deadline: number,
+  ): Promise<void> {
+    if (index === undefined) return;
+    const leftMs = Math.max(0, deadline + WORKER_GRACE_MS - this.deps.platform.clock.now());
+    await this.untilShown(
+      instructions.map(({ key }) => key),
+      index,
+      Math.min(leftMs, SHOWN_WITHIN_MS),
+    );
+  }
+
+  /** `node` serves the calls from now on. Null: none runs, and calls wait for the next one unless there is a `stop`. */
+  setNode(node: OperationCalls | null, stop: Failure | null): void {
+    const former = this.calls.node;
+    if (former !== null && former !== node) {
+      this.calls.setNode(null, stop);
+      this.feedAll();
+      this.locks.onNodeEnd();
+      // A listener of a lock's signal may have closed the cluster.
+      if (node === null) return;
+    }
+    if (node !== null) node.onEvent = (event) => this.locks.onEvent(event);
+    this.calls.setNode(node, stop);
+  }
+
+  /** Ends all watches and lock requests. Null: the tab leaves the cluster, so watches end without an error. */
+  override end(error: ClusterError | null): void {
+    super.end(error);
+    this.locks.end(error ?? new DOMException('This cluster was closed.', 'AbortError'));
+  }
+
+  protected feed(watch: Watch<unknown>): void {
+    watch.follow(this.deps.platform.createChannel(), (scope, port, isResumed) => {
+      this.calls.post({ type: 'watch', scope, port, isResumed });
+    });
+  }
+}

@@ -1,0 +1,66 @@
+import { GUEST_ROOM_PREFIX } from '../../../../signaling/protocol/messages.ts';
+import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
+import { ClusterError } from '../../api/cluster-error.ts';
+import type { WebCrypto } from '../../net/web.ts';
+import type { Door } from './network.ts';
+import type { Bytes, KeyPair } from './noise.ts';
+
+/**
+ * A door's secret is an X25519 private key. Its address is the hash of the room's key, followed by the public key. The
+ * room's key is a hash of the secret. A member shows it to the signaling server, which learns nothing else from it.
+ */
+
+const DIGEST_BYTES = 16;
+const DIGEST_CHARS = 22;
+
+export async function digest(crypto: WebCrypto, text: string): Promise<string> {
+  const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
+  return toBase64Url(new Uint8Array(hash, 0, DIGEST_BYTES));
+}
+
+export async function createDoor(crypto: WebCrypto): Promise<Door> {
+  const { privateKey, publicKey } = await createKeyPair(crypto);
+  const { d: secret = '' } = await crypto.subtle.exportKey('jwk', privateKey);
+  const room = await digest(crypto, await roomKeyOf(crypto, secret));
+  return { address: room + toBase64Url(publicKey), secret };
+}
+
+export async function roomKeyOf(crypto: WebCrypto, secret: string): Promise<string> {
+  return digest(crypto, `tabraft 1 room key ${secret}`);
+}
+
+export function roomOf(address: string): string {
+  return GUEST_ROOM_PREFIX + address.slice(0, DIGEST_CHARS);
+}
+
+/** No handshake succeeds with the key of a corrupt address. */
+export function publicKeyOf(address: string): Bytes {
+  return fromBase64Url(address.slice(DIGEST_CHARS)) ?? new Uint8Array();
+}
+
+export async function keyPairOf(crypto: WebCrypto, { address, secret }: Door): Promise<KeyPair> {
+  const key = { kty: 'OKP', crv: 'X25519', x: address.slice(DIGEST_CHARS), d: secret };
+  const privateKey = await crypto.subtle.importKey('jwk', key, 'X25519', false, ['deriveBits']);
+  return { privateKey, publicKey: publicKeyOf(address) };
+}
+
+/** A handshake succeeds only if both ends have the same prologue. */
+export function prologueOf(app: string): Bytes {
+  return new TextEncoder().encode(`tabraft 1 guests of app ${app}`);
+}
+
+/** Rejects with `not-running` in a browser that lacks X25519. Each of its handshakes would fail without a reason. */
+export async function checkX25519(crypto: WebCrypto): Promise<void> {
+  await createKeyPair(crypto);
+}
+
+export async function createKeyPair(crypto: WebCrypto): Promise<KeyPair> {
+  try {
+    const pair = await crypto.subtle.generateKey('X25519', true, ['deriveBits']);
+    return { ...pair, publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)) };
+  } catch (cause) {
+    const problem =
+      'Guests need X25519 in crypto.subtle. This browser is too old, or the page is neither at https: nor at localhost.';
+    throw new ClusterError('not-running', 'failed', problem, { cause });
+  }
+}

@@ -1,0 +1,49 @@
+import type { Clock } from '../../../base/clock.ts';
+import { Budget } from '../../../base/budget.ts';
+
+/** Starts jobs in the order in which they came, within a rate and a number of jobs at once. A job is its own key. */
+export class Turns {
+  readonly #waiting = new Set<() => void>();
+  readonly #running = new Set<() => void>();
+  readonly #budget: Budget;
+  #hasTimer = false;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly limits: Readonly<Record<'atOnce' | 'perSecond' | 'burst', number>>,
+  ) {
+    this.#budget = new Budget(clock, limits.perSecond, limits.burst);
+  }
+
+  /** The job may start within this call. It counts as running until `end`. */
+  add(job: () => void): void {
+    this.#waiting.add(job);
+    this.#advance();
+  }
+
+  /** Also removes a job that still waits. */
+  end(job: () => void): void {
+    this.#waiting.delete(job);
+    this.#running.delete(job);
+    this.#advance();
+  }
+
+  #advance(): void {
+    const { atOnce, perSecond } = this.limits;
+    for (const job of this.#waiting) {
+      if (this.#running.size >= atOnce) return;
+      if (!this.#budget.take()) {
+        if (this.#hasTimer) return;
+        this.#hasTimer = true;
+        this.clock.after(1000 / perSecond, () => {
+          this.#hasTimer = false;
+          this.#advance();
+        });
+        return;
+      }
+      this.#waiting.delete(job);
+      this.#running.add(job);
+      job();
+    }
+  }
+}

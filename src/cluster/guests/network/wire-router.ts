@@ -1,0 +1,98 @@
+import { createId } from '../../../base/base64url.ts';
+import type { Web } from '../../net/web.ts';
+import type { Carrier, CarrierHandlers } from './carrier.ts';
+import { LocalCarrier } from './local-carrier.ts';
+import type { GuestNetworkOptions } from './network.ts';
+import type { Bytes } from './noise.ts';
+import { Payload, type Route, type SecureWire } from './secure-wire.ts';
+import { ServerCarrier } from './server-carrier.ts';
+
+interface StationOptions {
+  readonly room: string;
+  /** The start of this page's id in the room. */
+  readonly prefix: string;
+  /** The room's key. Only a host has it. */
+  readonly key?: string;
+  onOpening?(route: Route, message: Bytes): void;
+  onChange?(): void;
+}
+
+/** A page at a door, with its carriers and its wires. It hands each payload to its wire. */
+export class Station {
+  readonly local: LocalCarrier;
+  readonly server: ServerCarrier | null;
+  readonly #wires = new Set<SecureWire>();
+  /** The newest wire to each peer. */
+  readonly #routed = { server: new Map<string, SecureWire>(), local: new Map<string, SecureWire>() };
+  /** What closed wires still have to send. */
+  readonly #lastSends = new Set<Promise<unknown>>();
+  readonly #stopListening: () => void;
+  #isClosed = false;
+
+  constructor(
+    web: Web,
+    private readonly own: StationOptions,
+    options: GuestNetworkOptions,
+  ) {
+    const { room, prefix, key } = own;
+    const peer = prefix + createId(web.crypto);
+    let isStarted = false;
+    const handlers: CarrierHandlers = {
+      onPayload: (...received) => this.#onPayload(...received),
+      onLost: ({ kind }, lost) => {
+        const wires = this.#routed[kind];
+        for (const wire of lost === null ? [...wires.values()] : [wires.get(lost)]) wire?.loseCarrier();
+      },
+      onChange: () => {
+        if (isStarted && !this.#isClosed) own.onChange?.();
+      },
+    };
+    const url = options.signalingUrl;
+    this.local = new LocalCarrier(web, room, peer, handlers);
+    this.server = url === null ? null : new ServerCarrier(web, { url, room, peer, key }, options, handlers);
+    isStarted = true;
+    this.#stopListening = web.listen('pagehide', this.#onPageHide);
+  }
+
+  /** An older wire to the same peer loses its carrier. */
+  add(wire: SecureWire): void {
+    const wires = this.#routed[wire.route.carrier.kind];
+    const older = wires.get(wire.route.peer);
+    wires.set(wire.route.peer, wire);
+    this.#wires.add(wire);
+    older?.loseCarrier();
+  }
+
+  remove(wire: SecureWire): void {
+    const { route, sending } = wire;
+    const wires = this.#routed[route.carrier.kind];
+    if (wires.get(route.peer) === wire) wires.delete(route.peer);
+    this.#wires.delete(wire);
+    this.#lastSends.add(sending);
+    void sending.then(() => this.#lastSends.delete(sending));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopListening();
+    for (const wire of this.#wires) wire.close();
+    void Promise.all(this.#lastSends).then(() => {
+      this.local.close();
+      this.server?.close();
+    });
+  }
+
+  #onPayload(carrier: Carrier, peer: string, payload: Bytes): void {
+    const [type, number] = payload;
+    if (number === undefined || this.#isClosed) return;
+    const body = payload.subarray(2);
+    const wire = this.#routed[carrier.kind].get(peer);
+    if (type === Payload.open) this.own.onOpening?.({ carrier, peer, number }, body);
+    else if (wire?.route.number === number) wire.receive(type, body);
+  }
+
+  /** The carriers report a page that is gone. The other end of a data channel would wait for ICE to fail. */
+  readonly #onPageHide = (): void => {
+    for (const wire of [...this.#wires]) wire.fail();
+  };
+}

@@ -1,0 +1,227 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
+import type { PageMesh } from '../supervisor/platform.ts';
+import { Lineage, type Base } from '../successors/lineage.ts';
+import { Survivors } from '../successors/survivors.ts';
+import { Announcements } from './announcements.ts';
+import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
+import { nullIfGone } from '../supervisor/operation-calls.ts';
+import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
+import { electionTimeoutOf, logEndOf, type LogEnd, type LogView } from '../supervisor/votes.ts';
+
+/** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
+const HAND_OVER_TIMEOUTS = 2;
+/** It stays this many round trips if that is longer. */
+const HAND_OVER_ROUND_TRIPS = 12;
+/** `leave` also waits this long for a quorum. */
+const QUORUM_MS = 3000;
+/** The page gives up on a silent worker this much later. */
+const GRACE_MS = 500;
+const STOP_MS = 5000;
+/** A page that gets a goodbye disconnects. Closing the connection before that could lose the goodbye. */
+const HANG_UP_TIMEOUTS = 0.25;
+
+/** One run of an app's member. It hands its vote over when it ends, and says goodbye (docs/decisions/0049). */
+export class AppHandle extends NodeHandle {
+  /** The page has said goodbye and has ended its worker, because it is unloaded or frozen. */
+  hasDeparted = false;
+  /** Null: there are no connections yet. */
+  survivors: Survivors | null = null;
+  readonly lineage: Lineage;
+  /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
+  readonly #shownKey: string | null;
+  #announcements: Announcements | null = null;
+  /** Each function checks the condition of one `until`. */
+  readonly #waiting = new Set<() => void>();
+
+  constructor(options: HandleOptions<NodeConfig>) {
+    super(options);
+    this.lineage = new Lineage(options.platform, options.keys.clusterId);
+    this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
+    if (this.#shownKey !== null)
+      this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
+    // An empty copy must not be mistaken for the data that this browser has of this cluster or of its predecessor.
+    const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
+    if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
+    if (options.config.voting !== undefined) this.messages = this.#createMessages();
+    this.operations.onLease = (session) => this.#announcements?.setLease(session);
+  }
+
+  /** The newest log that this tab knows of. Null: it has a quorum, or has not started. */
+  get newestLog(): LogView | null {
+    return this.#announcements?.newestLog ?? null;
+  }
+
+  /** Whether a member that this tab hears has a leader. */
+  get hearsOfLeader(): boolean {
+    const withQuorum = this.#announcements?.membersWithQuorum ?? [];
+    return this.status?.members.some(({ id, reachable }) => reachable && withQuorum.includes(id)) === true;
+  }
+
+  /** Does everything within the page's last task. A worker that ends frees its member for a stand-in, unlike a frozen one. */
+  depart(): void {
+    if (this.hasDeparted || this.messages === null) return;
+    this.hasDeparted = true;
+    this.abortLocks();
+    this.mesh?.leaveRoom(); // A frozen page would stay in the signaling room. This also says goodbye over the circuits.
+    void this.#sayGoodbye();
+    this.terminate();
+  }
+
+  /** Stops the node and keeps its worker, so that its state can still be read. Returns the end of its log. */
+  async stopNode(): Promise<LogEnd> {
+    await this.#handOver('yield');
+    await this.#sayGoodbye();
+    await this.within(STOP_MS, this.node.stop().catch(nullIfGone));
+    const report = await this.within(STOP_MS, this.node.report().catch(nullIfGone));
+    return logEndOf(report?.status ?? this.status);
+  }
+
+  /** Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. */
+  async guessBase(): Promise<Base> {
+    const state = await this.bootstrapState();
+    const checksum = state === null ? -1 : await this.node.checksumOf(state);
+    return { lastTerm: 0, lastIndex: 0, ...this.status?.voting?.origin, checksum };
+  }
+
+  override async end(wipe: boolean): Promise<string | null> {
+    await this.#handOver('yield');
+    await this.#sayGoodbye();
+    if (wipe && this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
+    return super.end(wipe);
+  }
+
+  /** Ends the run. The copy of a member that the cluster has removed is deleted. */
+  async leave(): Promise<LeaveResult> {
+    const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
+    await this.end(result === 'removed');
+    if (result === 'removed' && this.#shownKey !== null)
+      this.options.platform.tabStorage.removeItem(this.#shownKey);
+    return result;
+  }
+
+  /** Resolves with whether the condition holds. It is checked after each change of this run. */
+  until(holds: () => boolean, timeoutMs: number): Promise<boolean> {
+    if (holds()) return Promise.resolve(true);
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        this.#waiting.delete(check);
+        cancel();
+        resolve(holds());
+      };
+      const check = (): void => {
+        if (holds()) finish();
+      };
+      const cancel = this.options.platform.clock.after(timeoutMs, finish);
+      this.#waiting.add(check);
+    });
+  }
+
+  protected override onChange(): void {
+    if (this.status !== null) this.#announcements?.setStatus(this.status);
+    if (this.status !== null) this.#noteCopy(this.status);
+    this.survivors?.onChange();
+    for (const check of this.#waiting) check();
+    super.onChange();
+  }
+
+  /**
+   * Remembers the index that this copy has reached, for the next run of this tab and for the next tab of this browser.
+   */
+  #noteCopy({ memberId, voting }: NodeStatus): void {
+    const { platform, keys } = this.options;
+    if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.shownIndex) return;
+    this.shownIndex = voting.idleIndex;
+    platform.tabStorage.setItem(this.#shownKey, String(this.shownIndex));
+    const preferred = platform.browserStorage.getItem(leaderKey(keys)) ?? '';
+    const { stored = [], closed = [] } = voting.siblings ?? {};
+    if (!stored.includes(preferred) || closed.includes(preferred))
+      platform.browserStorage.setItem(leaderKey(keys), memberId);
+  }
+
+  /** Null: there is no result, or no node that could hand anything over. */
+  async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
+    const { isRunning } = this;
+    await this.giveUpLease();
+    if (!isRunning || this.#announcements === null) return null;
+    this.#announcements.setIntent(intent);
+    const { clock } = this.options.platform;
+    const startedAt = clock.now();
+    let result: LeaveResult | null = null;
+    // The limit may grow meanwhile. A learner measures its round trips to the voters only once it has a vote itself.
+    for (let limitMs = 0; limitMs < this.#handOverMs(intent);) {
+      limitMs = this.#handOverMs(intent);
+      const timeoutMs = Math.max(0, startedAt + limitMs - clock.now());
+      const handOver = this.node.handOver(intent, timeoutMs).catch(nullIfGone);
+      const attempt = await this.within(timeoutMs + GRACE_MS, handOver);
+      if (attempt === null && intent === 'leave') return 'unknown';
+      // An earlier request for the removal may still be committed.
+      if (result !== 'unknown' || attempt !== 'failed') result = attempt;
+      if (clock.now() < startedAt + limitMs || result === 'removed' || result === 'alone') break;
+    }
+    return result;
+  }
+
+  #handOverMs(intent: 'yield' | 'leave'): number {
+    const roundTripMs = this.status?.voting?.roundTripMs ?? 0;
+    return (
+      Math.max(HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status), HAND_OVER_ROUND_TRIPS * roundTripMs) +
+      (intent === 'leave' ? QUORUM_MS : 0)
+    );
+  }
+
+  async #sayGoodbye(): Promise<void> {
+    const told = this.mesh === null ? [] : (this.#announcements?.sayGoodbye() ?? []);
+    await this.until(
+      () => this.mesh?.connectedPages().some((page) => told.includes(page)) !== true,
+      HANG_UP_TIMEOUTS * electionTimeoutOf(this.status),
+    );
+    this.closeMesh();
+  }
+
+  #createMessages(): PageMessages {
+    // The other page's greeting may come before this side of the connection is open. Only the later event can send.
+    const greet = (page: string): void => {
+      this.#announcements?.onGreeted(page);
+      this.survivors?.onGreeted(page);
+    };
+    return {
+      gatesLinks: false,
+      onOpen: (mesh) => this.#onOpen(mesh),
+      onPeers: () => this.#announcements?.onPeers(),
+      onConnected: greet,
+      onGreeted: greet,
+      onMessage: (page, value) => {
+        const message = parseDeparture(value);
+        if (message === 'damaged') this.onRejected('control', `a control message of ${page} does not parse`);
+        else if (message !== 'unknown') this.#onMessage(page, message);
+        return message !== 'unknown';
+      },
+      onClose: () => undefined,
+    };
+  }
+
+  #onOpen(mesh: PageMesh): void {
+    const { platform, keys, memoryKey } = this.options;
+    this.#announcements = new Announcements(
+      {
+        platform,
+        mesh,
+        clusterId: keys.clusterId,
+        member: this.memberId ?? '',
+        hint: (hint) => this.command(hint),
+      },
+      // A run beside the tab's own may end at any moment, so it wants no vote.
+      memoryKey === undefined ? 'yield' : 'stay',
+    );
+    this.survivors = new Survivors({ clock: platform.clock, mesh, run: this });
+  }
+
+  #onMessage(page: string, message: DepartureMessage): void {
+    if (message.type === 'presence') this.#announcements?.onPresence(page, message);
+    else if (message.type === 'goodbye') this.#announcements?.onGoodbye(message);
+    else this.survivors?.onMessage(page, message);
+    this.onChange();
+  }
+}

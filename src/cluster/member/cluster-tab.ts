@@ -1,0 +1,206 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { Log } from '../status/logger.ts';
+import type { ClusterKeys } from '../net/secret.ts';
+import {
+  lastSuccessor,
+  type Catalog,
+  type PageEvent,
+  type Platform,
+  type UsedKeys,
+} from '../supervisor/platform.ts';
+import type { HandleOptions, NodeHandle } from '../supervisor/node-handle.ts';
+import { Supervisor } from '../supervisor/supervisor.ts';
+import { electionTimeoutOf } from '../supervisor/votes.ts';
+import type { Failure } from '../../base/results.ts';
+import { ClusterError, type ErrorCode } from '../api/cluster-error.ts';
+import type { Codec } from '../api/codec.ts';
+import type { Schemas } from '../api/schemas.ts';
+import { SharedData } from '../data/writes/shared-data.ts';
+import { Topics } from '../topics/topics.ts';
+
+/** Which cluster a page opens, and with what kind of node. */
+export interface TabSetup<C extends NodeConfig, V> {
+  readonly platform: Platform;
+  readonly config: C;
+  readonly codec: Codec<V>;
+  /** Null: the lab. */
+  readonly app: string | null;
+  /** Null: the most recent cluster of this browser, or else a new one. */
+  readonly secret: string | null;
+  /** The cluster of `secret` does not exist yet, and this tab creates it. */
+  readonly bootstrap?: boolean;
+  /** The backup with which that cluster starts. */
+  readonly from?: Blob | undefined;
+  /** Validates values by their keys. */
+  readonly schemas?: Schemas;
+  /** The app's logger. */
+  readonly log?: Log;
+  /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
+  readonly memoryKey?: string;
+  /** The user can restart a stopped node, so watches and lock requests wait for that. */
+  readonly outlivesStops?: boolean;
+}
+
+/** A handle whose worker may be of any kind. */
+type AnyHandle = Omit<NodeHandle, 'node'>;
+
+/** The user of a tab: the cluster object of an app, or the lab's page. */
+export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
+  createHandle(options: Omit<HandleOptions<C>, 'network'>): H;
+  /** The cluster exists, so its secret may be shared. */
+  onNamed?(secret: string): void;
+  /** After `restored`, the page's connections are closed, and another tab may run its member. */
+  onPageEvent?(event: PageEvent): void;
+  /** The current problem of the cluster, for the message of a timeout. */
+  trouble?(): string | null;
+  onChange(): void;
+  onNotice(notice: NodeNotice): void;
+}
+
+const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This cluster was closed.' };
+
+/** One opening of a cluster in a page. Apps, the lab and the simulator all open clusters through this class. */
+export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
+  readonly supervisor: Supervisor<H>;
+  readonly data: SharedData<V>;
+  readonly topics: Topics = new Topics(
+    () => this.supervisor.run?.mesh ?? null,
+    (reason) => this.supervisor.run?.onRejected('control', reason),
+  );
+  /** Called after each change of the member or its node, once the owner has handled it. */
+  readonly listeners = new Set<() => void>();
+  /** This opening's key of `tabStorage` for each cluster that it has been in. */
+  readonly #memoryKeys = new Map<string, string>();
+  #owner: TabOwner<H, C> | null = null;
+  #stopListening: (() => void) | null = null;
+
+  /** Finds the cluster and calls `start`, which must start the tab. */
+  static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
+    setup: TabSetup<C, V>,
+    start: (tab: ClusterTab<H, C, V>) => Promise<T>,
+  ): Promise<T> {
+    const { platform, app, secret } = setup;
+    const catalog = platform.openCatalog(app);
+    const open = async (chosen: string, bootstrap: boolean): Promise<T> =>
+      start(new ClusterTab(setup, catalog, await platform.deriveKeys(chosen, app), bootstrap));
+    if (secret === null)
+      return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
+    // An unknown invitation may be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
+    const current = lastSuccessor(await catalog.list(), secret);
+    await catalog.rememberKnown(current);
+    return open(current, setup.bootstrap ?? false);
+  }
+
+  private constructor(
+    readonly setup: TabSetup<C, V>,
+    readonly catalog: Catalog,
+    keys: ClusterKeys,
+    readonly bootstrap: boolean,
+  ) {
+    const { platform, config, app } = setup;
+    const memoryKey = (): string => this.#memoryKey();
+    this.data = new SharedData({
+      ...setup,
+      topics: this.topics,
+      electionTimeoutMs: () => electionTimeoutOf(this.supervisor.run?.status ?? null),
+      errorOf: (failure) => this.#errorOf(failure),
+    });
+    const onChange = (): void => this.#onChange();
+    const onNotice = (notice: NodeNotice): void => this.#owner?.onNotice(notice);
+    this.supervisor = new Supervisor<H>(
+      {
+        platform,
+        app,
+        catalog,
+        get memoryKey() {
+          return memoryKey();
+        },
+        createRun: (run) => {
+          if (this.#owner === null) throw new Error('The tab was not started.');
+          return this.#owner.createHandle({
+            ...run,
+            platform,
+            config,
+            onChange,
+            onNotice,
+            onTopic: (page, message) => this.topics.receive(page, message),
+            onGreeted: (page) => this.topics.onGreeted(page),
+          });
+        },
+        onNamed: (secret) => this.#owner?.onNamed?.(secret),
+        onChange,
+        onNotice,
+      },
+      keys,
+      bootstrap,
+      setup.from === undefined ? null : { file: setup.from, app: app ?? '' },
+    );
+  }
+
+  /** Resolves once the node runs, or cannot run. */
+  async start(owner: TabOwner<H, C>): Promise<void> {
+    this.#owner = owner;
+    await this.supervisor.start();
+    this.#stopListening = this.setup.platform.onPageEvent((event) => {
+      if (event === 'visible') this.supervisor.onSeen();
+      owner.onPageEvent?.(event);
+    });
+  }
+
+  /** `end` replaces the usual end of the run. */
+  async close(end?: (run: H) => Promise<unknown>): Promise<void> {
+    for (const key of this.#memoryKeys.values())
+      if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(key);
+    this.data.calls.claims.close();
+    const closing = this.supervisor.close(end);
+    this.data.end(null);
+    this.#onChange();
+    // A page that is unloaded meanwhile still says goodbye.
+    await closing.finally(() => this.#stopListening?.());
+  }
+
+  #memoryKey(): string {
+    const { platform, memoryKey } = this.setup;
+    const { keys } = this.supervisor;
+    const key = memoryKey ?? this.#memoryKeys.get(keys.clusterId) ?? freeKey(platform.usedKeys, keys);
+    this.#memoryKeys.set(keys.clusterId, key);
+    if (!this.supervisor.isClosed) platform.usedKeys.add(key);
+    return key;
+  }
+
+  #onChange(): void {
+    const { run } = this.supervisor;
+    const stop = this.#stop();
+    this.data.setNode(stop === null && run?.isRunning === true ? run.operations : null, stop);
+    if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
+    this.#owner?.onChange();
+    for (const listener of this.listeners) listener();
+  }
+
+  /** Why no node will run. Null: a node is running or starting. */
+  #stop(): Failure | null {
+    const { run, isClosed, isChanging } = this.supervisor;
+    if (isClosed) return CLOSED;
+    const reason = run?.isRestarting === false && !isChanging ? run.stoppedReason : null;
+    return reason === null ? null : { outcome: 'failed', code: 'not-running', reason };
+  }
+
+  #errorOf({ code, outcome, reason }: Failure): ClusterError {
+    if (this.supervisor.isClosed && code !== CLOSED.code)
+      return new ClusterError('closed', outcome, 'The cluster was closed before it answered.');
+    const trouble = ['no-leader', 'timed-out'].includes(code) ? this.#owner?.trouble?.() : null;
+    return new ClusterError(code as ErrorCode, outcome, trouble ? `${reason} ${trouble}` : reason);
+  }
+}
+
+/**
+ * A tab that opens one cluster several times runs one member for each opening. Each finds its own member again after a
+ * reload.
+ */
+function freeKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
+  for (let number = 1; ; number += 1) {
+    const key = `tabraft/${clusterId}/${number}`;
+    if (!used.has(key)) return key;
+  }
+}

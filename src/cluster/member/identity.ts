@@ -1,0 +1,116 @@
+import type { ClusterTab } from './cluster-tab.ts';
+import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
+
+type Tab = Pick<ClusterTab, 'topics' | 'listeners' | 'bootstrap'> & {
+  readonly setup: Pick<ClusterTab['setup'], 'platform'>;
+  readonly supervisor: Pick<ClusterTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
+};
+
+/** A tab with a quorum waits this long for the time. Perhaps none of the tabs that it reaches knows it. */
+const MAX_WAIT_MS = 10_000;
+
+/** Who this browser is in a cluster, and what time it is there. Both outlive the page, and move to a successor. */
+export class Identity {
+  readonly id: string;
+  readonly clock: SharedClock;
+  /** Resolves once the clock is set. */
+  readonly hasTime: Promise<void>;
+  #aheadMs: string | null;
+  #stepBack: StepBack | null;
+  #clusterId = '';
+  /** The pages for which the clock has last asked. */
+  #asked = '';
+  #cancelWait: (() => void) | null = null;
+
+  constructor(private readonly tab: Tab) {
+    const { platform } = tab.setup;
+    let onTime = (): void => undefined;
+    this.hasTime = new Promise((resolve) => (onTime = resolve));
+    this.id = platform.browserStorage.getItem(this.#keyOf('self')) ?? platform.createSecret();
+    this.#aheadMs = platform.browserStorage.getItem(this.#keyOf('clock'));
+    this.#stepBack = parseStepBack(platform.browserStorage.getItem(this.#keyOf('step-back')));
+    this.clock = new SharedClock({
+      clock: platform.clock,
+      topics: tab.topics,
+      reference: () => this.#leaderPage(),
+      store: (aheadMs, stepBack) => {
+        this.#stepBack = stepBack;
+        this.#aheadMs = String(Math.round(aheadMs));
+        this.#store();
+        onTime();
+      },
+    });
+    if (tab.bootstrap || this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
+    this.#store();
+    tab.listeners.add(() => this.#onChange());
+  }
+
+  #onChange(): void {
+    const { clock } = this;
+    const { supervisor, topics } = this.tab;
+    const { run, keys, isClosed } = supervisor;
+    if (isClosed) {
+      clock.close();
+      this.#cancelWait?.();
+      return;
+    }
+    if (keys.clusterId !== this.#clusterId) this.#store();
+    const leaderPage = this.#leaderPage();
+    if (!clock.isSet) this.#reviewUnset(run, leaderPage);
+    // A page gets no question before it has greeted. A third page may name its member earlier than that.
+    const asked = clock.isSet
+      ? (leaderPage ?? '')
+      : topics.peers.map(({ page }) => `${page}${run?.mesh?.reads(page, 'topic')}`).join();
+    if (asked !== this.#asked) clock.ask();
+    this.#asked = asked;
+  }
+
+  /** Nobody can tell the time if this tab leads, or if the leader runs an earlier release. The tab then takes its date. */
+  #reviewUnset(run: Tab['supervisor']['run'], leaderPage: string | null): void {
+    const { clock } = this.tab.setup.platform;
+    const hasGreeted = run?.peers().some(({ page, memberId }) => page === leaderPage && memberId !== null);
+    const isOld = hasGreeted === true && run?.mesh?.reads(leaderPage ?? '', 'topic') === false;
+    if (run?.status?.hasQuorum !== true) {
+      this.#cancelWait?.();
+      this.#cancelWait = null;
+    } else if (run.status.role === 'leader' || isOld) {
+      this.clock.set(0);
+    } else {
+      this.#cancelWait ??= clock.after(MAX_WAIT_MS, () => {
+        if (!this.clock.isSet) this.clock.set(0);
+      });
+    }
+  }
+
+  #leaderPage(): string | null {
+    const { leader, members = [] } = this.tab.supervisor.run?.status ?? {};
+    const id = members.find(({ name }) => name === leader)?.id;
+    return this.tab.topics.peers.find(({ memberId }) => memberId === id)?.page ?? null;
+  }
+
+  #store(): void {
+    const { browserStorage } = this.tab.setup.platform;
+    const { keys, run } = this.tab.supervisor;
+    // A cluster whose founding fails must leave nothing behind.
+    if (this.tab.bootstrap && run?.isRunning !== true) return;
+    this.#clusterId = keys.clusterId;
+    if (browserStorage.getItem(this.#keyOf('self')) === null)
+      browserStorage.setItem(this.#keyOf('self'), this.id);
+    if (this.#aheadMs !== null) browserStorage.setItem(this.#keyOf('clock'), this.#aheadMs);
+    if (this.#stepBack === null) browserStorage.removeItem(this.#keyOf('step-back'));
+    else browserStorage.setItem(this.#keyOf('step-back'), textOf(this.#stepBack));
+  }
+
+  #keyOf(name: string): string {
+    return `tabraft/${this.tab.supervisor.keys.clusterId}/${name}`;
+  }
+}
+
+function textOf({ byMs, toDate, seenDate }: StepBack): string {
+  return [byMs, toDate, seenDate].join(' ');
+}
+
+function parseStepBack(stored: string | null): StepBack | null {
+  const [byMs = NaN, toDate = NaN, seenDate = NaN] = stored?.split(' ').map(Number) ?? [];
+  return [byMs, toDate, seenDate].every(Number.isFinite) ? { byMs, toDate, seenDate } : null;
+}

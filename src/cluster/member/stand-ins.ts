@@ -1,0 +1,236 @@
+import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { AppHandle } from './app-handle.ts';
+import { nullIfGone } from '../supervisor/operation-calls.ts';
+import type { RunOptions } from '../supervisor/node-handle.ts';
+import {
+  electionTimeoutOf,
+  logViewOf,
+  missingVotes,
+  reachableOf,
+  votersOf,
+  type LogView,
+} from '../supervisor/votes.ts';
+
+/** Each stand-in holds the whole state in memory. So only this many run besides the voters of the newest log. */
+const MAX_OTHERS = 4;
+/** Further copies take turns. A turn lasts this many election timeouts. */
+const TURN_TIMEOUTS = 3;
+/** A stand-in whose vote does not move ends after this time, if the others do not need it. */
+const LINGER_MS = 10_000;
+/** The pause before a stand-in that has failed starts again. It doubles with each failure. */
+const RETRY_MS = { first: 250, most: 30_000 };
+const REVIEW_MS = 250;
+/** A stand-in that has failed this often counts as absent. */
+const BROKEN_FAILURES = 2;
+
+interface StandInsDeps {
+  readonly clock: Clock;
+  /** `onChange` is called whenever the run's state has changed. */
+  createRun(options: Omit<RunOptions, 'keys'>, onChange: () => void): AppHandle;
+  /** A stand-in has failed. */
+  onFailure(): void;
+}
+
+interface StandIn {
+  readonly run: AppHandle;
+  /** When its node began to run. Until then, the time of the last review. */
+  runsSince: number;
+  isEnding: boolean;
+}
+
+interface Failures {
+  readonly count: number;
+  readonly retryAt: number;
+  /** The last failure is transient, as when a worker did not load. */
+  readonly canRestart: boolean;
+}
+
+/**
+ * Runs the members of this browser's closed tabs while the cluster needs their votes (docs/decisions/0049). To Raft, a
+ * stand-in is a restart of that member. The member's Web Lock keeps it from running twice.
+ */
+export class StandIns {
+  readonly #running = new Map<string, StandIn>();
+  readonly #failures = new Map<string, Failures>();
+  /** When each copy last began a turn during this outage. */
+  readonly #turns = new Map<string, number>();
+  #host: NodeStatus | null = null;
+  #newestLog: LogView | null = null;
+  #leaderlessSince: number | null = null;
+  #cancel: (() => void) | null = null;
+  isClosed = false;
+
+  constructor(private readonly deps: StandInsDeps) {}
+
+  get members(): string[] {
+    return [...this.#running.keys()];
+  }
+
+  /** The closed members whose stand-ins keep failing. */
+  get broken(): Map<string, 'reload' | 'corrupt'> {
+    const failing = [...this.#failures].filter(
+      ([member, { count }]) => count >= BROKEN_FAILURES && this.#running.get(member)?.run.isRunning !== true,
+    );
+    return new Map(failing.map(([member, { canRestart }]) => [member, canRestart ? 'reload' : 'corrupt']));
+  }
+
+  /** Whether this browser has a copy that the tab's own node has not heard from during this outage. */
+  get isSearching(): boolean {
+    const host = this.#host;
+    if (host === null || host.hasQuorum) return false;
+    const { broken } = this;
+    const isUnheard = (member: string): boolean =>
+      this.#running.has(member)
+        ? !host.links.some(({ memberId }) => memberId === member)
+        : !this.#turns.has(member) || this.#failures.has(member);
+    const copies = [...this.members, ...(host.voting?.siblings?.closed ?? [])];
+    return (
+      host.voting?.siblings === null || copies.some((member) => !broken.has(member) && isUnheard(member))
+    );
+  }
+
+  /** `host` is the status of this tab's own node. Null: it does not run now. */
+  setHost(host: NodeStatus | null, newestLog: LogView | null): void {
+    this.#host = host;
+    this.#newestLog = newestLog;
+    this.#plan(0);
+  }
+
+  /** The page is unloaded or frozen. */
+  depart(): void {
+    this.#host = null;
+    for (const { run } of this.#running.values()) run.depart();
+    this.#running.clear();
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.#cancel?.();
+    await Promise.all(this.members.map((member) => this.#end(member)));
+  }
+
+  /** A review starts and ends runs, which report changes. So it never runs within such a report. */
+  #plan(delayMs: number): void {
+    const { clock } = this.deps;
+    this.#cancel?.();
+    this.#cancel = null;
+    if (this.isClosed) return;
+    if (delayMs === 0) clock.soon(() => this.#review());
+    else this.#cancel = clock.after(delayMs, () => this.#review());
+  }
+
+  #review(): void {
+    // While the tab's own node does not run, a stand-in's view decides when the stand-ins end.
+    const host = this.#host ?? [...this.#running.values()][0]?.run.status ?? null;
+    if (host === null || this.isClosed) return;
+    for (const standIn of this.#running.values())
+      if (standIn.run.status === null) standIn.runsSince = this.deps.clock.now();
+    const hasMajority = missingVotes(host, reachableOf(host)) === 0;
+    const isWorking = host.hasQuorum && hasMajority;
+    if (isWorking) this.#endUnneeded(host);
+    else if (host === this.#host) this.#runCopies(host, hasMajority);
+    const hasCopies = (host.voting?.siblings?.closed.length ?? 0) > 0;
+    if (this.#running.size > 0 || (hasCopies && !isWorking)) this.#plan(REVIEW_MS);
+  }
+
+  /**
+   * Any closed copy may have the newest log, or a vote that no open tab knows about. So all of them run once a leader
+   * has been missing for an election timeout. Voters start at once if the majority needs them.
+   */
+  #runCopies(host: NodeStatus, hasMajority: boolean): void {
+    const now = this.deps.clock.now();
+    const timeoutMs = electionTimeoutOf(host);
+    this.#leaderlessSince ??= now;
+    const isLasting = now - this.#leaderlessSince >= timeoutMs;
+    if (hasMajority && !isLasting) return;
+    const { member: newest, ballot } = this.#newestLog ?? logViewOf(host);
+    const needed = [newest, ...ballot.flat().map(({ id }) => id)];
+    const closed = (host.voting?.siblings?.closed ?? []).filter(
+      (member) => !this.#running.has(member) && (this.#failures.get(member)?.retryAt ?? 0) <= now,
+    );
+    for (const member of closed) if (needed.includes(member)) this.#start(member);
+    if (!isLasting) return;
+    const others = [...this.#running].filter(([member]) => !needed.includes(member));
+    const waiting = closed
+      .filter((member) => !needed.includes(member))
+      .sort((a, b) => (this.#turns.get(a) ?? 0) - (this.#turns.get(b) ?? 0));
+    for (const member of waiting.splice(0, MAX_OTHERS - others.length)) this.#start(member);
+    for (const [at, [member, { runsSince }]] of others.entries()) {
+      const isTurnOver = at < waiting.length && now - runsSince >= TURN_TIMEOUTS * timeoutMs;
+      if (isTurnOver || at < others.length - MAX_OTHERS) void this.#end(member);
+    }
+  }
+
+  #endUnneeded(host: NodeStatus): void {
+    this.#leaderlessSince = null;
+    this.#turns.clear();
+    this.#failures.clear();
+    if (host.voting?.isSettled !== true) return;
+    const others = reachableOf(host).filter((member) => !this.#running.has(member));
+    const statuses = [host, ...[...this.#running.values()].flatMap(({ run }) => run.status ?? [])];
+    for (const [member, { runsSince }] of this.#running) {
+      const hasLingered = this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(host, others) === 0;
+      // A host that is behind does not know yet that the stand-in votes.
+      const hasNoVote = (status: NodeStatus): boolean => !votersOf(status).includes(member);
+      if (hasLingered || statuses.every(hasNoVote)) void this.#end(member);
+    }
+  }
+
+  #start(member: string): void {
+    const { clock } = this.deps;
+    const options: Omit<RunOptions, 'keys'> = {
+      preferredMember: member,
+      isSameMember: true,
+      isStandIn: true,
+      bootstrap: false,
+      initialState: null,
+      onJoined: () => undefined,
+      onObsolete: () => clock.soon(() => void this.#end(member, run, true)),
+      onStopped: ({ reason, canRestart }) => {
+        this.#noteFailure(member, canRestart);
+        clock.soon(() => void this.#end(member, run));
+        return { reason, isRestarting: false };
+      },
+    };
+    let run: AppHandle;
+    this.#turns.set(member, clock.now());
+    try {
+      run = this.deps.createRun(options, () => this.#plan(0));
+    } catch {
+      this.#noteFailure(member, true); // The browser refuses to start another worker.
+      return;
+    }
+    this.#running.set(member, { run, runsSince: clock.now(), isEnding: false });
+    void run.start();
+    void run.node.untilWanted().then(() => this.#giveBack(member, run), nullIfGone);
+  }
+
+  /** The member's own tab has come back, and waits for the lock. */
+  #giveBack(member: string, run: AppHandle): void {
+    run.depart();
+    this.#failures.set(member, {
+      count: 0,
+      retryAt: this.deps.clock.now() + RETRY_MS.first,
+      canRestart: true,
+    });
+    if (this.#running.get(member)?.run === run) this.#running.delete(member);
+  }
+
+  #noteFailure(member: string, canRestart: boolean): void {
+    const { clock } = this.deps;
+    const count = (this.#failures.get(member)?.count ?? 0) + 1;
+    const pauseMs = Math.min(RETRY_MS.first * 2 ** (count - 1), RETRY_MS.most);
+    this.#failures.set(member, { count, retryAt: clock.now() + pauseMs, canRestart });
+    clock.soon(() => this.deps.onFailure());
+  }
+
+  async #end(member: string, run = this.#running.get(member)?.run, wipe = false): Promise<void> {
+    const standIn = this.#running.get(member);
+    if (standIn === undefined || standIn.run !== run || standIn.isEnding) return;
+    standIn.isEnding = true;
+    await run.end(wipe);
+    if (this.#running.get(member) === standIn) this.#running.delete(member);
+    this.#plan(0);
+  }
+}

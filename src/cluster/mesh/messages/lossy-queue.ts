@@ -1,0 +1,59 @@
+import type { Web } from '../../net/web.ts';
+import { CreditWindow } from '../../net/credit-window.ts';
+
+const MIN_WINDOW_CHARS = 4096;
+/** This holds the largest burst that a tab's channels may send. */
+export const MAX_WAITING_CHARS = 64 * 1024;
+
+/**
+ * Sends lossy messages over one path, no faster than the path carries them. They wait here and not in the network, where
+ * they would delay the node's frames. If too many wait, the oldest are dropped.
+ */
+export class LossyQueue {
+  readonly #window = new CreditWindow(MIN_WINDOW_CHARS);
+  readonly #waiting: string[] = [];
+  #waitingChars = 0;
+
+  /** `send` gets several messages, one on each line, because each send costs the browser far more than its bytes do. */
+  constructor(
+    private readonly web: Pick<Web, 'clock' | 'inNextTask'>,
+    private readonly send: (lines: string) => void,
+  ) {}
+
+  add(text: string): void {
+    this.#waiting.push(text);
+    this.#waitingChars += text.length;
+    while (this.#waitingChars > MAX_WAITING_CHARS) this.#take();
+    this.web.inNextTask(this.#drain);
+  }
+
+  /** Removes the messages that wait, so that another path can carry them. */
+  takeWaiting(): string[] {
+    this.#waitingChars = 0;
+    return this.#waiting.splice(0);
+  }
+
+  /** The window grows only while it is too small, so a burst after a quiet time is paced too. */
+  onEcho(): void {
+    this.#window.onAck(this.web.clock.now(), this.#waiting.length > 0);
+    this.#drain();
+  }
+
+  readonly #drain = (): void => {
+    const lines: string[] = [];
+    while (this.#waiting.length > 0 && this.#window.hasCredit) {
+      const text = this.#take();
+      lines.push(text);
+      if (!this.#window.add(text.length)) continue;
+      this.#window.mark(this.web.clock.now());
+      lines.push('{"type":"probe"}');
+    }
+    if (lines.length > 0) this.send(lines.join('\n'));
+  };
+
+  #take(): string {
+    const text = this.#waiting.shift() ?? '';
+    this.#waitingChars -= text.length;
+    return text;
+  }
+}

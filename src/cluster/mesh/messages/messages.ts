@@ -1,0 +1,184 @@
+import type { SignalData } from 'simple-peer';
+import * as v from 'valibot';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import type { Capabilities } from '../../../node/contract/contract.ts';
+import { FRAME_VERSIONS } from '../../../transport/framing.ts';
+
+/**
+ * The messages with which pages of one cluster find each other and keep their connections. Only tabs that know the
+ * cluster's secret can send them. They are still parsed, because another tab may run another version or have a bug.
+ */
+
+export const Id = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{16,64}$/));
+const Payload = v.pipe(v.string(), v.maxLength(48 * 1024));
+
+const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
+
+/** The most characters of a message that one `part` carries. */
+export const PART_CHARS = 16 * 1024;
+/** The most tabs that a page knows. It is as many as a signaling server lets into a room. */
+export const MAX_KNOWN_PAGES = 500;
+/** The most tabs that a page announces: all members, and as many that observe, want to join or have just left. */
+export const MAX_PAGES = 256;
+
+/** A message for another part of the page (`cluster/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
+const TopicSchema = v.object({
+  type: v.literal('topic'),
+  topic: v.string(),
+  body: v.unknown(),
+  lossy: v.boolean(),
+});
+export type TopicMessage = v.InferOutput<typeof TopicSchema>;
+
+export function isTopicMessage(message: object): message is TopicMessage {
+  return 'type' in message && message.type === 'topic' && v.is(TopicSchema, message);
+}
+
+/** Whether the message, or the one that it forwards, is lossy. */
+export function isLossy(message: object): boolean {
+  const { lossy, message: forwarded } = message as { lossy?: unknown; message?: { lossy?: unknown } };
+  return (lossy ?? forwarded?.lossy) === true;
+}
+
+/**
+ * The messages that the pages of a cluster exchange about connections. The lab's pages exchange more
+ * (`lab/tabs/messages.ts`).
+ */
+const ControlSchema = v.variant('type', [
+  /**
+   * The first message on every connection. It names the member that this page runs. `reads` lists the types of later
+   * releases that the page understands. No page may send it other types, because it would report them as invalid.
+   * `node` has its node's `Capabilities`.
+   */
+  v.object({
+    type: v.literal('hello'),
+    memberId: Id,
+    reads: v.exactOptional(v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64))),
+    node: v.exactOptional(
+      v.object({
+        level: Version,
+        frames: Version,
+        observers: v.exactOptional(v.boolean()),
+        batches: v.exactOptional(v.boolean()),
+      }),
+    ),
+  }),
+  /** A signal that a third tab relays while the server is unreachable. `payload` is sealed. */
+  v.object({ type: v.literal('relay'), from: Id, to: Id, payload: Payload }),
+  /** The next part of a message that is too large for one. No other message comes between its parts. */
+  v.object({
+    type: v.literal('part'),
+    text: v.pipe(v.string(), v.maxLength(PART_CHARS)),
+    isLast: v.boolean(),
+  }),
+  /** The sender does not know messages of type `what`, because it runs an older release. */
+  v.object({ type: v.literal('unknown'), what: v.pipe(v.string(), v.maxLength(32)) }),
+  /**
+   * All pages to which the sender is connected. It relays signals to them. `members` are those that they run, in the same
+   * order. `unheard` are the pages whose members the sender's node does not hear.
+   */
+  v.object({
+    type: v.literal('pages'),
+    pages: v.pipe(v.array(Id), v.maxLength(MAX_PAGES)),
+    members: v.exactOptional(v.pipe(v.array(v.nullable(Id)), v.maxLength(MAX_PAGES))),
+    unheard: v.exactOptional(v.pipe(v.array(Id), v.maxLength(MAX_PAGES))),
+  }),
+  /** A message between two pages that are connected only through a third one. */
+  v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
+  /** The last message over a path that another one has replaced. */
+  v.object({ type: v.literal('moved') }),
+  /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
+  v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
+  TopicSchema,
+  /** A page that reads topics responds to a `probe` with an `echo` (`lossy-queue.ts`). */
+  v.object({ type: v.literal('probe') }),
+  v.object({ type: v.literal('echo') }),
+]);
+export type ControlMessage = v.InferOutput<typeof ControlSchema>;
+
+const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
+/** A type of message, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
+export type Readable = ControlMessage['type'] | 'departures' | 'fork';
+/** The message types that this release reads and release 0.0.1 does not. */
+export const CAPABILITIES: readonly Readable[] = [
+  'part',
+  'pages',
+  'unknown',
+  'forward',
+  'spare',
+  'departures',
+  'fork',
+  'moved',
+  'topic',
+];
+
+/** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
+export const FIRST_CAPABILITIES: Capabilities = {
+  level: FIRST_CLUSTER_VERSION,
+  frames: FRAME_VERSIONS.oldest,
+};
+/** The capabilities of this page's node. */
+export const OWN_CAPABILITIES: Capabilities = {
+  level: CLUSTER_VERSION,
+  frames: FRAME_VERSIONS.newest,
+  observers: true,
+  batches: true,
+};
+
+const SignalSchema = v.variant('type', [
+  /** A part of one WebRTC handshake. The dialling side chooses the id `attempt`. */
+  v.object({
+    type: v.literal('signal'),
+    attempt: Id,
+    data: v.custom<SignalData>(
+      (input) => typeof input === 'object' && input !== null && 'type' in input,
+      'expected a session description or a candidate',
+    ),
+  }),
+  /** The side that does not dial asks the other one to dial. */
+  v.object({ type: v.literal('dial-me') }),
+]);
+export type SignalMessage = v.InferOutput<typeof SignalSchema>;
+
+const LocalSchema = v.variant('type', [
+  /** Announces the page `from`. If `to` is null, every page responds. */
+  v.object({ type: v.literal('here'), from: Id, to: v.nullable(Id) }),
+  /** Opens a link within this browser, because WebRTC finds no path. */
+  v.object({ type: v.literal('open'), from: Id, to: Id, link: Id }),
+  v.object({ type: v.literal('accept'), from: Id, to: Id, link: Id }),
+  v.object({ type: v.literal('close'), from: Id, to: Id, link: Id }),
+  v.object({ type: v.literal('control'), from: Id, to: Id, link: Id, text: v.string() }),
+]);
+export type LocalMessage = v.InferOutput<typeof LocalSchema>;
+
+/**
+ * `own`: one of the messages above. `other`: a message for another part of the page, such as the lab. Null: not a
+ * message, or one of the above with invalid fields.
+ */
+export type ParsedControl =
+  | { readonly kind: 'own'; readonly message: ControlMessage }
+  | { readonly kind: 'other'; readonly message: object }
+  | null;
+
+export function parseControl(text: string): ParsedControl {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    return null;
+  }
+  if (typeof json !== 'object' || json === null || !('type' in json)) return null;
+  if (!OWN_TYPES.includes(json.type)) return { kind: 'other', message: json };
+  const result = v.safeParse(ControlSchema, json);
+  return result.success ? { kind: 'own', message: result.output } : null;
+}
+
+export function parseSignal(value: unknown): SignalMessage | null {
+  const result = v.safeParse(SignalSchema, value);
+  return result.success ? result.output : null;
+}
+
+export function parseLocal(value: unknown): LocalMessage | null {
+  const result = v.safeParse(LocalSchema, value);
+  return result.success ? result.output : null;
+}

@@ -1,0 +1,127 @@
+import type { Web } from '../../net/web.ts';
+import { parseLocal, type LocalMessage } from '../messages/messages.ts';
+
+export interface LocalHandlers {
+  /** Another page of this cluster in this browser has announced itself. */
+  onHere(page: string): void;
+  /** The other page has opened this link, or has accepted it. */
+  onOpen(page: string, link: string): void;
+  onControl(page: string, link: string, text: string): void;
+  onClose(page: string, link: string): void;
+  onRejected(): void;
+}
+
+/**
+ * Connects the pages of one cluster within one browser, without a network. It carries control messages where WebRTC
+ * finds no path. The workers have a separate channel for consensus traffic.
+ *
+ * Each page holds a Web Lock named after itself for as long as it lives. Another page that is granted this lock knows
+ * that the page is gone, even after a crash. A frozen page keeps its lock.
+ */
+export class LocalNetwork {
+  readonly #channel: BroadcastChannel;
+  readonly #release = new AbortController();
+  /** Pending requests for the locks of other pages. */
+  readonly #watching = new Set<AbortController>();
+
+  constructor(
+    private readonly web: Web,
+    clusterId: string,
+    private readonly self: string,
+    private readonly handlers: LocalHandlers,
+  ) {
+    this.#channel = web.openBroadcast(`tabraft/${clusterId}/pages`);
+    this.#channel.onmessage = ({ data }) => this.#onMessage(data);
+    this.#holdLock().catch(ignoreAbort);
+  }
+
+  openLink(page: string, link: string): void {
+    this.#post({ type: 'open', from: this.self, to: page, link });
+  }
+
+  sendControl(page: string, link: string, text: string): void {
+    this.#post({ type: 'control', from: this.self, to: page, link, text });
+  }
+
+  closeLink(page: string, link: string): void {
+    this.#post({ type: 'close', from: this.self, to: page, link });
+  }
+
+  /** Calls back when the page is gone. */
+  onGone(page: string, callback: () => void): void {
+    const controller = new AbortController();
+    this.#watching.add(controller);
+    this.web
+      .withLock(lockName(page), controller.signal, () => {
+        this.#watching.delete(controller);
+        callback();
+      })
+      .catch(ignoreAbort);
+  }
+
+  close(): void {
+    this.#channel.close();
+    this.#release.abort();
+    for (const controller of this.#watching) controller.abort();
+  }
+
+  async #holdLock(): Promise<void> {
+    await this.web.withLock(lockName(this.self), undefined, () => {
+      if (this.#release.signal.aborted) return undefined;
+      // The page announces itself only once it holds its lock, because others wait for the release of that lock.
+      this.#post({ type: 'here', from: this.self, to: null });
+      return new Promise<void>((resolve) => {
+        this.#release.signal.addEventListener('abort', () => resolve());
+      });
+    });
+  }
+
+  #onMessage(data: unknown): void {
+    // Each tab of this browser receives the messages between any two of them.
+    if (isForOther(data, this.self)) return;
+    const message = parseLocal(data);
+    if (message === null) {
+      this.handlers.onRejected();
+      return;
+    }
+    const { from } = message;
+    if (from === this.self) return;
+    switch (message.type) {
+      case 'here':
+        // The handler may open a link, which the other page accepts only from a page that it knows.
+        if (message.to === null) this.#post({ type: 'here', from: this.self, to: from });
+        this.handlers.onHere(from);
+        return;
+      case 'open':
+        this.#post({ type: 'accept', from: this.self, to: from, link: message.link });
+        this.handlers.onOpen(from, message.link);
+        return;
+      case 'accept':
+        this.handlers.onOpen(from, message.link);
+        return;
+      case 'control':
+        this.handlers.onControl(from, message.link, message.text);
+        return;
+      case 'close':
+        this.handlers.onClose(from, message.link);
+        return;
+    }
+  }
+
+  #post(message: LocalMessage): void {
+    if (!this.#release.signal.aborted) this.#channel.postMessage(message);
+  }
+}
+
+/** A request that this page has cancelled rejects. WebKit also rejects all when the page enters the back/forward cache. */
+function ignoreAbort(error: unknown): void {
+  if (!(error instanceof DOMException && error.name === 'AbortError')) throw error;
+}
+
+function lockName(page: string): string {
+  return `tabraft/page/${page}`;
+}
+
+function isForOther(data: unknown, self: string): boolean {
+  return typeof data === 'object' && data !== null && 'to' in data && data.to !== null && data.to !== self;
+}

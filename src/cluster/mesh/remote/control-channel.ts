@@ -1,0 +1,130 @@
+import { ControlSender } from '../messages/control-sender.ts';
+import { EarlyMessages } from '../messages/early-messages.ts';
+import { LossyQueue } from '../messages/lossy-queue.ts';
+import {
+  FIRST_CAPABILITIES,
+  isLossy,
+  OWN_CAPABILITIES,
+  parseControl,
+  CAPABILITIES,
+  type Readable,
+} from '../messages/messages.ts';
+import { PartJoiner } from '../messages/parts.ts';
+import type { Path } from '../../net/path.ts';
+import type { RemoteContext } from './remote-context.ts';
+
+/** How many messages are held for a path that is not delivered yet. Further ones are lost. */
+const MAX_HELD = 1000;
+
+/**
+ * The control messages between this page and another one. They keep their order when a path replaces another: those of the
+ * new path are held until the old one has carried its last message, or has closed.
+ */
+export class ControlChannel {
+  /** Null: the page has not greeted yet. */
+  memberId: string | null = null;
+  readonly early: EarlyMessages;
+  readonly #sender: ControlSender;
+  /** The path whose messages are delivered. Null: the path of the next message. */
+  #heard: Path | null = null;
+  readonly #held: (readonly [Path, string])[] = [];
+  #joiner = new PartJoiner();
+  /** Belongs to the current path. */
+  #lossy: LossyQueue | null = null;
+  /** A replaced path that has not carried `moved` yet. Only the page's greeting tells whether it reads that. */
+  #former: Path | null = null;
+
+  constructor(
+    private readonly page: string,
+    private readonly context: RemoteContext,
+  ) {
+    this.early = new EarlyMessages(context.web.clock);
+    this.#sender = new ControlSender((reason) => context.onRejected('size', reason));
+  }
+
+  reads(type: Readable): boolean {
+    return this.#sender.reads(type);
+  }
+
+  send(path: Path, message: object): boolean {
+    const text = JSON.stringify(message);
+    if (!isLossy(message) || !this.reads('topic')) return this.#sender.send(path, text);
+    this.#lossy?.add(text);
+    return true;
+  }
+
+  /** Sends the last message over `former`, and the first one over `path`. */
+  greet(path: Path, former: Path | null): void {
+    this.#former = former;
+    this.#announceMove();
+    this.#sender.onOpen();
+    const lossy = new LossyQueue(this.context.web, (lines) => {
+      if (lossy === this.#lossy) this.#sender.send(path, lines);
+    });
+    // The queue sends in a later task, so these follow the greeting.
+    if (former !== null) for (const text of this.#lossy?.takeWaiting() ?? []) lossy.add(text);
+    this.#lossy = lossy;
+    this.send(path, {
+      type: 'hello',
+      memberId: this.context.memberId,
+      reads: CAPABILITIES,
+      node: OWN_CAPABILITIES,
+    });
+  }
+
+  onText(path: Path, text: string): void {
+    if (path === (this.#heard ??= path)) for (const line of text.split('\n')) this.#deliver(path, line);
+    else if (this.#held.length < MAX_HELD) this.#held.push([path, text]);
+  }
+
+  /** The path carries no more messages. */
+  onEnd(path: Path): void {
+    if (path === this.#heard) {
+      this.#heard = null;
+      this.#joiner = new PartJoiner();
+    }
+    for (const [other, text] of this.#held.splice(0)) if (other !== path) this.onText(other, text);
+  }
+
+  #announceMove(): void {
+    if (this.#former === null || !this.reads('moved')) return;
+    this.send(this.#former, { type: 'moved' });
+    this.#former = null;
+  }
+
+  #deliver(path: Path, text: string): void {
+    const { page, context } = this;
+    const parsed = parseControl(text);
+    if (parsed === null) {
+      this.#reject();
+      return;
+    }
+    if (parsed.kind === 'other') {
+      context.onOther(page, parsed.message, path.link);
+      return;
+    }
+    const { message } = parsed;
+    if (message.type === 'moved') {
+      this.onEnd(path);
+    } else if (message.type === 'echo') {
+      this.#lossy?.onEcho();
+    } else if (message.type === 'part') {
+      const whole = this.#joiner.add(message);
+      if (whole === 'too-long') this.#reject();
+      else for (const line of whole?.text.split('\n') ?? []) this.#deliver(path, line);
+    } else {
+      if (message.type === 'hello') {
+        this.memberId = message.memberId;
+        context.host.setCapabilities(path.link, message.node ?? FIRST_CAPABILITIES);
+        this.#sender.onGreeted(path, message.reads ?? []);
+        this.#announceMove();
+        for (const early of this.early.take()) if (this.reads('topic')) this.#lossy?.add(early);
+      }
+      context.onControl(page, message);
+    }
+  }
+
+  #reject(): void {
+    this.context.onRejected('control', `a control message of ${this.page} does not parse`);
+  }
+}

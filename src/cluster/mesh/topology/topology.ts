@@ -1,0 +1,158 @@
+import { mixSeed } from '../../../core/common/random.ts';
+
+/**
+ * With at most this many other tabs, each tab is linked to all of them. A tab that finds no voter looks for this many
+ * others.
+ */
+export const FEW_TABS = 8;
+/** How long a tab waits for the voters to dial it, if a signaling server announces it to them. */
+const CALLED_WITHIN_MS = 3000;
+
+/** A member, as the node reports it. */
+export interface KnownMember {
+  readonly id: string;
+  readonly kind: 'voter' | 'learner';
+  readonly reachable: boolean;
+}
+
+/** The node's own place in the cluster, as it reports it. */
+export interface ObserverPlace {
+  /** The cluster has as many members as it can have. Tabs that join now become observers. */
+  readonly isFull: boolean;
+  /** The member or observer from which this observer gets the log. Null: it is not an observer. */
+  readonly parent: string | null;
+  /** None of the connected pages can supply this tab. */
+  readonly isRefused: boolean;
+}
+
+const NOT_FULL: ObserverPlace = { isFull: false, parent: null, isRefused: false };
+
+/** How many spare links an observer keeps, in case its parent leaves. */
+const SPARE_PARENTS = 2;
+
+/** What a page knows of another one. */
+export interface KnownPage {
+  readonly page: string;
+  /** Null: not known yet. */
+  readonly memberId: string | null;
+  readonly isConnected: boolean;
+  /** The page announces this one to the others, and connects them to it. Pages of release 0.0.1 do not. */
+  readonly passesOn: boolean;
+}
+
+/**
+ * Decides which tabs a tab needs to be linked to (docs/decisions/0039). In a large cluster only voters are linked to
+ * all members. The voters dial the other members, which wait for that. An observer is linked to its parent and a few
+ * others (docs/decisions/0041).
+ */
+export class Topology {
+  #voters: ReadonlySet<string> = new Set();
+  #members: ReadonlySet<string> = new Set();
+  #unheard: ReadonlySet<string> = new Set();
+  #place = NOT_FULL;
+  /** The pages that may become the parent of this tab. */
+  #candidates: ReadonlySet<string> = new Set();
+  /** How many other tabs there are, and how many of them are connected. */
+  #others = 0;
+  #connected = 0;
+  /** No connected voter announces this tab to the others. */
+  #isUnannounced = false;
+  /** Since when no voter has been connected. Null: one is. */
+  #aloneSince: number | null = null;
+
+  /** `isSmall`: every tab is linked to all others, however many they are. */
+  constructor(
+    private readonly memberId: string,
+    private readonly isSmall: boolean,
+  ) {}
+
+  /** Returns whether the members, the members that the node hears, or its own place have changed. */
+  setMembers(members: readonly KnownMember[], place = NOT_FULL): boolean {
+    const { isFull, parent, isRefused } = this.#place;
+    const hasMoved = isFull !== place.isFull || parent !== place.parent || isRefused !== place.isRefused;
+    this.#place = place;
+    this.#members = new Set(members.map(({ id }) => id));
+    const voters = new Set(members.filter(({ kind }) => kind === 'voter').map(({ id }) => id));
+    const unheard = new Set(members.filter(({ reachable }) => !reachable).map(({ id }) => id));
+    if (!hasMoved && areEqual(voters, this.#voters) && areEqual(unheard, this.#unheard)) return false;
+    this.#voters = voters;
+    this.#unheard = unheard;
+    return true;
+  }
+
+  /** Whether this tab's node hears the member. It takes some seconds to notice a silent member. */
+  hears(memberId: string | null): boolean {
+    return memberId !== null && !this.#unheard.has(memberId);
+  }
+
+  /** Updates the list of all other known pages. */
+  observe(pages: readonly KnownPage[], now: number): void {
+    const connected = pages.filter(({ isConnected }) => isConnected);
+    this.#others = pages.length;
+    this.#connected = connected.length;
+    // A newcomer does not know the voters yet. The pages that it is connected to announce it to the voters.
+    const isServed = connected.some(({ memberId }) => this.#voters.size === 0 || this.#isVoter(memberId));
+    if (isServed) this.#aloneSince = null;
+    else this.#aloneSince ??= now;
+    const voters = connected.filter(({ memberId }) => this.#isVoter(memberId));
+    this.#isUnannounced = voters.length > 0 && !voters.some(({ passesOn }) => passesOn);
+    this.#candidates = this.#isOutside ? this.#findCandidates(pages) : new Set();
+  }
+
+  /** Whether this tab is outside a full configuration. */
+  get #isOutside(): boolean {
+    return this.#place.parent !== null || this.#place.isRefused;
+  }
+
+  /**
+   * Each tab ranks the candidates differently, so that all pages get about equally many observers. Voters come last,
+   * because they are busy.
+   */
+  #findCandidates(pages: readonly KnownPage[]): ReadonlySet<string> {
+    const seed = mixSeed(1, this.memberId);
+    const others = pages.filter(({ memberId }) => !this.#isVoter(memberId));
+    const ranked = (others.length > 0 ? others : pages)
+      .filter(({ memberId }) => memberId === null || memberId !== this.#place.parent)
+      .map(({ page }) => ({ page, rank: mixSeed(seed, page) }))
+      .sort((a, b) => a.rank - b.rank);
+    const count = this.#place.parent === null ? FEW_TABS : SPARE_PARENTS;
+    return new Set(ranked.slice(0, count).map(({ page }) => page));
+  }
+
+  /** Whether this tab is linked to all others. */
+  get isFull(): boolean {
+    return this.isSmall || this.#others <= FEW_TABS || this.#isUnannounced;
+  }
+
+  /** How long until this tab looks for others by itself. Null: it has found a voter, or looks already. */
+  patienceMs(now: number): number | null {
+    const left = (this.#aloneSince ?? Number.NEGATIVE_INFINITY) + CALLED_WITHIN_MS - now;
+    return left > 0 ? left : null;
+  }
+
+  /** `isAnnounced`: a signaling server announces this tab to the voters. */
+  needs(
+    { page, memberId, isConnected }: Omit<KnownPage, 'passesOn'>,
+    isAnnounced: boolean,
+    now: number,
+  ): boolean {
+    if (this.isFull) return true;
+    if (this.#isOutside)
+      return this.#candidates.has(page) || (memberId !== null && memberId === this.#place.parent);
+    // An observer keeps the link to its parent by itself.
+    if (this.#isVoter(this.memberId))
+      return memberId === null || !this.#place.isFull || this.#members.has(memberId);
+    if (this.#isVoter(memberId)) return true;
+    if (isConnected && this.#voters.size === 0) return true; // it may be a voter
+    if (this.#aloneSince === null || (isAnnounced && this.patienceMs(now) !== null)) return false;
+    return isConnected || this.#connected < FEW_TABS;
+  }
+
+  #isVoter(memberId: string | null): boolean {
+    return memberId !== null && this.#voters.has(memberId);
+  }
+}
+
+function areEqual(one: ReadonlySet<string>, other: ReadonlySet<string>): boolean {
+  return one.size === other.size && [...one].every((id) => other.has(id));
+}

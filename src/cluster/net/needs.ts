@@ -1,0 +1,73 @@
+import { messageOf } from '../../core/common/error-text.ts';
+
+/** A requirement of a node that this page's browser does not meet. */
+export interface MissingNeed {
+  readonly kind: 'page' | 'secure-address' | 'feature' | 'storage';
+  readonly reason: string;
+}
+
+/** In the order in which a node uses them. */
+const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
+  ['Worker', () => typeof Worker !== 'undefined'],
+  ['BroadcastChannel', () => typeof BroadcastChannel !== 'undefined'],
+  ['crypto.subtle', () => 'subtle' in crypto],
+  ['navigator.locks', () => 'locks' in navigator],
+  ['indexedDB', () => typeof indexedDB !== 'undefined'],
+  // The newest features that the library needs. They set the minimum versions in the README.
+  ['indexedDB.databases', () => typeof indexedDB === 'undefined' || 'databases' in indexedDB],
+  ['Array.toSorted', () => 'toSorted' in []],
+];
+
+/** Called once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
+export async function findMissingNeed(): Promise<MissingNeed | null> {
+  const missing = findMissingPage();
+  if (missing !== null) return missing;
+  const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
+  if (absent.length > 0)
+    return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
+  const rejection = await storageRejection();
+  if (rejection === null) return null;
+  return {
+    kind: 'storage',
+    reason: `This browser lets ${location.origin} store nothing: cookies and site data are blocked (${rejection}).`,
+  };
+}
+
+/** A guest needs only a page at a secure address. */
+export function findMissingPage(): MissingNeed | null {
+  if (!isBrowserPage())
+    return {
+      kind: 'page',
+      reason:
+        'A cluster can be opened in the page of a browser only. For tests in Node, jsdom or happy-dom, use tabraft/testing.',
+    };
+  const { origin } = location;
+  if (!isSecureContext)
+    return {
+      kind: 'secure-address',
+      reason: `${origin} is not secure: browsers offer what a cluster needs to pages over https: or at localhost only.`,
+    };
+  return null;
+}
+
+/** jsdom and happy-dom have a document, too. They count as browsers only if a test has supplied all that a node needs. */
+function isBrowserPage(): boolean {
+  if (typeof document === 'undefined' || typeof isSecureContext === 'undefined') return false;
+  if (!/jsdom|HappyDOM/.test(navigator.userAgent)) return true;
+  return isSecureContext && FEATURES.every(([, isThere]) => isThere());
+}
+
+export function hasWebRtc(): boolean {
+  return typeof RTCPeerConnection !== 'undefined';
+}
+
+/** If site data is blocked, browsers reject all storage, but each browser with a different error. */
+async function storageRejection(): Promise<string | null> {
+  try {
+    await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);
+    await indexedDB.databases();
+    return null;
+  } catch (error) {
+    return messageOf(error).replace(/\.$/, '');
+  }
+}

@@ -1,0 +1,44 @@
+import { APP_DEFAULTS } from '../../config/node-config.ts';
+import { findMissingNeed } from '../net/needs.ts';
+import { ClusterError } from '../api/cluster-error.ts';
+import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
+import { workerStarter } from '../browser/find-worker.ts';
+import { browserWeb } from '../browser/web.ts';
+import { guestNetworkOf } from '../guests/network/guest-network.ts';
+import { openNetwork, tell } from './open-network.ts';
+import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/options.ts';
+import type { Platform } from '../supervisor/platform.ts';
+import { testHook } from './test-hook.ts';
+import type { Cluster } from '../api/types.ts';
+import { browserPlatform } from '../browser/platform.ts';
+
+/** Each call opens one more cluster: a page may have several, of one app or of many. */
+export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
+  const hook = testHook();
+  const [parsed, platform] = await prepare<V>(options, call);
+  const network = await openNetwork(parsed, hook?.simulated !== undefined);
+  const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
+  const setup: AppSetup<V> = {
+    ...parsed,
+    ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
+    platform,
+    config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
+    network,
+    guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : guestNetworkOf(browserWeb),
+    onNotice: tell,
+  };
+  return AppCluster.open(hook?.adjust(setup, options) ?? setup);
+}
+
+/** Throws if no cluster can be opened, or if the options are invalid. */
+export async function prepare<V>(
+  options: unknown,
+  call: Parameters<typeof parseOptions>[2],
+): Promise<[ParsedOptions<V>, Platform]> {
+  const simulated = testHook()?.simulated;
+  if (simulated) return [parseOptions<V>(options, simulated.baseUrl, call), simulated.platform];
+  const missing = await findMissingNeed();
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  const parsed = parseOptions<V>(options, document.baseURI, call);
+  return [parsed, browserPlatform(workerStarter(parsed.worker))];
+}

@@ -1,0 +1,59 @@
+import { APP_DEFAULTS } from '../../config/node-config.ts';
+import { createId } from '../../base/base64url.ts';
+import { deviceClock } from '../../base/clock.ts';
+import { findMissingPage } from '../net/needs.ts';
+import { hintStorage, onPageEvent } from '../browser/page.ts';
+import { browserWeb } from '../browser/web.ts';
+import { ClusterError } from '../api/cluster-error.ts';
+import { openNetwork } from './open-network.ts';
+import { parseOptions } from '../api/options.ts';
+import { testHook } from './test-hook.ts';
+import { guestIdOf } from '../guests/protocol/grants.ts';
+import { parseGuestLink } from '../api/guest-link.ts';
+import { checkX25519 } from '../guests/network/guest-keys.ts';
+import { guestNetworkOf } from '../guests/network/guest-network.ts';
+import type { Guest } from '../api/guest-types.ts';
+import { AppGuest } from '../guests/client/app-guest.ts';
+
+const BROWSER = {
+  clock: deviceClock,
+  createSecret: createId,
+  onPageEvent,
+  browserStorage: hintStorage(() => localStorage),
+};
+
+export async function open<V>(options: unknown): Promise<Guest<V>> {
+  const hook = testHook();
+  const simulated = hook?.simulated;
+  const missing = simulated ? null : findMissingPage();
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  const parsed = parseOptions<V>(options, simulated?.baseUrl ?? document.baseURI, 'openGuest');
+  const { invitation } = options as { invitation?: unknown };
+  if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
+  const { address, token } = parseGuestLink(invitation);
+  if (!simulated) await checkX25519(crypto);
+  const platform = simulated?.platform ?? BROWSER;
+  const given = simulated?.guestNetwork ?? guestNetworkOf(browserWeb);
+  const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
+  // The guest keeps its id under each invitation to this cluster.
+  const secretKey = `tabraft/guest/${address}`;
+  const stored = platform.browserStorage.getItem(secretKey) ?? '';
+  const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
+  platform.browserStorage.setItem(secretKey, secret);
+  const [id, digest, paths] = await Promise.all([
+    network.digest(token),
+    network.digest(secret),
+    openNetwork(parsed, simulated !== undefined),
+  ]);
+  const guest = new AppGuest<V>({
+    ...parsed,
+    config: APP_DEFAULTS,
+    platform,
+    grant: { invitation: id, guest: guestIdOf(digest) },
+    token,
+    secret,
+    search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
+  });
+  hook?.adjustGuest?.(guest, options);
+  return guest;
+}

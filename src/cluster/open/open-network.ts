@@ -1,0 +1,36 @@
+import { SIGNALING_RECONNECT_MS } from '../../config/node-config.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import { checkIceServers, IceServers } from '../net/ice-servers.ts';
+import type { ParsedOptions } from '../api/options.ts';
+import type { NetworkOptions } from '../supervisor/node-handle.ts';
+
+/** Resolves once the STUN and TURN servers are known. */
+export async function openNetwork<V>(
+  parsed: ParsedOptions<V>,
+  isSimulated: boolean,
+): Promise<NetworkOptions> {
+  const { signalingUrl, relay } = parsed;
+  const iceServers = openIceServers(isSimulated ? { ...parsed, iceServers: [] } : parsed);
+  await iceServers.renew();
+  return { signalingUrl, iceServers, relay, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' };
+}
+
+/** Notices for developers go to the console. Messages for users are in the cluster's status. */
+export function tell({ level, text }: NodeNotice): void {
+  // eslint-disable-next-line no-console
+  if (level !== 'info') console.warn(`tabraft: ${text}`);
+}
+
+function openIceServers({
+  iceServers: source,
+  log,
+}: Pick<ParsedOptions<unknown>, 'iceServers' | 'log'>): IceServers {
+  // The reason may quote credentials, so a logger does not get it.
+  const onFailure = (reason: string): void =>
+    log
+      ? log('warn', 'The function iceServers gave no new servers.', { type: 'notice' })
+      : tell({ level: 'warning', text: `The function iceServers gave no new servers: ${reason}` });
+  if (typeof source === 'function') return new IceServers([], source, onFailure);
+  checkIceServers(source ?? []);
+  return new IceServers(source, null, onFailure);
+}

@@ -1,0 +1,29 @@
+import type { AppSetup } from '../app/app-cluster.ts';
+import type { GuestNetwork } from '../guests/network/network.ts';
+import type { Guest } from '../api/guest-types.ts';
+import type { Platform } from '../supervisor/platform.ts';
+
+/**
+ * Where `tabraft/testing` and `tabraft/playwright` attach to the library (docs/decisions/0051). Only a script of this
+ * page can set the hook. Raise the number when a kit can no longer serve the pages of an earlier release.
+ */
+export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
+
+export interface TestHook {
+  /** Replaces the browser. Relative URLs are resolved against `baseUrl`. */
+  readonly simulated?: {
+    readonly platform: Platform;
+    readonly baseUrl: string;
+    readonly guestNetwork?: GuestNetwork;
+  };
+  /** Returns the setup with which a cluster is opened. `options` are those of the app. */
+  adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
+  /** Returns the network over which a guest connects. */
+  adjustGuestNetwork?(network: GuestNetwork, clock: Platform['clock']): GuestNetwork;
+  /** Called with each new guest, before it connects. */
+  adjustGuest?<V>(guest: Guest<V>, options: unknown): void;
+}
+
+export function testHook(): TestHook | undefined {
+  return (globalThis as { [TEST_HOOK]?: TestHook })[TEST_HOOK];
+}

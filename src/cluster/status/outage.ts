@@ -1,0 +1,142 @@
+import type { NodeStatus, Voter } from '../../node/contract/contract.ts';
+import type { SignalingState } from '../net/signaling-client.ts';
+import { logViewOf, missingVotes, reachableOf, type LogView } from '../supervisor/votes.ts';
+
+/** Why a member of the cluster cannot write. */
+export interface Outage {
+  /**
+   * `election`: enough voters are there, and writes will soon work again. `stalled`: enough voters are there, but several
+   * elections have brought no leader. `leader-unreachable`: other tabs have a leader, which this tab does not reach.
+   * `cut-off`: this tab reaches no other browser, though voters may
+   * be open there. `others-left`: too many voters have left. `needs-reload`: this page cannot start the workers for the
+   * closed tabs of its browser.
+   */
+  readonly cause: 'election' | 'stalled' | 'leader-unreachable' | 'cut-off' | 'others-left' | 'needs-reload';
+  /** The names of voters that this tab does not reach. */
+  readonly missing: readonly string[];
+  /** How many of them must come back. Any of them will do. */
+  readonly needed: number;
+}
+
+/** What the page knows about the other tabs, beyond its node's status. */
+export interface Surroundings {
+  readonly signaling: SignalingState;
+  /** The members of the pages that the signaling server lists. Null: a page that has not announced which one it runs. */
+  readonly listed: readonly (string | null)[];
+  /** The members that this tab runs in place of closed tabs. */
+  readonly standIns: readonly string[];
+  /** The closed members whose stand-ins keep failing. A reload may fix those that are not corrupt. */
+  readonly broken?: ReadonlyMap<string, 'reload' | 'corrupt'>;
+  /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
+  readonly newestLog?: LogView | null;
+  /** A member that this tab hears has a leader. */
+  readonly hearsOfLeader?: boolean;
+  /** For several election timeouts, enough voters have been there, or another member has had a leader. */
+  readonly isElectionOverdue?: boolean;
+}
+
+export function outageOf(status: NodeStatus, around: Surroundings): Outage {
+  const { signaling, listed, standIns, broken = new Map<string, never>() } = around;
+  const { members, links, voting } = status;
+  const { ballot } = around.newestLog ?? logViewOf(status);
+  const copies = [...standIns, ...(voting?.siblings?.closed ?? [])];
+  // A newer log may name members of which this node knows only the links.
+  const strangers = links.flatMap(({ memberId }) => memberId ?? []).filter((id) => !hasId(members, id));
+  const present = [...reachableOf(status), ...strangers, ...copies.filter((id) => !broken.has(id))];
+  const { missing, needed } = whoMustReturn(ballot, present);
+  const afterReload = [...present, ...copies.filter((id) => broken.get(id) === 'reload')];
+  const mayBeOpen = ({ id }: Voter): boolean =>
+    voting?.left.includes(id) !== true &&
+    (['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null));
+  const outage = (cause: Outage['cause']): Outage => ({
+    cause,
+    missing: missing.map(({ name }) => name),
+    needed,
+  });
+  const { isElectionOverdue = false, hearsOfLeader = false } = around;
+  if (isElectionOverdue && hearsOfLeader) return outage('leader-unreachable');
+  if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
+  if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
+  return outage(missing.some(mayBeOpen) && othersOf(status).length === 0 ? 'cut-off' : 'others-left');
+}
+
+/**
+ * Finds absent voters such that any `needed` of them give each electorate a majority. While the configuration is joint,
+ * a voter of both electorates counts twice. The list then has only as many of the others as keep `needed` lowest.
+ */
+function whoMustReturn(
+  ballot: LogView['ballot'],
+  present: readonly string[],
+): { readonly missing: readonly Voter[]; readonly needed: number } {
+  const isAbsent = ({ id }: Voter): boolean => !present.includes(id);
+  const short = ballot
+    .map((voters) => ({
+      voters,
+      lack: Math.floor(voters.length / 2) + 1 - voters.filter((voter) => !isAbsent(voter)).length,
+    }))
+    .filter(({ lack }) => lack > 0);
+  const absent = [...new Map(ballot.flat().map((voter) => [voter.id, voter])).values()].filter(isAbsent);
+  if (short.length === 0) return { missing: absent, needed: 0 };
+  const weightOf = ({ id }: Voter): number => short.filter(({ voters }) => hasId(voters, id)).length;
+  const ranked = absent.toSorted((a, b) => weightOf(b) - weightOf(a));
+  let best = { missing: ranked, needed: Number.POSITIVE_INFINITY };
+  for (let count = ranked.length; count >= 0; count -= 1) {
+    const missing = ranked.slice(0, count);
+    // At worst, those that an electorate does not count return first.
+    const needed = Math.max(
+      ...short.map(({ voters, lack }) => lack + missing.filter(({ id }) => !hasId(voters, id)).length),
+    );
+    if (needed <= count && needed < best.needed) best = { missing, needed };
+  }
+  return best;
+}
+
+function hasId(members: readonly Voter[], wanted: string): boolean {
+  return members.some(({ id }) => id === wanted);
+}
+
+const CAUSES = {
+  election: 'The tabs choose a leader. Until there is one, nothing can be changed.',
+  stalled:
+    'Enough tabs are open, but this tab finds no leader, so nothing can be changed. Some tabs may not reach each other. Check the network connection.',
+  'leader-unreachable':
+    'The other tabs have a leader, but this tab cannot reach it, so it can change nothing. The network may block that connection.',
+  'cut-off': 'This tab cannot reach the other tabs, so nothing can be changed. Check the network connection.',
+  'needs-reload':
+    'This tab cannot take over from a closed tab, perhaps because the app was updated. Reload the page.',
+} as const;
+
+export function describeOutage({ cause, missing, needed }: Outage): string {
+  if (cause !== 'others-left') return CAUSES[cause];
+  const [who, them] =
+    missing.length === 1 ? [`Tab ${missing.join()} has`, 'it'] : [`Tabs ${inWords(missing)} have`, 'they'];
+  const back =
+    needed < missing.length
+      ? `${needed} of them ${needed === 1 ? 'is' : 'are'}`
+      : `${them} ${them === 'it' ? 'is' : 'are'}`;
+  return `${who} left. Nothing can be changed until ${back} back, or this tab starts anew.`;
+}
+
+function inWords(names: readonly string[]): string {
+  return `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
+}
+
+/** Whether tabs of other browsers can write now, and could not if this tab closed without `close` or `leave`. */
+export function isEssential(status: NodeStatus, { standIns }: Surroundings): boolean {
+  const others = othersOf(status);
+  // Another open tab of this browser would stand in for this one.
+  const hasSibling = siblingsOf(status, standIns).length > 0;
+  return status.hasQuorum && others.length > 0 && !hasSibling && missingVotes(status, others) > 0;
+}
+
+/** The reachable members of other browsers. */
+export function othersOf(status: NodeStatus): string[] {
+  const own = [status.memberId, ...(status.voting?.siblings?.stored ?? [])];
+  return reachableOf(status).filter((id) => !own.includes(id));
+}
+
+/** The reachable members that other tabs of this browser run. */
+export function siblingsOf(status: NodeStatus, standIns: readonly string[]): string[] {
+  const excluded = [status.memberId, ...othersOf(status), ...standIns];
+  return reachableOf(status).filter((id) => !excluded.includes(id));
+}

@@ -1,0 +1,105 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import type { Clock } from '../../base/clock.ts';
+import { checkKey, checkValue } from '../../base/text-checks.ts';
+import { Budget } from '../../base/budget.ts';
+import { invalid } from '../api/cluster-error.ts';
+import { toJson } from '../api/to-json.ts';
+import { notifyAll } from '../data/reads/view-store.ts';
+import type { PeerTopics } from './topics.ts';
+import type { Channel, ChannelMessage } from '../api/types.ts';
+
+export const MAX_NAME_BYTES = 128;
+export const MAX_VALUE_BYTES = 4096;
+/** A tab may send this many messages a second, and as many at once. A message counts once for each `UNIT_CHARS`. */
+export const RATE = 100;
+const UNIT_CHARS = 256;
+
+export function costOf(json: string): number {
+  return Math.ceil(json.length / UNIT_CHARS);
+}
+
+/** The channel's name, the sender's `self.id`, the value as JSON, the sender's tab, and how many messages that has sent. */
+export type Message = readonly [name: string, from: string, json: string, tab: string, count: number];
+type Listener = (message: ChannelMessage<never>) => void;
+
+/** The channels of one opening. They share its rate limit. */
+export class Channels {
+  /** The listeners of each channel that has any. An object without listeners is not kept. */
+  readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #budget: Budget;
+  #count = 0;
+  /** Gets each message that this tab sends or receives. */
+  onMessage: (message: Message) => void = () => undefined;
+
+  constructor(
+    clock: Clock,
+    private readonly topics: PeerTopics,
+    private readonly selfId: string,
+    /** Throws if this tab may not use the channel. */
+    private readonly check: (name: string) => void = () => undefined,
+  ) {
+    this.#budget = new Budget(clock, RATE);
+    topics.on('channel', (message: Message) => {
+      const [name, from, json, tab] = message;
+      const value = JSON.parse(json) as never;
+      this.onMessage(message);
+      const listeners = this.#listeners.get(name);
+      if (listeners !== undefined) notifyAll(clock, listeners, () => ({ from, tab, value }));
+    });
+  }
+
+  open<T>(name: string): Channel<T> {
+    if (checkKey(name, MAX_NAME_BYTES) !== null)
+      throw invalid(`channel: expected a name of 1 to ${MAX_NAME_BYTES} bytes`);
+    const subscriptions = new Set<() => void>();
+    let isClosed = false;
+    return {
+      send: (value) => {
+        if (isClosed) throw invalid('This channel was closed.');
+        this.check(name);
+        return this.#send(name, value);
+      },
+      subscribe: (listener) => {
+        if (typeof listener !== 'function') throw invalid('subscribe: expected a function');
+        this.check(name);
+        if (isClosed) return () => undefined;
+        const own: Listener = (message) => listener(message);
+        const unsubscribe = (): void => {
+          subscriptions.delete(unsubscribe);
+          this.#remove(name, own);
+        };
+        this.#listeners.set(name, (this.#listeners.get(name) ?? new Set<Listener>()).add(own));
+        subscriptions.add(unsubscribe);
+        return unsubscribe;
+      },
+      close: () => {
+        isClosed = true;
+        for (const unsubscribe of subscriptions) unsubscribe();
+      },
+    };
+  }
+
+  #remove(name: string, listener: Listener): void {
+    const listeners = this.#listeners.get(name);
+    listeners?.delete(listener);
+    if (listeners?.size === 0) this.#listeners.delete(name);
+  }
+
+  #send(name: string, value: unknown): boolean {
+    let json: string;
+    try {
+      if (value === undefined) throw new TypeError('expected a value, received undefined');
+      json = value === null ? 'null' : toJson(value);
+    } catch (error) {
+      throw invalid(`send: ${messageOf(error)}`, { cause: error });
+    }
+    const problem = checkValue(json, MAX_VALUE_BYTES);
+    if (problem !== null) throw invalid(`send: ${problem}`);
+    const { page } = this.topics;
+    if (page === null || !this.#budget.take(costOf(json))) return false;
+    const message: Message = [name, this.selfId, json, page, (this.#count += 1)];
+    this.topics.broadcast('channel', message, true);
+    this.onMessage(message);
+    return true;
+  }
+}

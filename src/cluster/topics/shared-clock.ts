@@ -1,0 +1,185 @@
+import type { DeviceClock } from '../../base/clock.ts';
+import type { PeerTopics } from './topics.ts';
+
+/** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
+const JUMP_MS = 250;
+/** A tab asks again after the first time while it is unsure, and otherwise after the second. */
+const UNSURE_MS = 1000;
+const SURE_MS = 20_000;
+/** A step back that nobody has undone for this long was itself the correction. */
+const SET_BACK_MS = 24 * 3_600_000;
+/** A person may correct a date in several steps. A step forward undoes a step back if it has this share of its size. */
+const UNDOING_SHARE = 0.5;
+/** A smaller step back is not stored, because the time since `seenDate` could pass for its correction. */
+const MIN_STORED_MS = 3 * SURE_MS;
+
+/** The device's date was set back. */
+export interface StepBack {
+  readonly byMs: number;
+  /** The date just after the step, and the last one that a page has seen since. */
+  readonly toDate: number;
+  readonly seenDate: number;
+}
+
+/** The asking tab's monotonic time and date. A response adds the time of the other tab. */
+type Message = readonly [askedAt: number, askedOn: number, time?: number];
+
+interface SharedClockDeps {
+  readonly clock: DeviceClock;
+  readonly topics: PeerTopics;
+  /** The page whose time counts. Null: this one, or none is known. */
+  reference(): string | null;
+  /** Stores how far the shared time is ahead of the device's date, and a step back that may yet be undone. */
+  store(aheadMs: number, stepBack: StepBack | null): void;
+}
+
+/**
+ * The time that the tabs of a cluster share (docs/decisions/0063). It starts as the founder's date. Each tab then follows the
+ * leader's page, by Cristian's algorithm.
+ */
+export class SharedClock {
+  /** The shared time minus the monotonic time. Null: it is not known yet. */
+  #offsetMs: number | null = null;
+  /** The device's date minus the monotonic time. */
+  #dateMs: number;
+  /** The date has jumped forward. That counts as sleep, unless another tab tells the time before `until`. */
+  #jump: { readonly byMs: number; readonly until: number } | null = null;
+  #stepBack: StepBack | null = null;
+  /** A response that takes longer than this has waited somewhere, so it gives only bounds. */
+  #usualMs = Infinity;
+  #shown = 0;
+  #shownAt = 0;
+  #cancel = (): void => undefined;
+
+  constructor(private readonly deps: SharedClockDeps) {
+    this.#dateMs = deps.clock.deviceNow() - this.#monotonic();
+    deps.topics.on('clock', (message: Message, page) => this.#onMessage(message, page));
+  }
+
+  get isSet(): boolean {
+    return this.#offsetMs !== null;
+  }
+
+  /** Whether this tab may tell others the time. After a sleep, it has to learn it again. */
+  get isSure(): boolean {
+    return this.estimate() !== 0 && this.#jump === null;
+  }
+
+  /** Starts from the device's date, with what an earlier page has stored. */
+  set(aheadMs: number, stepBack: StepBack | null = null): void {
+    const date = this.deps.clock.deviceNow();
+    this.#stepBack = stepBack;
+    const undoneMs = this.#undoStepBack(date - (stepBack?.seenDate ?? date));
+    this.#setOffset(date + aheadMs - undoneMs - this.#monotonic());
+    // A lone tab asks nobody, but it must notice a change of its date.
+    this.#askIn(SURE_MS);
+  }
+
+  /** Never runs backwards. If it is ahead of the estimate, it runs at half speed. */
+  now(): number {
+    const at = this.#monotonic();
+    if (!this.isSet) return 0;
+    this.#shown = Math.max(this.estimate(), this.#shown + (at - this.#shownAt) / 2);
+    this.#shownAt = at;
+    return Math.floor(this.#shown);
+  }
+
+  /** The best guess of the shared time. A correction may set it back. 0: it is not known yet. */
+  estimate(): number {
+    if (this.#offsetMs === null) return 0;
+    const at = this.#monotonic();
+    const byMs = this.deps.clock.deviceNow() - at - this.#dateMs;
+    if (Math.abs(byMs) > JUMP_MS) this.#onJump(at, byMs);
+    if (this.#jump !== null && at >= this.#jump.until) this.#setOffset(this.#offsetMs + this.#jump.byMs);
+    return at + this.#offsetMs;
+  }
+
+  /** Asks the leader's page for the time. A tab that does not know the time asks all. */
+  ask(): void {
+    const { topics, clock } = this.deps;
+    const message = [this.#monotonic(), clock.deviceNow()];
+    const reference = this.deps.reference();
+    const isUnsure = !this.isSet || this.#jump !== null;
+    if (isUnsure) topics.broadcast('clock', message);
+    else if (reference !== null) topics.send(reference, 'clock', message);
+    this.#askIn(isUnsure || reference !== null ? UNSURE_MS : SURE_MS);
+  }
+
+  close(): void {
+    this.#cancel();
+    this.#askIn = () => undefined;
+  }
+
+  #askIn = (delayMs: number): void => {
+    this.#cancel();
+    this.#cancel = this.deps.clock.after(delayMs, () => {
+      this.estimate();
+      this.#ageStepBack();
+      this.ask();
+    });
+  };
+
+  #onJump(at: number, byMs: number): void {
+    const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
+    const totalMs = byMs + (this.#jump?.byMs ?? 0);
+    this.#dateMs += byMs;
+    const date = at + this.#dateMs;
+    if (totalMs < 0)
+      this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
+    const sleptMs = totalMs - this.#undoStepBack(totalMs);
+    if (sleptMs <= 0) this.#setOffset(this.#offsetMs ?? 0);
+    else this.#jump = { byMs: sleptMs, until: at + waitMs };
+    this.ask();
+  }
+
+  #ageStepBack(): void {
+    if (this.#stepBack === null || this.#jump !== null) return;
+    const seenDate = this.deps.clock.deviceNow();
+    this.#stepBack = seenDate - this.#stepBack.toDate > SET_BACK_MS ? null : { ...this.#stepBack, seenDate };
+    this.#setOffset(this.#offsetMs ?? 0);
+  }
+
+  /** The part of a step forward that only undoes an earlier step back, and so is no sleep. */
+  #undoStepBack(forwardMs: number): number {
+    const back = this.#stepBack;
+    if (back === null || forwardMs < UNDOING_SHARE * back.byMs) return 0;
+    const date = this.deps.clock.deviceNow();
+    const leftMs = back.byMs - forwardMs;
+    this.#stepBack = leftMs > 0 ? { byMs: leftMs, toDate: date, seenDate: date } : null;
+    return Math.min(forwardMs, back.byMs);
+  }
+
+  #onMessage([askedAt, askedOn, time]: Message, page: string): void {
+    const { topics, clock } = this.deps;
+    const own = this.estimate();
+    const { isSure } = this;
+    if (time === undefined) {
+      if (isSure) topics.send(page, 'clock', [askedAt, askedOn, own]);
+      return;
+    }
+    const at = this.#monotonic();
+    const tookMs = at - askedAt;
+    // The device may have slept since it asked.
+    const isCurrent = Math.abs(clock.deviceNow() - askedOn - tookMs) <= JUMP_MS;
+    if (!isCurrent || !(time > 0) || (isSure && page !== this.deps.reference())) return;
+    const isUsual = !isSure || tookMs <= this.#usualMs;
+    const next = isUsual ? time + tookMs / 2 : Math.min(Math.max(own, time), time + tookMs);
+    this.#usualMs = Math.min(this.#usualMs, tookMs) * 1.2 + 1;
+    this.#setOffset(next - at);
+    if (isUsual && Math.abs(next - own) <= tookMs / 4 + 1) this.#askIn(SURE_MS);
+  }
+
+  #setOffset(offsetMs: number): void {
+    const at = this.#monotonic();
+    this.#offsetMs = offsetMs;
+    this.#dateMs = this.deps.clock.deviceNow() - at;
+    this.#jump = null;
+    const isLarge = (this.#stepBack?.byMs ?? 0) >= MIN_STORED_MS;
+    this.deps.store(offsetMs - this.#dateMs, isLarge ? this.#stepBack : null);
+  }
+
+  #monotonic(): number {
+    const { clock } = this.deps;
+    return clock.exactNow?.() ?? clock.now();
+  }
+}

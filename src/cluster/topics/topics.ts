@@ -1,0 +1,78 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import type { KnownPeer } from '../mesh/topology/control-router.ts';
+import type { TopicMessage } from '../mesh/messages/messages.ts';
+import type { PageMesh } from '../supervisor/platform.ts';
+
+/**
+ * Messages between the pages of a cluster, by topic. They pass neither the worker nor the log, and any of them may be lost.
+ * The listeners outlive the restarts of the node.
+ */
+export class Topics {
+  /** Called when a page has greeted over a new path. What was sent to it just before may be lost. */
+  readonly greetingListeners = new Set<(page: string) => void>();
+  readonly #listeners = new Map<string, (body: never, page: string) => void>();
+
+  constructor(
+    private readonly meshOf: () => PageMesh | null,
+    private readonly onRejected: (reason: string) => void,
+  ) {}
+
+  /** This page's id. It changes when the node restarts. Null: the page has no connections now. */
+  get page(): string | null {
+    return this.meshOf()?.self ?? null;
+  }
+
+  /** The other pages that messages reach. */
+  get peers(): readonly KnownPeer[] {
+    return this.meshOf()?.knownPeers() ?? [];
+  }
+
+  /** A topic has one listener. It may throw for a body that it cannot read. */
+  on(topic: string, listener: (body: never, page: string) => void): void {
+    this.#listeners.set(topic, listener);
+  }
+
+  /** `body` is JSON. `lossy`: the message may wait for a slow path, or be dropped. */
+  send(page: string, topic: string, body: unknown, lossy = false): void {
+    this.transmit(page, { type: 'topic', topic, body, lossy });
+  }
+
+  /** Like `send`, but the page may be this one. */
+  deliver(page: string, topic: string, body: unknown): void {
+    if (page === this.page) this.receive(page, { type: 'topic', topic, body, lossy: false });
+    else this.send(page, topic, body);
+  }
+
+  /** A lossy message also waits for the pages to which this one is connecting. */
+  broadcast(topic: string, body: unknown, lossy = false): void {
+    const connecting = lossy
+      ? this.meshOf()
+          ?.peers()
+          .filter(({ state }) => state !== 'connected')
+      : undefined;
+    for (const { page } of [...this.peers, ...(connecting ?? [])]) this.send(page, topic, body, lossy);
+  }
+
+  /** The test kits replace this method to apply their faults. */
+  transmit(page: string, message: TopicMessage): void {
+    this.meshOf()?.send(page, message);
+  }
+
+  onGreeted(page: string): void {
+    for (const listener of this.greetingListeners) listener(page);
+  }
+
+  receive(page: string, { topic, body }: TopicMessage): void {
+    try {
+      this.#listeners.get(topic)?.(body as never, page);
+    } catch (error) {
+      // The body may be damaged, or the listener may have a bug. Only the error tells which.
+      this.onRejected(`the listener of “${topic}” failed on a message of ${page}: ${messageOf(error)}`);
+    }
+  }
+}
+
+/** The topics of a member, or those of a guest, whose only peer is the member that serves it. */
+export type PeerTopics = Pick<Topics, 'page' | 'on' | 'send' | 'deliver' | 'broadcast'> & {
+  readonly peers: { readonly length: number };
+};

@@ -1,0 +1,399 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { StoredChange } from '../../core/kv/history.ts';
+import type { LockRequest } from '../../core/kv/locks.ts';
+import type { KeyRange } from '../../core/kv/range.ts';
+import type { SessionPlace } from '../../core/session/client.ts';
+import type { VotingPolicy } from '../../core/session/voting.ts';
+import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
+import type { Presence } from '../../runtime/departures/roster.ts';
+import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { ItemView } from './item-view.ts';
+import type { KeyScope } from './key-scope.ts';
+import type { BootstrapState } from '../replica/bootstrap-state.ts';
+import type { StopCode } from '../../runtime/driver/stop-code.ts';
+import type { QuotaState } from '../space/space.ts';
+import type { LockMessage, RequestOptions } from '../../runtime/calls/held-locks.ts';
+import type { LeaseTerm } from '../../runtime/session/lease.ts';
+
+/**
+ * The messages between a page and its node's worker. Both directions carry plain data. Expected failures are values,
+ * and only bugs are exceptions.
+ */
+
+export type StorageKind = NodeConfig['storage']['kind'];
+
+export interface ClaimOptions {
+  readonly clusterId: string;
+  /** The member that this tab ran before. The worker claims it if it is free. */
+  readonly preferredMember: string | null;
+  /** The member of this browser that led last. The worker claims it next. */
+  readonly lastLeader: string | null;
+  /** The worker claims no member but the preferred one. */
+  readonly isSameMember: boolean;
+  /** The worker claims the preferred member only if it is free now, and no other. */
+  readonly isStandIn?: boolean;
+  /** Despite `isSameMember`, the worker claims another member if the preferred one was removed, or runs in another tab. */
+  readonly isReplaceable?: boolean;
+  readonly storage: StorageKind;
+}
+
+/** A file to restore, which must be a backup of this app. */
+export interface Backup {
+  readonly file: Blob;
+  readonly app: string;
+}
+
+export interface StartOptions<C extends NodeConfig = NodeConfig> {
+  /** Creates the cluster: the member becomes its first and only voter. */
+  readonly bootstrap: boolean;
+  /** The initial state of the new cluster. Null: it is empty. */
+  readonly initialState: BootstrapState | Backup | null;
+  /**
+   * The tab has shown the log up to here, perhaps from another copy. Local reads wait until this copy has reached this
+   * index.
+   */
+  readonly shownIndex?: number;
+  readonly config: C;
+}
+
+export type StartResult =
+  /** `storage`: where the member is stored, which may differ from the configuration. */
+  | { readonly outcome: 'started'; readonly storage: StorageKind }
+  /** The node cannot run. `reason` is shown to the user. */
+  | {
+      readonly outcome: 'stopped';
+      readonly reason: string;
+      readonly canRestart: boolean;
+      readonly code?: StopCode;
+    }
+  /** The backup cannot be restored. Nothing was stored. */
+  | { readonly outcome: 'bad-backup'; readonly reason: string };
+
+export interface LinkView {
+  readonly link: string;
+  /** Null until the link is open. */
+  readonly memberId: string | null;
+  readonly roundTripMs: number | null;
+}
+
+export interface MemberView {
+  readonly id: string;
+  readonly name: string;
+  readonly kind: 'voter' | 'learner';
+  /** A message from this member has arrived recently. Always true for this node. */
+  readonly reachable: boolean;
+}
+
+/** `observer`: the cluster is full, so this node follows it without being a member. */
+export type Role = 'follower' | 'candidate' | 'leader' | 'learner' | 'observer' | 'joining' | 'stopped';
+
+/** The state of a node. `leader` and `name` are display names. */
+export interface NodeStatus {
+  readonly memberId: string;
+  readonly name: string | null;
+  readonly role: Role;
+  readonly term: number;
+  readonly leader: string | null;
+  /** For a leader: a majority has responded recently. For any other member: it knows a leader. */
+  readonly hasQuorum: boolean;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  readonly snapshotIndex: number;
+  readonly members: readonly MemberView[];
+  readonly links: readonly LinkView[];
+  readonly paused: boolean;
+  /** The cluster has removed this member. */
+  readonly removed: boolean;
+  /** The cluster removed this member because it was away for longer than a learner may be. */
+  readonly removedWhileAway: boolean;
+  /** Why the leader does not add this node. Null: it is a member, or has not been rejected. */
+  readonly joinRefusal: string | null;
+  /**
+   * The data that a joining node is getting from its leader: entries, or a snapshot. Absent: it has joined, or hears no
+   * leader.
+   */
+  readonly arriving?: 'entries' | { readonly bytes: number; readonly percent: number };
+  /** The cluster has as many members as it can have. */
+  readonly isFull: boolean;
+  /** The node from which an observer gets the log. Null: this node is not an observer. */
+  readonly parent: string | null;
+  readonly stoppedReason: string | null;
+  /** Absent: the node runs, or its reason to stop has no code. */
+  readonly stopCode?: StopCode;
+  /** The node has stopped for a transient reason. The next node on the same storage has all durable data. */
+  readonly canRestart: boolean;
+  /** The space that the browser has left for this site. Absent: not known yet. */
+  readonly room?: QuotaState;
+  /** The names of other members whose browsers have no space left. Absent: there are none. */
+  readonly fullMembers?: readonly string[];
+  /** Absent: this node treats its members as servers, as the lab does. */
+  readonly voting?: VotingStatus;
+  /** Guests have been invited, so the page must serve them. */
+  readonly hasDoor?: true;
+  /** The cluster version in force. */
+  readonly level: number;
+  /** The size of the replicated state. Absent: the node is the lab's. */
+  readonly stateBytes?: number;
+  /** How often the node has handed a command to a leader again. Absent: the node is the lab's. */
+  readonly resent?: number;
+  /** How many inputs were rejected or lost since the node started, by kind. */
+  readonly counters: Readonly<Record<string, number>>;
+}
+
+export type Voter = Pick<MemberView, 'id' | 'name'>;
+
+/** The state of the votes. A page needs it to stand in for closed tabs and to explain an outage. */
+export interface VotingStatus {
+  readonly policy: VotingPolicy;
+  /** The sets of voters that each need a majority. There are two while the configuration is joint. */
+  readonly electorates: readonly (readonly string[])[];
+  /** The configuration is committed, and not joint. */
+  readonly isSettled: boolean;
+  /** The voters before the change that is in progress. Absent: the configuration is settled. */
+  readonly formerVoters?: readonly string[];
+  /** The term of the last log entry. */
+  readonly lastTerm: number;
+  /** The commit index that the node stored when it was last idle. 0: it has stored none in this run. */
+  readonly idleIndex: number;
+  /** The sets of voters whose majorities can elect a leader, as far as this log shows. */
+  readonly ballot: readonly (readonly Voter[])[];
+  /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
+  readonly electionTimeoutMs: number;
+  /** The round trip of this node's writes, in coarse steps. The election timeout follows it only up to a limit. */
+  readonly roundTripMs?: number;
+  /**
+   * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
+   * that information.
+   */
+  readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
+  /** The members that this browser stores. Null: not known yet. */
+  readonly siblings: Pick<Presence, 'stored' | 'closed'> | null;
+  /** The members whose tabs are known to be closed. */
+  readonly left: readonly string[];
+  /** The members that a stand-in or a closing tab runs. Absent: there are none. */
+  readonly ending?: readonly string[];
+}
+
+/** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
+export type DepartureHint = { readonly member: string; readonly page: string } & (
+  | { readonly type: 'presence'; readonly presence: Presence }
+  | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
+);
+
+/** An event, described for the user. */
+export interface NodeNotice {
+  readonly level: 'info' | 'warning' | 'error';
+  readonly text: string;
+}
+
+/** Sent after changes: the newest status, and the notices since the last report. */
+export interface NodeReport<S extends NodeStatus> {
+  /** A later report has a higher number. */
+  readonly number: number;
+  readonly status: S;
+  readonly notices: readonly NodeNotice[];
+}
+
+/**
+ * A node's capabilities. It reads the log up to cluster version `level` (`core/cluster-version.ts`), and frames up to
+ * version `frames`. `observers`: it supplies observers, so it reads their messages. Earlier releases omit `observers`.
+ */
+export interface Capabilities {
+  readonly level: number;
+  readonly frames: number;
+  readonly observers?: boolean;
+  /** It reads forwarded batches. */
+  readonly batches?: boolean;
+}
+
+/**
+ * Links have a separate port, for three reasons: a channel must be transferred in the task that created it, a failed
+ * transfer must throw at once, and commands must keep their order.
+ */
+export type LinkCommand =
+  | { readonly type: 'add'; readonly link: string; readonly carrier: RTCDataChannel | MessagePort }
+  /** A link within this browser, between the pages `self` and `page`. */
+  | { readonly type: 'add-local'; readonly link: string; readonly self: string; readonly page: string }
+  /** Starts to use the link. Messages that have already arrived are delivered first. */
+  | { readonly type: 'use'; readonly link: string }
+  /** The page at the other end has announced its node's capabilities. */
+  | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
+  /** Pings the member, because ICE gets no response from it. */
+  | { readonly type: 'probe'; readonly link: string }
+  | { readonly type: 'remove'; readonly link: string }
+  /** A goodbye follows the removal of its tab's link. */
+  | DepartureHint;
+
+/** The worker has taken over the link or has closed it, or a probe of the link brought no message in time. */
+export interface LinkEvent {
+  readonly type: 'taken' | 'closed' | 'silent';
+  readonly link: string;
+}
+
+/**
+ * Operations have a separate port, because thousands may be in flight. One message carries many of them
+ * (`operation-codec.ts`). Locks and watches start on the same port, so the node gets all calls in their order.
+ */
+export type OperationCall =
+  | {
+      readonly method: 'items';
+      readonly of: readonly string[] | KeyRange;
+      readonly consistency: Consistency;
+      /** The read need not see this tab's writes in flight, so it does not wait for them. */
+      readonly isUnordered?: boolean;
+    }
+  | {
+      readonly method: 'transact';
+      /** An encoded transaction. */
+      readonly command: Uint8Array;
+      /** Null: the node runs it in its own session. */
+      readonly session: SessionPlace | null;
+      /** It sets an ephemeral key. */
+      readonly needsOwner?: boolean;
+    }
+  /** A read that captures the whole state. Its result names that state for `NodeApi.backup`. */
+  | { readonly method: 'capture'; readonly consistency: Consistency }
+  /** Reads the queues of all locks. */
+  | { readonly method: 'locks' }
+  /** Releases this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
+  | { readonly method: 'leave' }
+  | { readonly method: 'readRegister'; readonly key: string }
+  | { readonly method: 'writeRegister'; readonly key: string; readonly value: string | null };
+
+/** Keys that exist, all at one revision. */
+export type ItemsResult =
+  | {
+      readonly outcome: 'ok';
+      readonly commitIndex: number;
+      readonly lastIndex: number;
+      readonly items: readonly ItemView[];
+    }
+  | Failure;
+
+export type LocksResult =
+  | { readonly outcome: 'ok'; readonly queues: readonly (readonly [string, readonly LockRequest[]])[] }
+  | Failure;
+
+interface Results {
+  readonly items: ItemsResult;
+  readonly capture: { readonly outcome: 'ok'; readonly value: string } | Failure;
+  readonly locks: LocksResult;
+  readonly leave: ReadResult;
+  readonly transact: WriteResult;
+  readonly readRegister: ReadResult;
+  readonly writeRegister: WriteResult;
+}
+
+export type OperationName = OperationCall['method'];
+export type CallOf<M extends OperationName> = OperationCall & { readonly method: M };
+export type ResultOf<M extends OperationName> = Results[M];
+export type OperationResponse = Results[OperationName];
+/** Sends the result of the call with this id to the page. */
+export type Respond<R> = (id: number, result: R) => void;
+/** Each handler responds exactly once. A write gets no closure of its own, because thousands may be in flight. */
+export type OperationHandlers = {
+  readonly [M in Exclude<OperationName, 'transact'>]: (
+    done: (result: ResultOf<M>) => void,
+    call: CallOf<M>,
+    timeoutMs: number,
+  ) => void;
+} & {
+  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeoutMs: number): void;
+};
+
+/**
+ * The keys that a watch covers: one key, or all that start with `prefix`. `from`: the revision of the first change that
+ * it reports. Absent: it reports the state first.
+ */
+export type WatchScope = KeyScope & {
+  readonly from?: number;
+  /** Further scopes. The first message has their state. */
+  readonly also?: readonly KeyScope[];
+};
+
+/** A message from a watch to its page. The worker waits for a response before it sends the next one. */
+export type WatchMessage =
+  /** The complete state of the watched keys. Changes before it may have been missed. */
+  (
+    | { readonly type: 'state'; readonly revision: number; readonly items: readonly ItemView[] }
+    /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
+    | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] }
+  ) & {
+    /** The further scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
+    readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
+  };
+
+/** The other messages of the page on the operation port. */
+export type PageRequest =
+  /** The tab of this member waits for what this node has committed. */
+  | { readonly type: 'supply'; readonly member: MemberId }
+  /** `port` carries `WatchMessage` and `WatchResponse`. `isResumed`: an earlier node has already fed this watch. */
+  | {
+      readonly type: 'watch';
+      readonly scope: WatchScope;
+      readonly port: MessagePort;
+      readonly isResumed: boolean;
+    }
+  | {
+      readonly type: 'lock';
+      readonly id: number;
+      readonly name: string;
+      readonly wish: RequestOptions;
+      readonly timeoutMs: number;
+    }
+  /** The page sends this once for each `lock`, whatever its outcome was. */
+  | { readonly type: 'release'; readonly id: number };
+
+/** The other messages of the worker on the operation port. */
+export type NodeEvent =
+  | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
+  | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
+
+/**
+ * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
+ * watched key has changed. A number asks for that after so many milliseconds, and a list replaces the further scopes.
+ */
+export type WatchResponse = 'more' | 'end' | 'now' | number | readonly KeyScope[];
+
+/**
+ * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of
+ * both than an app's.
+ */
+export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig = NodeConfig> {
+  /**
+   * Called first, and once. `links` carries `LinkCommand` and `LinkEvent`. Its messages wait until the node runs.
+   * `reports` carries `NodeReport`.
+   */
+  connect(links: MessagePort, operations: MessagePort, reports: MessagePort): void;
+  /**
+   * Called second, and once. Claims a member for this worker and returns its id. Null: `start` reports why there is
+   * none.
+   */
+  claim(options: ClaimOptions): Promise<string | null>;
+  /**
+   * Called last, and once. The caller need not wait for the other two. Loads what the member has stored and runs its
+   * node.
+   */
+  start(options: StartOptions<C>): Promise<StartResult>;
+  /** The status now, without notices. Null: the node has not started. */
+  report(): NodeReport<S> | null;
+  /** This node's data, as the initial state of a new cluster. Null: it has none. */
+  bootstrapState(): BootstrapState | null;
+  /** The checksum of the keys in a state, without the ephemeral ones. */
+  checksumOf(state: BootstrapState): number;
+  /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
+  backup(app: string, capture: string): Promise<Blob>;
+  /**
+   * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
+   * result.
+   */
+  handOver(intent: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
+  /** Resolves once another worker waits for this member's lock. */
+  untilWanted(): Promise<void>;
+  /** Releases the member: its storage, its links and its lock. */
+  stop(): Promise<void>;
+  /** Stops the node and deletes the member's storage. */
+  wipe(): Promise<void>;
+}

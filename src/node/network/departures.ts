@@ -1,0 +1,157 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import { allMembers, electorates, findMember, isVoter } from '../../core/raft/configuration.ts';
+import type { DepartureIntent } from '../../runtime/departures/placement.ts';
+import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../../core/raft/state.ts';
+import type { VotingPolicy } from '../../core/session/voting.ts';
+import { EndedLeases } from '../../runtime/departures/ended-leases.ts';
+import { HandOver, type LeaveResult } from '../../runtime/departures/hand-over.ts';
+import { Roster } from '../../runtime/departures/roster.ts';
+import { VotePlacer } from '../../runtime/departures/vote-placer.ts';
+import type { Pinger } from '../../runtime/round-trips/pinger.ts';
+import { writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
+import type { Request } from '../../runtime/session/session.ts';
+import type { DepartureHint, StorageKind, VotingStatus } from '../contract/contract.ts';
+import type { WorkerPlatform } from '../platform/platform.ts';
+import type { Replica } from '../replica/replica.ts';
+import { Siblings } from './siblings.ts';
+
+/** The status has the round trip in these steps, so that it does not change with each measurement. */
+const ROUND_TRIP_STEP_MS = 250;
+
+interface DeparturesDeps {
+  readonly platform: WorkerPlatform;
+  readonly clusterId: string;
+  readonly storageKind: StorageKind;
+  readonly core: Replica;
+  readonly pinger: Pinger;
+  onChange(): void;
+}
+
+/** The worker's side of keeping a cluster working while its tabs come and go (docs/decisions/0049). */
+export class Departures {
+  /** Grows with each change of `status` that the page must act on at once. */
+  version = 0;
+  readonly #roster: Roster;
+  readonly #placer: VotePlacer;
+  readonly #handOver: HandOver;
+  readonly #leases: EndedLeases;
+  readonly #siblings: Siblings;
+  #settledIndex = 0;
+
+  constructor(private readonly deps: DeparturesDeps) {
+    const { platform, core, pinger } = deps;
+    const { clock } = platform;
+    const request: Request = (...given) => core.driver.request(...given);
+    this.#roster = new Roster(core.raft.id, clock);
+    const parts = { ...core, clock, pinger, request, roster: this.#roster, policy: () => this.#policy };
+    this.#placer = new VotePlacer(parts);
+    this.#handOver = new HandOver(parts, this.#placer);
+    this.#leases = new EndedLeases(parts);
+    this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
+  }
+
+  get #policy(): VotingPolicy {
+    const { machine, raft } = this.deps.core;
+    return machine.voting ?? { quorum: 'fixed', voters: raft.options.targetVoters };
+  }
+
+  onHint(hint: DepartureHint): void {
+    const { raft, driver } = this.deps.core;
+    const member = hint.member as MemberId;
+    const isOfVoter = (id: MemberId): boolean => isVoter(configurationInForce(raft).configuration, id);
+    if (hint.type === 'presence') {
+      const isNew = this.#roster.onPresence(member, hint.page, hint.presence);
+      if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
+      // A tab that opened and closed unnoticed may have stored a member.
+      if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();
+    } else {
+      if (this.#roster.onGoodbye(member, hint.page) && member === raft.leader) driver.hurry(member);
+      // Each node that knows of the lease writes an entry, so the learners of other browsers leave it to the voters.
+      if (hint.lease !== null && (hint.isLocal || isOfVoter(raft.id))) this.#leases.add(hint.lease);
+      if (hint.isLocal) this.#siblings.refresh();
+    }
+    this.#placer.review();
+    this.#changed();
+  }
+
+  onLinks(linked: readonly MemberId[]): void {
+    const { configuration } = configurationInForce(this.deps.core.raft);
+    this.#roster.onLinks(linked, (id) => findMember(configuration, id) !== null);
+    this.#siblings.refresh();
+  }
+
+  onTurn(): void {
+    const { raft } = this.deps.core;
+    const { index } = configurationInForce(raft);
+    if (index !== this.#settledIndex && index <= raft.commitIndex) {
+      this.#settledIndex = index;
+      this.version += 1;
+      if (this.#siblings.list?.closed.length !== 0) this.#siblings.refresh();
+    }
+    this.#placer.onTurn();
+    this.#leases.onTurn();
+  }
+
+  /** The page has announced the same intent to the other tabs. */
+  async handOver(intent: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
+    const { list } = this.#siblings;
+    const presence = { stored: [], closed: [], ...list, wish: intent, ageMs: 0 };
+    this.onHint({ type: 'presence', member: this.deps.core.raft.id, page: '', presence });
+    if (intent === 'leave') return this.#handOver.leave(timeoutMs);
+    await this.#handOver.yield(timeoutMs);
+    return null;
+  }
+
+  status(): VotingStatus {
+    const { raft, driver } = this.deps.core;
+    const { index, configuration } = configurationInForce(raft);
+    const isSettled = index <= raft.commitIndex && configuration.outgoing === null;
+    const committed = configurationUpTo(raft, raft.commitIndex).configuration;
+    const roundTripMs = writeRoundTripMs(raft, this.deps.pinger);
+    return {
+      policy: this.#policy,
+      electorates: electorates(configuration),
+      isSettled,
+      ...(!isSettled && { formerVoters: electorates(committed).at(-1) ?? [] }),
+      lastTerm: raft.log.lastTerm,
+      idleIndex: driver.idleIndex,
+      ballot: ballotOf(raft),
+      electionTimeoutMs: raft.election.timeoutRange[0] * raft.options.tickMs,
+      roundTripMs: roundTripMs - (roundTripMs % ROUND_TRIP_STEP_MS),
+      origin: originOf(raft),
+      siblings: this.#siblings.list,
+      left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),
+      ending: allMembers(configuration).flatMap(({ id }) =>
+        (this.#roster.intentOf(id) ?? 'stay') === 'stay' ? [] : id,
+      ),
+    };
+  }
+
+  close(): void {
+    this.#siblings.close();
+  }
+
+  #changed(): void {
+    this.version += 1;
+    this.deps.onChange();
+  }
+}
+
+/** Only the first snapshot of a successor ends with its founder's configuration. */
+function originOf({ snapshot }: Raft): VotingStatus['origin'] {
+  const { index, term = 0, configurationIndex, configuration } = snapshot?.metadata ?? {};
+  const isFirst = index !== undefined && index === configurationIndex && configuration?.namesAssigned === 1;
+  return isFirst ? { lastTerm: term, lastIndex: index } : null;
+}
+
+/** A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one. */
+function ballotOf(raft: Raft): VotingStatus['ballot'] {
+  const known = new Set([configurationInForce(raft)]);
+  const committed = configurationUpTo(raft, raft.commitIndex);
+  if (ownKind(raft) !== 'voter' && committed.index > 0) known.add(committed);
+  return [...known].flatMap(({ configuration }) =>
+    electorates(configuration).map((ids) =>
+      ids.map((id) => ({ id, name: findMember(configuration, id)?.name ?? '' })),
+    ),
+  );
+}

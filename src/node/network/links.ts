@@ -1,0 +1,224 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import type { Message } from '../../core/message.ts';
+import { DataChannelCarrier } from '../../transport/data-channel.ts';
+import type { Carrier } from '../../transport/link.ts';
+import { PortCarrier } from '../../transport/port.ts';
+import { MemberLink } from '../../transport/member-link.ts';
+import type { LinkStamps } from '../../transport/stamps.ts';
+import type { DepartureHint, LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
+import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
+
+export interface LinkTableHandlers<S> {
+  /** `stamp` is null if the sender attached none. */
+  onMessage(message: Message, stamp: S | null): void;
+  /** The set of members with an open link has changed. */
+  onLinks(linked: readonly MemberId[]): void;
+  /** The member's page has announced its node's capabilities. */
+  onCapabilities(member: MemberId, capabilities: Capabilities): void;
+  /** The member must be pinged now. */
+  onProbe(member: MemberId): void;
+  /** The typical round trip to the member. */
+  roundTripMs?(member: MemberId): number;
+  onHint?(hint: DepartureHint): void;
+  onRejected(reason: string): void;
+}
+
+/**
+ * How long to wait for the other page's fault rules. It normally sends them at once, but a page that has just loaded may be
+ * busy for a second. After this time, the link is used without them.
+ */
+const RULES_TIMEOUT_MS = 3000;
+/** How long a probed link may stay silent. A response takes a round trip, unless the other worker is busy. */
+const PROBE_TIMEOUT_MS = 1000;
+const PROBE_ROUND_TRIPS = 4;
+/** How many messages to keep while a link is not in use yet. More are dropped. */
+const MAX_WITHHELD = 1000;
+
+type Received<S> = readonly [Message, S | null];
+
+/**
+ * The links of this worker, by id and by member. A link is used only once this node follows the fault rules that the
+ * other page knows. Otherwise a tab that returns behind a partition would be heard across it.
+ */
+export class LinkTable<S = never> {
+  readonly #sessions = new Map<string, MemberLink<S>>();
+  /** Messages that arrived over links that are not in use yet. */
+  readonly #withheld = new Map<string, Received<S>[]>();
+  readonly #byMember = new Map<MemberId, string>();
+  /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
+  readonly #capabilities = new Map<string, Capabilities>();
+  /** The links that have been silent since they were probed. Each has the function that cancels its report. */
+  readonly #probed = new Map<string, () => void>();
+  #local: LocalLinks | null = null;
+
+  constructor(
+    private readonly platform: Pick<WorkerPlatform, 'clock' | 'openLocalLinks'>,
+    private readonly clusterId: string,
+    private readonly self: MemberId,
+    private readonly port: MessagePort,
+    private readonly createStamps: () => LinkStamps<S>,
+    private readonly handlers: LinkTableHandlers<S>,
+  ) {
+    port.onmessage = ({ data }: MessageEvent<LinkCommand>) => this.#onCommand(data);
+  }
+
+  send(message: Message, stamp: S | null): boolean {
+    const link = this.#byMember.get(message.to);
+    return link !== undefined && this.#sessions.get(link)?.send(message, stamp) === true;
+  }
+
+  /** The number of members with an open link. */
+  get openCount(): number {
+    return this.#byMember.size;
+  }
+
+  views(roundTripMs: (member: MemberId) => number | null): LinkView[] {
+    return [...this.#sessions].map(([link, { member }]) => ({
+      link,
+      memberId: this.#withheld.has(link) ? null : member,
+      roundTripMs: member === null ? null : roundTripMs(member),
+    }));
+  }
+
+  close(): void {
+    this.port.onmessage = null;
+    for (const session of this.#sessions.values()) session.close();
+    this.#local?.close();
+  }
+
+  #onCommand(command: LinkCommand): void {
+    switch (command.type) {
+      case 'add': {
+        const { carrier } = command;
+        const isPort = 'postMessage' in carrier;
+        this.#open(command.link, isPort ? new PortCarrier(carrier) : new DataChannelCarrier(carrier));
+        return;
+      }
+      case 'add-local':
+        this.#local ??= this.platform.openLocalLinks(`tabraft/${this.clusterId}/frames`);
+        this.#open(command.link, this.#local.connect(command.link, command.self, command.page));
+        return;
+      case 'use':
+        this.#use(command.link);
+        return;
+      case 'reads':
+        this.#onCapabilities(command.link, command.reads);
+        return;
+      case 'probe':
+        this.#probe(command.link);
+        return;
+      case 'remove':
+        this.#capabilities.delete(command.link);
+        this.#sessions.get(command.link)?.close();
+        return;
+      case 'presence':
+      case 'goodbye':
+        this.handlers.onHint?.(command);
+    }
+  }
+
+  #open(link: string, carrier: Carrier): void {
+    const { clusterId, self } = this;
+    this.#withheld.set(link, []);
+    const session: MemberLink<S> = new MemberLink<S>(
+      carrier,
+      {
+        clusterId,
+        self,
+        after: (...timer) => this.platform.clock.after(...timer),
+        stamps: this.createStamps(),
+      },
+      {
+        onOpen: (member) => {
+          if (this.#withheld.has(link)) this.platform.clock.after(RULES_TIMEOUT_MS, () => this.#use(link));
+          else this.#onOpen(link, member);
+        },
+        onMessage: (message, stamp) => this.#onMessage(link, message, stamp),
+        onRejected: (reason) => this.handlers.onRejected(reason),
+        onClose: () => this.#onClosed(link, session),
+      },
+    );
+    this.#sessions.set(link, session);
+    const capabilities = this.#capabilities.get(link);
+    if (capabilities !== undefined) session.setNewestVersion(capabilities.frames);
+    this.#tell(link, 'taken');
+  }
+
+  #use(link: string): void {
+    const withheld = this.#withheld.get(link);
+    if (withheld === undefined) return;
+    this.#withheld.delete(link);
+    const member = this.#sessions.get(link)?.member ?? null;
+    if (member !== null) this.#onOpen(link, member);
+    for (const [message, stamp] of withheld) this.handlers.onMessage(message, stamp);
+  }
+
+  #onCapabilities(link: string, capabilities: Capabilities): void {
+    this.#capabilities.set(link, capabilities);
+    const session = this.#sessions.get(link);
+    session?.setNewestVersion(capabilities.frames);
+    const member = session?.member ?? null;
+    if (member !== null) this.handlers.onCapabilities(member, capabilities);
+  }
+
+  #onOpen(link: string, member: MemberId): void {
+    const capabilities = this.#capabilities.get(link);
+    if (capabilities !== undefined) this.handlers.onCapabilities(member, capabilities);
+    // The newest link to a member carries its messages. An older one is about to close.
+    this.#byMember.set(member, link);
+    this.#changed();
+  }
+
+  /** Any message counts as a response, because a fault rule may drop pings. */
+  #probe(link: string): void {
+    const member = this.#sessions.get(link)?.member ?? null;
+    if (member === null || this.#probed.has(link)) return;
+    const report = (): void => {
+      this.#probed.delete(link);
+      this.#tell(link, 'silent');
+    };
+    const timeoutMs = Math.max(
+      PROBE_TIMEOUT_MS,
+      PROBE_ROUND_TRIPS * (this.handlers.roundTripMs?.(member) ?? 0),
+    );
+    this.#probed.set(link, this.platform.clock.after(timeoutMs, report));
+    this.handlers.onProbe(member);
+  }
+
+  #endProbe(link: string): void {
+    this.#probed.get(link)?.();
+    this.#probed.delete(link);
+  }
+
+  #onMessage(link: string, message: Message, stamp: S | null): void {
+    if (this.#probed.size > 0) this.#endProbe(link);
+    const withheld = this.#withheld.get(link);
+    if (withheld === undefined) this.handlers.onMessage(message, stamp);
+    else if (withheld.length < MAX_WITHHELD) withheld.push([message, stamp]);
+  }
+
+  #onClosed(link: string, { member }: MemberLink<S>): void {
+    this.#sessions.delete(link);
+    this.#withheld.delete(link);
+    this.#capabilities.delete(link);
+    this.#endProbe(link);
+    this.#tell(link, 'closed');
+    if (member === null || this.#byMember.get(member) !== link) return;
+    this.#byMember.delete(member);
+    for (const [other, session] of this.#sessions) {
+      if (session.member !== member) continue;
+      this.#use(other); // The other page's rules have already arrived over the closed link.
+      this.#byMember.set(member, other);
+    }
+    this.#changed();
+  }
+
+  #tell(link: string, type: LinkEvent['type']): void {
+    const event: LinkEvent = { type, link };
+    this.port.postMessage(event);
+  }
+
+  #changed(): void {
+    this.handlers.onLinks([...this.#byMember.keys()]);
+  }
+}

@@ -1,0 +1,167 @@
+import type { RegisterResult } from '../../core/abd/interface.ts';
+import { assert } from '../../core/common/assert.ts';
+import type { TableView } from '../../core/kv/item-table.ts';
+import type { KeyRange } from '../../core/kv/range.ts';
+import type { Consistency, Failure, WriteResult } from '../../base/results.ts';
+import type {
+  CallOf,
+  ItemsResult,
+  OperationHandlers,
+  Respond,
+  ResultOf,
+  LocksResult,
+} from '../contract/contract.ts';
+import { itemView, type ItemView } from '../contract/item-view.ts';
+import { PageWrite, type Follow } from './page-write.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { Clock } from '../../base/clock.ts';
+import { encodeTransaction } from '../../core/kv/instruction.ts';
+
+export interface NodeOperationDeps extends Replica {
+  readonly clock: Clock;
+  /** Traces each operation from its start to its response. Null: this node keeps no trace. */
+  readonly follow: Follow | null;
+  /** The tab has shown more than this copy has. A local read would go back, so it asks the leader like any other. */
+  readonly isBehind?: () => boolean;
+}
+
+/** All keys at one revision. The state machine may change while a caller reads them. */
+export interface Capture {
+  readonly revision: number;
+  readonly view: TableView;
+}
+
+const LEFT = { outcome: 'ok', value: null } as const;
+const NO_REGISTERS: Failure = { outcome: 'failed', code: 'invalid', reason: 'This node has no registers.' };
+
+type Done<R> = (result: R) => void;
+
+/**
+ * Runs the operations of clients. It uses callbacks, because a promise for each of thousands of operations is too
+ * slow.
+ */
+export class NodeOperations implements OperationHandlers {
+  readonly #captures = new Map<string, Capture>();
+  #captureCount = 0;
+
+  constructor(private readonly deps: NodeOperationDeps) {}
+
+  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeoutMs: number): void {
+    const { calls, clock } = this.deps;
+    calls.write(new PageWrite(this.deps, respond, id, call, clock.now() + timeoutMs));
+  }
+
+  items(done: Done<ItemsResult>, { of, consistency, isUnordered }: CallOf<'items'>, timeoutMs: number): void {
+    if (this.#isLocal(consistency)) {
+      done(this.#items(of));
+      return;
+    }
+    const responseOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
+    const about = 'limit' in of ? of.from : (of[0] ?? null);
+    const onRead = this.#traced('read', about, responseOf, done);
+    if (isUnordered) this.deps.calls.readUnordered(timeoutMs, onRead);
+    else this.deps.calls.read(timeoutMs, onRead);
+  }
+
+  /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
+  capture(done: Done<ResultOf<'capture'>>, { consistency }: CallOf<'capture'>, timeoutMs: number): void {
+    if (this.#isLocal(consistency)) done(this.#capture());
+    else this.deps.calls.read(timeoutMs, (failure) => done(failure ?? this.#capture()));
+  }
+
+  takeCapture(name: string): Capture {
+    const capture = this.#captures.get(name);
+    assert(capture !== undefined, 'the page takes each capture once');
+    this.#captures.delete(name);
+    return capture;
+  }
+
+  locks(done: Done<LocksResult>, _: CallOf<'locks'>, timeoutMs: number): void {
+    const { calls, values } = this.deps;
+    calls.read(timeoutMs, (failure) =>
+      done(failure ?? { outcome: 'ok', queues: [...values.locks.queues()] }),
+    );
+  }
+
+  leave(done: Done<ResultOf<'leave'>>, _: CallOf<'leave'>, timeoutMs: number): void {
+    const { calls, lease, session, raft, clock } = this.deps;
+    const start = (leftMs: number): boolean => {
+      if (lease.id === null) done(LEFT);
+      else
+        session.command(encodeTransaction([{ op: 'DISOWN', key: '', owner: lease.id }]), leftMs, () => {
+          // A leader tells the others with its next tick that the entry is committed.
+          clock.after(raft.role === 'leader' ? 2 * raft.options.tickMs : 0, () => done(LEFT));
+        });
+      return true;
+    };
+    calls.queue.add({ timeoutMs, start, fail: done });
+  }
+
+  /** An ABD read: it needs a quorum of the replica set, but no leader. */
+  readRegister(
+    done: Done<ResultOf<'readRegister'>>,
+    { key }: CallOf<'readRegister'>,
+    timeoutMs: number,
+  ): void {
+    const onResult = this.#traced('register read', key, registerReadOf, done);
+    if (this.deps.registers === null) done(NO_REGISTERS);
+    else this.deps.registers.request({ kind: 'read', key }, timeoutMs, onResult);
+  }
+
+  /** In the result, `index` is the counter of the write's tag and `term` is the epoch of its replica set. */
+  writeRegister(done: Done<WriteResult>, { key, value }: CallOf<'writeRegister'>, timeoutMs: number): void {
+    const onResult = this.#traced('register write', key, registerWriteOf, done);
+    if (this.deps.registers === null) done(NO_REGISTERS);
+    else this.deps.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
+  }
+
+  #isLocal(consistency: Consistency): boolean {
+    return consistency === 'local' && this.deps.isBehind?.() !== true;
+  }
+
+  #capture(): ResultOf<'capture'> {
+    const { values } = this.deps;
+    this.#captureCount += 1;
+    const name = String(this.#captureCount);
+    this.#captures.set(name, { revision: values.revision, view: values.view() });
+    return { outcome: 'ok', value: name };
+  }
+
+  #items(of: readonly string[] | KeyRange): ItemsResult {
+    const { values, raft } = this.deps;
+    const items: ItemView[] = [];
+    if ('limit' in of) {
+      for (const [key, item] of values.range(of)) items.push(itemView(key, item, values.hasRevisions));
+    } else {
+      for (const key of of) {
+        const item = values.item(key);
+        if (item !== null) items.push(itemView(key, item, values.hasRevisions));
+      }
+    }
+    return { outcome: 'ok', commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex, items };
+  }
+
+  /**
+   * Starts to trace an operation. The returned function takes the result and calls `done` with the response made from
+   * it.
+   */
+  #traced<T, R extends { readonly outcome: string }>(
+    f: string,
+    about: string | null | Uint8Array,
+    responseOf: (result: T) => R,
+    done: Done<R>,
+  ): Done<T> {
+    const { follow } = this.deps;
+    // Creates only one closure, because thousands of them may wait for their responses.
+    return follow?.(f, about, responseOf, done) ?? ((result) => done(responseOf(result)));
+  }
+}
+
+function registerReadOf(result: RegisterResult): ResultOf<'readRegister'> {
+  return result.outcome === 'ok' ? { outcome: 'ok', value: result.value } : result;
+}
+
+function registerWriteOf(result: RegisterResult): WriteResult {
+  if (result.outcome !== 'ok') return result;
+  return { outcome: 'ok', index: result.tag?.counter ?? 0, term: result.epoch };
+}

@@ -1,0 +1,47 @@
+import { Reader } from '../../core/common/bytes.ts';
+import { createBatchWriter } from '../../transport/batch-writer.ts';
+import type { OperationHandlers, OperationResponse, PageRequest } from '../contract/contract.ts';
+import { readCall, writeResponse, writeBug } from '../contract/operation-codec.ts';
+import type { Subscriptions } from './subscriptions.ts';
+
+/**
+ * The worker's end of the operation port. The node handles all calls of one message in one turn, and responds in
+ * one message.
+ */
+export function serveOperations(
+  port: MessagePort,
+  handlers: OperationHandlers,
+  subscriptions: Pick<Subscriptions, 'post' | 'handle'>,
+): void {
+  const write = createBatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
+  const respond = (id: number, result: OperationResponse): void =>
+    write((writer) => writeResponse(writer, id, result));
+  subscriptions.post = (event) => {
+    write.flush();
+    port.postMessage(event);
+  };
+  port.onmessage = ({ data }: MessageEvent<Uint8Array | PageRequest>) => {
+    if ('type' in data) {
+      subscriptions.handle(data);
+      return;
+    }
+    const reader = new Reader(data);
+    while (!reader.isAtEnd) {
+      const id = reader.integer();
+      const timeoutMs = reader.integer();
+      const call = readCall(reader);
+      try {
+        if (call.method === 'transact') {
+          handlers.transact(respond, id, call, timeoutMs);
+        } else {
+          const done = respond.bind(null, id);
+          // The handler's name is the call's method, so the types match.
+          const handle: (onDone: typeof done, call: never, timeoutMs: number) => void = handlers[call.method];
+          handle.call(handlers, done, call as never, timeoutMs);
+        }
+      } catch (error) {
+        write((writer) => writeBug(writer, id, error));
+      }
+    }
+  };
+}

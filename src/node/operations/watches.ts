@@ -1,0 +1,205 @@
+import type { StoredChange } from '../../core/kv/history.ts';
+import type { KeyValueListener, KeyValueMachine } from '../../core/kv/machine.ts';
+import { boundsOfPrefix } from '../../core/kv/range.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
+import { itemView, type ItemView } from '../contract/item-view.ts';
+import { covers, scopeId, withoutOverlaps, type KeyScope } from '../contract/key-scope.ts';
+
+/** The node's end of the port to a reader. */
+export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
+
+/** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
+export const MAX_BACKLOG = 32 * 1024 * 1024;
+/**
+ * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So it
+ * can resume from the history after a restart, however long its own keys have been quiet.
+ */
+const PROGRESS_SIZE = 64 * 1024;
+/** How often a node that is behind its reader checks whether it has caught up. */
+const BEHIND_MS = 100;
+
+/** In characters, with a fixed amount for the change itself. */
+const sizeOf = ({ key, value, previous }: StoredChange): number =>
+  64 + key.length + (value?.length ?? 0) + (previous?.length ?? 0);
+
+/** Sends changes to pages when this node applies them. Watches cause no traffic in the cluster. */
+export class Watches implements KeyValueListener {
+  readonly #watches = new Set<Watch>();
+
+  constructor(
+    private readonly values: KeyValueMachine,
+    private readonly clock: Pick<Clock, 'soon' | 'after'>,
+  ) {}
+
+  add(scope: WatchScope, port: WatchPort): void {
+    const watch = new Watch(scope, port, this.values, this.clock, () => this.#watches.delete(watch));
+    this.#watches.add(watch);
+    watch.tell();
+  }
+
+  get isIdle(): boolean {
+    return this.#watches.size === 0;
+  }
+
+  onSet(key: string, value: string | null, previous: string | null): void {
+    const change = { revision: this.values.revision, key, value, previous };
+    for (const watch of this.#watches) if (watch.notice(change)) this.clock.soon(() => watch.tell());
+  }
+
+  onRestored(before: number): void {
+    for (const watch of this.#watches) {
+      watch.onRestored(before);
+      this.clock.soon(() => watch.tell());
+    }
+  }
+
+  close(): void {
+    for (const watch of this.#watches) watch.close();
+  }
+}
+
+/** Keeps the changes of its own keys until the reader takes them, so writes to other keys cannot displace them. */
+class Watch {
+  /** Null: the reader gets the state next. */
+  #backlog: StoredChange[] | null = [];
+  #backlogSize = 0;
+  /** The size of the changes of other keys since the last message. */
+  #skippedSize = 0;
+  /** Whether the reader has asked for the node's revision. */
+  #isAsked = false;
+  /** The reader is ready for the next message. */
+  #isReady = true;
+  #also: readonly KeyScope[];
+  /** The further scopes whose keys the reader lacks. Null: it knows the current list. */
+  #added: readonly KeyScope[] | null;
+  #cancelAlarm: (() => void) | null = null;
+
+  constructor(
+    private readonly scope: WatchScope,
+    private readonly port: WatchPort,
+    private readonly values: KeyValueMachine,
+    private readonly clock: Pick<Clock, 'after'>,
+    private readonly onEnd: () => void,
+  ) {
+    this.#also = scope.also ?? [];
+    this.#added = scope.also ?? null;
+    this.#catchUp(0);
+    port.onmessage = ({ data }: MessageEvent<WatchResponse>) => this.#onResponse(data);
+  }
+
+  #onResponse(response: WatchResponse): void {
+    if (response === 'end') {
+      this.close();
+      return;
+    }
+    if (response === 'more') this.#isReady = true;
+    else if (response === 'now') this.#isAsked = true;
+    else if (typeof response === 'number') this.#setAlarm(response);
+    else this.#setAlso(response);
+    this.tell();
+  }
+
+  /** A browser delays the timers of a hidden page, but not those of its worker. */
+  #setAlarm(delayMs: number): void {
+    this.#cancelAlarm?.();
+    this.#cancelAlarm = this.clock.after(delayMs, () => this.#onResponse('now'));
+  }
+
+  #setAlso(scopes: readonly KeyScope[]): void {
+    const told = new Set(this.#also.map(scopeId));
+    for (const scope of this.#added ?? []) told.delete(scopeId(scope));
+    this.#added = scopes.filter((scope) => !told.has(scopeId(scope)));
+    this.#also = scopes;
+  }
+
+  /** Returns whether the caller should schedule a message. */
+  notice(change: StoredChange): boolean {
+    const wasDue = this.#isDue;
+    if (change.revision < (this.scope.from ?? 0)) return false;
+    if (this.#covers(change.key)) {
+      this.#backlog?.push(change);
+      this.#backlogSize += sizeOf(change);
+      if (this.#backlogSize > MAX_BACKLOG && !this.#isReady) this.#backlog = null;
+    } else {
+      this.#skippedSize += sizeOf(change);
+    }
+    return !wasDue && this.#isDue;
+  }
+
+  /** A snapshot has replaced the state at revision `before`. */
+  onRestored(before: number): void {
+    this.#catchUp(before + 1);
+  }
+
+  tell(): void {
+    if (!this.#isReady || !this.#isDue) return;
+    // A node that has restarted may be behind its reader. The keys of further scopes would then go back.
+    if (this.#added !== null && this.values.revision + 1 < (this.scope.from ?? 0)) {
+      this.#setAlarm(BEHIND_MS);
+      return;
+    }
+    this.port.postMessage(this.#message(this.#backlog));
+    this.#isReady = false;
+    this.#isAsked = false;
+    this.#added = null;
+    this.#backlog = [];
+    this.#backlogSize = 0;
+    this.#skippedSize = 0;
+  }
+
+  get #isDue(): boolean {
+    return (
+      this.#backlog?.length !== 0 ||
+      this.#skippedSize > PROGRESS_SIZE ||
+      this.#isAsked ||
+      this.#added !== null
+    );
+  }
+
+  /**
+   * Takes changes from the cluster's history. The history never reaches back to revision 0, so a new reader gets the
+   * state.
+   */
+  #catchUp(from: number): void {
+    const { values, scope } = this;
+    const changes = values.hasRevisions ? values.changesFrom(Math.max(from, scope.from ?? 0)) : null;
+    if (changes === null) this.#backlog = null;
+    else for (const change of changes) this.notice(change);
+  }
+
+  close(): void {
+    this.#cancelAlarm?.();
+    this.port.close();
+    this.onEnd();
+  }
+
+  #message(changes: StoredChange[] | null): WatchMessage {
+    const { revision } = this.values;
+    const message: WatchMessage =
+      changes === null
+        ? { type: 'state', revision, items: this.#itemsOf([this.scope, ...this.#also]) }
+        : { type: 'changes', revision, changes };
+    if (this.#added === null) return message;
+    return {
+      ...message,
+      also: { scopes: this.#also, items: changes === null ? [] : this.#itemsOf(this.#added) },
+    };
+  }
+
+  #covers(key: string): boolean {
+    return covers(this.scope, key) || this.#also.some((scope) => covers(scope, key));
+  }
+
+  #itemsOf(scopes: readonly KeyScope[]): ItemView[] {
+    const { values } = this;
+    return withoutOverlaps(scopes).flatMap((scope) => {
+      if ('key' in scope) {
+        const item = values.item(scope.key);
+        return item === null ? [] : [itemView(scope.key, item, values.hasRevisions)];
+      }
+      const all = { ...boundsOfPrefix(scope.prefix), limit: Number.POSITIVE_INFINITY, isReversed: false };
+      return values.range(all).map(([key, item]) => itemView(key, item, values.hasRevisions));
+    });
+  }
+}

@@ -1,0 +1,83 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import { deleted, ranElsewhere } from '../../storage/common/errors.ts';
+import type { ClaimOptions } from '../contract/contract.ts';
+import type { WorkerPlatform } from './platform.ts';
+
+/** A member that belongs to this worker alone for as long as the worker lives. */
+export interface Claim {
+  readonly memberId: MemberId;
+  readonly isNew: boolean;
+  release(): void;
+}
+
+/**
+ * How long to wait for the lock of the preferred member. After a reload, the tab's previous worker may still hold it
+ * for a moment. A stand-in releases it when it sees this request. A duplicated tab waits just as long. It becomes
+ * another member, unless the original tab closes meanwhile.
+ */
+const PREDECESSOR_TIMEOUT_MS = 3000;
+
+export function memberLock(clusterId: string, memberId: string): string {
+  return `tabraft/${clusterId}/${memberId}`;
+}
+
+/** A stand-in holds this lock, too. It shows that the member's lock is released on request. */
+const standInLock = (lock: string): string => `stand-in/${lock}`;
+
+/**
+ * Claims a member by a Web Lock: the preferred one if it is free, else the last leader, else any free one, else one
+ * that a stand-in runs, else a new one. The worker holds the lock, as it holds the database connection, so that two
+ * workers never run the same member. Throws if the member must be the same as before and cannot be claimed.
+ *
+ * `list` names the stored members. It is called again under the lock, because the previous holder may have wiped the
+ * member. A voter that starts with empty storage would have forgotten its vote.
+ */
+export async function claimMember(
+  platform: Pick<WorkerPlatform, 'acquireLock' | 'queryLocks' | 'createId'>,
+  clusterId: string,
+  wanted: Omit<ClaimOptions, 'clusterId' | 'storage'>,
+  list: () => Promise<readonly string[]>,
+): Promise<Claim> {
+  const { preferredMember: preferred, lastLeader, isStandIn = false, isReplaceable = false } = wanted;
+  const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
+    platform.acquireLock(memberLock(clusterId, memberId), timeoutMs);
+  const stored = await list();
+  const isSameMember = isStandIn || (wanted.isSameMember && !isReplaceable);
+  const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;
+  if (isSameMember && existing.length === 0) throw deleted();
+  const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
+  const candidates = [...existing].sort((a, b) => rank(b) - rank(a));
+  const claim = async (memberId: string, timeoutMs: number): Promise<Claim | null> => {
+    const release = await acquire(memberId, timeoutMs);
+    if (release === null) return null;
+    const mark = isStandIn
+      ? await platform.acquireLock(standInLock(memberLock(clusterId, memberId)), 0)
+      : null;
+    const releaseBoth = (): void => {
+      mark?.();
+      release();
+    };
+    if ((await list()).includes(memberId))
+      return { memberId: memberId as MemberId, isNew: false, release: releaseBoth };
+    releaseBoth();
+    return null;
+  };
+  for (const memberId of candidates) {
+    const claimed = await claim(memberId, memberId === preferred && !isStandIn ? PREDECESSOR_TIMEOUT_MS : 0);
+    if (claimed !== null) return claimed;
+  }
+  for (const memberId of isSameMember ? [] : candidates) {
+    const { held, pending } = await platform.queryLocks();
+    const lock = memberLock(clusterId, memberId);
+    const isOffered = held.includes(standInLock(lock)) && !pending.includes(lock);
+    const claimed = isOffered ? await claim(memberId, PREDECESSOR_TIMEOUT_MS) : null;
+    if (claimed !== null) return claimed;
+  }
+  if (isSameMember) throw ranElsewhere();
+  // Only clearing the site's data deletes all members. A new member would undo what the user has asked for.
+  if (wanted.isSameMember && (await list()).length === 0) throw deleted();
+  const memberId = platform.createId() as MemberId;
+  const release = await acquire(memberId, 0);
+  if (release === null) throw new Error('A lock with a random name is taken: this should be impossible.');
+  return { memberId, isNew: true, release };
+}

@@ -1,0 +1,21 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import type * as Opfs from '../../storage/opfs-storage.ts';
+import { StorageError } from '../../storage/common/storage.ts';
+
+/**
+ * Replaces `load-opfs.ts` in the package's worker (scripts/build-library.mjs). The file that it loads imports nothing,
+ * because an app's bundler renames and rewrites the worker.
+ */
+export async function loadOpfs(): Promise<typeof Opfs> {
+  try {
+    // Bundlers copy a file that is named in this form. A plain `import()` would make them split the worker, which the
+    // default worker format of Vite does not allow.
+    const { href } = new URL('./worker-opfs.js', import.meta.url);
+    return (await import(/* @vite-ignore */ /* webpackIgnore: true */ href)) as typeof Opfs;
+  } catch (error) {
+    const advice = 'The file worker-opfs.js of tabraft must be beside its worker.js.';
+    throw new StorageError('io', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,91 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import {
+  deleteStoredMember,
+  listStoredMembers,
+  openIndexedDbStorage,
+} from '../../storage/indexeddb/indexeddb.ts';
+import { MemoryStorage } from '../../storage/memory.ts';
+import { deleteOpfsMember, explained, listOpfsMembers } from '../../storage/opfs.ts';
+import { whyNoPrivateFiles } from '../../storage/common/private-files.ts';
+import type { FreeSpace, Storage, StorageError } from '../../storage/common/storage.ts';
+import type { StorageKind } from '../contract/contract.ts';
+import { loadOpfs } from './load-opfs.ts';
+
+/**
+ * Chooses the storage of a member. A member keeps the kind of storage that it was created with, even if the
+ * configuration changes. With another, empty storage it would have forgotten its vote. The place where its data is
+ * found shows the kind.
+ */
+
+export interface Identity {
+  readonly clusterId: string;
+  readonly memberId: MemberId;
+}
+
+export interface StoreHandlers {
+  /** The browser has closed or deleted the storage. */
+  onLost(error: StorageError): void;
+  /** A write has found no space. */
+  readonly freeSpace: FreeSpace;
+  /** Reports the kind of storage that the member uses. */
+  onKind?(kind: StorageKind): void;
+  /** Tells the user about the choice of storage. */
+  onNotice(level: 'info' | 'warning', text: string): void;
+}
+
+const NAMES = { indexeddb: 'IndexedDB', opfs: 'private files (OPFS)' } as const;
+
+/** The stored members that this browser can run again. Members in memory are never among them. */
+export async function listMembers(clusterId: string, configured: StorageKind): Promise<string[]> {
+  if (configured === 'memory') return [];
+  return [...(await listStoredMembers(clusterId)), ...(await listOpfsMembers(clusterId))];
+}
+
+export async function openMember(
+  identity: Identity,
+  isNew: boolean,
+  configured: StorageKind,
+  handlers: StoreHandlers,
+): Promise<Storage> {
+  const kind = isNew ? await kindOfNew(configured, handlers) : await kindOf(identity, configured, handlers);
+  handlers.onKind?.(kind);
+  switch (kind) {
+    case 'memory':
+      return new MemoryStorage();
+    case 'opfs': {
+      const { openOpfsStorage } = await explained(loadOpfs);
+      const { freeSpace } = handlers;
+      return openOpfsStorage(identity, (error) => handlers.onLost(error), !isNew, undefined, freeSpace);
+    }
+    case 'indexeddb':
+      return openIndexedDbStorage(identity, (error) => handlers.onLost(error), !isNew, handlers.freeSpace);
+  }
+}
+
+/** Deletes a member from every kind of storage. */
+export async function deleteMember(identity: Identity): Promise<void> {
+  await deleteStoredMember(identity);
+  await deleteOpfsMember(identity);
+}
+
+async function kindOfNew(configured: StorageKind, handlers: StoreHandlers): Promise<StorageKind> {
+  if (configured !== 'opfs') return configured;
+  const why = await whyNoPrivateFiles();
+  if (why === null) return 'opfs';
+  const text = `This browser cannot keep logs in private files (${why}). This tab uses IndexedDB instead.`;
+  handlers.onNotice('warning', text);
+  return 'indexeddb';
+}
+
+async function kindOf(
+  { clusterId, memberId }: Identity,
+  configured: StorageKind,
+  handlers: StoreHandlers,
+): Promise<'opfs' | 'indexeddb'> {
+  const kind = (await listOpfsMembers(clusterId)).includes(memberId) ? 'opfs' : 'indexeddb';
+  if (kind !== configured && configured !== 'memory') {
+    const text = `This tab’s member was created in ${NAMES[kind]} and stays there. Only new members use ${NAMES[configured]}.`;
+    handlers.onNotice('info', `${text} Wipe its storage to rejoin as a new member.`);
+  }
+  return kind;
+}

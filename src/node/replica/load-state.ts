@@ -1,0 +1,88 @@
+import { concatenate } from '../../core/common/bytes.ts';
+import {
+  CLUSTER_VERSION,
+  FIRST_CLUSTER_VERSION,
+  versionOfSnapshot,
+} from '../../core/common/cluster-version.ts';
+import { storedVersion } from '../../core/raft/cluster-versions.ts';
+import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
+import { applyEntry } from '../../runtime/driver/state-machine.ts';
+import { newerVersion } from '../../storage/common/errors.ts';
+import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
+import type { StagingStorage, Storage } from '../../storage/common/storage.ts';
+import { inShortTasks } from '../../storage/common/tasks.ts';
+import { createState, type CreateMachine, type NodeParts, type NodeState } from './replica.ts';
+
+/** A database takes longer to begin a read than to read a chunk. */
+const READ_BYTES = 32 * CHUNK_BYTES;
+
+export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: NodeState };
+
+/**
+ * Loads a node's stored state. A large state has a long log, too, which the node's first turn would apply in one task.
+ * So this restores the state and applies its committed entries, in many short tasks.
+ */
+export async function loadState(
+  storage: Storage,
+  createMachine?: CreateMachine,
+  inTasks = inShortTasks,
+): Promise<Loaded> {
+  const stored = await storage.load();
+  if (storedVersion(stored) > CLUSTER_VERSION) throw newerVersion();
+  const state = createState(createMachine);
+  const { snapshot, entries, hardState } = stored;
+  if (snapshot?.data !== null) return { stored, state };
+
+  const { machine } = state;
+  const restoring = machine.restoring();
+  const clusterVersion = await readState(
+    storage.staging,
+    snapshot.metadata,
+    READ_BYTES,
+    (chunks) => inTasks(chunks, (chunk) => restoring.add(chunk)),
+    (found) => found <= CLUSTER_VERSION,
+  );
+  if (clusterVersion > CLUSTER_VERSION) throw newerVersion();
+  restoring.finish();
+
+  const ahead = { snapshotVersion: clusterVersion, appliedIndex: snapshot.metadata.index };
+  await inTasks(entries, (entry) => {
+    if (entry.index <= ahead.appliedIndex || entry.index > (hardState?.commitIndex ?? 0)) return;
+    applyEntry(machine, entry);
+    ahead.appliedIndex = entry.index;
+  });
+  return { stored, state, ahead };
+}
+
+/**
+ * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's
+ * cluster version. It ends early when the state is no longer wanted.
+ */
+export async function readState(
+  staging: StagingStorage | null | undefined,
+  { index, bytes }: SnapshotMetadata,
+  bytesAtOnce: number,
+  add: (chunks: readonly Uint8Array[]) => Promise<void> | void,
+  isWanted: (clusterVersion: number) => boolean,
+): Promise<number> {
+  const read = async (from: number): Promise<Uint8Array[]> => {
+    const range = [index, from, bytesAtOnce] as const;
+    const found = await (staging?.readChunks?.(...range) ?? staging?.read(...range));
+    const chunks = found instanceof Uint8Array ? [found] : found;
+    if (!chunks?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
+    return chunks;
+  };
+  let clusterVersion = FIRST_CLUSTER_VERSION;
+  let next = read(0);
+  for (let at = 0; at < bytes;) {
+    const chunks = await next;
+    if (at === 0) clusterVersion = versionOfSnapshot(concatenate(chunks));
+    if (!isWanted(clusterVersion)) break;
+    for (const { length } of chunks) at += length;
+    // The storage reads while this decodes.
+    if (at < bytes) next = read(at);
+    next.catch(() => undefined); // it may fail before the next round waits for it
+    await add(chunks);
+  }
+  return clusterVersion;
+}

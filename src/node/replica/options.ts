@@ -1,0 +1,84 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import { ticksOf } from '../../config/ticks.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { CLUSTER_VERSION, VOTING_VERSION } from '../../core/common/cluster-version.ts';
+import { firstConfiguration } from '../../core/raft/configuration.ts';
+import type { RaftOptions } from '../../core/raft/interface.ts';
+import { MAX_STATE_BYTES, type Payload } from '../../core/raft/log-entry.ts';
+import { mixSeed } from '../../core/common/random.ts';
+import { encodeEnvelope } from '../../core/session/envelope.ts';
+import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
+import type { Storage } from '../../storage/common/storage.ts';
+import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
+
+/** How often a member without a cluster asks to join. */
+const JOIN_PERIOD_MS = 500;
+
+export function raftOptions(
+  memberId: MemberId,
+  { timing, limits, servers, voting }: NodeConfig,
+  seed: number,
+): RaftOptions {
+  const ticks = (ms: number): number => ticksOf(ms, timing.tickMs);
+  const [min, max] = timing.electionTimeoutMs;
+  return {
+    id: memberId,
+    // Members must not draw the same timeouts, so each mixes its own id into the common seed.
+    seed: mixSeed(seed, memberId),
+    electionTimeoutTicks: [ticks(min), ticks(max)],
+    tickMs: timing.tickMs,
+    heartbeatTicks: ticks(timing.heartbeatMs),
+    ...(timing.idleHeartbeatMs !== undefined && { idleHeartbeatTicks: ticks(timing.idleHeartbeatMs) }),
+    joinTicks: ticks(JOIN_PERIOD_MS),
+    maxAppendBytes: limits.appendBytes,
+    maxInflightAppends: limits.inflightAppends,
+    maxInflightBytes: limits.inflightBytes,
+    snapshotEntries: limits.snapshotEntries,
+    snapshotBytes: limits.snapshotBytes,
+    retainedEntries: limits.retainedEntries,
+    chunkBytes: CHUNK_BYTES,
+    replaceVoterTicks: timing.replaceVoterMs === null ? null : ticks(timing.replaceVoterMs),
+    removeLearnerTicks: timing.removeLearnerMs === null ? null : ticks(timing.removeLearnerMs),
+    maxStateBytes: MAX_STATE_BYTES,
+    maxPendingRequests: limits.pendingRequests,
+    targetVoters: servers.length,
+    ...(voting !== undefined && { driverPlacesVotes: true }),
+    commitsOnResponses: true,
+    offersCommit: true,
+    repeatsOnNewLink: true,
+    forwardsWithJoin: true,
+    level: CLUSTER_VERSION,
+    memberNames: servers.map(({ name }) => name),
+  };
+}
+
+/**
+ * Founds a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with an
+ * `initialState` also the state that the cluster starts from. All of it is committed, because one of one is a majority.
+ */
+export async function foundCluster(
+  storage: Storage,
+  memberId: MemberId,
+  { servers, voting }: Pick<NodeConfig, 'servers' | 'voting'>,
+  initialState: BootstrapState | null = null,
+): Promise<void> {
+  const names = servers.map(({ name }) => name);
+  const { entries, snapshot } = await storage.load();
+  if (entries.length > 0 || snapshot !== null) return; // An earlier run founded the cluster and ended before it could report that.
+  if (initialState !== null) {
+    await storage.write(firstWrite(initialState, memberId, names));
+    return;
+  }
+  const payloads: Payload[] = [{ kind: 'configuration', configuration: firstConfiguration(memberId, names) }];
+  if (voting !== undefined && (voting.quorum !== 'fixed' || voting.voters !== servers.length)) {
+    const command = encodeEnvelope({ kind: 'voting', policy: voting });
+    payloads.push({ kind: 'level', level: VOTING_VERSION }, { kind: 'command', command, timeMs: 0 });
+  }
+  await storage.write({
+    hardState: { term: 1, votedFor: null, commitIndex: 0 },
+    snapshot: null,
+    compactTo: null,
+    truncateFrom: null,
+    entries: payloads.map((payload, at) => ({ index: at + 1, term: 1, payload })),
+  });
+}

@@ -1,0 +1,60 @@
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { SessionMachine } from '../../core/session/machine.ts';
+import { AppliedWrites } from '../../runtime/calls/applied-writes.ts';
+import type { Clock } from '../../base/clock.ts';
+import { HeldLocks, type LockRules } from '../../runtime/calls/held-locks.ts';
+import { Lease } from '../../runtime/session/lease.ts';
+import { OrderedCalls } from '../../runtime/calls/ordered-calls.ts';
+import { OrderedReads } from '../../runtime/calls/ordered-reads.ts';
+import type { NodeSession, Request } from '../../runtime/session/session.ts';
+
+interface OwnCallsDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly values: KeyValueMachine;
+  readonly machine: SessionMachine;
+  readonly request: Request;
+  readonly session: NodeSession;
+  readonly rules: LockRules;
+  readonly roundTripMs: () => number;
+}
+
+/** The parts of a replica that serve its own tab. */
+export interface OwnCalls {
+  readonly calls: OrderedCalls;
+  /** The session that owns this tab's ephemeral keys and locks. */
+  readonly lease: Lease;
+  readonly locks: HeldLocks;
+  readonly applied: AppliedWrites;
+}
+
+/** Call `onTurn` after each turn of the driver. */
+export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn: () => void } {
+  const { clock, raft, values, machine, request, session } = deps;
+  const lease: Lease = new Lease(clock, request, {
+    // A node that is behind does not know yet what its last writes own.
+    isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.respondedIndex,
+    onEnd: (id) => locks.onLeaseEnd(id),
+    roundTripMs: deps.roundTripMs,
+  });
+  const isLeaseExpired = (): boolean =>
+    lease.id !== null && values.revision >= lease.id && machine.lastAppliedOf(lease.id) === null;
+  const reads = new OrderedReads(deps);
+  const calls = new OrderedCalls({ ...deps, lease, reads });
+  const locks = new HeldLocks({ ...deps, lease, calls, isLeaseExpired });
+  values.onLock = (name) => locks.onLock(name);
+  machine.beforeCommand = (id, sequence, revision) => {
+    if (id !== session.id) return;
+    reads.beforeCommand(sequence);
+    locks.beforeCommand(sequence, revision);
+  };
+  const applied = new AppliedWrites(clock, raft);
+  const onTurn = (): void => {
+    applied.onTurn();
+    if (isLeaseExpired()) lease.onExpired();
+    reads.onTurn();
+    calls.queue.resume();
+  };
+  return { calls, lease, locks, applied, onTurn };
+}

@@ -1,0 +1,192 @@
+import { isRaftMessage, isRegisterMessage, type Message } from '../../core/message.ts';
+import { KeyValueMachine } from '../../core/kv/machine.ts';
+import type { Effect, Input, RaftOptions } from '../../core/raft/interface.ts';
+import { takesBatches } from '../../core/raft/requests.ts';
+import { RULES, type Rules } from '../../core/raft/rules.ts';
+import { createRaft, type Raft } from '../../core/raft/state.ts';
+import { nextInteger, type Random } from '../../core/common/random.ts';
+import { SessionMachine, type InnerMachine } from '../../core/session/machine.ts';
+import { uncompressedLength } from '../../core/session/envelope.ts';
+import { proposalOf, whyUnreadable } from '../../core/session/proposal.ts';
+import { ClientSessions } from '../../runtime/session/client-sessions.ts';
+import type { Clock } from '../../base/clock.ts';
+import { Driver, type DriverEvent } from '../../runtime/driver/driver.ts';
+import { Expiry } from '../../runtime/session/expiry.ts';
+import { LOCK_RULES, type LockRules } from '../../runtime/calls/held-locks.ts';
+import type { RegisterRouter } from '../../runtime/driver/register-router.ts';
+import { ObserverProxy } from '../../runtime/session/observer-proxy.ts';
+import { NodeSession, type Request } from '../../runtime/session/session.ts';
+import type { StateMachine } from '../../runtime/driver/state-machine.ts';
+import type { Storage, StoredState } from '../../storage/common/storage.ts';
+import { createOwnCalls, type OwnCalls } from './own-calls.ts';
+
+/** How long to wait for a new leader to open this node's session. */
+const SESSION_TIMEOUT_MS = 10_000;
+
+export type CreateMachine = (inner: InnerMachine) => SessionMachine;
+
+/** The replicated state of a node. */
+export interface NodeState {
+  readonly values: KeyValueMachine;
+  readonly machine: SessionMachine;
+}
+
+export interface NodeParts {
+  readonly options: RaftOptions;
+  /** The content of `storage` when it was opened. */
+  readonly stored: StoredState;
+  readonly storage: Storage;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** How many messages a paused node keeps. Further messages are dropped, as by a full socket buffer. */
+  readonly maxPausedMessages: number;
+  /** Sends a message to another member. The message may be lost, delayed or duplicated. */
+  readonly send: (message: Message) => void;
+  /** The round trip that this node's own writes take, up to twice. Absent: the network is fast. */
+  readonly roundTripMs?: () => number;
+  /** Adds the quorum registers (`withRegisters`). Absent: this node has no registers. */
+  readonly registers?: RegisterPart;
+  /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
+  readonly rules?: (raft: () => Raft) => Partial<Rules>;
+  readonly lockRules?: LockRules;
+  /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
+  readonly state?: NodeState;
+  /** `state` has also applied the committed entries up to `appliedIndex`, which may have upgraded its cluster version. */
+  readonly ahead?: { readonly appliedIndex: number; readonly snapshotVersion: number };
+  /** Called once the core exists, before anything runs. */
+  readonly observe?: (raft: Raft) => NodeHooks;
+}
+
+/**
+ * Observes a node. The lab records traces with these hooks, and the simulator checks invariants. An app's node has no
+ * hooks.
+ */
+export interface NodeHooks {
+  /** Returns a wrapper that observes the storage. */
+  storage?(storage: Storage): Storage;
+  /** Returns a wrapper that observes the state machine. */
+  machine?(machine: StateMachine): StateMachine;
+  /** The core has taken a step. Its effects have not been carried out yet. */
+  readonly onStep?: (inputs: readonly Input[], effects: readonly Effect[]) => void;
+  /** The core of the registers has taken a step. Its effects have not been carried out yet. */
+  readonly onRegisterStep?: RegisterSurroundings['onStep'];
+  onEvent?(event: DriverEvent): void;
+  onTurn?(): void;
+  onStop?(reason: string): void;
+}
+
+/** The parts of the node that its registers use. */
+export interface RegisterSurroundings {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly driver: Driver;
+  readonly machine: SessionMachine;
+  readonly tickMs: number;
+  readonly maxPausedMessages: number;
+  readonly send: (message: Message) => void;
+  readonly onStep: ConstructorParameters<typeof RegisterRouter>[2]['onStep'];
+  readonly onEvent: (event: DriverEvent) => void;
+}
+
+export type RegisterPart = (node: RegisterSurroundings) => RegisterRouter;
+
+/** A complete node. Tabs, apps and the simulator all use this implementation. */
+export interface Replica extends OwnCalls {
+  readonly raft: Raft;
+  readonly driver: Driver;
+  readonly values: KeyValueMachine;
+  readonly machine: SessionMachine;
+  readonly registers: RegisterRouter | null;
+  /** Runs this node's own commands, each at most once and in the order of the calls. */
+  readonly session: NodeSession;
+  /** Runs the commands of clients that number their own commands. */
+  readonly clients: ClientSessions;
+  receive(message: Message): void;
+}
+
+export function createState(createMachine?: CreateMachine): NodeState {
+  const values = new KeyValueMachine();
+  return { values, machine: createMachine?.(values) ?? new SessionMachine(values) };
+}
+
+export function createReplica(parts: NodeParts): Replica {
+  const { clock, random, maxPausedMessages, storage } = parts;
+  const { chunkBytes, ...others } = parts.options;
+  const options =
+    storage.staging === undefined || chunkBytes === undefined ? others : { ...others, chunkBytes };
+  const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
+  const { values, machine } = parts.state ?? createState();
+  const { appliedIndex, snapshotVersion } = parts.ahead ?? {
+    appliedIndex: 0,
+    snapshotVersion: machine.clusterVersion,
+  };
+  const raft: Raft = createRaft(options, { ...parts.stored, snapshotVersion }, rules);
+  const hooks = parts.observe?.(raft) ?? {};
+  const onEvent = (event: DriverEvent): void => {
+    hooks.onEvent?.(event);
+    if (event.kind === 'leader' && event.leader !== null) session.prepare(SESSION_TIMEOUT_MS);
+  };
+  const driver = new Driver(
+    raft,
+    {
+      tickMs: options.tickMs,
+      firstRequest: nextInteger(random, 1, 2 ** 40),
+      maxPausedMessages,
+      appliedIndex,
+    },
+    {
+      clock,
+      storage: hooks.storage?.(storage) ?? storage,
+      machine: hooks.machine?.(machine) ?? machine,
+      send: parts.send,
+      onEvent,
+      onStep: (inputs, effects) => hooks.onStep?.(inputs, effects),
+      onTurn: () => {
+        registers?.onLog();
+        expiry.onTurn();
+        onTurn();
+        hooks.onTurn?.();
+      },
+      onStop: (reason) => {
+        registers?.stop(reason);
+        own.applied.respondToAll();
+        hooks.onStop?.(reason);
+      },
+    },
+  );
+  const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
+  const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
+  const request: Request = (operation, timeoutMs, onResult, onLost) =>
+    driver.request(proposalOf(operation, machine.clusterVersion), timeoutMs, onResult, onLost);
+  // An observer has compressed its commands by itself.
+  const proxy = new ObserverProxy(
+    raft,
+    (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
+    (message) => driver.send(message),
+  );
+  const session = new NodeSession({
+    clock,
+    request,
+    maxPending: options.maxPendingRequests,
+    clusterVersion: () => machine.clusterVersion,
+    takesBatches: () => takesBatches(raft),
+    storedValue: (key) => values.get(key),
+  });
+  const expiry = new Expiry(clock, raft, machine, request);
+  const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
+  const { onTurn, ...own } = createOwnCalls({ ...ownDeps, roundTripMs: parts.roundTripMs ?? (() => 0) });
+  return {
+    ...own,
+    raft,
+    driver,
+    values,
+    machine,
+    registers,
+    session,
+    clients: new ClientSessions(clock, request),
+    receive: (message) => {
+      if (isRegisterMessage(message)) registers?.receive(message);
+      else if (isRaftMessage(message) && !proxy.receive(message)) driver.receive(message);
+    },
+  };
+}

@@ -1,0 +1,46 @@
+import { systemClock } from '../../base/clock.ts';
+import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../../storage/common/reserve.ts';
+import { Space, type QuotaState, type SpaceDeps } from './space.ts';
+
+/**
+ * A tab reports a full disk to all tabs of its browser on this channel. The channel's name and message must never
+ * change.
+ */
+const CHANNEL = 'tabraft-space';
+const FULL = 'full';
+
+/** This browser's space for this site, which all its tabs share. */
+export class SharedSpace {
+  readonly #channel = new BroadcastChannel(CHANNEL);
+  readonly #space: Space;
+
+  constructor(deps: Pick<SpaceDeps, 'stateBytes' | 'reclaim' | 'onQuota'>) {
+    this.#space = new Space({
+      ...deps,
+      clock: systemClock,
+      reserve: { isSpent: isReserveSpent, bytes: reserveBytes, fill: fillReserve, release: releaseReserve },
+      estimate: () => navigator.storage.estimate(),
+      tellOthers: () => this.#channel.postMessage(FULL),
+    });
+    this.#channel.onmessage = ({ data }: MessageEvent<unknown>) => {
+      if (data === FULL) this.#space.onShort();
+    };
+  }
+
+  get quota(): QuotaState {
+    return this.#space.quota;
+  }
+
+  onState(): void {
+    this.#space.onState();
+  }
+
+  async freeSpace(): Promise<void> {
+    await this.#space.onFull();
+  }
+
+  close(): void {
+    this.#space.close();
+    this.#channel.close();
+  }
+}

@@ -1,0 +1,164 @@
+import type { Clock } from '../../base/clock.ts';
+
+/**
+ * How much of this site's quota is left. `low`: more than four fifths are used. `short`: the browser accepts hardly any
+ * more data, so the node rejects writes that need space.
+ */
+export type QuotaState = 'ample' | 'low' | 'short';
+
+/** The site's reserve of space (`storage/reserve.ts`). */
+export interface Reserve {
+  /** Whether the reserve was released, and has not been refilled since. */
+  isSpent(): Promise<boolean>;
+  /** The size of the reserve. 0: there is none. */
+  bytes(): Promise<number>;
+  /** False: there is no space for the reserve. */
+  fill(bytes: number): Promise<boolean>;
+  release(): Promise<void>;
+}
+
+export interface SpaceDeps {
+  readonly clock: Pick<Clock, 'after'>;
+  readonly reserve: Reserve;
+  /** The browser's estimate. It may be wrong. */
+  estimate(): Promise<StorageEstimate>;
+  /** See `Storage.reclaim`. */
+  reclaim(): Promise<void>;
+  /** The size of the node's state. */
+  stateBytes(): number;
+  /** Tells the other tabs of this browser that there is no space left. */
+  tellOthers(): void;
+  /** Called after each check while the quota is short, and whenever its state has changed. */
+  onQuota(quota: QuotaState): void;
+}
+
+/** A short run needs no reserve, and most short runs are tests. */
+const FIRST_CHECK_MS = 10_000;
+const PERIOD_MS = 30_000;
+const SHORT_PERIOD_MS = 10_000;
+/** After deletions, one check starts a snapshot, and the next ones find its effect. */
+const QUICK_CHECKS = 5;
+const QUICK_PERIOD_MS = 1500;
+const LOW_SHARE = 0.8;
+const MIN_RESERVE_BYTES = 4 * 1024 * 1024;
+const MAX_RESERVE_BYTES = 64 * 1024 * 1024;
+/**
+ * The fractions of `MIN_RESERVE_BYTES` that are tried, as divisors. Some browsers give a site a tiny quota, and a small
+ * reserve helps there.
+ */
+const DIVISORS = [1, 8, 64];
+/** The reserve is checked early once the state has grown by an eighth and this much. */
+const GROWTH_BYTES = 256 * 1024;
+
+/**
+ * Keeps a reserve of at least half of the state's size, so a snapshot fits once half of the data is deleted. Releases
+ * the reserve when a write finds no space, or when it cannot keep up with the state.
+ */
+export class Space {
+  quota: QuotaState = 'ample';
+  /** Cancels the next check. Null: a check is running. */
+  #cancel: (() => void) | null = null;
+  /** Only `MIN_RESERVE_BYTES` divided by this fitted. */
+  #divisor = 1;
+  /** The size of the state at the last check. */
+  #stateBytes = 0;
+  #quickChecks = 0;
+  #isClosed = false;
+
+  constructor(private readonly deps: SpaceDeps) {
+    this.#checkIn(FIRST_CHECK_MS);
+    void deps.reserve.isSpent().then(
+      (isSpent) => {
+        if (!isSpent) return;
+        this.onShort();
+        // The device may have had space again for days, and all tabs reject writes until the next check.
+        this.#checkIn(QUICK_PERIOD_MS);
+      },
+      () => undefined, // the first check finds out
+    );
+  }
+
+  /** The state may have changed. An app can fill the disk, or free it, long before the next regular check. */
+  onState(): void {
+    if (this.#cancel === null) return;
+    const bytes = this.deps.stateBytes();
+    if (this.quota !== 'short') {
+      if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#check();
+    } else if (bytes < 0.875 * this.#stateBytes) {
+      this.#stateBytes = bytes;
+      this.#quickChecks = QUICK_CHECKS;
+      this.#checkIn(QUICK_PERIOD_MS);
+    } else this.#stateBytes = Math.max(this.#stateBytes, bytes);
+  }
+
+  /** Call this when a write has found no space. It resolves once the reserve's space is free. */
+  async onFull(): Promise<void> {
+    this.deps.tellOthers();
+    await this.deps.reserve.release().catch(() => undefined); // the retried write shows whether it helped
+    this.onShort();
+  }
+
+  /** Call this when any tab of this browser has found no space. */
+  onShort(): void {
+    if (this.#isClosed) return;
+    this.#set('short');
+    this.#checkIn(SHORT_PERIOD_MS);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancel?.();
+    this.#cancel = null;
+  }
+
+  #checkIn(ms: number): void {
+    this.#cancel?.();
+    if (!this.#isClosed) this.#cancel = this.deps.clock.after(ms, () => void this.#check());
+  }
+
+  async #check(): Promise<void> {
+    this.#cancel?.();
+    this.#cancel = null;
+    this.#stateBytes = this.deps.stateBytes();
+    const quota = await this.#measure().catch(() => this.quota); // the next check asks the browser again
+    if (!this.#isChecking) return;
+    if (quota === 'short' && this.quota !== 'short') return this.onFull();
+    this.#set(quota);
+    this.#quickChecks -= 1;
+    this.#checkIn(quota !== 'short' ? PERIOD_MS : this.#quickChecks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS);
+  }
+
+  /** False: the result of a running check is outdated, because a write has found no space meanwhile. */
+  get #isChecking(): boolean {
+    return this.#cancel === null && !this.#isClosed;
+  }
+
+  async #measure(): Promise<QuotaState> {
+    if (this.quota === 'short') await this.deps.reclaim();
+    if (!(await this.#hasReserve(await this.deps.reserve.bytes()))) return 'short';
+    const { usage = 0, quota = Number.POSITIVE_INFINITY } = await this.deps.estimate();
+    return this.#divisor > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
+  }
+
+  /** Fills the reserve if there is none, or if the state has outgrown it. A released reserve must fit again in full. */
+  async #hasReserve(held: number): Promise<boolean> {
+    const sizeWith = (divisor: number): number =>
+      Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES / divisor + this.#stateBytes);
+    const fits = async (divisor: number): Promise<boolean> =>
+      2 * held >= sizeWith(divisor) || this.deps.reserve.fill(sizeWith(divisor));
+    if (2 * held >= sizeWith(this.#divisor)) return true;
+    if (this.quota === 'short' && !(await fits(this.#divisor))) return false;
+    for (const divisor of DIVISORS) {
+      if (!(await fits(divisor))) continue;
+      this.#divisor = divisor;
+      return true;
+    }
+    return false;
+  }
+
+  #set(quota: QuotaState): void {
+    const isNews = quota !== this.quota;
+    this.quota = quota;
+    if (isNews || quota === 'short') this.deps.onQuota(quota);
+  }
+}

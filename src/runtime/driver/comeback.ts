@@ -1,0 +1,43 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import type { Message } from '../../core/message.ts';
+import { electorates, isQuorum } from '../../core/raft/configuration.ts';
+import { configurationInForce, type Raft } from '../../core/raft/state.ts';
+import type { Driver } from './driver.ts';
+
+interface SteppedDown {
+  readonly term: number;
+  /** The members that have responded in that term since the leader stepped down, and this one. */
+  readonly responders: Set<MemberId>;
+}
+
+/**
+ * Lets a leader return that has stepped down only because its responses were late (docs/decisions/0055). Responses of a
+ * majority in its own term say as much as a pre-vote, so it campaigns at once. The others have not timed out yet, or
+ * have only just begun to ask, so the votes do not split.
+ */
+export class Comeback {
+  #steppedDown: SteppedDown | null = null;
+
+  constructor(
+    private readonly raft: Raft,
+    private readonly driver: Pick<Driver, 'campaign'>,
+  ) {}
+
+  onQuorumLost(term: number): void {
+    this.#steppedDown = { term, responders: new Set([this.raft.id]) };
+  }
+
+  onMessage(message: Message): void {
+    const { raft, driver } = this;
+    if (this.#steppedDown?.term !== raft.term) this.#steppedDown = null;
+    if (this.#steppedDown === null) return;
+    const { term, responders } = this.#steppedDown;
+    const isResponse = message.type === 'heartbeatResponse' || message.type === 'appendResponse';
+    if (!isResponse || message.term !== term) return;
+    responders.add(message.from);
+    const { configuration } = configurationInForce(raft);
+    if (!isQuorum(electorates(configuration), (id) => responders.has(id))) return;
+    this.#steppedDown = null;
+    driver.campaign();
+  }
+}

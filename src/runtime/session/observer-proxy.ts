@@ -1,0 +1,81 @@
+import type { MemberId, RequestId } from '../../core/common/ids.ts';
+import type {
+  ForwardRequest,
+  OperationResult,
+  RaftMessage,
+  ReadIndexRequest,
+} from '../../core/raft/message.ts';
+import { isFirstCopy, rejected, whyUnreadable } from '../../core/raft/requests.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { Request } from './session.ts';
+
+/** How long this node tries. The observer repeats a request that gets no response. */
+const RELAY_TIMEOUT_MS = 3000;
+
+/**
+ * Runs the requests of observers like those of this node's own clients, and returns the responses
+ * (docs/decisions/0041). This node confirms nothing itself: its parent or its leader does.
+ */
+export class ObserverProxy {
+  /** The newest attempt of each operation in progress, by observer and request. */
+  readonly #attempts = new Map<string, number>();
+  /** Changes of the configuration and transfers that have come. A copy of one must not be done again. */
+  readonly #once = new Set<string>();
+
+  constructor(
+    private readonly raft: Raft,
+    private readonly request: Request,
+    private readonly send: (message: RaftMessage) => void,
+  ) {}
+
+  /** False: the message is not for the relay. */
+  receive(message: RaftMessage): boolean {
+    if (!this.raft.observers.children.has(message.from)) return false;
+    if (message.type === 'forwardRequest') this.#passOn(message);
+    else if (message.type === 'readIndexRequest') this.#ask(message);
+    else return false;
+    return true;
+  }
+
+  #passOn({ from, request, attempt, operation }: ForwardRequest): void {
+    const name = `${from} ${request}`;
+    const isInFlight = this.#attempts.has(name);
+    this.#attempts.set(name, Math.max(attempt, this.#attempts.get(name) ?? 0));
+    // This node repeats a lost command by itself.
+    if (isInFlight) return;
+    if (operation.kind !== 'command' && !isFirstCopy(this.#once, `${name} ${attempt}`)) {
+      this.#attempts.delete(name);
+      return;
+    }
+    const unreadable = whyUnreadable(this.raft, operation);
+    const respond = (result: OperationResult): void => this.#respond(from, request, result);
+    if (unreadable === null) this.request(operation, RELAY_TIMEOUT_MS, respond);
+    else respond(rejected(unreadable, this.raft.versions.batchReaders.has(from)));
+  }
+
+  #respond(to: MemberId, request: RequestId, result: OperationResult): void {
+    const name = `${to} ${request}`;
+    const attempt = this.#attempts.get(name) ?? 0;
+    this.#attempts.delete(name);
+    if (hasNoResponse(result)) return;
+    const envelope = { from: this.raft.id, to, term: this.raft.term };
+    this.send({ type: 'forwardResponse', ...envelope, request, attempt, result });
+  }
+
+  #ask({ from: to, batch }: ReadIndexRequest): void {
+    this.request({ kind: 'read' }, RELAY_TIMEOUT_MS, (result) => {
+      if (hasNoResponse(result)) return;
+      const readIndex = result.outcome === 'ok' ? result.index : null;
+      const envelope = { from: this.raft.id, to, term: this.raft.term };
+      this.send({ type: 'readIndexResponse', ...envelope, batch, readIndex });
+    });
+  }
+}
+
+/**
+ * Whether the observer hears nothing, as if the message had been lost. It decides by itself for how long it tries, and
+ * finds another parent if this node no longer runs, or was removed.
+ */
+function hasNoResponse(result: OperationResult): boolean {
+  return result.outcome !== 'ok' && ['timed-out', 'not-running', 'not-a-member'].includes(result.code);
+}

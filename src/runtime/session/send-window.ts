@@ -1,0 +1,51 @@
+import { MAX_REPLIES } from '../../core/session/machine.ts';
+import type { Batch } from './command-queue.ts';
+
+/** How many commands are sent right after a gap. Each success adds one, so the window doubles every round trip. */
+const SIZE_AFTER_GAP = 8;
+/** Limits on the copies of one batch in flight. A large batch is more likely to be slow than lost. */
+export const MAX_COPIES = 8;
+const MAX_COPIED_BYTES = 16 * 1024;
+/** What is in flight when a disk gets full must fit into half of its smallest regular reserve (`node/space.ts`). */
+const MAX_SENT_BYTES = 2 * 1024 * 1024;
+
+/**
+ * Limits how far a node sends ahead of what the cluster has applied. Every command behind a gap wastes a log entry.
+ * Without a limit, a link that loses or reorders messages would make that waste quadratic.
+ */
+export class SendWindow {
+  /** Counts the gaps. All commands behind one gap report it, and only the first report counts. */
+  round = 0;
+  #size = Number.POSITIVE_INFINITY;
+  #lastApplied = 0;
+
+  onApplied({ lastSequence, commands }: Batch): void {
+    this.#lastApplied = Math.max(this.#lastApplied, lastSequence);
+    this.#size += commands.length;
+  }
+
+  onGap(lastApplied = 0): void {
+    this.#lastApplied = Math.max(this.#lastApplied, lastApplied);
+    this.#size = SIZE_AFTER_GAP;
+    this.round += 1;
+  }
+
+  /** No command is pending. */
+  onIdle(): void {
+    this.#size = Number.POSITIVE_INFINITY;
+  }
+
+  /** A request in flight will bring the batch's reply: the batch has taken effect, or no gap was seen since it was sent. */
+  awaitsReply({ lastSequence, inFlight, round }: Batch): boolean {
+    return inFlight > 0 && (lastSequence <= this.#lastApplied || round === this.round);
+  }
+
+  admits(batch: Batch, lowestPending: number, sentBytes: number): boolean {
+    const { lastSequence, previous, attempts, inFlight, bytes } = batch;
+    if (attempts === 0 && sentBytes >= MAX_SENT_BYTES) return false;
+    if (inFlight >= MAX_COPIES || inFlight * bytes > MAX_COPIED_BYTES) return false;
+    // The state machine would drop a reply that this node still needs.
+    if (lastSequence - lowestPending > MAX_REPLIES) return false;
+    return previous === null || previous.lastSequence < this.#lastApplied + this.#size;
+  }
+}

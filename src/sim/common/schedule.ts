@@ -1,0 +1,396 @@
+import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
+import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
+import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
+
+/** The kinds of faults in all runs. */
+export const FAULT_KINDS = [
+  'isolate',
+  'busy-leader',
+  'split',
+  'bridge',
+  'ring',
+  'one-way',
+  'loss',
+  'delay',
+  'duplicate',
+  'reorder',
+  'hold',
+  'proxy',
+  'crash',
+  'flicker',
+  'pause',
+  'doze',
+  'late-question',
+  'disk-slow',
+  'disk-error',
+  'wipe',
+  'remove',
+  'replace',
+  'transfer',
+  'campaign',
+  'snapshot',
+] as const;
+/** The kinds of faults in runs with registers. `move-registers` moves them to members other than the voters. */
+export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
+/** The fault with which many runs end: a voter returns with a newer term than its leader has. */
+export const LAST_FAULT_KIND = 'late-return';
+/** The kinds of faults in runs of whole tabs. */
+export const TAB_FAULT_KINDS = [
+  'offline',
+  'link-reset',
+  'slow-ports',
+  'worker-crash',
+  'worker-hang',
+  'storage-closed',
+  'storage-cleared',
+  'storage-full',
+  'sleep',
+  'reload',
+  'reopen',
+  'restored',
+  'close-tab',
+  'close-for-good',
+  'close-while-joint',
+  'close-all',
+  'freeze',
+  'arrive',
+  'leave',
+  'bad-goodbyes',
+] as const;
+/** The faults that make whole tabs switch between direct links and circuits through the signaling server. */
+export const PATH_FAULT_KINDS = [
+  'direct-blocked',
+  'direct-broken',
+  'direct-lost',
+  'circuit-closed',
+  'server-down',
+  'direct-late',
+  'server-restart',
+  'sockets-cut',
+] as const;
+/** The faults that concern actions and the cluster's time, in runs of whole tabs. */
+export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
+/** The faults that only runs with guests have. */
+export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
+export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
+export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as const;
+export type FaultKind =
+  | (typeof GUEST_FAULT_KINDS)[number]
+  | (typeof APP_FAULT_KINDS)[number]
+  | (typeof PATH_FAULT_KINDS)[number]
+  | (typeof TAB_FAULT_KINDS)[number]
+  | (typeof FAULT_KINDS)[number]
+  | (typeof REGISTER_FAULT_KINDS)[number]
+  | typeof LAST_FAULT_KIND;
+
+/** One fault: its start, its duration and its target. The world maps the number `pick` to members. */
+export interface Fault {
+  readonly kind: FaultKind;
+  readonly atMs: number;
+  readonly forMs: number;
+  readonly pick: number;
+  readonly strength: number;
+}
+
+/**
+ * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
+ * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
+ * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
+ * `waits`: whole tabs, whose calls are timed on slow networks and after absences.
+ */
+export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days', 'guests', 'waits'] as const;
+export type Algorithm = (typeof ALGORITHMS)[number];
+
+export type TabAlgorithm = 'tabs' | 'days' | 'guests' | 'waits';
+
+export function isOfTabs(algorithm: Algorithm | null): algorithm is TabAlgorithm {
+  return algorithm === 'tabs' || algorithm === 'days' || algorithm === 'guests' || algorithm === 'waits';
+}
+
+/** The random parameters of one run, except its faults. */
+export interface Mix {
+  readonly algorithm: Exclude<Algorithm, TabAlgorithm>;
+  readonly nodes: number;
+  /** Learners at the start. Only a large cluster has any. Its learners are linked only to the voters. */
+  readonly learners: number;
+  readonly spares: number;
+  /**
+   * In some runs, the first members fill the cluster, and all other nodes are observers. Null: the default limits
+   * apply.
+   */
+  readonly limits: { readonly maxMembers: number; readonly maxChildren: number } | null;
+  readonly clients: number;
+  /** One more client makes several writes at a time at one node. */
+  readonly hasBursts: boolean;
+  readonly keys: number;
+  readonly thinkMs: number;
+  readonly networkMs: readonly [number, number];
+  readonly diskMs: readonly [number, number];
+  readonly snapshotEntries: number;
+  readonly retainedEntries: number;
+  readonly appendBytes: number;
+  readonly replaceVoterMs: number;
+  readonly removeLearnerMs: number;
+  readonly sessionMs: number;
+  readonly pendingRequests: number;
+  /** The size limit of the state. In some runs it is so low that the cluster rejects writes. */
+  readonly maxStateBytes: number;
+  /** The size of the chunks in which snapshots are taken and stored. Null: they are taken at once. */
+  readonly chunkBytes: number | null;
+  /** Messages cross the network as bytes, encoded by the production codec. */
+  readonly codec: boolean;
+  /** The nodes keep their logs in OPFS, as with `storage.kind: "opfs"`. */
+  readonly privateFiles: boolean;
+  /** The cluster versions that nodes support at first. Each node is later reloaded with the newest one. */
+  readonly levels: readonly number[];
+  /** From this cluster version on, the state has a field that older nodes do not know. */
+  readonly laterLevel?: number;
+  /** People act on this cluster and watch it. It has registers beside Raft, and sends fewer heartbeats. */
+  readonly isForPeople?: true;
+  /** No election timer runs out within a run. People or a script decide who campaigns. */
+  readonly isPlain?: true;
+}
+
+export const SAFETY_MS = 60_000;
+/** Faults of whole tabs start within this time. */
+export const TABS_BUSY_MS = 30_000;
+const CALM_MS = 3000;
+
+/** Faults that make elections contested: rival candidates, voters that crash as they vote, and old messages. */
+const ELECTION_STORM: readonly FaultKind[] = [
+  'campaign',
+  'campaign',
+  'campaign',
+  'flicker',
+  'flicker',
+  'reorder',
+  'duplicate',
+  'hold',
+  'loss',
+];
+
+/**
+ * Draws the kinds of faults of a seed, and how many there are. Most runs use only some kinds (swarm testing). One run
+ * in three is a storm of elections. Without it contested elections would be rare, because pre-vote prevents most of
+ * them.
+ */
+export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
+  const random = createRandom(seed ^ 0x5eed);
+  // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
+  if (algorithm === 'days' || algorithm === 'waits') return [];
+  if (algorithm === 'guests')
+    return [
+      ...drawFaults(seed, 'tabs').filter(({ kind }) => kind !== 'deploy'),
+      ...drawGuestFaults(seed),
+    ].sort((a, b) => a.atMs - b.atMs);
+  if (algorithm === 'tabs')
+    return [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
+  const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
+  if (algorithm === 'abd') {
+    for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
+      faults.push(drawFault(random, 'move-registers'));
+  }
+  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** A lease runs out only under a long fault that no other one cuts short. */
+function drawLastingFaults(random: Random): Fault[] {
+  return [0, 1].map((turn) => ({
+    kind: drawOne(random, ['offline', 'worker-hang', 'sleep'] as const) ?? 'sleep',
+    atMs: turn * 19_000 + nextInteger(random, 2000, 4000),
+    forMs: nextInteger(random, 9000, 16_000),
+    pick: nextInteger(random, 500, 1000),
+    strength: 1,
+  }));
+}
+
+/** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
+function drawTabFaults(seed: number, random: Random): Fault[] {
+  if (hasLastingFaults(seed)) return drawLastingFaults(random);
+  const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.25);
+  // In these runs, a browser has several tabs.
+  if (seed % 6 === 1 || seed % 6 === 3) kinds.push('close-for-good', 'close-for-good');
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 2, 12) }, () => ({
+    kind: drawOne(random, kinds) ?? 'reload',
+    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+    forMs: nextFraction(random) < 0.6 ? nextInteger(random, 1, 3000) : nextInteger(random, 5000, 18_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
+}
+
+/** Some runs also switch paths. These faults begin early, so that tabs can return to a direct path while they are busy. */
+function drawPathFaults(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0x9a75);
+  if (hasLastingFaults(seed) || isCalm(seed) || ![3, 4, 5, 6].includes(seed % 11)) return [];
+  // With all kinds in one run, few circuits would last until a direct link replaces them.
+  const own = PATH_FAULT_KINDS[Math.floor(seed / 11) % PATH_FAULT_KINDS.length] ?? 'direct-broken';
+  return Array.from({ length: nextInteger(random, 2, 5) }, (_, at) => ({
+    kind: at % 2 === 0 ? own : 'direct-broken',
+    atMs: nextInteger(random, 0, TABS_BUSY_MS / 2),
+    forMs: nextInteger(random, 500, 12_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
+}
+
+/** About half of the runs of whole tabs have actions. Their traffic would hide the bugs of a cluster that is often idle. */
+export function hasActions(seed: number): boolean {
+  return seed % 13 >= 7;
+}
+
+/** A run with actions and faults has each of these kinds with a chance of one half. */
+function drawAppFaults(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0xac75);
+  const kinds = APP_FAULT_KINDS.filter(() => hasActions(seed) && !isCalm(seed) && nextFraction(random) < 0.5);
+  return kinds.flatMap((kind) =>
+    Array.from({ length: nextInteger(random, 1, kind === 'deploy' ? 2 : 4) }, () => ({
+      kind,
+      atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+      forMs: kind === 'date-set' ? 0 : nextInteger(random, 500, 10_000),
+      pick: nextInteger(random, 0, 1000),
+      strength: nextFraction(random),
+    })),
+  );
+}
+
+function drawGuestFaults(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0x6e57);
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 6) }, () => ({
+    kind: drawOne(random, GUEST_FAULT_KINDS) ?? 'member-cut',
+    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+    forMs: nextInteger(random, 500, 10_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
+}
+
+function hasLastingFaults(seed: number): boolean {
+  return seed % 8 === 4;
+}
+
+function isCalm(seed: number): boolean {
+  return seed % 7 === 3;
+}
+
+function drawCommonFaults(seed: number, random: Random): Fault[] {
+  if (isStorm(seed)) {
+    return Array.from({ length: 100 }, () => {
+      const kind = drawOne(random, ELECTION_STORM) ?? 'campaign';
+      return drawFault(random, kind);
+    });
+  }
+  const density = nextInteger(random, 1, 3);
+  const kinds = FAULT_KINDS.filter(() => nextFraction(random) < 0.2 * density);
+  const faults: Fault[] = [];
+  const count = kinds.length === 0 ? 0 : nextInteger(random, 8, 14 * density);
+  for (let left = count; left > 0; left -= 1) {
+    const kind = drawOne(random, kinds);
+    if (kind !== undefined) faults.push(drawFault(random, kind));
+  }
+  return faults;
+}
+
+/** In half of the runs without a storm, the last fault lasts until the liveness phase begins. */
+function drawLateReturn(seed: number): Fault[] {
+  const random = createRandom(seed ^ 0x1a7e);
+  if (isStorm(seed) || nextFraction(random) < 0.5) return [];
+  const forMs = nextInteger(random, 2000, 8000);
+  const pick = nextInteger(random, 0, 0xffff);
+  return [{ kind: LAST_FAULT_KIND, atMs: SAFETY_MS - forMs, forMs, pick, strength: 0 }];
+}
+
+function isStorm(seed: number): boolean {
+  return seed % 3 === 0;
+}
+
+function drawFault(random: Random, kind: FaultKind): Fault {
+  const isShort = nextFraction(random) < 0.6;
+  return {
+    kind,
+    atMs: nextInteger(random, CALM_MS, SAFETY_MS),
+    forMs: isShort ? nextInteger(random, 100, 2500) : nextInteger(random, 2500, 12_000),
+    pick: nextInteger(random, 0, 0xffff),
+    strength: nextFraction(random),
+  };
+}
+
+/** In one run of twelve, the clients write more keys than the state may hold. */
+const FULL_STATE = { keys: 20, maxStateBytes: 300 };
+const AMPLE_STATE = { maxStateBytes: 1_000_000 };
+
+/**
+ * One run in five has bursts. Its snapshots hold a history of several KB. In messages of a hundred bytes, which the
+ * network reorders, their transfer would outlast the liveness phase.
+ */
+const BURSTS = { hasBursts: true, appendBytes: 2048 };
+
+/**
+ * In some runs, tabs of several releases meet. Half of the runs with locks begin with release 0.0.1, which has no locks.
+ * Links to seeds must replay. So a list keeps its length: a new cluster version replaces the last one.
+ */
+function versionsOf(seed: number, algorithm: Algorithm): Pick<Mix, 'levels' | 'laterLevel'> {
+  if (algorithm === 'coordination')
+    return { levels: seed % 16 < 8 ? [1, 2, 3, 4, CLUSTER_VERSION] : [CLUSTER_VERSION] };
+  // A quarter of the runs with bursts begin with a state machine that keeps no order.
+  if (algorithm === 'raft' && seed % 20 === 12) return { levels: [3, 4, CLUSTER_VERSION] };
+  if (seed % 16 !== 13) return { levels: [CLUSTER_VERSION] };
+  // This release meets the one before it, or an imaginary later one.
+  const laterLevel = seed % 32 === 13 ? CLUSTER_VERSION + 1 : CLUSTER_VERSION;
+  return { levels: [laterLevel - 1, laterLevel], laterLevel };
+}
+
+/** One run in 256 has as many members as a cluster can have. It takes as long as many others. */
+const LARGE = { nodes: 3, learners: MAX_MEMBERS - 3 };
+
+export function isLarge(seed: number, algorithm: Algorithm): boolean {
+  return algorithm === 'raft' && seed % 256 === 41;
+}
+
+/** One run in 16 has a tree of observers below its members. Each node supplies two of them at most. */
+export function hasObservers(seed: number, algorithm: Algorithm): boolean {
+  return algorithm === 'raft' && seed % 16 === 15;
+}
+
+function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
+  return { nodes: 3, spares: 8 + (seed % 5), limits: { maxMembers: 3 + (seed % 3), maxChildren: 2 } };
+}
+
+export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algorithm']): Mix {
+  const random = createRandom(seed ^ 0x3137);
+  const isSlow = nextFraction(random) < 0.2;
+  return {
+    algorithm,
+    nodes: nodes ?? (nextFraction(random) < 0.7 ? 3 : 5),
+    learners: 0,
+    spares: nextInteger(random, 0, 2),
+    limits: null,
+    clients: algorithm === 'coordination' ? nextInteger(random, 0, 1) : nextInteger(random, 2, 4),
+    keys: nextInteger(random, 1, 3),
+    thinkMs: algorithm === 'abd' ? nextInteger(random, 60, 300) : nextInteger(random, 150, 900),
+    networkMs: isSlow ? [5, 60] : [1, 6],
+    diskMs: nextFraction(random) < 0.2 ? [5, 80] : [1, 8],
+    snapshotEntries: nextInteger(random, 5, 60),
+    retainedEntries: nextInteger(random, 0, 10),
+    appendBytes: nextFraction(random) < (isStorm(seed) ? 0.7 : 0.3) ? nextInteger(random, 60, 400) : 65_536,
+    replaceVoterMs: nextInteger(random, 4000, 12_000),
+    codec: nextFraction(random) < 0.1,
+    // In some runs, sessions are so short that they expire while a client is cut off or slow.
+    sessionMs: nextFraction(random) < 0.4 ? nextInteger(random, 1000, 6000) : 120_000,
+    // In some runs, the limit is so low that nodes reject requests.
+    pendingRequests: nextFraction(random) < 0.3 ? 1 : 256,
+    privateFiles: nextFraction(random) < 0.25,
+    // In most runs, the leader keeps learners for an hour, as in the product. A run is shorter. An early removal would
+    // hide that the cluster lost touch with a member, because the member returns as a new one.
+    removeLearnerMs: nextFraction(random) < 0.2 ? nextInteger(random, 12_000, 36_000) : 3_600_000,
+    ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
+    hasBursts: false,
+    ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
+    ...versionsOf(seed, algorithm),
+    chunkBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
+    ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
+    ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),
+  };
+}

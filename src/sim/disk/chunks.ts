@@ -1,0 +1,117 @@
+import { concatenate } from '../../core/common/bytes.ts';
+import { crc32 } from '../../core/raft/checksum.ts';
+import type { Snapshot } from '../../core/raft/log-entry.ts';
+import { StoredChunks, type StoredChunk } from '../../storage/common/chunks.ts';
+import type { WriteBatch } from '../../storage/common/storage.ts';
+import { TraceHash } from '../../trace/events/hash.ts';
+
+/** The chunks of large snapshots on a simulated disk, as a browser's database holds them. */
+export class SimChunks {
+  readonly #stored = new Map<number, Uint8Array>();
+  /** The chunks that the stored snapshot names. */
+  #named: readonly StoredChunk[] = [];
+  /** What the running process knows of the chunks. */
+  #known: StoredChunks;
+
+  /** A mutant may change what the process knows. */
+  constructor(private readonly create: () => StoredChunks = () => new StoredChunks()) {
+    this.#known = create();
+  }
+
+  /** Another process opens the disk. `index` is that of the stored snapshot. */
+  open(index: number): void {
+    this.#known = this.create();
+    this.#known.load(
+      index,
+      this.#named,
+      [...this.#stored.keys()].sort((a, b) => a - b),
+    );
+  }
+
+  /** Stores the chunk, unless it is there already. Returns its checksum. */
+  stage(index: number, offset: number, chunk: Uint8Array): number {
+    const digest = digestOf(chunk);
+    const stored = this.#known.withDigest(digest) ?? this.#put(chunk, digest);
+    this.#known.add(index, offset, stored);
+    return stored.checksum;
+  }
+
+  isDiscarded(index: number, offset: number): boolean {
+    return !this.#known.mayStage(index, offset);
+  }
+
+  /** As `SpaceSources.discard`. */
+  discard(isChosen: (index: number) => boolean): void {
+    for (const id of this.#known.discard(isChosen)) this.#stored.delete(id);
+  }
+
+  get bytes(): number {
+    return [...this.#stored.values()].reduce((sum, { length }) => sum + length, 0);
+  }
+
+  /** The stored snapshot is in chunks. */
+  get areNamed(): boolean {
+    return this.#named.length > 0;
+  }
+
+  /** Up to `length` bytes from `offset` on of a snapshot that is stored or being staged. Null: there is none. */
+  read(index: number, offset: number, length: number): Uint8Array | null {
+    const ranges = this.#known.find(index, offset, length);
+    return ranges && concatenate(ranges.map(({ chunk, from, to }) => this.#chunk(chunk).subarray(from, to)));
+  }
+
+  /** The process dies while it stores a chunk, which may have become durable. */
+  leave(chunk: Uint8Array): void {
+    if (this.#known.withDigest(digestOf(chunk)) === null) this.#stored.set(this.#known.newId(), chunk);
+  }
+
+  #put(chunk: Uint8Array, digest: string): StoredChunk {
+    const id = this.#known.newId();
+    this.#stored.set(id, chunk);
+    return { id, bytes: chunk.length, digest, checksum: crc32(chunk) };
+  }
+
+  /** The batch with the whole snapshot. */
+  whole(batch: WriteBatch): WriteBatch {
+    if (batch.snapshot?.data !== null) return batch;
+    const { metadata } = batch.snapshot;
+    const chunks = this.#known.staged(metadata.index, metadata.bytes).map((chunk) => this.#chunk(chunk));
+    return { ...batch, snapshot: { metadata, data: concatenate(chunks) } };
+  }
+
+  /** Carries out the part of a write that concerns chunks. Returns the batch with the whole snapshot. */
+  apply(batch: WriteBatch): WriteBatch {
+    const { snapshot, inTransfer } = batch;
+    if (snapshot === null) return batch;
+    const { metadata, data } = snapshot;
+    const named = data === null ? this.#known.staged(metadata.index, metadata.bytes) : [];
+    for (const id of this.#known.obsolete(metadata.index, named, inTransfer)) this.#stored.delete(id);
+    this.#named = named;
+    this.#known.replaced(metadata.index, named, inTransfer);
+    return data === null ? { ...batch, snapshot: { metadata, data: this.#read() } } : batch;
+  }
+
+  /** Throws if the chunks of the stored snapshot have changed. */
+  check(snapshot: Snapshot | null): void {
+    if (this.#named.length === 0 || snapshot === null) return;
+    if (crc32(this.#read()) !== snapshot.metadata.checksum)
+      throw new Error(`the snapshot at ${snapshot.metadata.index} has pieces of another one`);
+  }
+
+  #read(): Uint8Array {
+    const chunks = this.#named.map((chunk) => this.#chunk(chunk));
+    return concatenate(chunks);
+  }
+
+  #chunk({ id }: StoredChunk): Uint8Array {
+    const chunk = this.#stored.get(id);
+    if (chunk === undefined) throw new Error(`piece ${id} of a snapshot is missing`);
+    return chunk;
+  }
+}
+
+export function digestOf(chunk: Uint8Array): string {
+  const hash = new TraceHash();
+  hash.bytes(chunk);
+  return hash.digest();
+}

@@ -1,0 +1,145 @@
+import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
+import { createRandom, nextInteger, type Random } from '../../core/common/random.ts';
+import type { StoredImage } from '../../storage/memory.ts';
+import { StorageError, type WriteBatch } from '../../storage/common/storage.ts';
+import { FileReader } from '../../storage/wal/file.ts';
+import { readHead } from '../../storage/wal/format.ts';
+import { Log, type LogFiles } from '../../storage/wal/log.ts';
+import { isDeepEqual } from './deep-equal.ts';
+import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
+import { digestOf } from './chunks.ts';
+
+/** Index and offset of a chunk, and its bytes. */
+export type StagedChunk = readonly [number, number, Uint8Array];
+
+const IDENTITY = { clusterId: 'simulated', memberId: 'simulated' };
+/** A write that rewrites the log makes about this many calls. */
+const MAX_CALLS = 14;
+/** A byte of the head that its checksum covers. */
+const DAMAGED_BYTE = 10;
+
+export interface SimLogOptions {
+  readonly seed: number;
+  /** A mutant may change what the files do. */
+  readonly files: (files: LogFiles) => LogFiles;
+}
+
+/**
+ * The OPFS log of one member. A crash loses or tears unflushed data. `image` holds the acknowledged writes, and the log
+ * must hold the same.
+ */
+export class SimLog {
+  readonly #random: Random;
+  readonly #maxDeadBytes: number;
+  #countdown = new Countdown();
+  #files: readonly [FakeFile, FakeFile] = fakeFiles([], this.#countdown);
+  #log: Log;
+
+  constructor(
+    private readonly image: StoredImage,
+    private readonly options: SimLogOptions,
+  ) {
+    this.#random = createRandom(options.seed);
+    this.#maxDeadBytes = nextInteger(this.#random, 200, 4000);
+    this.#log = this.#open(this.#files, false);
+  }
+
+  stage(...chunk: StagedChunk): void {
+    const [index, offset, bytes] = chunk;
+    this.#log.stage(index, offset, bytes, digestOf(bytes));
+  }
+
+  read(...range: Parameters<Log['read']>): ReturnType<Log['read']> {
+    return this.#log.read(...range);
+  }
+
+  /** Throws if the log rejects the batch. */
+  append(batch: WriteBatch): void {
+    this.#log.append(batch);
+  }
+
+  /**
+   * Crashes the process while it writes `batch`, a chunk or nothing. `whole` is the batch with the data of its
+   * snapshot. Returns whether the batch has become durable. Throws if the log has lost anything else.
+   */
+  crash(batch: WriteBatch | null, whole: WriteBatch | null, chunk: StagedChunk | null): boolean {
+    if (batch !== null) this.#interrupt(() => this.#log.append(batch));
+    else if (chunk !== null) this.#interrupt(() => this.stage(...chunk));
+    const hasPower = nextInteger(this.#random, 0, 1) === 1;
+    const found = this.#files.map((file) => (hasPower ? file.bytes : file.crashed(this.#random)));
+    this.#countdown = new Countdown();
+    this.#files = fakeFiles(found, this.#countdown);
+    this.#log = this.#open(this.#files, true);
+    const isUnchanged = holds(this.#log, this.image);
+    if (!isUnchanged && whole !== null) this.image.apply(whole);
+    if (!isUnchanged && !holds(this.#log, this.image)) throw new Error('the log lost what was acknowledged');
+    this.#checkDamaged(found);
+    return !isUnchanged;
+  }
+
+  #interrupt(write: () => void): void {
+    this.#countdown.allowed = this.#countdown.made + nextInteger(this.#random, 0, MAX_CALLS);
+    try {
+      write();
+    } catch (error) {
+      if (!(error instanceof Crash)) throw error;
+    }
+  }
+
+  /** If the newest head is corrupt, opening the log must fail. An older log must not take its place. */
+  #checkDamaged(files: readonly Uint8Array[]): void {
+    const generations = fakeFiles(files).map((file) => {
+      const found = readHead(new FileReader(file));
+      return typeof found === 'object' ? found.head.generation : 0;
+    });
+    const newest = generations.indexOf(Math.max(...generations));
+    const damaged = files.map((bytes, at) =>
+      bytes.map((byte, position) => (at === newest && position === DAMAGED_BYTE ? byte ^ 1 : byte)),
+    );
+    let opened: Log;
+    try {
+      opened = this.#open(fakeFiles(damaged), true);
+    } catch (error) {
+      if (error instanceof StorageError && error.kind === 'corrupt') return;
+      throw error;
+    }
+    if (!holds(opened, this.image)) throw new Error('an older log took the place of a damaged one');
+  }
+
+  #open(files: LogFiles, mustExist: boolean): Log {
+    // The limits are so low that a rewrite of the log takes several calls.
+    const options = { identity: IDENTITY, mustExist, maxDeadBytes: this.#maxDeadBytes, copiedBytes: 1 };
+    return Log.open(this.options.files(files), options);
+  }
+
+  load(): ReturnType<Log['load']> {
+    return this.#log.load();
+  }
+
+  loadRegisters(): ReturnType<Log['loadRegisters']> {
+    return this.#log.loadRegisters();
+  }
+}
+
+function wholeOf({ metadata, data }: HeldSnapshot, log: Log): HeldSnapshot {
+  return { metadata, data: data ?? log.read(metadata.index, 0, metadata.bytes) };
+}
+
+/** Whether the log holds what the image does. It may still have entries that it was allowed to remove. */
+function holds(
+  log: Log,
+  { hardState, snapshot, entries, lastIndex, replica, registers }: StoredImage,
+): boolean {
+  const stored = log.load();
+  const found = stored.snapshot && wholeOf(stored.snapshot, log);
+  const { state, registers: storedRegisters } = log.loadRegisters();
+  const storedLast = stored.entries.at(-1)?.index ?? stored.snapshot?.metadata.index ?? 0;
+  return (
+    storedLast === lastIndex &&
+    isDeepEqual(stored.hardState, hardState) &&
+    isDeepEqual(found, snapshot) &&
+    isDeepEqual(stored.entries.slice(stored.entries.length - entries.length), entries) &&
+    isDeepEqual(state, replica) &&
+    isDeepEqual(new Map(storedRegisters.map((register) => [register.key, register])), registers)
+  );
+}

@@ -1,0 +1,32 @@
+import type { Violation } from './invariants.ts';
+import type { Mutant } from '../mutants/catalog.ts';
+import type { Algorithm, Fault } from '../common/schedule.ts';
+import type { SimTraces } from '../common/traces.ts';
+
+export interface RunOptions {
+  readonly seed: number;
+  /** Voters at the start. Null: the seed chooses. */
+  readonly nodes: number | null;
+  readonly algorithm: Algorithm;
+  readonly mutant: Mutant | null;
+  /** Replaces the faults of the seed. Used for shrinking. */
+  readonly faults?: readonly Fault[];
+  readonly narrate?: (line: string) => void;
+  readonly traces?: SimTraces;
+}
+
+export interface RunResult {
+  readonly seed: number;
+  readonly violation: Violation | null;
+  readonly hash: string;
+  readonly steps: number;
+  readonly virtualMs: number;
+  readonly operations: number;
+  readonly acknowledged: number;
+  readonly elections: number;
+  readonly committed: number;
+  /** The cluster lost its quorum permanently, so liveness was not checked. */
+  readonly isLost: boolean;
+  readonly faults: ReadonlyMap<string, number>;
+  readonly coverage: ReadonlyMap<string, number>;
+}

@@ -1,0 +1,157 @@
+import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/extend.ts';
+import { SiteStorage } from './site-storage.ts';
+import type { Device, Thread } from './thread.ts';
+import type { Span, VirtualTime } from './virtual-time.ts';
+import type { SimBroadcast } from './broadcast.ts';
+import { WebLocks } from './web-locks.ts';
+
+export function hintStorage(items: Map<string, string>): HintStorage {
+  return {
+    getItem: (key) => items.get(key) ?? null,
+    setItem: (key, value) => void items.set(key, value),
+    removeItem: (key) => void items.delete(key),
+  };
+}
+
+interface WindowListener {
+  readonly page: Thread;
+  readonly event: 'online' | 'pagehide';
+  readonly listener: () => void;
+}
+
+/** One browser on a device of its own. */
+export class SimBrowser implements Device {
+  readonly storage: SiteStorage;
+  readonly locks = new WebLocks();
+  readonly localStorage = new Map<string, string>();
+  /** The open `BroadcastChannel`s, by their names. */
+  readonly broadcasts = new Map<string, Set<SimBroadcast>>();
+  /** The browsers to which this one gets no connection, not even a circuit, although the signaling server lists them. */
+  readonly blocked = new Set<SimBrowser>();
+  /** Each message between this browser and another one takes this much longer. */
+  extraDelayMs = 0;
+  /** Messages between this browser and another one are kept until this virtual time, and then all arrive. */
+  stalledUntil = 0;
+  /** ICE takes this much longer to find a path for this browser. */
+  iceDelayMs = 0;
+  /** The device's date at virtual time zero. Changing it sets the clock. */
+  epochMs: number;
+  /** Each page's listener for deletions of clusters. */
+  readonly deletionListeners = new Map<(clusterId: string) => void, Thread>();
+  /** The clusters that each app knows. The most recent one is first. */
+  readonly #catalogs = new Map<string | null, CatalogEntry[]>();
+  readonly #listeners = new Set<WindowListener>();
+  #isOffline = false;
+  #sleptMs = 0;
+  #sleep: { readonly since: number; readonly tasks: (() => void)[] } | null = null;
+
+  constructor(
+    private readonly time: VirtualTime,
+    diskMs: Span,
+  ) {
+    this.storage = new SiteStorage(time, diskMs);
+    this.epochMs = 1e12 + time.draw([0, 3_600_000]);
+  }
+
+  get awakeMs(): number {
+    return (this.#sleep?.since ?? this.time.now) - this.#sleptMs;
+  }
+
+  get dateMs(): number {
+    return this.epochMs + this.time.now;
+  }
+
+  get isAsleep(): boolean {
+    return this.#sleep !== null;
+  }
+
+  /** The browser reaches no other one, and no server. */
+  get isOffline(): boolean {
+    return this.#isOffline;
+  }
+
+  set isOffline(isOffline: boolean) {
+    const isBack = this.#isOffline && !isOffline;
+    this.#isOffline = isOffline;
+    for (const { page, event, listener } of this.#listeners)
+      if (isBack && event === 'online') page.after(0, listener);
+  }
+
+  listen(page: Thread, event: WindowListener['event'], listener: () => void): () => void {
+    const added = { page, event, listener };
+    const remove = (): void => void this.#listeners.delete(added);
+    this.#listeners.add(added);
+    page.onEnd(remove);
+    return remove;
+  }
+
+  /** Call it within the page's last task. */
+  hide(hidden: Thread): void {
+    for (const { page, event, listener } of this.#listeners)
+      if (page === hidden && event === 'pagehide') listener();
+  }
+
+  whenAwake(task: () => void): void {
+    if (this.#sleep === null) task();
+    else this.#sleep.tasks.push(task);
+  }
+
+  sleep(): void {
+    this.#sleep ??= { since: this.time.now, tasks: [] };
+  }
+
+  wake(): void {
+    if (this.#sleep === null) return;
+    this.#sleptMs += this.time.now - this.#sleep.since;
+    for (const task of this.#sleep.tasks) this.time.after(0, () => this.whenAwake(task));
+    this.#sleep = null;
+  }
+
+  clearSiteData(): void {
+    this.storage.clear();
+    this.localStorage.clear();
+    this.#catalogs.clear();
+  }
+
+  openCatalog(page: Thread, app: string | null): Catalog {
+    const known = (): CatalogEntry[] => this.#catalogs.get(app) ?? [];
+    const find = (wanted: string): CatalogEntry | undefined =>
+      known().find(({ secret }) => secret === wanted);
+    const without = (unwanted: string): CatalogEntry[] => known().filter(({ secret }) => secret !== unwanted);
+    const remember = async (secret: string, more: Partial<CatalogEntry> = {}): Promise<void> => {
+      await page.sleep(1);
+      this.#catalogs.set(app, [
+        { ...find(secret), secret, openedAt: this.dateMs, ...more },
+        ...without(secret),
+      ]);
+    };
+    return {
+      list: () => Promise.resolve(known()),
+      remember,
+      redirect: async (secret, successor) => {
+        await remember(secret, { successor, isWhole: true });
+        await remember(successor);
+      },
+      undoRedirect: async (secret) => {
+        await page.sleep(1);
+        const undone = known().map((each) =>
+          each.secret === secret ? { secret, openedAt: each.openedAt } : each,
+        );
+        this.#catalogs.set(app, undone);
+      },
+      forget: async (secret) => {
+        await page.sleep(1);
+        this.#catalogs.set(app, without(secret));
+      },
+      rememberKnown: async (secret) => {
+        if (find(secret) !== undefined) await remember(secret);
+      },
+      withMostRecent: async (open) => {
+        const release = await this.locks.acquire(page, `catalog/${app}`, null);
+        return open(known().find(({ successor }) => successor === undefined)?.secret ?? null).finally(
+          release,
+        );
+      },
+    };
+  }
+}

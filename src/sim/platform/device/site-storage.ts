@@ -1,0 +1,184 @@
+import { assert } from '../../../core/common/assert.ts';
+import { totalBytes } from '../../../core/raft/log.ts';
+import type { WatchedSpace, WorkerPlatform } from '../../../node/platform/platform.ts';
+import { Space } from '../../../node/space/space.ts';
+import type { Identity, StoreHandlers } from '../../../node/platform/stores.ts';
+import { deleted, takenAway } from '../../../storage/common/errors.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../storage/common/full-disk.ts';
+import type { Storage, StorageError, WriteBatch } from '../../../storage/common/storage.ts';
+import { SimDisk } from '../../disk/disk.ts';
+import type { Thread } from './thread.ts';
+import type { Span, VirtualTime } from './virtual-time.ts';
+
+const nameOf = ({ clusterId, memberId }: Identity): string => `${clusterId}/${memberId}`;
+
+/** The databases of the members in one browser. */
+export class SiteStorage {
+  quotaBytes = Infinity;
+  #reserveBytes = 0;
+  #isReserveSpent = false;
+  readonly #disks = new Map<string, SimDisk>();
+  readonly #spaces = new Map<Space, Thread>();
+  /** Each function breaks one open connection. */
+  readonly #connections = new Set<(error: StorageError) => void>();
+
+  constructor(
+    private readonly time: VirtualTime,
+    private readonly diskMs: Span,
+  ) {}
+
+  get usedBytes(): number {
+    return [...this.#disks.values()].reduce((sum, { bytes }) => sum + bytes, this.#reserveBytes);
+  }
+
+  /** The ids of the stored members, of whatever cluster. */
+  get members(): string[] {
+    return [...this.#disks.keys()].map((name) => name.slice(name.indexOf('/') + 1));
+  }
+
+  /** The browser closes all connections, as Safari does in the background. */
+  close(): void {
+    for (const lose of this.#connections) lose(takenAway());
+  }
+
+  erase(clusterId: string): void {
+    for (const name of this.#disks.keys()) if (name.startsWith(`${clusterId}/`)) this.#disks.delete(name);
+  }
+
+  clear(): void {
+    this.#disks.clear();
+    this.#reserveBytes = 0;
+    this.#isReserveSpent = false;
+    this.close();
+  }
+
+  platformOf(
+    thread: Thread,
+  ): Pick<WorkerPlatform, 'listMembers' | 'openMember' | 'deleteMember' | 'watchSpace'> {
+    const later = (): Promise<void> => thread.sleep(this.time.draw(this.diskMs));
+    return {
+      listMembers: async (clusterId) => {
+        await later();
+        const names = [...this.#disks.keys()].filter((name) => name.startsWith(`${clusterId}/`));
+        return names.map((name) => name.slice(clusterId.length + 1));
+      },
+      openMember: async (identity, isNew, _kind, handlers) => {
+        await later();
+        if (isNew) this.#disks.set(nameOf(identity), this.#createDisk());
+        const disk = this.#disks.get(nameOf(identity));
+        if (disk === undefined) throw deleted();
+        return this.#connect(thread, disk, handlers);
+      },
+      deleteMember: async (identity) => {
+        await later();
+        this.#disks.delete(nameOf(identity));
+      },
+      watchSpace: (deps) => this.#watchSpace(thread, deps),
+    };
+  }
+
+  #fits(bytes: number): boolean {
+    return this.quotaBytes === Infinity || this.usedBytes + bytes <= this.quotaBytes;
+  }
+
+  #createDisk(): SimDisk {
+    const { time, diskMs } = this;
+    const onBreach = (error: unknown): void => time.fail(error);
+    return new SimDisk(time.scheduler, time.random, {
+      latencyMs: diskMs,
+      chunkMs: [diskMs[0], 3 * diskMs[1]],
+      log: null,
+      seed: time.draw([0, 2 ** 31]),
+      onBreach,
+    });
+  }
+
+  #connect(thread: Thread, disk: SimDisk, handlers: StoreHandlers): Storage {
+    const storage = disk.open(thread, () => undefined);
+    let failure: StorageError | null = null;
+    const lose = (error: StorageError): void => {
+      failure = error;
+      thread.after(0, () => handlers.onLost(error));
+    };
+    this.#connections.add(lose);
+    thread.onEnd(() => {
+      if (this.#connections.delete(lose)) disk.crash();
+    });
+    const check = (): void => {
+      if (failure !== null) throw failure;
+    };
+    const space: SpaceSources = { freeSpace: handlers.freeSpace, discard: (chosen) => disk.discard(chosen) };
+    const tryToWrite = async (batch: WriteBatch): Promise<boolean> => {
+      check();
+      if (!this.#fits(1 + totalBytes(batch.entries) + (batch.snapshot?.data?.length ?? 0))) return false;
+      await storage.write(batch);
+      check();
+      return true;
+    };
+    const { staging } = storage;
+    assert(staging !== undefined, 'a simulated disk stores pieces');
+    // A database runs its calls one after the other.
+    let lastCall: Promise<unknown> = Promise.resolve();
+    const inOrder = <T>(call: () => Promise<T>): Promise<T> => {
+      const result = lastCall.then(call);
+      lastCall = result.catch(() => undefined); // the caller gets the error through `result`
+      return result;
+    };
+    return {
+      ...storage,
+      write: (batch) => inOrder(() => writeWithSpace(batch, space, tryToWrite)),
+      staging: {
+        ...staging,
+        stage: (index, offset, chunk, isNeeded = false) =>
+          inOrder(() =>
+            stageWithSpace(index, isNeeded, space, () =>
+              this.#fits(chunk.length) ? staging.stage(index, offset, chunk) : null,
+            ),
+          ),
+      },
+      close: async () => {
+        this.#connections.delete(lose);
+        await storage.close();
+      },
+    };
+  }
+
+  #watchSpace(clock: Thread, deps: Parameters<WorkerPlatform['watchSpace']>[0]): WatchedSpace {
+    const space: Space = new Space({
+      ...deps,
+      clock,
+      reserve: {
+        isSpent: () => Promise.resolve(this.#isReserveSpent),
+        bytes: () => Promise.resolve(this.#reserveBytes),
+        fill: (bytes) => {
+          const fits = this.#fits(bytes - this.#reserveBytes);
+          if (fits) {
+            this.#reserveBytes = bytes;
+            this.#isReserveSpent = false;
+          }
+          return Promise.resolve(fits);
+        },
+        release: () => {
+          this.#reserveBytes = 0;
+          this.#isReserveSpent = true;
+          return Promise.resolve();
+        },
+      },
+      estimate: () => Promise.resolve({}),
+      tellOthers: () => {
+        for (const [other, thread] of this.#spaces)
+          if (other !== space) thread.after(0, () => other.onShort());
+      },
+    });
+    this.#spaces.set(space, clock);
+    clock.onEnd(() => this.#spaces.delete(space));
+    return {
+      get quota() {
+        return space.quota;
+      },
+      onState: () => space.onState(),
+      freeSpace: () => space.onFull(),
+      close: () => space.close(),
+    };
+  }
+}

@@ -1,0 +1,90 @@
+import type { DeviceClock } from '../../../base/clock.ts';
+import { Process } from '../../common/scheduler.ts';
+import type { VirtualTime } from './virtual-time.ts';
+
+const ROUNDING_MS = 1e-3;
+
+/** What the threads of one device share. */
+export interface Device {
+  /** Virtual time without the device's sleep. */
+  readonly awakeMs: number;
+  readonly dateMs: number;
+  /** Runs the task now, or when the device wakes up. */
+  whenAwake(task: () => void): void;
+}
+
+/** A page or a worker. Its monotonic clock starts at zero, and stands still while its device sleeps. */
+export class Thread extends Process implements DeviceClock {
+  /** Surrounds each task. The test kit uses it to tell which page runs the app's code. */
+  enter = (task: () => void): void => task();
+  readonly #originMs: number;
+  readonly #onEnd = new Set<() => void>();
+
+  constructor(
+    readonly time: VirtualTime,
+    private readonly device: Device,
+  ) {
+    super(time.scheduler);
+    this.#originMs = device.awakeMs;
+  }
+
+  override now(): number {
+    return this.device.awakeMs - this.#originMs;
+  }
+
+  deviceNow(): number {
+    return this.device.dateMs;
+  }
+
+  override after(delayMs: number, callback: () => void): () => void {
+    // Browsers would fire such a timer immediately.
+    if (!(delayMs < 2 ** 31)) throw new RangeError(`A timer cannot wait for ${delayMs} ms.`);
+    const dueAt = this.now() + Math.ceil(delayMs);
+    let isCancelled = false;
+    const wait = (): void =>
+      this.time.after(dueAt - this.now(), () => {
+        this.run(() => {
+          if (isCancelled) return;
+          // A rounding error is too small to move the time, so waiting for it would never end.
+          if (dueAt - this.now() > ROUNDING_MS) wait();
+          else callback();
+        });
+      });
+    wait();
+    return () => {
+      isCancelled = true;
+    };
+  }
+
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.after(delayMs, resolve));
+  }
+
+  override soon(callback: () => void): void {
+    queueMicrotask(() => {
+      try {
+        if (this.isAlive) this.enter(callback);
+      } catch (error) {
+        this.time.fail(error);
+      }
+    });
+  }
+
+  /** Tasks that have waited for a thaw stay separate tasks. */
+  override run(task: () => void): void {
+    this.device.whenAwake(() => {
+      super.run(this.isFrozen ? () => this.time.after(0, () => this.run(task)) : () => this.enter(task));
+    });
+  }
+
+  /** The browser releases something when this thread ends. */
+  onEnd(release: () => void): void {
+    this.#onEnd.add(release);
+  }
+
+  override kill(): void {
+    super.kill();
+    for (const release of this.#onEnd) release();
+    this.#onEnd.clear();
+  }
+}

@@ -1,0 +1,41 @@
+import { APP_DEFAULTS } from '../../config/node-config.ts';
+import { SimBrowser } from './device/browser.ts';
+import { SimTab, type TabOptions } from './tab.ts';
+import { Taps } from './taps.ts';
+import { VirtualTime, type Span } from './device/virtual-time.ts';
+import { SimLinks } from './web/links.ts';
+
+export interface NetworkOptions extends TabOptions {
+  readonly seed: number;
+  readonly networkMs: Span;
+  readonly diskMs: Span;
+}
+
+const DEFAULTS: NetworkOptions = {
+  seed: 1,
+  config: APP_DEFAULTS,
+  portMs: [0, 2],
+  networkMs: [2, 20],
+  diskMs: [1, 10],
+};
+
+/** Simulated browsers and their tabs. The same seed and the same calls give the same run. */
+export class TabNetwork {
+  readonly time: VirtualTime;
+  readonly links: SimLinks;
+  readonly taps = new Taps();
+  /** A change applies to the clusters that are opened afterwards. */
+  readonly options: { -readonly [K in keyof NetworkOptions]: NetworkOptions[K] };
+
+  /** `nextTask`: as for `VirtualTime`. */
+  constructor(options: Partial<NetworkOptions> = {}, nextTask?: (callback: () => void) => unknown) {
+    this.options = { ...DEFAULTS, ...options };
+    this.time = new VirtualTime(this.options.seed, nextTask);
+    this.links = new SimLinks(this.time, this.options.networkMs);
+  }
+
+  /** Without `browser`, the tab is on a new device. */
+  openTab(browser = new SimBrowser(this.time, this.options.diskMs)): SimTab {
+    return new SimTab(this, browser);
+  }
+}

@@ -1,0 +1,338 @@
+import { expose } from 'comlink';
+import {
+  deriveKeys,
+  guestNetworkOf,
+  Mesh,
+  RELOAD,
+  TEST_HOOK,
+  type AppSetup,
+  type GuestNetwork,
+  type NodeWorker,
+  type PageEvent,
+  type Platform,
+  type TestHook,
+  type WorkerFailure,
+} from '../../cluster/extend.ts';
+import { openGuest, type Guest, type GuestOptions } from '../../cluster/guest.ts';
+import {
+  createCluster,
+  deleteCluster,
+  listClusters,
+  openCluster,
+  type Cluster,
+  type ClusterOptions,
+  type CreateOptions,
+  type KnownCluster,
+  type NoSchemas,
+  type Schemas,
+} from '../../cluster/index.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { RunningParts } from '../../node/network/networked-replica.ts';
+import type { WorkerPlatform } from '../../node/platform/platform.ts';
+import type { Replica } from '../../node/replica/replica.ts';
+import { APP_NODE, type AppKind } from '../../node/app-node.ts';
+import { WorkerMain } from '../../node/worker-main.ts';
+import { BroadcastNetwork } from '../../transport/broadcast.ts';
+import { hintStorage, type SimBrowser } from './device/browser.ts';
+import { createChannel } from './device/port.ts';
+import type { Taps } from './taps.ts';
+import { Thread } from './device/thread.ts';
+import type { Span, VirtualTime } from './device/virtual-time.ts';
+import type { SimLinks } from './web/links.ts';
+
+export interface TabOptions {
+  readonly config: NodeConfig;
+  /** The delay of each message between page and worker. */
+  readonly portMs: Span;
+  readonly limits?: RunningParts['limits'];
+  /** Called for each node that starts. */
+  readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string) => void;
+  /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
+  readonly ignoresDepartures?: boolean;
+}
+
+/** What all tabs of a run share. */
+interface TabWorld {
+  readonly time: VirtualTime;
+  readonly links: SimLinks;
+  readonly taps: Taps;
+  readonly options: TabOptions;
+}
+
+interface SimWorker {
+  readonly thread: Thread;
+  /** Null: the node is starting. */
+  replica: Replica | null;
+  /** Ends the worker with an uncaught error, which the page receives. */
+  crash(): void;
+}
+
+const BASE_URL = 'https://app.test/';
+/** How long a deletion waits for the cluster's nodes to end. */
+const CLOSING_MS = 8000;
+const WORKER_LOAD_MS: Span = [5, 150];
+const ITEMS_IN_A_TASK = 32;
+
+/** A browser tab. Its page and its workers run the production code of the library. */
+export class SimTab {
+  /** Each reload brings a new page. */
+  page: Thread;
+  portMs: Span;
+  /** What the library has written to the console. */
+  readonly notices: string[] = [];
+  /** A deploy has removed the worker's file, and the browser starts no copy of it. Lasts until the page ends. */
+  isWorkerGone = false;
+  protected readonly time: VirtualTime;
+  #worker: SimWorker | null = null;
+  readonly #sessionStorage = new Map<string, string>();
+  readonly #listeners = new Set<(event: PageEvent) => void>();
+  readonly #usedKeys = new Set<string>();
+
+  constructor(
+    private readonly world: TabWorld,
+    readonly browser: SimBrowser,
+  ) {
+    this.time = world.time;
+    this.page = new Thread(world.time, browser);
+    this.portMs = world.options.portMs;
+  }
+
+  /** The worker that last claimed a member for this tab itself, not as a stand-in. */
+  get worker(): SimWorker | null {
+    return this.#worker;
+  }
+
+  /** The guests' network, as the current page sees it. */
+  get guestNetwork(): GuestNetwork {
+    const { links, taps } = this.world;
+    return taps.tapGuests(this.page, guestNetworkOf(links.webOf(this.page, this.browser)));
+  }
+
+  openCluster<V = string, S extends Schemas = NoSchemas>(
+    options: ClusterOptions<V, S>,
+  ): Promise<Cluster<V, S>> {
+    return this.inPage(() => openCluster(options as never) as Promise<never>);
+  }
+
+  openGuest<V = string, S extends Schemas = NoSchemas>(options: GuestOptions<V, S>): Promise<Guest<V, S>> {
+    return this.inPage(() => openGuest(options as never) as Promise<never>);
+  }
+
+  createCluster<V = string>(options: CreateOptions<V>): Promise<Cluster<V>> {
+    return this.inPage(() => createCluster(options as never) as Promise<never>);
+  }
+
+  listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
+    return this.inPage(() => listClusters(options));
+  }
+
+  deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
+    return this.inPage(() => deleteCluster(options));
+  }
+
+  /** The library's entry functions use this tab until `call` returns. */
+  inPage<T>(call: () => T): T {
+    const former: unknown = Reflect.get(globalThis, TEST_HOOK);
+    Reflect.set(globalThis, TEST_HOOK, this.hook());
+    try {
+      return call();
+    } finally {
+      Reflect.set(globalThis, TEST_HOOK, former);
+    }
+  }
+
+  /** Directs the library to the current page of this tab. */
+  hook(): TestHook {
+    return {
+      simulated: { platform: this.#platform(this.page), baseUrl: BASE_URL, guestNetwork: this.guestNetwork },
+      adjust: (setup, options) => this.adjust(setup, options as ClusterOptions),
+    };
+  }
+
+  protected adjust<V>(setup: AppSetup<V>, { voters, storage }: ClusterOptions): AppSetup<V> {
+    const { ignoresDepartures = false } = this.world.options;
+    const config = { ...this.world.options.config, ...(storage && { storage: { kind: storage } }) };
+    const voting = {
+      quorum: setup.config.voting?.quorum ?? 'fixed',
+      voters: voters ?? config.servers.length,
+    };
+    return {
+      ...setup,
+      config: ignoresDepartures ? config : { ...config, voting },
+      onNotice: ({ text }) => this.notices.push(text),
+    };
+  }
+
+  /** The kind of node that a new worker runs. */
+  protected kindOf(_worker: Thread): AppKind {
+    return APP_NODE;
+  }
+
+  dispatch(event: PageEvent): void {
+    this.page.run(() => {
+      for (const listener of this.#listeners) listener(event);
+    });
+  }
+
+  /** Ends the page and its workers without notice. */
+  close(): void {
+    this.page.kill();
+    this.isWorkerGone = false;
+    this.#listeners.clear();
+    this.#usedKeys.clear();
+  }
+
+  /** The user closes the tab, so its page gets `pagehide` first. */
+  closeWithGoodbye(): void {
+    this.sayGoodbye();
+    this.reload();
+  }
+
+  /** The page gets `pagehide`. */
+  sayGoodbye(): void {
+    const { page } = this;
+    this.dispatch('departing');
+    page.run(() => this.browser.hide(page));
+  }
+
+  /** The browser freezes the page after telling it. Returns the function that resumes it. */
+  freeze(): () => void {
+    const { page } = this;
+    if (this.browser.isAsleep || page.isFrozen) return () => undefined;
+    this.dispatch('departing');
+    page.freeze();
+    return () => {
+      page.thaw();
+      if (page === this.page) this.dispatch('resumed');
+    };
+  }
+
+  /** The page ends without notice. The new page has no cluster open. */
+  reload(): void {
+    this.close();
+    this.world.links.unload(this.page);
+    this.page = new Thread(this.time, this.browser);
+  }
+
+  /** Called for each message between this tab's page and a worker. */
+  protected portDelay(_sender: Thread): number {
+    return this.time.draw(this.portMs);
+  }
+
+  readonly #portDelay = (sender: Thread): number => this.portDelay(sender);
+
+  #platform(page: Thread): Platform {
+    const { time, browser } = this;
+    const { links, taps } = this.world;
+    const web = links.webOf(page, browser);
+    return {
+      clock: page,
+      createChannel: () => createChannel(page, page, this.#portDelay),
+      startWorker: () => this.#startWorker(page),
+      openSocket: (url) => web.openSocket(url),
+      openMesh: (options, host, handlers) =>
+        taps.tapMesh(page, handlers, (tapped) => new Mesh(web, options, host, tapped)),
+      createSecret: () => time.createId(),
+      deriveKeys: (secret, app) => deriveKeys(secret, app, web.crypto),
+      openCatalog: (app) => browser.openCatalog(page, app),
+      tabStorage: hintStorage(this.#sessionStorage),
+      browserStorage: hintStorage(browser.localStorage),
+      usedKeys: this.#usedKeys,
+      announceDeletion: (clusterId) => {
+        for (const [listener, thread] of browser.deletionListeners)
+          thread.after(1, () => listener(clusterId));
+      },
+      onDeletion: (listener) => {
+        browser.deletionListeners.set(listener, page);
+        return () => browser.deletionListeners.delete(listener);
+      },
+      erase: (clusterId) => this.#erase(page, clusterId),
+      onPageEvent: (listener) => {
+        this.#listeners.add(listener);
+        return () => this.#listeners.delete(listener);
+      },
+    };
+  }
+
+  async #erase(page: Thread, clusterId: string): Promise<void> {
+    const { browser } = this;
+    const isOwn = (name: string): boolean => name.startsWith(`tabraft/${clusterId}/`);
+    for (const end = page.now() + CLOSING_MS; page.now() < end && browser.locks.query().held.some(isOwn);)
+      await page.sleep(50);
+    for (const hints of [browser.localStorage, this.#sessionStorage])
+      for (const key of [...hints.keys()].filter(isOwn)) hints.delete(key);
+    browser.storage.erase(clusterId);
+  }
+
+  #startWorker(page: Thread): NodeWorker {
+    const thread = new Thread(this.time, this.browser);
+    const terminate = (): void => thread.kill();
+    let onFailure: (failure: WorkerFailure) => void = () => undefined;
+    const worker: SimWorker = {
+      thread,
+      replica: null,
+      crash: () => {
+        if (!thread.isAlive) return;
+        terminate();
+        page.after(this.portDelay(thread), () => onFailure({ reason: 'it has crashed.', advice: '' }));
+      },
+    };
+    const { limits, onReplica } = this.world.options;
+    const platform = this.#workerPlatform(thread);
+    const kind = this.kindOf(thread);
+    const start: AppKind['start'] = async (parts) => {
+      const node = await kind.start({ ...parts, ...(limits && { limits }) });
+      worker.replica = node.core;
+      onReplica?.(node.core, thread, parts.clusterId);
+      return node;
+    };
+    const { port1, port2 } = createChannel(page, thread, this.#portDelay);
+    thread.after(this.time.draw(WORKER_LOAD_MS), () => {
+      if (this.isWorkerGone) {
+        page.after(0, () => onFailure({ reason: 'it could not be loaded.', advice: RELOAD }));
+        return;
+      }
+      const { api } = new WorkerMain(platform, { ...kind, start }, false);
+      const claim: typeof api.claim = (options) => {
+        if (options.isStandIn !== true) this.#worker = worker;
+        return api.claim(options);
+      };
+      expose({ ...api, claim }, port2);
+    });
+    const endpoint = Object.assign(port1, { terminate });
+    page.onEnd(() => endpoint.terminate());
+    return {
+      worker: weakly(new WeakRef(endpoint)),
+      failure: new Promise((resolve) => (onFailure = resolve)),
+    };
+  }
+
+  #workerPlatform(thread: Thread): WorkerPlatform {
+    const { time, browser } = this;
+    return {
+      ...browser.storage.platformOf(thread),
+      clock: thread,
+      randomSeed: () => time.draw([0, 2 ** 32 - 1]),
+      createId: () => time.createId(),
+      acquireLock: (name, timeoutMs) => browser.locks.acquire(thread, name, timeoutMs),
+      queryLocks: () => thread.sleep(1).then(() => browser.locks.query()),
+      openLocalLinks: (name) => new BroadcastNetwork(this.world.links.openBroadcast(thread, browser, name)),
+      inShortTasks: async (items, work) => {
+        for (const [at, item] of [...items].entries()) {
+          if (at % ITEMS_IN_A_TASK === 0) await thread.sleep(1);
+          work(item);
+        }
+      },
+    };
+  }
+}
+
+/** comlink holds an endpoint until its proxy is collected. A port leads back to that proxy, so no run would ever be freed. */
+function weakly(port: WeakRef<NodeWorker['worker']>): NodeWorker['worker'] {
+  return {
+    postMessage: (...given) => port.deref()?.postMessage(...given),
+    addEventListener: (...given) => port.deref()?.addEventListener(...given),
+    removeEventListener: () => undefined,
+    terminate: () => port.deref()?.terminate(),
+  };
+}

@@ -1,0 +1,94 @@
+import type { Door, GuestNetwork, MeshHandlers, PageMesh, PathKind, Wire } from '../../cluster/extend.ts';
+import type { Thread } from './device/thread.ts';
+
+/** Gets each text that the page `member` sends to one guest. */
+export type WireListener = (text: string, member: Thread) => void;
+
+/** Where a run watches or disturbs the messages of pages, above their encryption. */
+export class Taps {
+  /** The extra delay of each copy of a goodbye. An empty list loses it. */
+  goodbyeDelays: () => readonly number[] = () => [0];
+  /** Called for each path of the mesh that opens. `former`: the kind of the last path to that page. */
+  onPath: (path: PathKind, former: PathKind | undefined) => void = () => undefined;
+  onDoor: (door: Door) => void = () => undefined;
+  /** Called when a guest dials. Null: nobody listens to the wires. */
+  onDial: ((guest: Thread) => WireListener) | null = null;
+  /** By the guest's first text. A member has nothing else by which to tell who has dialled it. */
+  readonly #listeners = new Map<string, WireListener>();
+
+  tapMesh(page: Thread, handlers: MeshHandlers, open: (handlers: MeshHandlers) => PageMesh): PageMesh {
+    const paths = new Map<string, PathKind>();
+    const mesh = open({
+      ...handlers,
+      onConnected: (other) => {
+        const path = mesh.peers().find((peer) => peer.page === other)?.link?.path;
+        if (path !== undefined) this.onPath(path, paths.get(other));
+        if (path !== undefined) paths.set(other, path);
+        handlers.onConnected(other);
+      },
+      onMessage: (from, message, link) => {
+        const deliver = (): boolean => handlers.onMessage?.(from, message, link) === true;
+        if (!('type' in message) || message.type !== 'goodbye') return deliver();
+        for (const delayMs of this.goodbyeDelays())
+          if (delayMs === 0) deliver();
+          else page.after(delayMs, deliver);
+        return true;
+      },
+    });
+    return mesh;
+  }
+
+  tapGuests(page: Thread, network: GuestNetwork): GuestNetwork {
+    return {
+      ...network,
+      createDoor: async () => {
+        const door = await network.createDoor();
+        this.onDoor(door);
+        return door;
+      },
+      listen: (door, options, onWire, onFailure) => {
+        const onTappedWire = (wire: Wire): void => {
+          onWire(wire);
+          if (this.onDial !== null) this.#tapMember(page, wire);
+        };
+        return network.listen(door, options, onTappedWire, onFailure);
+      },
+      search: (...given) => {
+        const search = network.search(...given);
+        const dial = search.dial.bind(search);
+        search.dial = (host) => this.#tapGuest(page, dial(host));
+        return search;
+      },
+    };
+  }
+
+  #tapGuest(page: Thread, wire: Wire): Wire {
+    const listener = this.onDial?.(page);
+    if (listener === undefined) return wire;
+    const send = wire.send.bind(wire);
+    wire.send = (text) => {
+      this.#listeners.set(text, listener);
+      wire.send = send;
+      send(text);
+    };
+    return wire;
+  }
+
+  #tapMember(page: Thread, wire: Wire): void {
+    const { onText } = wire;
+    const send = wire.send.bind(wire);
+    const early: string[] = [];
+    let listener: WireListener | undefined;
+    wire.send = (text) => {
+      if (listener === undefined) early.push(text);
+      else listener(text, page);
+      send(text);
+    };
+    wire.onText = (text) => {
+      listener = this.#listeners.get(text) ?? (() => undefined);
+      for (const sent of early) listener(sent, page);
+      wire.onText = onText;
+      onText(text);
+    };
+  }
+}

@@ -1,0 +1,69 @@
+import type { SimBrowser } from '../device/browser.ts';
+import type { Span, VirtualTime } from '../device/virtual-time.ts';
+
+/** A slow network does not delay the messages within one browser. */
+const LOCAL_MS: Span = [2, 20];
+
+interface Block {
+  readonly one: SimBrowser;
+  /** Undefined: all other browsers. */
+  readonly other: SimBrowser | undefined;
+}
+
+/** What the network between the browsers lets through, and how long that takes. */
+export class Paths {
+  /** No page reaches the signaling server. Its circuits end, and direct links stay. */
+  isServerDown = false;
+  readonly #blocks = new Set<Block>();
+
+  /** `delayMs`: one way between two browsers, or between a browser and the server. */
+  constructor(
+    private readonly time: VirtualTime,
+    private readonly delayMs: Span,
+  ) {}
+
+  /**
+   * Drops the WebRTC packets between two browsers, as a firewall does. No page is told. Without `other`, it applies to all
+   * other browsers. Returns the function that ends it.
+   */
+  blockDirect(one: SimBrowser, other?: SimBrowser): () => void {
+    const block = { one, other };
+    this.#blocks.add(block);
+    return () => void this.#blocks.delete(block);
+  }
+
+  reachesServer({ isOffline }: SimBrowser): boolean {
+    return !isOffline && !this.isServerDown;
+  }
+
+  /** Whether the server passes the signals and the circuits of two browsers on. */
+  carriesRelayed(one: SimBrowser, other: SimBrowser): boolean {
+    return !one.blocked.has(other) && !other.blocked.has(one);
+  }
+
+  carriesDirect(one: SimBrowser, other: SimBrowser): boolean {
+    if (one === other) return true;
+    if (one.isAsleep || other.isAsleep || one.isOffline || other.isOffline) return false;
+    return this.carriesRelayed(one, other) && !this.#isBlocked(one, other);
+  }
+
+  /** When a message between two browsers arrives that leaves now. The slower browser counts. */
+  arrivalBetween(one: SimBrowser, other: SimBrowser): number {
+    const { time, delayMs } = this;
+    if (one === other) return time.now + time.draw(delayMs[0] > LOCAL_MS[1] ? LOCAL_MS : delayMs);
+    const leavesAt = Math.max(time.now, one.stalledUntil, other.stalledUntil);
+    return leavesAt + Math.max(one.extraDelayMs, other.extraDelayMs) + time.draw(delayMs);
+  }
+
+  /** The same between a browser and the server. That is half of the way to another browser. */
+  arrivalAtServer({ stalledUntil, extraDelayMs }: SimBrowser): number {
+    const { time } = this;
+    return Math.max(time.now, stalledUntil) + extraDelayMs / 2 + time.draw(this.delayMs);
+  }
+
+  #isBlocked(...ends: SimBrowser[]): boolean {
+    for (const { one, other } of this.#blocks)
+      if (ends.includes(one) && (other === undefined || ends.includes(other))) return true;
+    return false;
+  }
+}

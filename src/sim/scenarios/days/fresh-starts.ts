@@ -1,0 +1,169 @@
+import { ClusterError, type StartAnewOptions } from '../../../cluster/index.ts';
+import { takeBootstrapState } from '../../../node/replica/bootstrap-state.ts';
+import { createState, type Replica } from '../../../node/replica/replica.ts';
+import type { Events } from './events.ts';
+import { isReady, isStuck, type Judge } from './judge.ts';
+import { APP, type Person, type Room, type Visit } from './room.ts';
+import { keysOf } from './shown.ts';
+
+export const FRESH_START_KINDS = ['founded', 'joined', 'cut start', 'forced', 'ignored', 'fork'] as const;
+
+const STEPS = 6;
+const START_MS = 90_000;
+
+/** The last day of a room that has no quorum: tabs start anew, while others come and go. */
+export class FreshStarts {
+  /** Maps each successor's invitation to that of its predecessor. */
+  readonly #predecessors = new Map<string, string>();
+  #hasPlayed = false;
+
+  constructor(
+    private readonly room: Room,
+    private readonly judge: Judge,
+    private readonly events: Events,
+  ) {}
+
+  async play(): Promise<void> {
+    const { room, events } = this;
+    this.#hasPlayed = true;
+    for (let step = 0; step < STEPS; step += 1) {
+      const callers = room.visits.filter((visit) => isStuck(visit) || visit.cluster.status.isForked);
+      if (callers.length > 0 && (step === 0 || room.chance(0.6)))
+        await Promise.all(room.some(callers, room.pick([1, 1, 2])).map((visit) => this.#start(visit)));
+      else if (room.absent.length > 0 && (room.present.length === 0 || room.chance(0.6)))
+        await events.openTabs(room.some(room.absent, 1));
+      else await events.go(room.pick(room.present), room.pick(['window', 'killed', 'close'] as const));
+      await room.sleep(3000 + 2 * room.timeoutMs);
+      await Promise.all(room.visits.filter(isReady).map((visit) => room.write(visit)));
+    }
+  }
+
+  async #start(visit: Visit, options?: StartAnewOptions): Promise<void> {
+    const { room, events } = this;
+    const { name, cluster } = visit;
+    const { invitation } = cluster;
+    const own = await room.settle(cluster.entries({}, { consistency: 'local' }), START_MS);
+    const isCut = options === undefined && room.chance(0.25);
+    // Most of the steps of a fresh start lie within a few round trips.
+    const cutMs = room.draw([0, room.pick([100, 800 + 10 * room.roundTripMs, 6000])]);
+    if (options?.successor === 'force') this.#forfeit(visit);
+    const result = await room.settle(
+      cluster.startAnew(options),
+      isCut ? cutMs : START_MS + this.judge.limitMs,
+    );
+    room.referee.check(isCut || result !== null, 'settles', `startAnew of ${name} is overdue`);
+    if (cluster.invitation !== invitation) this.judge.shown.forget(visit.tab);
+    if (result === null) {
+      events.count('cut start', name);
+      this.judge.shown.forget(visit.tab);
+      room.close(visit, room.chance(0.5));
+    } else if (result instanceof ClusterError) {
+      room.referee.check(cluster.invitation === invitation, 'lastCopy', `${name} has failed, but has moved`);
+      await this.judge.shown.check(visit);
+      if (options === undefined) await this.#tryAgain(visit, result);
+    } else {
+      const kept =
+        options?.successor === 'force' || own === null || own instanceof ClusterError ? [] : own.value;
+      await this.#checkMove(visit, invitation, keysOf(kept));
+    }
+  }
+
+  async #tryAgain(visit: Visit, { code }: ClusterError): Promise<void> {
+    const { room, events } = this;
+    if (code === 'no-leader') await this.#start(visit, {});
+    if (code !== 'newer-copy' || room.chance(0.3)) return;
+    const successor = room.pick(['force', 'ignore'] as const);
+    events.count(successor === 'force' ? 'forced' : 'ignored', visit.name);
+    await this.#start(visit, { successor });
+  }
+
+  /** The caller gives up the writes of its cluster. */
+  #forfeit({ cluster }: Visit): void {
+    const { acknowledged } = this.room;
+    const given = new Set<string | undefined>();
+    for (
+      let each: string | undefined = cluster.invitation;
+      each !== undefined;
+      each = this.#predecessors.get(each)
+    )
+      given.add(each);
+    for (const [key, { invitation }] of acknowledged) if (given.has(invitation)) acknowledged.delete(key);
+    for (const tab of [
+      ...this.room.people.flatMap(({ closedTabs }) => closedTabs),
+      ...this.room.visits.map((each) => each.tab),
+    ])
+      this.judge.shown.forget(tab);
+  }
+
+  async #checkMove(visit: Visit, former: string, kept: readonly string[]): Promise<void> {
+    const { room } = this;
+    const { name, cluster } = visit;
+    const isFounder = cluster.status.members.length <= 1 && !this.#predecessors.has(cluster.invitation);
+    if (isFounder) this.#predecessors.set(cluster.invitation, former);
+    this.events.count(isFounder ? 'founded' : 'joined', name);
+    const keys = keysOf(await cluster.entries({}, { consistency: 'local' }));
+    const lost = kept.filter((key) => !keys.includes(key) && room.acknowledged.has(key));
+    room.referee.check(lost.length === 0, 'lastCopy', `${name} has started anew without ${lost.join(', ')}`);
+    const old = [...room.acknowledged.values()].filter(({ invitation }) => invitation === former);
+    const revision = isFounder ? await room.write(visit) : null;
+    const isHigher = revision === null || old.every((write) => write.revision < revision);
+    room.referee.check(
+      isHigher,
+      'tokens',
+      `revision ${revision} of ${name} was already used by the old cluster`,
+    );
+  }
+
+  /** Each person opens every cluster that their browser lists. Each acknowledged write must be in one of them. */
+  async checkCopies(): Promise<void> {
+    const { room } = this;
+    for (const person of room.people) {
+      person.browser.wake();
+      for (const visit of person.visits) room.close(visit);
+    }
+    await Promise.all(room.people.map((person) => this.#openAll(person)));
+    const lost = new Set(room.acknowledged.keys());
+    const findAll = (): boolean => {
+      for (const replica of room.replicas) for (const key of storedKeys(replica)) lost.delete(key);
+      return lost.size === 0;
+    };
+    for (const end = room.now + this.judge.limitMs; room.now < end && !findAll();) await room.sleep(1000);
+    room.referee.check(lost.size === 0, 'lastCopy', `no browser opens ${[...lost].join(', ')}`);
+    await (this.#hasPlayed ? this.#checkForks() : this.judge.await('table'));
+  }
+
+  async #openAll(person: Person): Promise<void> {
+    const { room } = this;
+    const openTab = (): ReturnType<typeof room.network.openTab> => room.network.openTab(person.browser);
+    const { tab, cluster } = await room.open(person, openTab());
+    for (const { invitation } of await tab.listClusters({ app: APP }))
+      if (invitation !== cluster.invitation) await room.open(person, openTab(), invitation);
+  }
+
+  /** Two clusters that both write are a fork if one is the successor of the other, or both have one predecessor. */
+  async #checkForks(): Promise<void> {
+    const { room } = this;
+    await room.sleep(3000 + 4 * room.timeoutMs);
+    const isTold = ({ cluster }: Visit): boolean => {
+      const before = this.#predecessors.get(cluster.invitation);
+      const isFork = ({ cluster: { invitation } }: Visit): boolean =>
+        invitation !== cluster.invitation &&
+        (invitation === before ||
+          this.#predecessors.get(invitation) === cluster.invitation ||
+          (before !== undefined && this.#predecessors.get(invitation) === before));
+      return cluster.status.isForked || !room.visits.filter(isReady).some(isFork);
+    };
+    const untold = (): Visit[] => room.visits.filter((visit) => isReady(visit) && !isTold(visit));
+    await room.until(() => untold().length === 0, this.judge.limitMs);
+    room.referee.check(untold().length === 0, 'fork', `${untold()[0]?.name} is not told`);
+    if (room.visits.some(({ cluster }) => cluster.status.isForked)) this.events.count('fork');
+  }
+}
+
+/** The keys in a node's whole log. Without a majority, it may not know that the last ones are committed. */
+function storedKeys(replica: Replica): string[] {
+  const state = takeBootstrapState(replica);
+  const { machine, values } = createState();
+  if (state !== null) machine.restore(state.data);
+  return Array.from(values.view().items(), ([key]) => key);
+}

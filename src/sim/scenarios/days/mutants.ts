@@ -1,0 +1,97 @@
+import { ElectionTimer } from '../../../cluster/status/election-timer.ts';
+import { Lineage } from '../../../cluster/successors/lineage.ts';
+import { FreshStart } from '../../../cluster/app/start-anew.ts';
+import { Announcements } from '../../../cluster/member/announcements.ts';
+import { StandIns } from '../../../cluster/member/stand-ins.ts';
+import { Supervisor } from '../../../cluster/supervisor/supervisor.ts';
+import { votersOf } from '../../../cluster/supervisor/votes.ts';
+import { WorkerMain } from '../../../node/worker-main.ts';
+import { CommitIndexWriter } from '../../../runtime/driver/commit-index-writer.ts';
+import { HandOver } from '../../../runtime/departures/hand-over.ts';
+import { VotePlacer } from '../../../runtime/departures/vote-placer.ts';
+import { patch, type TabMutant } from '../tabs/patch.ts';
+
+const NOTHING = (): void => undefined;
+
+const BUGS: readonly TabMutant[] = [
+  {
+    name: 'stands-in-for-known',
+    bug: 'a tab stands in only for the voters that its own log names',
+    patchTabs: patch(StandIns.prototype, 'setHost', (setHost) => (host) => {
+      const { stored = [], closed = [] } = host?.voting?.siblings ?? {};
+      const known = closed.filter((id) => host !== null && votersOf(host).includes(id));
+      setHost(
+        host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed: known } } } : host,
+        null,
+      );
+    }),
+  },
+  {
+    name: 'promotes-first',
+    bug: 'a hand-over promotes the new voter, and leaves the old one its vote',
+    patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
+      const step = plan(leadership);
+      const changes = step?.kind === 'change' ? step.changes.filter(({ kind }) => kind === 'promote') : [];
+      return changes.length > 0 ? { kind: 'change', changes } : step?.kind === 'change' ? null : step;
+    }),
+  },
+  {
+    name: 'close-does-not-wait',
+    bug: 'a closing tab does not stay for its hand-over',
+    patchTabs: patch(HandOver.prototype, 'yield', () => () => Promise.resolve()),
+  },
+  {
+    name: 'outage-from-own-log',
+    bug: 'the outage ignores the newer configurations of the other open tabs',
+    patchTabs: patch(
+      Announcements.prototype,
+      'onPresence',
+      (onPresence) => (page, message) => onPresence(page, { ...message, log: null }),
+    ),
+  },
+  {
+    name: 'election-for-ever',
+    bug: 'the status says that the tabs choose a leader, however long that takes',
+    patchTabs: patch(ElectionTimer.prototype, 'update', () => NOTHING),
+  },
+  {
+    name: 'commit-index-not-stored',
+    bug: 'an idle node does not store its commit index',
+    patchTabs: patch(CommitIndexWriter.prototype, 'store', () => NOTHING),
+  },
+  {
+    name: 'shows-older-copy',
+    bug: 'a tab that gets another member answers local reads from that older copy',
+    patchTabs: patch(WorkerMain.prototype, 'claim', (claim, worker) => (options) => {
+      const kind = Reflect.get(worker, 'kind') as { start: (parts: object) => unknown };
+      Reflect.set(worker, 'kind', {
+        ...kind,
+        start: (parts: object) => kind.start({ ...parts, shownIndex: 0 }),
+      });
+      return claim(options);
+    }),
+  },
+  {
+    name: 'joins-older-successor',
+    bug: 'a tab joins a successor that lacks its writes',
+    patchTabs: patch(FreshStart.prototype, 'checkCopy', () => () => Promise.resolve()),
+  },
+  {
+    name: 'revisions-start-over',
+    bug: 'a successor continues at the index of its copy, so it repeats the lock tokens of the old cluster',
+    patchTabs: patch(
+      Supervisor.prototype,
+      'startAnew',
+      (startAnew) => (state, onFounded) =>
+        startAnew(state && { ...state, index: state.index - 2 ** 24 }, onFounded),
+    ),
+  },
+  {
+    name: 'fork-not-told',
+    bug: 'a cluster that has a quorum again forgets its successor',
+    patchTabs: patch(Lineage.prototype, 'onQuorum', (_, lineage) => () => lineage.setSuccessor(null)),
+  },
+];
+
+/** Bugs in the code that keeps a room working and its status true while people come and go. */
+export const DAY_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'days' as const }));

@@ -1,0 +1,237 @@
+import { ClusterError, type Cluster, type Quorum } from '../../../cluster/index.ts';
+import {
+  createRandom,
+  drawOne,
+  nextFraction,
+  nextInteger,
+  type Random,
+} from '../../../core/common/random.ts';
+import type { Replica } from '../../../node/replica/replica.ts';
+import { SimBrowser } from '../../platform/device/browser.ts';
+import { TabNetwork } from '../../platform/network.ts';
+import type { SimTab } from '../../platform/tab.ts';
+import type { Thread } from '../../platform/device/thread.ts';
+import type { Span } from '../../platform/device/virtual-time.ts';
+import { Referee } from '../../workload/referee.ts';
+import { VoteChecks } from '../tabs/vote-checks.ts';
+
+const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
+/** Most rooms have three people. That is the smallest room that tolerates the loss of any one of them. */
+const SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
+const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000];
+const POLL_MS = 50;
+/** `election` may be the cause of an outage for this many of the shortest election timeouts. */
+const ELECTION_TIMEOUTS = 7;
+export const APP = 'days';
+
+/** A person with one browser. */
+export interface Person {
+  readonly name: string;
+  readonly browser: SimBrowser;
+  /** The tabs that have the cluster open. */
+  visits: Visit[];
+  /** The browser can restore these tabs with their session storage. */
+  readonly closedTabs: SimTab[];
+}
+
+/** One opening of the cluster in a tab. */
+export interface Visit {
+  readonly name: string;
+  readonly person: Person;
+  readonly tab: SimTab;
+  readonly cluster: Cluster;
+}
+
+/** The people of one run, their tabs, and their acknowledged writes. */
+export class Room {
+  readonly network: TabNetwork;
+  readonly referee: Referee;
+  readonly people: readonly Person[];
+  readonly policy: { readonly quorum: Quorum; readonly voters: 3 | 5 };
+  readonly roundTripMs: number;
+  /** The shortest election timeout on this network. */
+  readonly timeoutMs: number;
+  /** The first cluster's invitation. All people keep using it. */
+  invitation = '';
+  /** The invitation of the cluster that has acknowledged each key, and the key's revision. */
+  readonly acknowledged = new Map<string, { readonly invitation: string; readonly revision: number }>();
+  /** The person behind each member of the first cluster, by the member's name. */
+  readonly owners = new Map<string, Person>();
+  /** The script draws from this, so that a change of the library's timing changes fewer of its events. */
+  readonly #random: Random;
+  #nodes: { readonly replica: Replica; readonly worker: Thread }[] = [];
+  #count = 0;
+
+  constructor(seed: number, voters: number | null, narrate?: (line: string) => void) {
+    this.#random = createRandom(seed ^ 0xda75);
+    const size = this.pick(SIZES);
+    const hasFive = voters === null ? size >= 4 && this.chance(0.5) : voters === 5;
+    this.policy = { quorum: this.chance(0.4) ? 'dynamic' : 'fixed', voters: hasFive ? 5 : 3 };
+    this.roundTripMs = this.pick(ROUND_TRIPS_MS);
+    this.timeoutMs = Math.max(1000, 8 * this.roundTripMs);
+    const diskMs: Span = [1, this.draw([2, 30])];
+    const votes = new Map<string, VoteChecks>();
+    this.network = new TabNetwork({
+      // Any constant serves. With this one, the rare mutants show on the seeds that their test tries first.
+      seed: seed ^ 1,
+      diskMs,
+      networkMs: [Math.round(0.4 * this.roundTripMs), this.roundTripMs / 2],
+      onReplica: (replica, worker, clusterId) => {
+        this.#nodes = [...this.#nodes.filter((node) => node.worker.isAlive), { replica, worker }];
+        const checks = votes.get(clusterId) ?? new VoteChecks(this.referee);
+        votes.set(clusterId, checks);
+        checks.follow(replica, worker);
+      },
+    });
+    this.referee = new Referee(this.network.time, narrate);
+    this.people = PEOPLE.slice(0, size).map((name) => ({
+      name,
+      browser: new SimBrowser(this.network.time, diskMs),
+      visits: [],
+      closedTabs: [],
+    }));
+    this.referee.note('room', `${size} people, ${JSON.stringify(this.policy)}, ${this.roundTripMs} ms`);
+  }
+
+  get present(): Person[] {
+    return this.people.filter(({ visits, browser }) => visits.length > 0 && !browser.isAsleep);
+  }
+
+  get absent(): Person[] {
+    const { present } = this;
+    return this.people.filter((person) => !present.includes(person));
+  }
+
+  get visits(): Visit[] {
+    return this.present.flatMap(({ visits }) => visits);
+  }
+
+  /** The nodes that run on devices which are awake, stand-ins included. */
+  get replicas(): Replica[] {
+    const isAwake = ({ raft }: Replica): boolean => this.ownerOf(raft.id)?.browser.isAsleep === false;
+    return this.#nodes.flatMap(({ replica, worker }) => (worker.isAlive && isAwake(replica) ? replica : []));
+  }
+
+  ownerOf(member: string): Person | undefined {
+    return this.people.find(({ browser }) => browser.storage.members.includes(member));
+  }
+
+  // ── Chance and time ───────────────────────────────────────────────────────────────────────────
+
+  chance(share: number): boolean {
+    return nextFraction(this.#random) < share;
+  }
+
+  draw([min, max]: Span): number {
+    return nextInteger(this.#random, min, max);
+  }
+
+  pick<T>(items: readonly T[]): T {
+    const item = drawOne(this.#random, items);
+    if (item === undefined) throw new Error('There is nothing to pick from.');
+    return item;
+  }
+
+  /** Returns `count` of the items, in a random order. */
+  some<T>(items: readonly T[], count: number): T[] {
+    const left = [...items];
+    return items.slice(0, count).flatMap(() => left.splice(this.draw([0, left.length - 1]), 1));
+  }
+
+  get now(): number {
+    return this.network.time.now;
+  }
+
+  sleep(delayMs: number): Promise<void> {
+    return this.network.time.sleep(delayMs);
+  }
+
+  /** Resolves with whether the condition has held for `forMs` without a break, within `limitMs`. */
+  async until(holds: () => boolean, limitMs: number, forMs = 0): Promise<boolean> {
+    const end = this.now + limitMs;
+    for (let since = this.now; this.now < end;) {
+      if (!holds()) since = this.now + POLL_MS;
+      else if (this.now - since >= forMs) return true;
+      await this.sleep(POLL_MS);
+    }
+    return false;
+  }
+
+  /** Resolves with the call's value or error. Null: it has not settled in time, as when its page has ended. */
+  settle<T>(call: Promise<T>, limitMs: number): Promise<{ readonly value: T } | ClusterError | null> {
+    const settled = call.then(
+      (value) => ({ value }),
+      (error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error;
+        this.referee.note(`error ${error.code}`, error.message);
+        return error;
+      },
+    );
+    return Promise.race([settled, this.sleep(limitMs).then(() => null)]);
+  }
+
+  // ── Tabs ──────────────────────────────────────────────────────────────────────────────────────
+
+  async open(person: Person, tab: SimTab, invitation = this.invitation): Promise<Visit> {
+    const options = { app: APP, signaling: '/signaling', invitation, ...this.policy };
+    const cluster = await tab.openCluster(options);
+    this.invitation ||= cluster.invitation;
+    this.#count += 1;
+    const visit = { name: `${person.name}${this.#count}`, person, tab, cluster };
+    person.visits.push(visit);
+    this.referee.note('open', visit.name);
+    this.#follow(visit);
+    return visit;
+  }
+
+  /** Ends the page of a tab. */
+  close(visit: Visit, saysGoodbye = true): void {
+    const { person, tab } = visit;
+    this.referee.note(saysGoodbye ? 'tab closed' : 'tab killed', visit.name);
+    person.visits = person.visits.filter((each) => each !== visit);
+    person.closedTabs.push(tab);
+    if (saysGoodbye) tab.closeWithGoodbye();
+    else tab.reload();
+  }
+
+  /** Writes a new key. Returns its revision, or null if the write has not succeeded. */
+  async write({ name, cluster }: Visit): Promise<number | null> {
+    this.#count += 1;
+    const key = `${name}/${this.#count}`;
+    const timeoutMs = 2 * this.timeoutMs;
+    const { invitation } = cluster;
+    this.referee.note('call', key);
+    const result = await this.settle(cluster.put(key, 'x', { timeoutMs }), timeoutMs + 3000);
+    if (result === null || result instanceof ClusterError) return null;
+    this.referee.note('answer', key);
+    this.acknowledged.set(key, { invitation, revision: result.value.revision });
+    return result.value.revision;
+  }
+
+  #follow({ name, person, tab: { page }, cluster }: Visit): void {
+    const { referee } = this;
+    let cancel: (() => void) | null = null;
+    const onChange = (): void => {
+      const { phase, role, outage, members, name: member } = cluster.status;
+      if (member !== null && cluster.invitation === this.invitation) this.owners.set(member, person);
+      const voters = members.flatMap((each) => (each.kind === 'voter' ? each.name : [])).join('');
+      const asks = outage === null ? '' : `${outage.needed} of ${outage.missing.join('')}`;
+      referee.note(`phase ${outage?.cause ?? phase}`, `${name} (${member} ${role}) voters ${voters} ${asks}`);
+      referee.check(
+        phase !== 'stopped',
+        'status',
+        `${name} says that it has stopped: ${cluster.status.message}`,
+      );
+      if (outage?.cause === 'election') {
+        cancel ??= page.after(ELECTION_TIMEOUTS * this.timeoutMs, () =>
+          referee.check(false, 'status', `${name} keeps saying that the tabs choose a leader`),
+        );
+      } else {
+        cancel?.();
+        cancel = null;
+      }
+    };
+    cluster.addEventListener('change', onChange);
+    onChange();
+  }
+}

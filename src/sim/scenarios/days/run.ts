@@ -1,0 +1,71 @@
+import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import { EVENT_KINDS, Events } from './events.ts';
+import { FRESH_START_KINDS, FreshStarts } from './fresh-starts.ts';
+import { Judge } from './judge.ts';
+import { Room } from './room.ts';
+
+const DAYS = 3;
+const NIGHT_MS = 14 * 3_600_000;
+/** Only the dates of the devices pass through the night. Connections and leases end within this time. */
+const SIMULATED_NIGHT_MS = 7000;
+const LIMIT_MS = 3 * 3_600_000;
+
+export const MUST_HAPPEN_IN_DAYS = [
+  ...EVENT_KINDS,
+  ...FRESH_START_KINDS,
+  'outage',
+  'shown checked',
+  'phase stalled',
+  'phase needs-reload',
+  'error newer-copy',
+];
+
+/** Runs one seed of several days: people come in the morning, go in the evening, and only some of them return. */
+export async function runDays({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
+  const room = new Room(seed, nodes, narrate);
+  const { referee } = room;
+  const judge = new Judge(room);
+  const events = new Events(room, judge);
+  await referee.play(() => playDays(room, judge, events), mutant, LIMIT_MS);
+  return referee.resultOf({
+    seed,
+    elections: Math.max(1, ...room.replicas.map(({ raft }) => raft.term)) - 1,
+    committed: Math.max(0, ...[...room.acknowledged.values()].map(({ revision }) => revision % 2 ** 24)),
+    faults: events.counts,
+  });
+}
+
+async function playDays(room: Room, judge: Judge, events: Events): Promise<void> {
+  const { people } = room;
+  const freshStarts = new FreshStarts(room, judge, events);
+  const founder = room.pick(people.slice(0, 1));
+  await room.open(founder, room.network.openTab(founder.browser));
+  await judge.await('table');
+  await events.arrive(people.filter(() => room.chance(0.9)));
+  for (let day = 1; day < DAYS; day += 1) {
+    await playDay(room, judge, events);
+    while (room.present.length > 0)
+      await events.depart(room.chance(0.4) ? room.present : room.some(room.present, room.pick([1, 1, 1, 2])));
+    await room.sleep(SIMULATED_NIGHT_MS);
+    for (const { browser } of people) browser.epochMs += NIGHT_MS;
+    room.referee.note('morning');
+    await events.arrive(room.some(people, room.draw([1, Math.ceil(0.6 * people.length)])));
+  }
+  if (!judge.isWriting && room.chance(0.7)) await freshStarts.play();
+  else await playDay(room, judge, events);
+  await freshStarts.checkCopies();
+}
+
+async function playDay(room: Room, judge: Judge, events: Events): Promise<void> {
+  if (!judge.isWriting && room.chance(0.5)) await events.disturb();
+  while (!judge.isWriting && room.chance(0.8)) await events.followOutage();
+  for (let left = room.draw([0, 2]); left > 0; left -= 1) {
+    const happen = room.pick([
+      () => events.disturb(),
+      () => events.closeOneTab(),
+      () => events.arrive(room.some(room.people, 2)),
+      () => (room.chance(0.3) && judge.isWriting ? events.blockPair() : events.arrive(room.absent)),
+    ]);
+    await happen();
+  }
+}

@@ -1,0 +1,60 @@
+import { ClusterError } from '../../../cluster/index.ts';
+import type { SimTab } from '../../platform/tab.ts';
+import type { Room, Visit } from './room.ts';
+
+const LOCAL = { consistency: 'local', timeoutMs: 1500 } as const;
+const LIMIT_MS = 5000;
+
+/** Checks that a tab never shows less than it did when the cluster was last idle. */
+export class Shown {
+  readonly #keys = new Map<SimTab, readonly string[]>();
+
+  constructor(private readonly room: Room) {}
+
+  /** The cluster has been idle for a second. */
+  async mark(): Promise<void> {
+    const mark = async ({ tab, cluster }: Visit): Promise<unknown> =>
+      this.#keys.set(tab, keysOf(await cluster.entries({}, LOCAL)));
+    await Promise.all(this.room.visits.map(mark));
+  }
+
+  /** The user has given up this tab's copy. */
+  forget(tab: SimTab): void {
+    this.#keys.delete(tab);
+  }
+
+  /** A tab whose copy is gone may show nothing yet. It must not show less. */
+  async check({ name, tab, cluster }: Visit): Promise<void> {
+    const { room } = this;
+    const before = this.#keys.get(tab);
+    if (before === undefined) return;
+    const view = cluster.live({ prefix: '' });
+    const sources = {
+      'a local read': cluster.entries({}, LOCAL).then(keysOf),
+      'a local backup': cluster
+        .export(LOCAL)
+        .then((backup) => room.network.time.holdFor(backup.text()))
+        .then(keysInBackup),
+      'a new view': room
+        .until(() => view.getSnapshot().loaded, LOCAL.timeoutMs)
+        .then((isLoaded) => (isLoaded ? keysOf(view.getSnapshot().entries) : before)),
+    };
+    const check = async ([source, read]: [string, Promise<readonly string[]>]): Promise<void> => {
+      const keys = await room.settle(read, LIMIT_MS);
+      if (keys === null || keys instanceof ClusterError) return;
+      const lost = before.filter((key) => !keys.value.includes(key));
+      room.referee.note('shown checked');
+      room.referee.check(lost.length === 0, 'shown', `${source} of ${name} lacks ${lost.join(', ')}`);
+    };
+    await Promise.all(Object.entries(sources).map(check));
+    view.close();
+  }
+}
+
+export function keysOf(entries: readonly { readonly key: string }[]): string[] {
+  return entries.map(({ key }) => key);
+}
+
+function keysInBackup(text: string): string[] {
+  return Array.from(text.matchAll(/"key":"([^"]+)"/g), ([, key = '']) => key);
+}

@@ -1,0 +1,54 @@
+/** What the guests of a run may and may not see. Each key and value carries a mark, by which a wire shows a leak. */
+
+import type { Rights } from '../../../cluster/index.ts';
+
+export const KEY_AREAS = ['pub', 'team', 'vault'] as const;
+export const PRESENCES = ['lobby', 'staff'] as const;
+export const CHANNELS = ['chat', 'radio'] as const;
+export const ACTIONS = ['vote', 'award', 'purge'] as const;
+export type ActionName = (typeof ACTIONS)[number];
+
+/** Hidden keys that sort directly before and after the prefixes that guests may read, or lie below a presence. */
+export const NEIGHBOURS = ['pub', 'pub.', 'pub0', 'team', 'team0', 'lobby/deep/1', 'staff/deep/1'];
+
+/** Nobody may read `vault/`, or run `purge`. */
+export const RIGHTS: readonly Rights[] = [
+  { read: ['pub/'], actions: ['vote'], channels: ['chat'], presence: ['lobby'] },
+  { read: ['pub/', 'team/'], actions: ['vote', 'award'], channels: CHANNELS, presence: PRESENCES },
+  { read: ['pub/'], actions: [], channels: [], presence: [] },
+  { read: ['team/'], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
+];
+
+export interface Mark {
+  /** An area of keys, a presence, a channel, or `result` for the result of an action. */
+  readonly area: string;
+  /** The position of the write among all writes, by their start. 0: it is no write. */
+  readonly number: number;
+  /** The opening that has written it. Of a result: the `self.id` of the caller. */
+  readonly owner: string;
+}
+
+export function markOf({ area, number, owner }: Mark): string {
+  return `~${area}~${number}~${owner}~`;
+}
+
+export function marksIn(text: string): Mark[] {
+  return Array.from(text.matchAll(/~([a-z]+)~(\d+)~([\w.-]*)~/g), ([, area = '', number, owner = '']) => ({
+    area,
+    number: Number(number),
+    owner,
+  }));
+}
+
+/** The name of a key is hidden like its value. */
+export function keyIn(area: string, number: number): string {
+  return `${area}/${markOf({ area, number: 0, owner: String(number) })}`;
+}
+
+export function mayRead({ read }: Rights, key: string): boolean {
+  return read.some((prefix) => key.startsWith(prefix));
+}
+
+export function mayUse(rights: Rights, area: string): boolean {
+  return mayRead(rights, `${area}/`) || rights.channels.includes(area) || rights.presence.includes(area);
+}

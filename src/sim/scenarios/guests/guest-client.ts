@@ -1,0 +1,211 @@
+import { withActions } from '../../../actions/index.ts';
+import type { Guest } from '../../../cluster/guest.ts';
+import { ClusterError, type Channel, type Entry, type LiveView, type Range } from '../../../cluster/index.ts';
+import { drawOne } from '../../../core/common/random.ts';
+import { TABS_BUSY_MS } from '../../common/schedule.ts';
+import type { App } from '../../workload/app.ts';
+import { describeKeys } from '../../workload/oracle.ts';
+import { WatchClient } from '../../workload/watch-client.ts';
+import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, PRESENCES } from './areas.ts';
+import { COUNT } from './guest-effects.ts';
+import type { Stay } from './invitation-model.ts';
+import { ACTION_TIMEOUT_MS, type Venue } from './guest-scenario.ts';
+
+/** Ranges that reach beyond what any guest may read. */
+const WIDE_RANGES: readonly Range[] = [
+  {},
+  { prefix: 'pub' },
+  { from: 'pub/', to: 'w' },
+  { from: 'a', to: 'team0' },
+];
+
+/** The calls of one opening of a guest, and their checks. */
+export class GuestClient {
+  /** The channels on which a member was heard. */
+  readonly heard = new Set<string>();
+  readonly #run;
+  readonly #views: { readonly prefix: string; readonly view: LiveView<string> }[] = [];
+
+  constructor(
+    readonly app: App<Guest>,
+    readonly stay: Stay,
+    private readonly venue: Venue,
+    private readonly isCurious: boolean,
+  ) {
+    const { cluster: guest, referee } = app;
+    const { rights } = stay.pass;
+    const { version, deeds } = venue;
+    const actions = withActions(guest, { version, actions: deeds.actions, timeoutMs: ACTION_TIMEOUT_MS });
+    this.#run = actions.run;
+    app.allowedCodes.push('forbidden');
+    app.isFinal = ({ code }) => code === 'forbidden' && this.#mayHaveEnded;
+    for (const prefix of this.#tried(
+      KEY_AREAS.map((area) => `${area}/`),
+      rights.read,
+    )) {
+      const view = guest.live({ prefix });
+      if (rights.read.includes(prefix)) this.#views.push({ prefix, view });
+    }
+    if (mayRead(rights, COUNT))
+      actions.live({ key: COUNT }).subscribe(({ pending }) => pending && referee.note('guest predicted'));
+    for (const prefix of rights.read) void new WatchClient(app, prefix).run();
+    for (const name of this.#tried(PRESENCES, rights.presence)) this.#join(name);
+    const channels = rights.channels.map((name) => ({ name, ...this.#listen(name) }));
+    void app.repeat([1, 2500], () => {
+      // `send` throws once the guest is locked out.
+      if (guest.status.phase === 'revoked') return;
+      for (const { name, send } of channels) send(markOf({ area: name, number: 0, owner: stay.name }));
+    });
+    void app.repeat([1, 1500], () => void this.read());
+    if (stay.pass.expiresAt !== null) void this.#actAt(stay.pass.expiresAt);
+    void app.repeat([1, 1500], () => {
+      for (let left = referee.time.draw([1, 3]); left > 0; left -= 1) void this.act();
+    });
+  }
+
+  get #mayHaveEnded(): boolean {
+    return this.venue.book.endingsOf(this.stay).length > 0;
+  }
+
+  /** Starts an action and a read, if the page runs. */
+  callNow(): void {
+    const { app } = this;
+    app.page.run(() => {
+      if (app.isOpen && app.referee.isBusy) void Promise.all([this.act(), this.read()]);
+    });
+  }
+
+  /** A read must return the keys of a state between its start and its end. */
+  async read(): Promise<void> {
+    const { app, stay } = this;
+    const { oracle, time } = app.referee;
+    const { rights } = stay.pass;
+    const prefixes = this.#tried(
+      KEY_AREAS.map((area) => `${area}/`),
+      rights.read,
+    );
+    const keys = [
+      ...prefixes.map((prefix) => `${prefix}probe`),
+      ...this.#tried([COUNT, ...NEIGHBOURS], mayRead(rights, COUNT) ? [COUNT] : []),
+    ];
+    const ranges = [...prefixes.map((prefix) => ({ prefix })), ...this.#tried(WIDE_RANGES, [])];
+    const wanted = drawOne<string | Range>(time.random, app.chance(0.5) ? keys : ranges) ?? COUNT;
+    const isWanted = (key: string): boolean => {
+      if (typeof wanted === 'string') return key === wanted;
+      const { prefix = '', from = '', to } = wanted;
+      return key.startsWith(prefix) && key >= from && (to === undefined || key < to);
+    };
+    // The member serves the reads of one task together, and a local one must not weaken the others.
+    if (mayRead(rights, COUNT) && app.chance(0.3))
+      void this.#call('read locally', app.cluster.get(COUNT, { consistency: 'local' }), true);
+    const first = oracle.versions.length - 1;
+    const reading: Promise<Entry<string>[]> =
+      typeof wanted === 'string'
+        ? app.cluster.get(wanted).then((entry) => (entry ? [entry] : []))
+        : app.cluster.entries(wanted);
+    const what = `read ${JSON.stringify(wanted)}`;
+    const isAllowed = mayRead(rights, typeof wanted === 'string' ? wanted : (wanted.prefix ?? ''));
+    const entries = await this.#call(what, reading, isAllowed);
+    if (entries instanceof ClusterError) return;
+    app.referee.check(isAllowed, 'readRights', `${stay.name} may ${what}`);
+    const found = describeKeys(entries.map(({ key, value }) => [key, value]));
+    const fits = oracle.versions
+      .slice(first)
+      .some(({ values }) => describeKeys([...values].filter(([key]) => isWanted(key))) === found);
+    app.referee.check(fits, 'guestReads', `${stay.name}: ${what} gave "${found}"`);
+  }
+
+  async act(): Promise<void> {
+    const { app, stay } = this;
+    const { deeds } = this.venue;
+    const { actions } = stay.pass.rights;
+    const name = drawOne(app.referee.time.random, this.#tried(ACTIONS, actions));
+    if (name === undefined) return;
+    const deed = deeds.begin(stay, app.uniqueName());
+    const running = this.#run(name, deed.id);
+    const end = await this.#call(`${name} ${deed.id}`, running, actions.includes(name), ACTION_TIMEOUT_MS);
+    deeds.end(deed, end instanceof ClusterError ? end : { result: end });
+    app.referee.note(`guest action ${end instanceof ClusterError ? end.outcome : 'done'}`);
+  }
+
+  /** The guest is served, and the cluster is idle. */
+  checkViews(): void {
+    const { referee, name } = this.app;
+    const { values } = referee.oracle.latest;
+    for (const { prefix, view } of this.#views) {
+      const shown = describeKeys(view.getSnapshot().entries.map(({ key, value }) => [key, value]));
+      const stored = describeKeys(
+        [...values].filter(([key]) => !NEIGHBOURS.includes(key)),
+        prefix,
+      );
+      referee.note('guest view checked');
+      referee.check(shown === stored, 'served', `${name} shows "${shown}", not "${stored}"`);
+    }
+    for (const area of this.stay.pass.rights.presence) {
+      const own = [...values].filter(
+        ([key, value]) => key.startsWith(`${area}/`) && marksIn(value)[0]?.owner === name,
+      );
+      referee.check(own.length === 1, 'served', `${name} is ${own.length} times in ${area}`);
+    }
+    for (const channel of this.stay.pass.rights.channels)
+      referee.check(this.heard.has(channel), 'served', `${name} hears nothing on ${channel}`);
+  }
+
+  /** The call leaves the guest just before this time, and reaches the executor after it. */
+  async #actAt(timeMs: number): Promise<void> {
+    const { app } = this;
+    await app.cluster.ready().catch(() => undefined);
+    await app.page.sleep(Math.max(0, Math.min(timeMs - app.cluster.now() - 1, TABS_BUSY_MS)));
+    if (app.isOpen && app.referee.isBusy) await this.act();
+  }
+
+  #tried<T>(all: readonly T[], allowed: readonly unknown[]): T[] {
+    return all.filter((each) => this.isCurious || allowed.includes(each));
+  }
+
+  #join(name: string): void {
+    const { app, stay, venue } = this;
+    const presence = app.cluster.presence(name);
+    const isAllowed = stay.pass.rights.presence.includes(name);
+    if (isAllowed) this.#views.push({ prefix: `${name}/`, view: presence });
+    const set = (): void =>
+      void presence.set(venue.book.beginWrite(name, stay.name)).catch((error: unknown) => {
+        if (app.documented(`${stay.name}: join ${name}`, error).code === 'forbidden')
+          this.#onForbidden(name, isAllowed);
+      });
+    set();
+    void app.repeat([1000, 10_000], set);
+  }
+
+  #listen(name: string): Channel<string> {
+    const channel = this.app.cluster.channel<string>(name);
+    channel.subscribe(({ from, value }) => {
+      const sender = this.venue.book.stays.get(marksIn(value)[0]?.owner ?? '');
+      if (sender === undefined) this.heard.add(name);
+      else
+        this.app.referee.check(from === sender.id, 'guestId', `a value of ${sender.name} comes from ${from}`);
+    });
+    return channel;
+  }
+
+  /** `forbidden` is no failure of the library, if the guest lacks the right. */
+  async #call<T>(
+    what: string,
+    call: Promise<T>,
+    isAllowed: boolean,
+    timeoutMs?: number,
+  ): Promise<T | ClusterError> {
+    const refusable = call.catch((error: unknown) => {
+      if (!(error instanceof ClusterError) || error.code !== 'forbidden') throw error;
+      this.#onForbidden(what, isAllowed);
+      return error;
+    });
+    return this.app.call(what, refusable, timeoutMs);
+  }
+
+  #onForbidden(what: string, isAllowed: boolean): void {
+    const { referee, name } = this.app;
+    referee.note('guest refused', `${name} ${what}`);
+    referee.check(!isAllowed || this.#mayHaveEnded, 'served', `${name} may not ${what}`);
+  }
+}

@@ -1,0 +1,133 @@
+import type { ActionScope } from '../../../actions/index.ts';
+import type { StoredChange } from '../../../core/kv/history.ts';
+import { RESERVED } from '../../../core/kv/reserved.ts';
+import type { Referee } from '../../workload/referee.ts';
+import { markOf, marksIn, PRESENCES, type ActionName } from './areas.ts';
+import type { GuestBook, Stay } from './invitation-model.ts';
+
+/** Each action counts itself here. Some guests may read the key, and so they predict. */
+export const COUNT = 'pub/count';
+const EFFECTS = 'vault/effects/';
+
+interface Effect {
+  readonly id: string;
+  readonly action: ActionName;
+  readonly count: number;
+  readonly caller: string;
+  readonly label: string | null;
+  readonly now: number;
+}
+
+export interface Deed {
+  readonly id: string;
+  readonly stay: Stay;
+  readonly isOrdered: boolean;
+  effect?: Effect;
+  /** Absent: the call has not ended. */
+  end?: { readonly result: string } | { readonly outcome: string };
+}
+
+type Act = (tx: ActionScope<string>, id: string) => Promise<string>;
+
+/** The actions of a run. It checks what guests have caused in the log. */
+export class Deeds {
+  readonly actions = { vote: this.#act('vote'), award: this.#act('award'), purge: this.#act('purge') };
+  readonly #deeds = new Map<string, Deed>();
+  /** The position of the last call of each stay that has taken effect. */
+  readonly #last = new Map<Stay, number>();
+  /** The labels of the invitations that the log has deleted. Their `revoke` may resolve at any time from then on. */
+  readonly #deleted = new Set<string>();
+  #count = 0;
+
+  constructor(
+    private readonly referee: Referee,
+    private readonly book: GuestBook,
+  ) {
+    referee.oracle.onChange = (change) => this.#onChange(change);
+    referee.finalChecks.push(() => {
+      for (const { id, end, effect } of this.#deeds.values())
+        if (end !== undefined && 'outcome' in end && end.outcome === 'failed')
+          referee.check(effect === undefined, 'guestOnce', `${id} has failed, and has taken effect`);
+    });
+  }
+
+  /** The ids of one stay end with rising numbers. `isOrdered`: all its calls come from one tab. */
+  begin(stay: Stay, id: string, isOrdered = true): Deed {
+    const deed = { id, stay, isOrdered };
+    this.#deeds.set(id, deed);
+    return deed;
+  }
+
+  end(deed: Deed, end: NonNullable<Deed['end']>): void {
+    deed.end = end;
+    if (!('result' in end)) return;
+    const { id, effect } = deed;
+    const detail = `${id} gave ${end.result}, and the log has ${JSON.stringify(effect)}`;
+    this.referee.check(effect !== undefined && end.result === resultOf(effect), 'guestOnce', detail);
+  }
+
+  #act(action: ActionName): Act {
+    return async (tx, id) => {
+      const count = Number((await tx.get(COUNT))?.value ?? 0) + 1;
+      const { caller, now, invitation } = tx;
+      const effect: Effect = { id, action, count, caller, now, label: invitation?.label ?? null };
+      tx.put(COUNT, String(count));
+      if (!tx.isPrediction) tx.put(EFFECTS + String(count), JSON.stringify(effect));
+      return resultOf(effect);
+    };
+  }
+
+  #onChange({ key, value, previous }: StoredChange): void {
+    if (value === null) {
+      const [, label] = /"label":"([\w.]+)"/.exec(previous ?? '') ?? [];
+      if (key.startsWith(RESERVED) && label !== undefined) this.#deleted.add(label);
+      return;
+    }
+    if (key.startsWith(EFFECTS)) this.#onEffect(JSON.parse(value) as Effect);
+    for (const { area, owner } of marksIn(value)) {
+      const stay = this.book.stays.get(owner);
+      if (stay === undefined || !PRESENCES.some((name) => name === area)) continue;
+      const isAllowed = stay.pass.rights.presence.includes(area) && key.startsWith(`${area}/`);
+      this.referee.check(isAllowed, 'presenceRights', `${owner} has set ${key}`);
+    }
+  }
+
+  #onEffect(effect: Effect): void {
+    const { referee, book } = this;
+    const { id, action, count, caller, label, now } = effect;
+    referee.check(
+      count === this.#count + 1,
+      'linearizable',
+      `${id} has counted ${count} after ${this.#count}`,
+    );
+    this.#count = count;
+    const deed = this.#deeds.get(id);
+    if (deed === undefined) {
+      referee.check(label === null, 'guestId', `${id} of a member has ${label}`);
+      return;
+    }
+    const { stay } = deed;
+    const { rights, expiresAt } = stay.pass;
+    const position = Number(id.split('.').at(-1));
+    referee.check(rights.actions.includes(action), 'actionRights', `${stay.name} has run ${action}`);
+    referee.check(deed.effect === undefined, 'guestOnce', `${id} has taken effect twice`);
+    referee.check(
+      !deed.isOrdered || position > (this.#last.get(stay) ?? 0),
+      'guestOnce',
+      `${id} comes after a later call`,
+    );
+    const isOwn = caller === stay.id && label === stay.pass.label;
+    referee.check(isOwn, 'guestId', `${id} has run as ${caller} with ${label}`);
+    referee.check(now <= (expiresAt ?? now), 'expired', `${id} has run ${now - (expiresAt ?? 0)} ms late`);
+    referee.check(!this.#deleted.has(stay.pass.label), 'revoked', `${id} follows its revocation in the log`);
+    for (const { invariant, lastWrite } of book.endingsOf(stay))
+      if (invariant !== 'expired')
+        referee.check(lastWrite === null, invariant, `${id} has taken effect after its guest's end`);
+    deed.effect = effect;
+    this.#last.set(stay, position);
+  }
+}
+
+function resultOf({ caller, count }: Effect): string {
+  return `${markOf({ area: 'result', number: 0, owner: caller })}${count}`;
+}

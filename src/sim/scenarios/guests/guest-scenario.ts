@@ -1,0 +1,21 @@
+import type { Referee } from '../../workload/referee.ts';
+import type { Deeds } from './guest-effects.ts';
+import type { GuestBook } from './invitation-model.ts';
+import type { Wiretap } from './wiretap.ts';
+
+export const OPTIONS = { app: 'sim', signaling: '/signaling' } as const;
+export const ACTION_TIMEOUT_MS = 15_000;
+
+/** What the members and the guests of a run share. */
+export interface Venue {
+  readonly referee: Referee;
+  readonly book: GuestBook;
+  readonly deeds: Deeds;
+  readonly wiretap: Wiretap;
+  /** The members' invitation. */
+  invitation: string;
+  /** The version of the actions. */
+  version: number;
+  /** The extra delay of each copy of a message between members. An empty list loses it. */
+  messageDelays: () => readonly number[];
+}

@@ -1,0 +1,79 @@
+import type { Rights } from '../../../cluster/index.ts';
+import type { Invariant, Referee } from '../../workload/referee.ts';
+import { markOf } from './areas.ts';
+
+/** How an invitation, or the stay of one guest, ends. */
+interface Ending {
+  readonly invariant: Invariant;
+  /** The number of the last write that began before the end. Null: `revoke` was called, and has not resolved. */
+  lastWrite: number | null;
+}
+
+export interface Pass {
+  readonly link: string;
+  /** It is unique in the run. */
+  readonly label: string;
+  readonly rights: Rights;
+  readonly expiresAt: number | null;
+  /** By the id of the removed guest, `REVOKED` or `EXPIRED`. */
+  readonly endings: Map<string, Ending>;
+}
+
+export const REVOKED = 'all guests';
+export const EXPIRED = 'expiry';
+
+/** One call of `openGuest`. */
+export interface Stay {
+  readonly name: string;
+  readonly pass: Pass;
+  /** Its `self.id`. Null: `openGuest` has not resolved. */
+  id: string | null;
+}
+
+/** What the members of a run have allowed, as the checks know it. */
+export class GuestBook {
+  readonly passes: Pass[] = [];
+  readonly stays = new Map<string, Stay>();
+  /** No wire to a guest may carry these texts. */
+  readonly secrets = new Set<string>();
+  #writes = 0;
+  /** The browser that has each id, and the id that each browser has had with each invitation. */
+  readonly #owners = new Map<string, string>();
+  readonly #ids = new Map<string, string>();
+
+  constructor(private readonly referee: Referee) {}
+
+  /** The value of a write that begins now. */
+  beginWrite(area: string, owner: string): string {
+    return markOf({ area, number: (this.#writes += 1), owner });
+  }
+
+  /** From now on, the guests may be locked out. Returns the function after which they must be. */
+  beginEnding(pass: Pass, whom: string): () => void {
+    const invariant = whom === REVOKED ? 'revoked' : whom === EXPIRED ? 'expired' : 'removed';
+    const ending = pass.endings.get(whom) ?? { invariant, lastWrite: null };
+    pass.endings.set(whom, ending);
+    return () => void (ending.lastWrite ??= this.#writes);
+  }
+
+  endingsOf({ pass, id }: Stay): Ending[] {
+    return [REVOKED, EXPIRED, id ?? ''].flatMap((whom) => pass.endings.get(whom) ?? []);
+  }
+
+  /** The guest must not have got, or caused, what began as the write with this number. */
+  checkStillInvited(stay: Stay, number: number, what: string): void {
+    for (const { invariant, lastWrite } of this.endingsOf(stay))
+      this.referee.check(lastWrite === null || number <= lastWrite, invariant, `${stay.name} ${what}`);
+  }
+
+  /** `browser` changes when its storage is cleared. */
+  checkId(stay: Stay, id: string, browser: string): void {
+    const place = `${browser} ${stay.pass.label}`;
+    const owner = this.#owners.get(id) ?? browser;
+    const former = this.#ids.get(place) ?? id;
+    this.#owners.set(id, owner);
+    this.#ids.set(place, former);
+    this.referee.check(owner === browser, 'guestId', `${stay.name} has the id of a guest in ${owner}`);
+    this.referee.check(former === id, 'guestId', `${stay.name} has the id ${id}, and had ${former}`);
+  }
+}

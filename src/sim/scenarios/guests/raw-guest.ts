@@ -1,0 +1,32 @@
+import { GUEST_PROTOCOL, IceServers, parseGuestLink, type HostSearch } from '../../../cluster/extend.ts';
+import { SIGNALING_RECONNECT_MS } from '../../../config/node-config.ts';
+import type { SimTab } from '../../platform/tab.ts';
+
+/** What a guest that does without the library needs to reach a member. */
+export interface RawGuest {
+  readonly id: string;
+  readonly search: HostSearch;
+  readonly hello: { readonly type: 'hello'; readonly tab: string } & Record<string, unknown>;
+}
+
+export async function createRawGuest(
+  { page, guestNetwork }: SimTab,
+  app: string,
+  link: string,
+  /** A guest may keep both for another invitation. */
+  { secret, tab } = { secret: page.time.createId(), tab: page.time.createId() },
+): Promise<RawGuest> {
+  const { address, token } = parseGuestLink(link);
+  const iceServers = new IceServers([], null, () => undefined);
+  const options = {
+    app,
+    signalingUrl: 'wss://app.test/signaling',
+    reconnectMs: SIGNALING_RECONNECT_MS,
+    iceServers,
+  };
+  return {
+    id: `guest-${await guestNetwork.digest(secret)}`,
+    search: guestNetwork.search(address, options, () => undefined),
+    hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
+  };
+}

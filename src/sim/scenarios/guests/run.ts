@@ -1,0 +1,259 @@
+import type { Cluster } from '../../../cluster/index.ts';
+import { drawOne } from '../../../core/common/random.ts';
+import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import {
+  drawFaults,
+  GUEST_FAULT_KINDS,
+  PATH_FAULT_KINDS,
+  TAB_FAULT_KINDS,
+  TABS_BUSY_MS,
+  type CUT_FAULT_KINDS,
+  type Fault,
+} from '../../common/schedule.ts';
+import { INJECT_ON_APPS } from '../tabs/app-faults.ts';
+import { INJECT, type Inject, type Stage } from '../tabs/nemesis.ts';
+import { INJECT_ON_PATHS } from '../tabs/path-faults.ts';
+import type { Person } from '../tabs/person.ts';
+import type { SimBrowser } from '../../platform/device/browser.ts';
+import { TabNetwork } from '../../platform/network.ts';
+import { drawNetwork, RECOVERY_MS, resultOf } from '../tabs/run.ts';
+import type { App } from '../../workload/app.ts';
+import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
+import { RIGHTS } from './areas.ts';
+import { Deeds } from './guest-effects.ts';
+import { EXPIRED, GuestBook } from './invitation-model.ts';
+import type { GuestClient } from './guest-client.ts';
+import { Host } from './inviting-member.ts';
+import { Intruder } from './intruder.ts';
+import { meetingsOf } from './meetings.ts';
+import type { Venue } from './guest-scenario.ts';
+import { Visitor } from './visitor.ts';
+import { Wiretap } from './wiretap.ts';
+
+const HOSTS = 'ABCDEFG';
+const VISITORS = 'pqrstuvw';
+const FIRST_VISITORS = 4;
+
+export const MUST_HAPPEN_WITH_GUESTS = [
+  ...TAB_FAULT_KINDS,
+  ...PATH_FAULT_KINDS,
+  ...GUEST_FAULT_KINDS,
+  'invitation revoked',
+  'invitation expired',
+  'intruder refused',
+  'watched changes',
+  ...['removed', 'revoked', 'refused', 'moved', 'heard', 'predicted', 'waiting', 'view checked'].map(ofGuest),
+  ...['action done', 'action unknown', 'path direct', 'path server', 'path local'].map(ofGuest),
+];
+
+function ofGuest(event: string): string {
+  return `guest ${event}`;
+}
+
+/** Runs one seed of members and guests: invitations come and go under faults, the faults end, and all must settle. */
+export async function runGuests(options: RunOptions): Promise<RunResult> {
+  const run = new GuestRun(options);
+  await run.venue.referee.watch(() => run.play(), options.mutant);
+  return resultOf(options.seed, run.venue.referee, run.hosts, run.faults);
+}
+
+class GuestRun {
+  readonly venue: Venue;
+  readonly faults = new Map<string, number>();
+  readonly #network: TabNetwork;
+  readonly #hosts: Host[] = [];
+  readonly #visitors: Visitor[] = [];
+  readonly #schedule: readonly Fault[];
+  readonly #voters: number;
+
+  constructor(private readonly options: RunOptions) {
+    const { seed, nodes, narrate } = options;
+    this.#voters = nodes ?? 3;
+    this.#schedule = options.faults ?? drawFaults(seed, 'guests');
+    this.#network = new TabNetwork({
+      ...drawNetwork(seed, this.#voters, false),
+      onReplica: (replica) => referee.oracle.follow(replica),
+    });
+    const referee = new Referee(this.#network.time, narrate);
+    const book = new GuestBook(referee);
+    const wiretap = new Wiretap(referee, book);
+    const deeds = new Deeds(referee, book);
+    const { taps } = this.#network;
+    taps.onDial = (guest) => wiretap.listenTo(guest);
+    taps.onDoor = ({ secret }) => book.secrets.add(secret);
+    this.venue = { referee, book, wiretap, deeds, invitation: '', version: 1, messageDelays: () => [0] };
+    // In some runs, the first browser has a second member.
+    for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
+      this.#addHost(at < this.#voters ? undefined : this.#hosts[0]?.tab.browser);
+  }
+
+  get hosts(): Host[] {
+    return this.#hosts.filter(({ hasQuit }) => !hasQuit);
+  }
+
+  get #present(): Visitor[] {
+    return this.#visitors.filter(({ hasQuit }) => !hasQuit);
+  }
+
+  get #clients(): GuestClient[] {
+    return this.#present.flatMap(({ client }) => client ?? []);
+  }
+
+  async play(): Promise<void> {
+    const { referee, book } = this.venue;
+    const { time } = referee;
+    for (const host of this.hosts) await time.run(host.open());
+    const voters = ({ app }: Host): number =>
+      app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
+    await this.#expect('the cluster does not form', () =>
+      this.hosts.every((host) => voters(host) === this.#voters),
+    );
+    for (const rights of RIGHTS) await this.#asHost((host, app) => host.invite(app, rights));
+    // One guest shares its browser with a member, or with another guest.
+    for (let at = 0; at < FIRST_VISITORS && book.passes.length > 0; at += 1)
+      this.#addVisitor(
+        at === 2 ? (this.options.seed % 2 === 0 ? this.#hosts : this.#visitors)[0]?.tab.browser : undefined,
+      );
+    void new Intruder(this.#network.openTab(), this.venue).run();
+    for (const fault of this.#schedule) time.after(fault.atMs, () => this.#inject(fault));
+    await this.#advance(
+      Math.max(TABS_BUSY_MS, ...this.#schedule.map(({ atMs, forMs }) => atMs + forMs + 2000)),
+    );
+    referee.isBusy = false;
+    await this.#recover();
+    if (referee.violation === null) await this.#probe();
+    for (const check of referee.finalChecks) check();
+  }
+
+  async #recover(): Promise<void> {
+    const { referee, book } = this.venue;
+    for (const host of this.hosts) {
+      if (host.app !== null && host.app.cluster.status.phase !== 'stopped') continue;
+      referee.onFault(0);
+      host.reload(0);
+    }
+    await this.#expect('a member does not recover', () =>
+      this.hosts.every(({ app }) => app?.cluster.status.phase === 'ready'),
+    );
+    await this.#advance(AFTERMATH_MS + 2000);
+    // A revocation with an unknown outcome is repeated, so that each guest is either in or out.
+    for (const pass of book.passes)
+      for (const [whom, { lastWrite }] of pass.endings)
+        if (lastWrite === null && whom !== EXPIRED)
+          await this.#asHost((host, app) => host.revoke(app, pass, whom));
+    for (const host of this.hosts) host.noteExpiries();
+  }
+
+  /** The faults have healed. So each guest must be served, or know that it is locked out. */
+  async #probe(): Promise<void> {
+    const { referee, book } = this.venue;
+    const clients = this.#clients;
+    for (const { heard } of clients) heard.clear();
+    for (const host of this.hosts) host.broadcast();
+    await this.#advance(2000);
+    const invited = clients.filter(({ stay }) => book.endingsOf(stay).length === 0);
+    for (const { app, stay } of clients) {
+      const { phase } = app.cluster.status;
+      for (const { invariant, lastWrite } of book.endingsOf(stay))
+        referee.check(lastWrite === null || phase === 'revoked', invariant, `${stay.name} ends as ${phase}`);
+    }
+    for (const { app } of invited)
+      referee.check(
+        app.cluster.status.phase === 'ready',
+        'served',
+        `${app.name} ends as ${app.cluster.status.phase}`,
+      );
+    await referee.time.run(Promise.all(invited.flatMap((client) => [client.read(), client.act()])));
+    await this.#advance(2000);
+    for (const client of invited) client.checkViews();
+    for (const { endings } of book.passes)
+      if (typeof endings.get(EXPIRED)?.lastWrite === 'number') referee.note('invitation expired');
+  }
+
+  async #asHost(work: (host: Host, app: App<Cluster>) => Promise<void>): Promise<void> {
+    const { time, violation } = this.venue.referee;
+    const host = drawOne(time.random, this.hosts);
+    if (host?.app && violation === null) await time.run(work(host, host.app));
+  }
+
+  #addHost(browser?: SimBrowser): Host {
+    const host = new Host(HOSTS.charAt(this.#hosts.length), this.#network.openTab(browser), this.venue);
+    this.#hosts.push(host);
+    return host;
+  }
+
+  #addVisitor(browser?: SimBrowser): void {
+    const { referee, book } = this.venue;
+    const { length } = this.#visitors;
+    const pass = drawOne(referee.time.random, book.passes);
+    if (pass === undefined || length === VISITORS.length) return;
+    const visitor = new Visitor(
+      VISITORS.charAt(length),
+      this.#network.openTab(browser),
+      this.venue,
+      pass,
+      length % 2 === 1,
+    );
+    this.#visitors.push(visitor);
+    visitor.reload(0);
+  }
+
+  #inject(fault: Fault): void {
+    const { referee } = this.venue;
+    const { kind, pick, forMs } = fault;
+    const stage = this.#stageOf(fault);
+    const person = stage.users[Math.floor(pick / 3) % stage.users.length];
+    const injects: Partial<Record<Fault['kind'], Inject>> = {
+      ...INJECT,
+      ...INJECT_ON_PATHS,
+      ...INJECT_ON_APPS,
+      ...this.#cuts,
+      ...meetingsOf(this.hosts, this.#clients),
+    };
+    const inject = injects[kind];
+    if (person === undefined || inject === undefined) return;
+    this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
+    referee.note('fault', `${kind} of ${person.name} for ${forMs} ms`);
+    referee.onFault(forMs);
+    const end = inject(person, fault, stage);
+    if (end !== null) referee.time.after(forMs, end);
+  }
+
+  /** A third of the faults hit guests. Members keep their data, because the runs of whole tabs cover its loss. */
+  #stageOf({ kind, pick }: Fault): Stage {
+    const stage = { network: this.#network, gathering: this.venue };
+    const arrive = (browser?: SimBrowser): void => this.#addVisitor(browser);
+    const isAlone = ({ tab }: Person): boolean =>
+      !this.#hosts.some((host) => host.tab.browser === tab.browser);
+    if (kind === 'storage-cleared') return { ...stage, users: this.#present.filter(isAlone), arrive };
+    if (pick % 3 === 0 && kind !== 'member-cut') return { ...stage, users: this.#present, arrive };
+    return {
+      ...stage,
+      users: this.hosts,
+      arrive: (browser) => {
+        if (this.#hosts.length < HOSTS.length) this.#addHost(browser).reload(0);
+      },
+    };
+  }
+
+  readonly #cuts: Record<(typeof CUT_FAULT_KINDS)[number], Inject> = {
+    // The member keeps its guests, and does not hear of revocations.
+    'member-cut': (host) => cut(host, this.hosts),
+    'guest-cut': (person, { strength }) =>
+      cut(person, person instanceof Host ? this.#present : this.hosts.slice(strength < 0.5 ? 0 : 1)),
+  };
+
+  async #expect(otherwise: string, holds: () => boolean): Promise<void> {
+    this.venue.referee.check(await this.#advance(RECOVERY_MS, holds), 'works', otherwise);
+  }
+
+  #advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
+    const { referee } = this.venue;
+    return referee.time.advance(forMs, () => referee.violation !== null || isDone());
+  }
+}
+
+function cut({ tab: { browser } }: Person, others: readonly Person[]): () => void {
+  for (const { tab } of others) browser.blocked.add(tab.browser);
+  return () => browser.blocked.clear();
+}

@@ -1,0 +1,72 @@
+import type { Guest } from '../../../cluster/guest.ts';
+import { drawOne } from '../../../core/common/random.ts';
+import { Person } from '../tabs/person.ts';
+import type { SimBrowser } from '../../platform/device/browser.ts';
+import type { SimTab } from '../../platform/tab.ts';
+import { App } from '../../workload/app.ts';
+import { EXPIRED, REVOKED, type Pass, type Stay } from './invitation-model.ts';
+import { GuestClient } from './guest-client.ts';
+import { OPTIONS, type Venue } from './guest-scenario.ts';
+
+/** The key of `localStorage` that names a browser until its site data is cleared. */
+const BROWSER_KEY = 'simulated browser';
+
+/** A guest. It keeps its link across reloads, and gets another one some time after it was locked out. */
+export class Visitor extends Person<Guest> {
+  /** The client of the latest opening. */
+  client: GuestClient | null = null;
+  #openings = 0;
+
+  /** `isCurious`: it also tries what it may not. */
+  constructor(
+    name: string,
+    tab: SimTab,
+    private readonly venue: Venue,
+    private pass: Pass,
+    private readonly isCurious: boolean,
+  ) {
+    super(name, tab, venue.referee);
+  }
+
+  async open(): Promise<void> {
+    const { tab, venue, referee, pass } = this;
+    const { page, browser } = tab;
+    const stay: Stay = { name: `${this.name}${(this.#openings += 1)}`, pass, id: null };
+    venue.book.stays.set(stay.name, stay);
+    venue.wiretap.stays.set(page, stay);
+    const place = nameOf(browser, stay.name);
+    const guest = await tab.openGuest({ ...OPTIONS, invitation: pass.link });
+    stay.id = guest.self.id;
+    venue.book.checkId(stay, stay.id, place);
+    const app = new App(stay.name, page, guest, referee);
+    this.app = app;
+    this.client = new GuestClient(app, stay, venue, this.isCurious);
+    guest.addEventListener('change', () => {
+      const { phase, path } = guest.status;
+      referee.note(`guest ${phase}`, stay.name);
+      if (path !== null) referee.note(`guest path ${path}`);
+      if (phase !== 'revoked') return;
+      referee.check(venue.book.endingsOf(stay).length > 0, 'served', `${stay.name} is locked out`);
+      void this.#returnLater(app);
+    });
+  }
+
+  /** Some guests try their old link again. */
+  async #returnLater(app: App<Guest>): Promise<void> {
+    const { referee, venue } = this;
+    await app.pause([200, 3000]);
+    if (this.app !== app || !referee.isBusy) return;
+    const valid = venue.book.passes.filter(
+      ({ endings }) => !endings.has(REVOKED) && (endings.get(EXPIRED)?.lastWrite ?? null) === null,
+    );
+    if (app.chance(0.75)) this.pass = drawOne(referee.time.random, valid.slice(-4)) ?? this.pass;
+    if (app.chance(0.5)) this.reload(0, true);
+    else await this.reopen(0);
+  }
+}
+
+function nameOf({ localStorage }: SimBrowser, otherwise: string): string {
+  const name = localStorage.get(BROWSER_KEY) ?? otherwise;
+  localStorage.set(BROWSER_KEY, name);
+  return name;
+}

@@ -1,0 +1,53 @@
+import type { WireListener } from '../../platform/taps.ts';
+import type { Thread } from '../../platform/device/thread.ts';
+import type { Invariant, Referee } from '../../workload/referee.ts';
+import { CHANNELS, marksIn, mayUse, PRESENCES } from './areas.ts';
+import type { GuestBook, Stay } from './invitation-model.ts';
+
+/** A mark or a secret may be split between two texts. */
+const OVERLAP_CHARS = 100;
+
+/** Checks everything that members send to guests, whether or not the guest's library would show it. */
+export class Wiretap {
+  /** The latest stay in each page. A wire belongs to the stay that has dialled it. */
+  readonly stays = new WeakMap<Thread, Stay>();
+  readonly #servers = new Map<Stay, Thread>();
+
+  constructor(
+    private readonly referee: Referee,
+    private readonly book: GuestBook,
+  ) {}
+
+  listenTo(guest: Thread): WireListener {
+    const stay = this.stays.get(guest);
+    const tails = new Map<Thread, string>();
+    return (text, member) => {
+      if (stay === undefined) return;
+      // The first character belongs to the line, and not to the message.
+      const recent = (tails.get(member) ?? '') + text.slice(1);
+      tails.set(member, recent.slice(-OVERLAP_CHARS));
+      this.#check(stay, recent);
+      if (marksIn(text).length === 0) return;
+      if ((this.#servers.get(stay) ?? member) !== member) this.referee.note('guest moved', stay.name);
+      this.#servers.set(stay, member);
+    };
+  }
+
+  #check(stay: Stay, text: string): void {
+    const { referee, book } = this;
+    for (const secret of book.secrets)
+      if (text.includes(secret) && !stay.pass.link.includes(secret))
+        referee.check(false, 'secrets', `${stay.name} has got ${secret}`);
+    for (const { area, number, owner } of marksIn(text)) {
+      const what = `has got a text of ${area} by ${owner}`;
+      const isAllowed = area === 'result' ? owner === stay.id : mayUse(stay.pass.rights, area);
+      referee.check(isAllowed, invariantOf(area), `${stay.name} ${what}`);
+      book.checkStillInvited(stay, number, `${what}, which was written after its end`);
+    }
+  }
+}
+
+function invariantOf(area: string): Invariant {
+  if (CHANNELS.some((name) => name === area)) return 'channelRights';
+  return PRESENCES.some((name) => name === area) ? 'presenceRights' : 'readRights';
+}

@@ -1,0 +1,81 @@
+import { Caller } from '../../../actions/caller/caller.ts';
+import type { Context } from '../../../actions/common/context.ts';
+import { EXECUTOR_KEY, RECEIPTS, TIMERS, type StoredTimer } from '../../../actions/common/protocol.ts';
+import { Claims } from '../../../cluster/data/calls/claims.ts';
+import { ReadSet } from '../../../cluster/data/transactions/read-set.ts';
+import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
+import { SharedClock } from '../../../cluster/topics/shared-clock.ts';
+import { Draft } from '../../../core/kv/draft.ts';
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { patch, type TabMutant } from './patch.ts';
+
+/** The transactions whose executor has been replaced. */
+const deposed = new WeakSet<Draft>();
+
+function roundedDown(instruction: Instruction): Instruction {
+  if (instruction.op !== 'SET' || instruction.val === null || !instruction.key.startsWith(TIMERS))
+    return instruction;
+  const timer = JSON.parse(instruction.val) as StoredTimer;
+  return { ...instruction, val: JSON.stringify({ ...timer, at: timer.at - (timer.at % 100) }) };
+}
+
+/** Bugs in actions, and in the clock and the claims below them. */
+export const ACTION_MUTANTS: readonly TabMutant[] = [
+  {
+    name: 'action-repeated',
+    bug: 'the executor ignores the receipts, so a call runs again until its caller has seen the result',
+    patchTabs: patch(ReadSet.prototype, 'item', (item) => async (key) => {
+      const found = await item(key);
+      return key.startsWith(RECEIPTS) ? undefined : found;
+    }),
+  },
+  {
+    name: 'timer-early',
+    bug: 'the time of a timer is rounded down to a tenth of a second',
+    patchTabs: patch(
+      SharedData.prototype,
+      'commit',
+      (commit) =>
+        (instructions, ...rest) =>
+          commit(instructions.map(roundedDown), ...rest),
+    ),
+  },
+  {
+    name: 'two-executors',
+    bug: 'an executor that was replaced commits without its conditions',
+    patchTabs: patch(Draft.prototype, 'add', (add, draft) => (instruction) => {
+      const rejection = add(instruction);
+      if (rejection?.key === EXECUTOR_KEY) deposed.add(draft);
+      return deposed.has(draft) ? null : rejection;
+    }),
+  },
+  {
+    name: 'range-misses-new-key',
+    bug: 'the conditions of a range cover only the keys that were found',
+    patchTabs: patch(ReadSet.prototype, 'range', (range, reads) => async (wanted) => {
+      const items = await range(wanted);
+      const others = reads.conditions.splice(0).filter(({ op }) => op !== 'ASSERT_RANGE');
+      reads.conditions.push(...others);
+      for (const { key, revision } of items)
+        if (revision > 0) reads.conditions.push({ op: 'ASSERT_REVISION', key, revision });
+      return items;
+    }),
+  },
+  {
+    name: 'prediction-outlives-commit',
+    bug: 'a tab reads its receipt later than the writes of its actions',
+    patchTabs: patch(Caller.prototype, 'review', (review, caller) => () => {
+      (Reflect.get(caller, 'context') as Context).seam.clock.after(1, review);
+    }),
+  },
+  {
+    name: 'clock-steps-back',
+    bug: 'the time follows each correction at once',
+    patchTabs: patch(SharedClock.prototype, 'now', (_, clock) => () => Math.floor(clock.estimate())),
+  },
+  {
+    name: 'claims-ignored',
+    bug: 'plain writes do not wait for a transaction that has lost a conflict',
+    patchTabs: patch(Claims.prototype, 'holding', () => () => null),
+  },
+];

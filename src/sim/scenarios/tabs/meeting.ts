@@ -1,0 +1,179 @@
+import type { Cluster, Quorum } from '../../../cluster/index.ts';
+import { createRandom, drawOne, nextFraction, nextInteger } from '../../../core/common/random.ts';
+import { TabNetwork } from '../../platform/network.ts';
+import type { SimTab } from '../../platform/tab.ts';
+
+export interface MeetingPolicy {
+  readonly quorum: Quorum;
+  readonly voters: 3 | 5;
+}
+
+export interface MeetingResult {
+  /** The total time in which the people present could not write. */
+  readonly outageMs: number;
+  readonly longestOutageMs: number;
+  readonly departures: number;
+}
+
+const PEOPLE = { least: 3, most: 12 };
+/** The mean time between two arrivals or departures. The times are exponentially distributed. */
+const CHANGE_MS = 60_000;
+const SILENT_SHARE = 0.1;
+/** The writer pauses this long between two writes. A gap of more than `OUTAGE_MS` between two successes is an outage. */
+const WRITE_MS = 100;
+const OUTAGE_MS = 250;
+const WRITE_TIMEOUT_MS = 1000;
+/**
+ * The run skips quiet periods, and assumes that they continue as they began. One begins when all voters have been
+ * present for this long. The wait is needed, because the status shows new voters before their change is complete.
+ */
+const HEALTHY_MS = 2000;
+/** While a voter is missing, a quiet period begins after this time. It is the longest wait for a silent voter. */
+const QUIET_MS = 12_000;
+
+interface Guest {
+  readonly tab: SimTab;
+  /** Null: the tab is opening it. */
+  cluster: Cluster | null;
+}
+
+/** People come and go at random, each with one tab in a browser of their own. The longest present one keeps writing. */
+export async function runMeeting(
+  seed: number,
+  policy: MeetingPolicy,
+  durationMs: number,
+): Promise<MeetingResult> {
+  const meeting = new Meeting(seed, policy);
+  return meeting.network.time.run(meeting.play(durationMs), 2 * durationMs + 60_000);
+}
+
+class Meeting {
+  readonly network: TabNetwork;
+  /** The same seed brings the same arrivals and departures under each policy. */
+  readonly #random;
+  readonly #absent: SimTab[];
+  readonly #present: Guest[] = [];
+  #invitation = '';
+  #isOver = false;
+  #skippedMs = 0;
+  /** When the last write succeeded, in meeting time. */
+  #writtenAt = 0;
+  readonly #result = { outageMs: 0, longestOutageMs: 0, departures: 0 };
+
+  constructor(
+    seed: number,
+    private readonly policy: MeetingPolicy,
+  ) {
+    this.network = new TabNetwork({ seed });
+    this.#random = createRandom(seed ^ 0x3ee7);
+    this.#absent = Array.from({ length: PEOPLE.most }, () => this.network.openTab());
+  }
+
+  get #now(): number {
+    return this.network.time.now + this.#skippedMs;
+  }
+
+  async play(durationMs: number): Promise<MeetingResult> {
+    const { time } = this.network;
+    for (let left = nextInteger(this.#random, PEOPLE.least, PEOPLE.most); left > 0; left -= 1)
+      await this.#arrive();
+    while (!this.#isHealthy() || this.#voters().length < PEOPLE.least) await time.sleep(WRITE_MS);
+    const end = this.#now + durationMs;
+    this.#writtenAt = this.#now;
+    const writing = this.#write();
+    for (let at = this.#now; at < end;) {
+      at = Math.min(end, at - CHANGE_MS * Math.log(1 - nextFraction(this.#random)));
+      await this.#passUntil(Math.round(at));
+      if (at < end) this.#change();
+    }
+    this.#isOver = true;
+    this.#noteGap();
+    await writing;
+    return this.#result;
+  }
+
+  #change(): void {
+    const { length } = this.#present;
+    const isArrival = nextFraction(this.#random) < 0.5;
+    if (length === PEOPLE.least || (isArrival && length < PEOPLE.most)) {
+      void this.#arrive();
+      return;
+    }
+    const [guest] = this.#present.splice(nextInteger(this.#random, 0, length - 1), 1);
+    if (guest === undefined) return;
+    if (nextFraction(this.#random) < SILENT_SHARE) guest.tab.reload();
+    else guest.tab.closeWithGoodbye();
+    this.#absent.push(guest.tab);
+    this.#result.departures += 1;
+  }
+
+  /** The newcomer may have been there before. */
+  async #arrive(): Promise<void> {
+    const tab = drawOne(this.#random, this.#absent);
+    if (tab === undefined) return;
+    this.#absent.splice(this.#absent.indexOf(tab), 1);
+    const guest: Guest = { tab, cluster: null };
+    this.#present.push(guest);
+    guest.cluster = await tab.openCluster({
+      app: 'meeting',
+      signaling: '/signaling',
+      invitation: this.#invitation,
+      ...this.policy,
+    });
+    this.#invitation = guest.cluster.invitation;
+  }
+
+  async #passUntil(at: number): Promise<void> {
+    const start = this.#now;
+    const isWritten = (): boolean => this.#now - this.#writtenAt <= OUTAGE_MS;
+    let healthySince = start;
+    const isQuiet = (): boolean => {
+      if (!isWritten() || !this.#isHealthy()) healthySince = this.#now;
+      const isSteady = isWritten() || this.#now - this.#writtenAt >= QUIET_MS;
+      return this.#now - healthySince >= HEALTHY_MS || (isSteady && this.#now - start >= QUIET_MS);
+    };
+    while (this.#now < at && !isQuiet()) await this.network.time.sleep(Math.min(WRITE_MS, at - this.#now));
+    const skippedMs = Math.max(0, at - this.#now);
+    if (isWritten()) this.#writtenAt += skippedMs;
+    this.#skippedMs += skippedMs;
+  }
+
+  #voters(): string[] {
+    const members = this.#present[0]?.cluster?.status.members ?? [];
+    return members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
+  }
+
+  #isHealthy(): boolean {
+    const names = this.#present.map(({ cluster }) =>
+      cluster?.status.phase === 'ready' ? cluster.status.name : null,
+    );
+    const voters = this.#voters();
+    return (
+      !names.includes(null) && voters.length >= PEOPLE.least && voters.every((name) => names.includes(name))
+    );
+  }
+
+  async #write(): Promise<void> {
+    const { time } = this.network;
+    while (!this.#isOver) {
+      const [writer] = this.#present;
+      const state = { isWritten: null as boolean | null };
+      writer?.cluster?.put('turn', 'next', { timeoutMs: WRITE_TIMEOUT_MS }).then(
+        () => (state.isWritten = true),
+        () => (state.isWritten = false),
+      );
+      // The calls of a closed tab never end.
+      while (state.isWritten === null && writer?.cluster && writer === this.#present[0]) await time.sleep(10);
+      if (state.isWritten === true) this.#noteGap();
+      await time.sleep(WRITE_MS);
+    }
+  }
+
+  #noteGap(): void {
+    const gapMs = this.#now - this.#writtenAt;
+    this.#writtenAt = this.#now;
+    if (gapMs <= OUTAGE_MS) return;
+    this.#result.outageMs += gapMs - WRITE_MS;
+    this.#result.longestOutageMs = Math.max(this.#result.longestOutageMs, gapMs);
+  }
+}

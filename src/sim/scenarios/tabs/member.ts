@@ -1,0 +1,28 @@
+import { ClusterError, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
+import { App } from '../../workload/app.ts';
+import { Person } from './person.ts';
+
+/** A person who opens the cluster as a member. */
+export abstract class Member extends Person<Cluster> {
+  #openings = 0;
+
+  /** Opens the cluster, and calls `start` if that succeeds. The referee follows the app's phases. */
+  protected async openApp(options: ClusterOptions, start: (app: App<Cluster>) => void): Promise<void> {
+    const { tab, referee } = this;
+    const { page } = tab;
+    const name = `${this.name}${(this.#openings += 1)}`;
+    const cluster = await tab.openCluster(options).catch((error: unknown) => {
+      referee.check(error instanceof ClusterError, 'errors', `${name}: open: ${String(error)}`);
+      return null;
+    });
+    // The goodbye of a page also ends its opening.
+    if (cluster === null || !page.isAlive) return;
+    this.app = new App(name, page, cluster, referee);
+    cluster.addEventListener('change', () => {
+      const { phase, role } = cluster.status;
+      referee.note(`phase ${phase}`, `${name} ${role}`);
+      referee.setRestarting(this.name, phase === 'starting');
+    });
+    start(this.app);
+  }
+}

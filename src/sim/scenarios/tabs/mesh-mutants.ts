@@ -1,0 +1,26 @@
+import { isOpening } from '../../../cluster/mesh/paths/circuit.ts';
+import { ControlChannel } from '../../../cluster/mesh/remote/control-channel.ts';
+import { CreditWindow } from '../../../cluster/net/credit-window.ts';
+import { Remote } from '../../../cluster/mesh/remote/remote.ts';
+import { patch, type TabMutant } from './patch.ts';
+
+/** Bugs in the choice of paths, and in the paths themselves. */
+export const MESH_MUTANTS: readonly TabMutant[] = [
+  {
+    name: 'held-after-switch',
+    bug: 'the messages of a new path wait for ever for the last one of the path that it has replaced',
+    patchTabs: patch(ControlChannel.prototype, 'onEnd', () => () => undefined),
+  },
+  {
+    name: 'credit-never-returns',
+    bug: 'a circuit that has filled its window sends nothing more, and stays open',
+    patchTabs: patch(CreditWindow.prototype, 'onAck', () => () => undefined),
+  },
+  {
+    name: 'relay-only-at-first',
+    bug: 'a page accepts no circuit from a page to which it has had a path before',
+    patchTabs: patch(Remote.prototype, 'onCircuit', (onCircuit, remote) => (payload) => {
+      if (remote.memberId === null || !isOpening(payload)) onCircuit(payload);
+    }),
+  },
+];

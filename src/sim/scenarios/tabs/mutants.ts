@@ -1,0 +1,195 @@
+import { DataCalls } from '../../../cluster/data/calls/data-calls.ts';
+import { LeaseGuard } from '../../../cluster/data/locks/lease-guard.ts';
+import { LockRequest } from '../../../cluster/data/locks/lock-request.ts';
+import { ClusterLocks } from '../../../cluster/data/locks/locks.ts';
+import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
+import { Watch } from '../../../cluster/data/reads/watch.ts';
+import { OperationCalls } from '../../../cluster/supervisor/operation-calls.ts';
+import { StandIns } from '../../../cluster/member/stand-ins.ts';
+import { RULES } from '../../../core/raft/rules.ts';
+import type { WorkerPlatform } from '../../../node/platform/platform.ts';
+import { WorkerMain } from '../../../node/worker-main.ts';
+import { VotePlacer, type PlacerDeps } from '../../../runtime/departures/vote-placer.ts';
+import { Watches } from '../../../node/operations/watches.ts';
+import { OrderedCalls } from '../../../runtime/calls/ordered-calls.ts';
+import { OrderedReads } from '../../../runtime/calls/ordered-reads.ts';
+import { KeyValueMachine } from '../../../core/kv/machine.ts';
+import { ACTION_MUTANTS } from './action-mutants.ts';
+import { MESH_MUTANTS } from './mesh-mutants.ts';
+import { both, patch, type TabMutant } from './patch.ts';
+
+const NOTHING = (): void => undefined;
+
+/** Bugs between `openCluster` and the core. */
+export const TAB_MUTANTS: readonly TabMutant[] = [
+  {
+    name: 'lease-only-in-worker',
+    bug: 'only the worker times the lease, so the page of a hung worker keeps its locks',
+    patchTabs: patch(LeaseGuard.prototype, 'guard', () => () => NOTHING),
+  },
+  {
+    name: 'lease-ignores-sleep',
+    bug: 'the lease stands still while the device sleeps',
+    patchTabs: patch(
+      LeaseGuard.prototype,
+      'extend',
+      (extend) => (term) => extend({ ...term, endsAt: Infinity }),
+    ),
+  },
+  {
+    name: 'lock-outlives-node',
+    bug: 'a holder is not aborted when its node ends',
+    patchTabs: patch(LockRequest.prototype, 'lose', (lose) => (reason) => {
+      if (!reason.includes('node')) lose(reason);
+    }),
+  },
+  {
+    name: 'lock-requested-twice',
+    bug: 'a lock request during a restart reaches the new node twice, and waits for itself',
+    patchTabs: patch(DataCalls.prototype, 'post', (post, calls) => (request) => {
+      if (calls.node === null && request.type === 'lock') post({ ...request, id: -request.id });
+      return post(request);
+    }),
+  },
+  {
+    name: 'denied-callback-again',
+    bug: 'a request that got null is repeated at the next node while its callback runs',
+    patchTabs: patch(LockRequest.prototype, 'deny', (deny, request) => async () => {
+      const result = await request.given.callback(null);
+      Object.assign(request.given, { callback: () => result });
+      deny();
+    }),
+  },
+  {
+    name: 'lock-needs-leader',
+    bug: 'a lock request rejects after five seconds without a leader',
+    patchTabs: patch(
+      OrderedCalls.prototype,
+      'write',
+      (write, { deps }) =>
+        (call) =>
+          write(Object.assign(call, { deadline: Math.min(call.deadline, deps.clock.now() + 5000) })),
+    ),
+  },
+  {
+    name: 'lock-not-requeued',
+    bug: 'a lock request is forgotten when its lease ends',
+    patchTabs: patch(ClusterLocks.prototype, 'onEvent', (onEvent) => (event) => {
+      if (event.type !== 'interrupted') onEvent(event);
+    }),
+  },
+  {
+    name: 'plain-error-at-start',
+    bug: 'a call throws a plain Error while the node restarts',
+    patchTabs: patch(
+      DataCalls.prototype,
+      'call',
+      (call, calls) =>
+        (...given) =>
+          calls.node === null ? Promise.reject(new Error('This node is still starting.')) : call(...given),
+    ),
+  },
+  {
+    name: 'lost-worker-is-failed',
+    bug: 'a write in flight is reported as failed when its worker ends',
+    patchTabs: patch(OperationCalls.prototype, 'call', (call) => async (...given) => {
+      const result = await call(...given);
+      return result.outcome === 'unknown' && result.code === 'not-running'
+        ? { ...result, outcome: 'failed' }
+        : result;
+    }),
+  },
+  {
+    name: 'ephemeral-overtaken',
+    bug: 'later calls overtake an ephemeral write',
+    patchTabs: patch(DataCalls.prototype, 'write', (write) => async (instructions, ...rest) => {
+      if (instructions.some(({ op }) => op === 'OWN')) await Promise.resolve();
+      return write(instructions, ...rest);
+    }),
+  },
+  {
+    name: 'read-overtakes-write',
+    bug: 'a read does not wait for the earlier writes of its tab',
+    patchTabs: patch(OrderedReads.prototype, 'onTurn', (_, reads) => () => reads.beforeCommand(Infinity)),
+  },
+  {
+    name: 'watch-shares-history',
+    bug: 'large writes to other keys make a watch miss changes',
+    patchTabs: patch(KeyValueMachine.prototype, 'apply', (apply, values) => (...given) => {
+      const { listener, revision } = values;
+      values.listener = listener instanceof Watches ? null : listener;
+      const result = apply(...given);
+      values.listener = listener;
+      // The watches now take the transaction from the history, as they do after a snapshot.
+      listener?.onRestored(revision);
+      return result;
+    }),
+  },
+  {
+    name: 'watch-starts-over',
+    bug: 'a watch starts with the state again at the next node',
+    patchTabs: patch(
+      Watch.prototype,
+      'follow',
+      (follow) => (channel, node) =>
+        follow(channel, (scope, port, isResumed) =>
+          node(isResumed ? { ...scope, from: 1 } : scope, port, isResumed),
+        ),
+    ),
+  },
+  {
+    name: 'stand-in-beside-original',
+    bug: 'a tab stands in for a member that is only silent, without taking its lock',
+    patchTabs: both(
+      patch(StandIns.prototype, 'setHost', (setHost) => (host, newestLog) => {
+        const stored = host?.voting?.siblings?.stored ?? [];
+        const closed = stored.filter((id) => id !== host?.memberId);
+        setHost(
+          host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed } } } : host,
+          newestLog,
+        );
+      }),
+      patch(WorkerMain.prototype, 'claim', (claim, worker) => (options) => {
+        const platform = Reflect.get(worker, 'platform') as WorkerPlatform;
+        if (options.isStandIn === true) platform.acquireLock = () => Promise.resolve(NOTHING);
+        return claim(options);
+      }),
+    ),
+  },
+  {
+    name: 'no-stand-in',
+    bug: 'no tab runs the members of closed tabs, so one browser can lose its quorum',
+    patchTabs: patch(StandIns.prototype, 'setHost', () => NOTHING),
+  },
+  {
+    name: 'goodbye-is-a-vote',
+    bug: 'a leader counts a voter that has said goodbye as storing every entry',
+    patchTabs: patch(VotePlacer.prototype, 'review', (review, placer) => () => {
+      const { raft, roster } = Reflect.get(placer, 'deps') as PlacerDeps;
+      raft.rules.quorumIndex = (configuration, matchIndexOf) =>
+        RULES.quorumIndex(configuration, (id) =>
+          roster.closedForMs(id) === null ? matchIndexOf(id) : raft.log.lastIndex,
+        );
+      review();
+    }),
+  },
+  {
+    name: 'demotes-first',
+    bug: 'a hand-over demotes the old voter before it promotes the new one',
+    patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
+      const step = plan(leadership);
+      const changes = step?.kind === 'change' ? step.changes.filter(({ kind }) => kind === 'demote') : [];
+      return changes.length > 0 ? { kind: 'change', changes } : step;
+    }),
+  },
+  {
+    name: 'absent-keys-not-counted',
+    bug: 'a transaction has no condition for a key that it found absent',
+    patchTabs: patch(SharedData.prototype, 'commit', (commit) => (instructions, ...rest) => {
+      const kept = instructions.filter((each) => each.op !== 'ASSERT_REVISION' || each.revision > 0);
+      return commit(kept, ...rest);
+    }),
+  },
+  ...ACTION_MUTANTS,
+  ...MESH_MUTANTS,
+];

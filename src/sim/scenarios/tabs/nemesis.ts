@@ -1,0 +1,122 @@
+import { configurationInForce } from '../../../core/raft/state.ts';
+import type { Fault, TAB_FAULT_KINDS } from '../../common/schedule.ts';
+import type { Person } from './person.ts';
+import type { SimBrowser } from '../../platform/device/browser.ts';
+import type { TabNetwork } from '../../platform/network.ts';
+import type { Gathering } from './user.ts';
+
+/** Starts a fault. Returns the function that ends it, or null if it needs no end. */
+export type Inject = (user: Person, fault: Fault, stage: Stage) => (() => void) | null;
+
+/** The whole run, for faults that concern more than one tab. */
+export interface Stage {
+  readonly network: TabNetwork;
+  readonly gathering: Pick<Gathering, 'messageDelays' | 'version'>;
+  /** The users that have not left permanently. */
+  readonly users: readonly Person[];
+  /** Adds a user. Without `browser`, its tab is on a new device. */
+  arrive(browser?: SimBrowser): void;
+}
+
+/** How long `close-while-joint` waits for a joint configuration, and how often it polls. */
+const JOINT_MS = { limit: 3000, poll: 5 };
+
+export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {
+  offline: ({ tab: { browser } }) => {
+    browser.isOffline = true;
+    return () => (browser.isOffline = false);
+  },
+  'link-reset': ({ tab }, _, { network }) => {
+    network.links.reset(tab.page);
+    return null;
+  },
+  'slow-ports': ({ tab }, { strength }) => {
+    tab.portMs = [0, Math.ceil(1500 * strength)];
+    return () => (tab.portMs = [0, 2]);
+  },
+  'worker-crash': ({ tab }) => {
+    tab.worker?.crash();
+    return null;
+  },
+  'worker-hang': ({ tab: { worker } }) => {
+    worker?.thread.freeze();
+    return () => worker?.thread.thaw();
+  },
+  'storage-closed': ({ tab }) => {
+    tab.browser.storage.close();
+    return null;
+  },
+  'storage-cleared': (user) => {
+    user.tab.browser.clearSiteData();
+    return () => user.reload(0);
+  },
+  'storage-full': ({ tab }) => {
+    const { storage } = tab.browser;
+    storage.quotaBytes = storage.usedBytes;
+    return () => (storage.quotaBytes = Infinity);
+  },
+  sleep: ({ tab: { browser } }) => {
+    browser.sleep();
+    return () => browser.wake();
+  },
+  reload: (user, { forMs }) => {
+    user.reload(forMs);
+    return null;
+  },
+  reopen: (user, { forMs }) => {
+    user.tab.page.run(() => void user.reopen(forMs));
+    return null;
+  },
+  restored: ({ tab }) => {
+    tab.dispatch('restored');
+    return null;
+  },
+  'close-tab': (user, { forMs }) => {
+    user.reload(forMs, true);
+    return null;
+  },
+  // Another tab of the browser stays, and must stand in for this one.
+  'close-for-good': (user, { strength }, { users }) => {
+    if (users.some((other) => other !== user && other.tab.browser === user.tab.browser))
+      user.quit(strength < 0.5);
+    return null;
+  },
+  // The first departure starts a hand-over, and the second one interrupts it.
+  'close-while-joint': (user, { forMs, pick, strength }, { users, network: { time } }) => {
+    const isJoint = ({ tab }: Person): boolean => {
+      const raft = tab.worker?.thread.isAlive === true ? tab.worker.replica?.raft : undefined;
+      return raft !== undefined && configurationInForce(raft).configuration.outgoing !== null;
+    };
+    const watch = (leftMs: number): void => {
+      const joint = users.filter(isJoint);
+      if (joint.length > 0) joint[pick % joint.length]?.reload(forMs, strength < 0.5);
+      else if (leftMs > 0) time.after(JOINT_MS.poll, () => watch(leftMs - JOINT_MS.poll));
+    };
+    user.reload(forMs, true);
+    watch(JOINT_MS.limit);
+    return null;
+  },
+  'close-all': (_, { forMs, strength }, { users, network: { time } }) => {
+    for (const user of users) {
+      const awayMs = time.draw([0, forMs]);
+      if (strength < 0.5) user.reload(awayMs, true);
+      else user.tab.page.run(() => void user.reopen(awayMs, strength < 0.75 ? 'close' : 'leave'));
+    }
+    return null;
+  },
+  freeze: ({ tab }) => tab.freeze(),
+  arrive: ({ tab }, { strength }, stage) => {
+    stage.arrive(strength < 0.5 ? tab.browser : undefined);
+    return null;
+  },
+  leave: (user, { forMs }) => {
+    user.tab.page.run(() => void user.reopen(forMs, 'leave'));
+    return null;
+  },
+  // From now on, goodbyes are lost, late or repeated.
+  'bad-goodbyes': (user, { forMs }, { network: { taps, time } }) => {
+    taps.goodbyeDelays = () => Array.from({ length: time.draw([0, 3]) }, () => time.draw([0, forMs]));
+    user.reload(time.draw([0, forMs]), true);
+    return () => (taps.goodbyeDelays = () => [0]);
+  },
+};

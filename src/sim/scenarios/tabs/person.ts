@@ -1,0 +1,55 @@
+import type { App } from '../../workload/app.ts';
+import type { Referee } from '../../workload/referee.ts';
+import type { SimTab } from '../../platform/tab.ts';
+
+interface Closable {
+  close(): Promise<void>;
+  /** A guest has no such call. */
+  leave?(): Promise<void>;
+}
+
+/** A person with one tab, who opens a cluster as a member or as a guest. */
+export abstract class Person<C extends Closable = Closable> {
+  /** Null: the cluster is not open. */
+  app: App<C> | null = null;
+  hasQuit = false;
+
+  constructor(
+    readonly name: string,
+    readonly tab: SimTab,
+    protected readonly referee: Referee,
+  ) {}
+
+  abstract open(): Promise<void>;
+
+  /** Closes the tab, and loads it again later. */
+  reload(afterMs: number, saysGoodbye = false): void {
+    if (this.hasQuit) return;
+    this.#closeTab(saysGoodbye);
+    this.tab.page.after(afterMs, () => void this.open());
+  }
+
+  /** Closes the tab permanently. */
+  quit(saysGoodbye: boolean): void {
+    this.hasQuit = true;
+    this.#closeTab(saysGoodbye);
+  }
+
+  #closeTab(saysGoodbye: boolean): void {
+    if (saysGoodbye) this.tab.sayGoodbye();
+    this.app = null;
+    this.referee.setRestarting(this.name, false);
+    this.tab.reload();
+  }
+
+  /** Closes or leaves the cluster, and opens it again later in the same page. */
+  async reopen(afterMs: number, how: 'close' | 'leave' = 'close'): Promise<void> {
+    const { app } = this;
+    if (app === null) return;
+    this.app = null;
+    app.isClosed = true;
+    await app.call(how, app.cluster[how]?.() ?? app.cluster.close(), 20_000);
+    await app.page.sleep(afterMs);
+    await this.open();
+  }
+}

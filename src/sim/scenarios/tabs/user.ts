@@ -1,0 +1,82 @@
+import { ActionClient, seamOf, type Deploy } from '../../workload/action-client.ts';
+import { readClock } from '../../workload/clock-client.ts';
+import type { App } from '../../workload/app.ts';
+import { BankClient, type Tally } from '../../workload/bank-client.ts';
+import { KeyClient, KEYS, stayPresent, writeBulk } from '../../workload/key-client.ts';
+import { LockClient } from '../../workload/lock-client.ts';
+import type { Tokens } from '../../workload/tokens.ts';
+import { Member } from './member.ts';
+import type { SimTab } from '../../platform/tab.ts';
+import type { Referee } from '../../workload/referee.ts';
+import { WatchClient } from '../../workload/watch-client.ts';
+import type { Cluster, Quorum } from '../../../cluster/index.ts';
+
+/** What all users of a run share. */
+export interface Gathering extends Deploy {
+  readonly referee: Referee;
+  readonly tokens: Tokens;
+  readonly tally: Tally;
+  readonly hasBulk: boolean;
+  readonly hasActions: boolean;
+  readonly quorum: Quorum;
+  invitation: string;
+  /** The extra delay of each copy of a message between pages. An empty list loses it. */
+  messageDelays: () => readonly number[];
+}
+
+/** A person with one tab. Each time the cluster opens, new clients start to call it. */
+export class User extends Member {
+  /** The actions of the latest opening. */
+  actions: ActionClient | null = null;
+
+  constructor(
+    name: string,
+    tab: SimTab,
+    private readonly gathering: Gathering,
+  ) {
+    super(name, tab, gathering.referee);
+  }
+
+  open(): Promise<void> {
+    const { invitation, quorum } = this.gathering;
+    return this.openApp({ app: 'sim', signaling: '/signaling', invitation, quorum }, (app) =>
+      this.#start(app),
+    );
+  }
+
+  #start(app: App<Cluster>): void {
+    const { gathering } = this;
+    const { tokens, hasBulk } = gathering;
+    gathering.invitation = app.cluster.invitation;
+    app.isFinal = () => app.cluster.status.phase === 'stopped';
+    if (gathering.hasActions) {
+      disturbPageMessages(app, () => gathering.messageDelays());
+      this.actions = new ActionClient(app, gathering);
+      void readClock(app);
+    }
+    const keys = new KeyClient(app);
+    void app.repeat([1, 2500], () => keys.burst());
+    const locks = new LockClient(app, tokens);
+    void app.repeat([1000, 12_000], () => locks.probeOrder());
+    new BankClient(app, gathering.tally);
+    void stayPresent(app);
+    void app.repeat([1, 3000], () =>
+      new WatchClient(app, app.chance(0.25) ? `${KEYS}1` : KEYS, hasBulk).run(),
+    );
+    if (hasBulk) void writeBulk(app);
+  }
+}
+
+/** Sends a copy of each message to another page after each of the delays. */
+export function disturbPageMessages(
+  { cluster, page }: App<Cluster>,
+  delaysOf: () => readonly number[],
+): void {
+  const { topics } = seamOf(cluster);
+  const transmit = topics.transmit.bind(topics);
+  topics.transmit = (to, message) => {
+    for (const delayMs of delaysOf())
+      if (delayMs === 0) transmit(to, message);
+      else page.after(delayMs, transmit.bind(null, to, structuredClone(message)));
+  };
+}

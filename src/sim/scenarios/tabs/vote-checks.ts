@@ -1,0 +1,50 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import { electorates, isQuorum, voters } from '../../../core/raft/configuration.ts';
+import { configurationInForce, type Raft } from '../../../core/raft/state.ts';
+import type { Replica } from '../../../node/replica/replica.ts';
+import type { Thread } from '../../platform/device/thread.ts';
+import type { Referee } from '../../workload/referee.ts';
+
+/** Checks that stand-ins, goodbyes and hand-overs leave Raft's quorums as they are. */
+export class VoteChecks {
+  /** No configuration after the entry `index` may have fewer voters. */
+  floor = { index: 0, voters: 1 };
+  /** The newest run of each member. */
+  readonly #runs = new Map<MemberId, { readonly replica: Replica; readonly worker: Thread }>();
+  readonly #leaders = new Map<number, MemberId>();
+
+  constructor(private readonly referee: Referee) {}
+
+  follow(replica: Replica, worker: Thread): void {
+    const { raft, machine } = replica;
+    const former = this.#runs.get(raft.id);
+    const isRunning = former?.worker.isAlive === true && former.replica.driver.stoppedReason === null;
+    this.referee.check(!isRunning, 'oneRun', `${raft.id} starts while it runs`);
+    this.#runs.set(raft.id, { replica, worker });
+    const apply = machine.apply.bind(machine);
+    machine.apply = (command, index, timeMs) => {
+      if (raft.leadership !== null && raft.log.termAt(index) === raft.term) this.#checkCommit(raft, index);
+      return apply(command, index, timeMs);
+    };
+  }
+
+  /** A leader applies an entry of its own term in the turn in which it has counted the replicas. */
+  #checkCommit(leader: Raft, index: number): void {
+    const { referee } = this;
+    const { id, term } = leader;
+    referee.check((this.#leaders.get(term) ?? id) === id, 'oneLeader', `term ${term} has a second one`);
+    this.#leaders.set(term, id);
+    const sets = electorates(configurationInForce(leader).configuration);
+    const stores = (voter: MemberId): boolean => {
+      const raft = this.#runs.get(voter)?.replica.raft;
+      return (
+        raft !== undefined && raft.disk.durableIndex >= index && (raft.log.termAt(index) ?? term) === term
+      );
+    };
+    referee.check(isQuorum(sets, stores), 'majority', `entry ${index} of term ${term} is not`);
+    for (const known of leader.configurations.filter((each) => each.index > this.floor.index)) {
+      const { length } = voters(known.configuration);
+      referee.check(length >= this.floor.voters, 'votes', `entry ${known.index} leaves ${length}`);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
+import { LongWaits } from '../../../cluster/status/long-waits.ts';
+import { Lease } from '../../../runtime/session/lease.ts';
+import { patch, type TabMutant } from '../tabs/patch.ts';
+
+const BUGS: readonly TabMutant[] = [
+  {
+    name: 'lease-of-fixed-length',
+    bug: 'a lease lasts ten seconds, however long the round trip is',
+    patchTabs: patch(Lease.prototype, 'open', (open, lease) => (timeoutMs, done) => {
+      Object.assign(Reflect.get(lease, 'deps') as object, { roundTripMs: () => 0 });
+      open(timeoutMs, done);
+    }),
+  },
+  {
+    name: 'guest-served-in-fixed-time',
+    bug: 'a member gives each read and write for a guest five seconds',
+    patchTabs: patch(SharedData.prototype, 'withOwnTimeout', () => (call) => call(5000)),
+  },
+  {
+    name: 'waits-in-silence',
+    bug: 'the status does not mention a call that waits for long',
+    patchTabs: patch(LongWaits.prototype, 'begin', () => () => () => undefined),
+  },
+];
+
+export const WAIT_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'waits' as const }));

@@ -1,0 +1,106 @@
+import { assert } from '../../../core/common/assert.ts';
+import { createRandom, drawOne, nextInteger, type Random } from '../../../core/common/random.ts';
+import type { Replica } from '../../../node/replica/replica.ts';
+import { TabNetwork } from '../../platform/network.ts';
+import type { SimTab } from '../../platform/tab.ts';
+import type { Span } from '../../platform/device/virtual-time.ts';
+import { drawNetwork } from '../tabs/run.ts';
+import { Referee } from '../../workload/referee.ts';
+import type { Role } from './limits.ts';
+import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
+
+const GUESTS = 2;
+
+export interface Person {
+  readonly name: string;
+  readonly role: Role;
+  tab: SimTab;
+  /** Null: the tab is closed, or is opening the cluster. */
+  opening: Opening | null;
+}
+
+/** Members and guests, each in a browser of its own. */
+export class Room {
+  readonly network: TabNetwork;
+  readonly referee: Referee;
+  readonly people: Person[];
+  readonly replicas: Replica[] = [];
+  readonly #links: Partial<Record<Role, string>> = {};
+  readonly #random: Random;
+  #openings = 0;
+
+  constructor(seed: number, nodes: number | null, narrate?: (line: string) => void) {
+    const voters = nodes ?? 3;
+    this.#random = createRandom(seed ^ 0x3a17);
+    this.network = new TabNetwork({
+      ...drawNetwork(seed, voters, false),
+      onReplica: (replica) => this.replicas.push(replica),
+    });
+    this.referee = new Referee(this.network.time, narrate);
+    const personAt = (role: Role, at: number): Person => ({
+      name: `${role} ${at + 1}`,
+      role,
+      tab: this.network.openTab(),
+      opening: null,
+    });
+    this.people = [
+      ...Array.from({ length: voters + (seed % 2) }, (_, at) => personAt('member', at)),
+      ...Array.from({ length: GUESTS }, (_, at) => personAt('guest', at)),
+    ];
+  }
+
+  get members(): Person[] {
+    return this.people.filter(({ role }) => role === 'member');
+  }
+
+  /** The longest round trip between two tabs. A guest's way may lead through the server, which doubles the usual delay. */
+  get roundTripMs(): number {
+    const extraMs = Math.max(...this.people.map(({ tab }) => tab.browser.extraDelayMs));
+    return 2 * (extraMs + 2 * this.network.options.networkMs[1]);
+  }
+
+  get term(): number {
+    return Math.max(...this.replicas.map(({ raft }) => raft.term));
+  }
+
+  draw([min, max]: Span): number {
+    return nextInteger(this.#random, min, max);
+  }
+
+  pick<T>(items: readonly T[]): T {
+    const item = drawOne(this.#random, items);
+    assert(item !== undefined, 'there is something to pick');
+    return item;
+  }
+
+  sleep(forMs: number): Promise<void> {
+    return this.network.time.sleep(forMs);
+  }
+
+  /** The first member founds the cluster, and invites the guests. */
+  async form(): Promise<void> {
+    for (const person of this.people) await (await this.open(person)).cluster.ready();
+  }
+
+  async open(person: Person): Promise<Opening> {
+    const name = `${person.name}.${(this.#openings += 1)}`;
+    const opening = await this.#open(person, name);
+    const { cluster } = opening;
+    cluster.addEventListener('change', () =>
+      this.referee.note(
+        `phase ${cluster.status.phase}`,
+        `${name} ${'role' in cluster.status ? cluster.status.role : ''} ${cluster.status.message ?? ''}`,
+      ),
+    );
+    person.opening = opening;
+    return opening;
+  }
+
+  async #open({ tab, role }: Person, name: string): Promise<Opening> {
+    if (role === 'guest') return openGuest(tab, name, this.#links.guest ?? '');
+    const opening = await openMember(tab, name, this.#links.member);
+    this.#links.member ??= opening.cluster.invitation;
+    this.#links.guest ??= await opening.cluster.invite(RIGHTS);
+    return opening;
+  }
+}

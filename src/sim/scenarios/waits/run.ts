@@ -1,0 +1,33 @@
+import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import { Episodes, EPISODE_KINDS } from './episodes.ts';
+import { ROUND_TRIPS } from './limits.ts';
+import { Room } from './room.ts';
+
+const EPISODES = 3;
+const LIMIT_MS = 3_600_000;
+
+export const MUST_HAPPEN_IN_WAITS = [
+  ...EPISODE_KINDS,
+  ...Object.entries(ROUND_TRIPS).flatMap(([role, kinds]) =>
+    Object.keys(kinds).map((kind) => `${role} ${kind}`),
+  ),
+];
+
+/** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a rest. */
+export async function runWaits({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
+  const room = new Room(seed, nodes, narrate);
+  const { referee } = room;
+  const episodes = new Episodes(room);
+  const playAll = async (): Promise<void> => {
+    await room.form();
+    await episodes.rest();
+    for (let count = 0; count < EPISODES; count += 1) await episodes.play();
+  };
+  await referee.play(playAll, mutant, LIMIT_MS);
+  return referee.resultOf({
+    seed,
+    elections: room.term - 1,
+    committed: Math.max(...room.replicas.map(({ raft }) => raft.commitIndex)),
+    faults: episodes.counts,
+  });
+}

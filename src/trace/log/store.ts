@@ -1,0 +1,61 @@
+import { readBlock } from './block.ts';
+import { formatEvent } from '../events/event.ts';
+
+/** Consecutive events of one node, as a block (block.ts). */
+export interface TraceChunk {
+  /** The number of the last event. */
+  readonly last: number;
+  readonly bytes: Uint8Array<ArrayBuffer>;
+}
+
+/**
+ * Keeps a node's events beyond the life of its process. Its size is limited: the newest events replace the oldest.
+ */
+export interface TraceStore {
+  /** The number of this run, which is higher than that of any earlier run of this node. */
+  readonly run: number;
+  /** Adds a chunk. A crash of the machine may lose it, which leaves a gap. Throws if the chunk cannot be stored. */
+  append(chunk: TraceChunk): void;
+  /** The oldest chunk that has an event with a higher number than `after`. */
+  next(after: number): TraceChunk | null;
+  close(): void;
+}
+
+/** A trace that ends with the process. It serves nodes whose data is in memory, and browsers without OPFS. */
+export class MemoryTrace implements TraceStore {
+  #chunks: TraceChunk[];
+  #length: number;
+
+  /** `earlier` is the trace of the previous run. Null: there was none. */
+  constructor(
+    private readonly maxBytes: number,
+    earlier: MemoryTrace | null = null,
+    readonly run: number = (earlier?.run ?? 0) + 1,
+  ) {
+    this.#chunks = earlier === null ? [] : earlier.#chunks.slice();
+    this.#length = this.#chunks.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  }
+
+  append(chunk: TraceChunk): void {
+    this.#chunks.push(chunk);
+    this.#length += chunk.bytes.length;
+    while (this.#length > this.maxBytes && this.#chunks.length > 1)
+      this.#length -= this.#chunks.shift()?.bytes.length ?? 0;
+  }
+
+  next(after: number): TraceChunk | null {
+    return this.#chunks.find(({ last }) => last > after) ?? null;
+  }
+
+  /** All events as JSON lines. */
+  text(): string {
+    return this.#chunks
+      .flatMap(({ bytes }) => readBlock(bytes).map((event) => `${formatEvent(event)}\n`))
+      .join('');
+  }
+
+  /** Keeps its events, so that the next run can take them over. */
+  close(): void {
+    // There is nothing to release.
+  }
+}

@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { LeaseGuard } from '../../../../../src/cluster/data/locks/lease-guard.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+
+function rig() {
+  const date = { ms: 0 };
+  const clock = Object.assign(new ManualClock(), { deviceNow: () => date.ms });
+  const lease = new LeaseGuard(clock);
+  const holder = new AbortController();
+  const hold = () => lease.guard(holder.signal, () => holder.abort('lost'));
+  let hasFired = false;
+  holder.signal.addEventListener('abort', () => (hasFired = true));
+  return { date, clock, lease, signal: holder.signal, hold, hasFired: () => hasFired };
+}
+
+it.each(['the monotonic clock', 'the date'])(
+  'a lease ends a second before its term, by %s alone',
+  (which) => {
+    const { date, clock, lease } = rig();
+    const pass = (ms: number) => (which === 'the date' ? (date.ms += ms) : clock.skip(ms));
+    expect(lease.isValid).toBe(false);
+    lease.extend({ leftMs: 5000, endsAt: 5000 });
+    pass(3999);
+    expect(lease.isValid).toBe(true);
+    pass(1);
+    expect(lease.isValid).toBe(false);
+  },
+);
+
+it('the event comes with the second poll that finds the lease invalid', () => {
+  const { clock, lease, hold, hasFired } = rig();
+  lease.extend({ leftMs: 1100, endsAt: 1e9 });
+  hold();
+  clock.advance(200);
+  lease.extend({ leftMs: 1500, endsAt: 1e9 });
+  clock.advance(799);
+  expect(hasFired()).toBe(false);
+  clock.advance(1);
+  expect([hasFired(), clock.pendingTimers]).toEqual([true, 0]);
+});
+
+it('a look at the signal aborts it without waiting for a poll', () => {
+  const { date, lease, signal, hold } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  hold();
+  signal.throwIfAborted();
+  date.ms = 4000;
+  expect(() => signal.throwIfAborted()).toThrow('lost');
+});
+
+it('the signal of a released lock stays as it is, and nothing polls', () => {
+  const { date, clock, lease, signal, hold } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  const stop = hold();
+  clock.advance(500);
+  stop();
+  date.ms = 9000;
+  expect([signal.aborted, clock.pendingTimers]).toEqual([false, 0]);
+});

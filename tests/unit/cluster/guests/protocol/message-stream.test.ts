@@ -1,0 +1,116 @@
+import { expect, it } from 'vitest';
+import { Budget } from '../../../../../src/base/budget.ts';
+import { Line, type LineLimits } from '../../../../../src/cluster/guests/protocol/message-stream.ts';
+import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/cluster/guests/network/network.ts';
+
+/** A line whose peer is the test. Time passes only by `pass`. */
+function open(limitsOf?: (clock: { now(): number }) => LineLimits) {
+  const state = {
+    now: 0,
+    ends: 0,
+    isBusy: false,
+    sent: [] as string[],
+    received: [] as unknown[],
+    thrown: [] as (() => void)[],
+  };
+  const timers = new Map<() => void, number>();
+  const clock = {
+    now: () => state.now,
+    soon: (callback: () => void) => void state.thrown.push(callback),
+    after(ms: number, callback: () => void) {
+      timers.set(callback, state.now + ms);
+      return () => void timers.delete(callback);
+    },
+  };
+  const wire = {
+    send: (text: string) => state.sent.push(text),
+    close: () => state.sent.push('closed'),
+  } as unknown as Wire;
+  const owner = {
+    onMessage: (message: unknown) => state.received.push(message),
+    onEnd: () => (state.ends += 1),
+    isBusy: () => state.isBusy,
+  };
+  const pass = (ms: number) => {
+    state.now += ms;
+    for (const [callback, at] of [...timers]) if (at <= state.now && timers.delete(callback)) callback();
+  };
+  return { line: new Line(wire, clock, owner, limitsOf?.(clock)), wire, state, timers, pass };
+}
+
+it('a message travels in parts that are whole Unicode, and waits for credit', async () => {
+  const sender = open();
+  const receiver = open();
+  const message = `x${'😀'.repeat(50_000)}a${'😀'.repeat(50_000)}`;
+  sender.line.send(message);
+  let isDrained = false;
+  const drained = sender.line.drained().then(() => (isDrained = true));
+  await Promise.resolve();
+  expect([isDrained, sender.state.sent.join('').length < 45_000, sender.line.queuedChars > 150_000]).toEqual([
+    false,
+    true,
+    true,
+  ]);
+  while (sender.state.sent.length > 0) {
+    for (const text of sender.state.sent.splice(0)) {
+      expect(text.length <= MAX_WIRE_CHARS && !/\p{Surrogate}/u.test(text)).toBe(true);
+      receiver.wire.onText(text);
+    }
+    for (const text of receiver.state.sent.splice(0)) sender.wire.onText(text);
+  }
+  await drained;
+  expect([receiver.state.received, sender.line.queuedChars, isDrained]).toEqual([[message], 0, true]);
+});
+
+it('a silent peer is pinged from the third tick, and lost with the seventh', () => {
+  const { line, wire, state } = open();
+  const tick = (count: number) => Array.from({ length: count }, () => line.tick());
+  tick(2);
+  expect(state.sent).toEqual([]);
+  tick(4);
+  wire.onText('p');
+  expect(state.sent.splice(0).join('')).toBe('ppppq');
+  tick(6);
+  expect(state.ends).toBe(0);
+  tick(2);
+  line.send(1);
+  wire.onText('.1');
+  expect([state.ends, state.sent.join(' '), state.received]).toEqual([1, 'p p p p closed', []]);
+});
+
+it('messages and their acks wait for a busy owner, and for the budgets', () => {
+  const { line, wire, state, pass, timers } = open((clock) => ({
+    messageChars: 4,
+    input: new Budget(clock, 66, 66),
+    output: new Budget(clock, 66, 1),
+  }));
+  state.isBusy = true;
+  for (const text of ['.1', '.2', '.3', '?']) wire.onText(text);
+  expect(state.received).toEqual([]);
+  state.isBusy = false;
+  line.resume();
+  expect([state.received, state.sent]).toEqual([[1, 2], []]);
+  pass(1000);
+  pass(1000);
+  expect([state.received, state.sent.splice(0)]).toEqual([[1, 2, 3], ['!']]);
+  line.send(1);
+  line.send(2);
+  pass(1000);
+  line.send(3);
+  line.close('bye');
+  expect([state.sent, timers.size, state.ends]).toEqual([['.1', '.2', 'closed'], 0, 0]);
+});
+
+it('a message that does not parse ends the line, and is reported only if the peer is trusted', () => {
+  const limited = open((clock) => ({
+    messageChars: 4,
+    input: new Budget(clock, 1e6),
+    output: new Budget(clock, 1e6),
+  }));
+  for (const text of ['+12', '.34', '+123', '.45']) limited.wire.onText(text);
+  expect(limited.state).toMatchObject({ received: [1234], ends: 1, thrown: [] });
+  const trusted = open();
+  trusted.wire.onText('.{');
+  expect(trusted.state.ends).toBe(1);
+  expect(trusted.state.thrown[0]).toThrow(SyntaxError);
+});

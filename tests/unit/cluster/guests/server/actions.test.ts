@@ -1,0 +1,148 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import * as v from 'valibot';
+import { withActions } from '../../../../../src/actions/index.ts';
+import { DOOR_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
+import { visit, visitWith } from '../../../../support/sim-guests.ts';
+import { inTabs } from '../../../../support/sim-tabs.ts';
+
+const actions = {
+  add,
+  get: (tx: Tx, key: string) => tx.get(key),
+  list: (tx: Tx, prefix: string) => tx.entries({ prefix }),
+  put: (tx: Tx, key: string) => tx.put(key, 1),
+  remove: (tx: Tx, key: string) => tx.delete(key),
+  parse: async (tx: Tx) => JSON.parse(String((await tx.get('secret'))?.value)) as unknown,
+  clone: () => structuredClone(Symbol('swordfish')),
+  refuse() {
+    throw Object.assign(new Error('Too low.'), { code: 'low' });
+  },
+};
+const APP = { version: 2, actions, args: { get: [v.string()] } };
+const ALL = { actions: Object.keys(actions) };
+
+afterEach(() => vi.restoreAllMocks());
+
+describe('an action of a guest', () => {
+  it(
+    'cannot use reserved keys, and reveals only the errors that the app has worded',
+    inTabs(async (tabs) => {
+      const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+      const host = await openWith(tabs, APP);
+      await host.cluster.put('secret', 'swordfish');
+      const { run } = await visitWith(tabs, await host.cluster.invite(ALL), APP);
+      const hidden = (name: string) => `The action "${name}" has failed. A member’s console says why.`;
+      await expect(run('parse')).rejects.toMatchObject({ name: 'SyntaxError', message: hidden('parse') });
+      expect(String(logged.mock.calls)).toContain('swordfish');
+      await expect(host.run('parse')).rejects.toThrow('swordfish');
+      await expect(run('clone')).rejects.toMatchObject({ name: 'DataCloneError', message: hidden('clone') });
+      await expect(run('refuse')).rejects.toMatchObject({ message: 'Too low.', code: 'low' });
+      await expect(run('get', 7 as never)).rejects.toThrow('Argument 1 of "get"');
+      for (const name of ['get', 'put', 'remove'] as const)
+        await expect(run(name, DOOR_KEY)).rejects.toMatchObject({ code: 'invalid', message: hidden(name) });
+      await expect(run('list', GUESTS)).rejects.toMatchObject({ code: 'invalid' });
+      expect(await run('list', '')).toMatchObject([{ key: 'secret' }]);
+    }),
+  );
+
+  it(
+    'needs the version of the members',
+    inTabs(async (tabs) => {
+      const { cluster } = await openWith(tabs, APP);
+      const link = await cluster.invite(ALL);
+      for (const [version, code] of [
+        [1, 'outdated'],
+        [3, 'older-tabs'],
+      ] as const) {
+        const { run } = withActions((await visit(tabs, link)).guest, { ...APP, version });
+        for (let count = 0; count < 2; count += 1)
+          await expect(run('add', 'n')).rejects.toMatchObject({ code, outcome: 'failed' });
+      }
+    }),
+  );
+
+  it(
+    'is bounded, fails while no member is open, and ends with the guest',
+    inTabs(async (tabs) => {
+      const host = await openWith(tabs, APP);
+      const { run, guest, live } = await visitWith(
+        tabs,
+        await host.cluster.invite({ ...ALL, read: [''] }),
+        APP,
+      );
+      const views = Array.from({ length: 64 }, (_, at) => live({ key: `n${at}` }));
+      expect(() => live({ key: 'n' })).toThrow('64 open views');
+      for (let round = 1; round <= 5; round += 1) {
+        const results = await Promise.allSettled(
+          Array.from({ length: 101 }, (_, at) => run('add', `n${at}`)),
+        );
+        expect(results.slice(99)).toMatchObject([{ value: round }, { reason: { code: 'overloaded' } }]);
+      }
+      expect(views[63]?.getSnapshot().entries).toMatchObject([{ value: 5 }]);
+      await host.cluster.close();
+      await tabs.until(() => guest.status.phase === 'waiting');
+      await expect(run('add', 'n')).rejects.toMatchObject({ code: 'no-leader', outcome: 'failed' });
+      const last = run('add', 'n').catch((error: unknown) => error);
+      await guest.close();
+      expect(await last).toMatchObject({ code: 'closed' });
+      expect(guest.status).toMatchObject({ phase: 'closed', message: null, signaling: 'none' });
+      await expect(guest.get('n')).rejects.toMatchObject({ code: 'closed' });
+    }),
+  );
+
+  it(
+    'makes a member take over from an executor that has gone, while the leader has no actions',
+    inTabs(async (tabs) => {
+      const [leader, first, second] = await tabs.openThree();
+      const app = { version: 1, actions: { who: (tx: { caller: string }) => tx.caller } };
+      await withActions(first.cluster, app).run('who');
+      withActions(second.cluster, app);
+      const link = await leader.cluster.invite({ actions: ['who'] });
+      const { run, guest } = await visitWith(tabs, link, app, tabs.openTab(leader.tab.browser));
+      expect(guest.status.path).toBe('local');
+      first.tab.close();
+      expect(await run('who')).toBe(guest.self.id);
+    }),
+  );
+
+  it(
+    'has no effect after a revocation that its member has not heard of',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await threeWith(tabs, () => APP);
+      const link = await a.cluster.invite({ ...ALL, read: [''] });
+      const { run, guest } = await visitWith(tabs, link, APP, tabs.openTab(c.tab.browser));
+      const view = guest.live({ prefix: '' });
+      await tabs.until(() => guest.status.path === 'local');
+      await run('add', 'n');
+      // The page of the guest's member still forwards, but its node hears nothing.
+      c.tab.worker?.thread.freeze();
+      await b.cluster.revoke(link);
+      const late = run('add', 'n').catch((error: unknown) => error);
+      await a.cluster.put('later', 1);
+      await tabs.sleep(1000);
+      expect(guest.status.phase).toBe('ready');
+      c.tab.worker?.thread.thaw();
+      expect(await late).toMatchObject({ code: 'forbidden', outcome: 'unknown' });
+      expect(await a.valueOf('n')).toBe(1);
+      expect(view.getSnapshot().entries).toMatchObject([{ key: 'n', value: 1 }]);
+    }),
+  );
+});
+
+it(
+  'an action fails with too-large when the disk is full, for members and guests',
+  inTabs(async (tabs) => {
+    const host = await openWith(tabs, APP);
+    const { run } = await visitWith(tabs, await host.cluster.invite(ALL), APP);
+    host.tab.browser.storage.quotaBytes = 12e6;
+    const noise = Array.from({ length: 2700 }, () => tabs.time.createId()).join('');
+    let isFull = false;
+    for (let count = 0; count < 1000 && !isFull; count += 1)
+      isFull = await host.cluster.put(`fill/${count}`, noise.slice(count)).then(
+        () => false,
+        () => true,
+      );
+    await expect(host.run('add', 'n')).rejects.toMatchObject({ code: 'too-large' });
+    await expect(run('add', 'n')).rejects.toMatchObject({ code: 'too-large' });
+  }),
+);

@@ -1,0 +1,134 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import {
+  DecodeError,
+  encoded,
+  encodePooled,
+  Reader,
+  utf8Bytes,
+  Writer,
+} from '../../../../src/core/common/bytes.ts';
+
+const ANY_LENGTH = 10_000_000;
+
+const written = (write: (writer: Writer) => void): Uint8Array => {
+  const writer = new Writer();
+  write(writer);
+  return writer.finish();
+};
+
+describe('texts', () => {
+  it('texts of any length and any characters are read as they were written', () => {
+    const text = fc.oneof(
+      fc.string({ unit: 'grapheme', maxLength: 600 }),
+      fc.string({ unit: 'binary-ascii', maxLength: 600 }),
+    );
+    fc.assert(
+      fc.property(fc.array(text), (texts) => {
+        const reader = new Reader(written((writer) => texts.forEach((one) => writer.text(one))));
+        for (const one of texts) expect(reader.text(ANY_LENGTH)).toBe(one);
+        reader.end();
+      }),
+    );
+  });
+
+  it('texts are as long as their UTF-8', () => {
+    const text = fc.string({ unit: 'grapheme', maxLength: 9000 });
+    fc.assert(
+      fc.property(text, (one) => {
+        expect(utf8Bytes(one)).toBe(new TextEncoder().encode(one).length);
+      }),
+    );
+    expect(utf8Bytes('€🙂'.repeat(10_000))).toBe(70_000);
+  });
+
+  it('texts are written as UTF-8 after their length, like another encoder’s, even with half characters', () => {
+    const text = fc.oneof(
+      fc.string({ unit: 'binary', maxLength: 1000 }),
+      fc
+        .tuple(fc.nat(400), fc.string({ unit: 'binary', maxLength: 4 }))
+        .map(([n, end]) => 'x'.repeat(n) + end),
+      fc.array(fc.constantFrom('a', '\ud83d', '\ude00', 'ü'), { maxLength: 400 }).map((all) => all.join('')),
+    );
+    fc.assert(
+      fc.property(fc.array(text), (texts) => {
+        const reader = new Reader(written((writer) => texts.forEach((one) => writer.text(one))));
+        for (const one of texts) expect(reader.bytes(ANY_LENGTH)).toEqual(new TextEncoder().encode(one));
+        reader.end();
+      }),
+      { numRuns: 300 },
+    );
+  });
+
+  it('texts are rejected if they are not UTF-8, too long, or incomplete', () => {
+    const bytes = written((writer) => writer.bytes(Uint8Array.of(0x61, 0xff)));
+    expect(() => new Reader(bytes).text(ANY_LENGTH)).toThrow(DecodeError);
+    const long = written((writer) => writer.text('abc'));
+    expect(() => new Reader(long).text(2)).toThrow('3 bytes, but the limit is 2');
+    expect(() => new Reader(long.subarray(0, 3)).text(ANY_LENGTH)).toThrow('the data ends too early');
+  });
+});
+
+describe('words', () => {
+  it('words are read with their sign', () => {
+    fc.assert(
+      fc.property(fc.integer(), (word) => {
+        expect(new Reader(written((writer) => writer.word(word))).word()).toBe(word);
+      }),
+    );
+  });
+});
+
+describe('what is encoded together', () => {
+  it('a result stays unchanged, whatever is encoded later, and however large it is', () => {
+    const sizes = fc.oneof({ weight: 8, arbitrary: fc.nat(300) }, { weight: 1, arbitrary: fc.nat(100_000) });
+    fc.assert(
+      fc.property(fc.array(sizes, { maxLength: 400 }), (all) => {
+        const made = all.map((size, at) =>
+          encodePooled((writer) => writer.bytes(new Uint8Array(size).fill(at))),
+        );
+        for (const [at, bytes] of made.entries()) {
+          const reader = new Reader(bytes);
+          expect(reader.bytes(ANY_LENGTH)).toEqual(new Uint8Array(all[at] ?? 0).fill(at));
+          reader.end();
+        }
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('a result equals what was written, at any place in the shared buffer and with any characters', () => {
+    for (let at = 0; at < 3000; at += 1) {
+      const text = `${'x'.repeat(at % 199)}ü`;
+      const reader = new Reader(encodePooled((writer) => writer.text(text)));
+      expect(reader.text(ANY_LENGTH)).toBe(text);
+      reader.end();
+    }
+  });
+
+  it('a result is complete even if writing the one before it failed', () => {
+    expect(() => encodePooled((writer) => writer.integer(-1))).toThrow();
+    expect(() =>
+      encodePooled((writer) => {
+        writer.text('half');
+        writer.integer(-1);
+      }),
+    ).toThrow();
+    expect(new Reader(encodePooled((writer) => writer.text('whole'))).text(ANY_LENGTH)).toBe('whole');
+  });
+});
+
+it.each([20, 100, 1000])(
+  'a skipped text of %i bytes is checked, also in a later part of a buffer',
+  (length) => {
+    const written = encoded((writer) => writer.text('x'.repeat(length)));
+    for (const fromEnd of [1, length / 2, length / 2 + 4, length]) {
+      const buffer = new Uint8Array(2 * written.length);
+      buffer.set(written, written.length);
+      const skip = (): void => new Reader(buffer.subarray(written.length)).skipText(length);
+      expect(skip).not.toThrow();
+      buffer[buffer.length - fromEnd] = 0xff;
+      expect(skip).toThrow('not UTF-8');
+    }
+  },
+);

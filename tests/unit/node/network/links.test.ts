@@ -1,0 +1,174 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Message } from '../../../../src/core/message.ts';
+import type { LinkCommand, LinkEvent } from '../../../../src/node/contract/contract.ts';
+import { LinkTable } from '../../../../src/node/network/links.ts';
+import { WITHOUT_STAMPS } from '../../../../src/transport/stamps.ts';
+import { id, nameOf } from '../../../support/core-cluster.ts';
+import { BROWSER_WORKER } from '../../../../src/node/platform/browser-platform.ts';
+
+interface Worker {
+  readonly table: LinkTable;
+  readonly heard: string[];
+  /** What the worker has reported to its page. */
+  readonly reports: LinkEvent['type'][];
+  tell(command: LinkCommand): void;
+}
+
+/** The links of one member, as its worker has them, and its page's end of their port. */
+function createWorker(name: string): Worker {
+  const { port1: page, port2: port } = new MessageChannel();
+  const heard: string[] = [];
+  const reports: LinkEvent['type'][] = [];
+  page.onmessage = ({ data }: MessageEvent<LinkEvent>) => reports.push(data.type);
+  const table = new LinkTable(BROWSER_WORKER, 'cluster-of-tests', id(name), port, () => WITHOUT_STAMPS, {
+    onMessage: ({ from, type }) => heard.push(`${type} of ${nameOf(from)}`),
+    onLinks: (linked) => heard.push(`linked to ${linked.map(nameOf).join(' ') || 'nobody'}`),
+    onCapabilities: (member, { level }) => heard.push(`${nameOf(member)} reads level ${level}`),
+    onProbe: (member) => heard.push(`to ask ${nameOf(member)}`),
+    onRejected: (reason) => heard.push(reason),
+  });
+  onTestFinished(() => {
+    table.close();
+    page.close();
+    port.close();
+  });
+  return { table, heard, reports, tell: (command) => page.postMessage(command) };
+}
+
+/** Two workers of one browser, and a link between them that only B's page lets be used. */
+function createPair(): readonly [Worker, Worker] {
+  const a = createWorker('A');
+  const b = createWorker('B');
+  a.tell({ type: 'add-local', link: 'ab', self: 'page-a', page: 'page-b' });
+  b.tell({ type: 'add-local', link: 'ab', self: 'page-b', page: 'page-a' });
+  b.tell({ type: 'use', link: 'ab' });
+  return [a, b];
+}
+
+const ping = (nonce: number): Message => ({ type: 'ping', from: id('B'), to: id('A'), nonce });
+const pong: Message = { type: 'pong', from: id('A'), to: id('B'), nonce: 1 };
+
+/** By no timer: those of the test may be its own. */
+async function until(holds: () => boolean): Promise<void> {
+  while (!holds()) await new Promise<void>((resolve) => setImmediate(resolve));
+}
+
+const PATIENCE = { timeout: 20_000 };
+
+describe('a link between two workers', () => {
+  it('is used once the page says so, and what came meanwhile comes then', async () => {
+    const [a, b] = createPair();
+    await vi.waitFor(() => expect(b.heard).toEqual(['linked to A']), PATIENCE);
+    expect(b.table.send(ping(1), null)).toBe(true);
+    expect(b.table.send(ping(2), null)).toBe(true);
+    expect(a.table.send(pong, null)).toBe(false);
+    expect(a.table.views(() => 1)).toMatchObject([{ link: 'ab', memberId: null }]);
+    expect(a.heard).toEqual([]);
+    a.tell({ type: 'use', link: 'ab' });
+    await vi.waitFor(() => expect(a.heard).toEqual(['linked to B', 'ping of B', 'ping of B']), PATIENCE);
+    expect(a.table.send(pong, null)).toBe(true);
+    expect(a.table.views(() => 1)).toMatchObject([{ link: 'ab', memberId: id('B') }]);
+  });
+
+  it('tells what the other node reads, whenever its page says so', async () => {
+    const a = createWorker('A');
+    const b = createWorker('B');
+    const reads = (clusterVersion: number): LinkCommand => ({
+      type: 'reads',
+      link: 'ab',
+      reads: { level: clusterVersion, frames: 2 },
+    });
+    a.tell({ type: 'add-local', link: 'ab', self: 'page-a', page: 'page-b' });
+    a.tell({ type: 'use', link: 'ab' });
+    a.tell(reads(7));
+    b.tell({ type: 'add-local', link: 'ab', self: 'page-b', page: 'page-a' });
+    await vi.waitFor(() => expect(a.heard).toEqual(['B reads level 7', 'linked to B']), PATIENCE);
+    a.tell(reads(8));
+    await vi.waitFor(() => expect(a.heard.at(-1)).toBe('B reads level 8'), PATIENCE);
+  });
+
+  it('tells what the other node reads, also if the page has learnt it before there was a link', async () => {
+    const a = createWorker('A');
+    const b = createWorker('B');
+    a.tell({ type: 'reads', link: 'ab', reads: { level: 7, frames: 2 } });
+    for (const [worker, self, page] of [
+      [a, 'page-a', 'page-b'],
+      [b, 'page-b', 'page-a'],
+    ] as const) {
+      worker.tell({ type: 'add-local', link: 'ab', self, page });
+      worker.tell({ type: 'use', link: 'ab' });
+    }
+    await vi.waitFor(() => expect(a.heard).toEqual(['B reads level 7', 'linked to B']), PATIENCE);
+  });
+
+  it('does not wait for a page that says nothing', async () => {
+    const [a, b] = createPair();
+    await vi.waitFor(() => expect(b.heard).toEqual(['linked to A']), PATIENCE);
+    b.table.send(ping(1), null);
+    await vi.waitFor(() => expect(a.heard).toEqual(['linked to B', 'ping of B']), PATIENCE);
+  });
+
+  it('waits for its page from when it is open, however long that took', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => {
+      vi.useRealTimers();
+    });
+    const a = createWorker('A');
+    const b = createWorker('B');
+    a.tell({ type: 'add-local', link: 'ab', self: 'page-a', page: 'page-b' });
+    await until(() => a.table.views(() => 1).length === 1);
+    vi.advanceTimersByTime(5000);
+    b.tell({ type: 'add-local', link: 'ab', self: 'page-b', page: 'page-a' });
+    b.tell({ type: 'use', link: 'ab' });
+    await until(() => a.table.views(() => 1).some(({ roundTripMs }) => roundTripMs === 1));
+    vi.advanceTimersByTime(2999);
+    expect(a.heard).toEqual([]);
+    vi.advanceTimersByTime(1);
+    expect(a.heard).toEqual(['linked to B']);
+  });
+
+  it('keeps a thousand messages until it is used, and drops further ones', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [a, b] = createPair();
+    await until(() => b.heard.length === 1);
+    for (let nonce = 0; nonce <= 1000; nonce += 1) b.table.send(ping(nonce), null);
+    // Both links use one channel, so the second one opens after all these messages have arrived.
+    a.tell({ type: 'add-local', link: 'next', self: 'page-a', page: 'page-b' });
+    b.tell({ type: 'add-local', link: 'next', self: 'page-b', page: 'page-a' });
+    await until(() => a.table.views(() => 1).filter(({ roundTripMs }) => roundTripMs === 1).length === 2);
+    a.tell({ type: 'use', link: 'ab' });
+    await until(() => a.heard.length > 0);
+    expect(a.heard.filter((event) => event === 'ping of B')).toHaveLength(1000);
+  });
+
+  it('is reported as silent if a probe brings no message, and only then', async () => {
+    const [a, b] = createPair();
+    a.tell({ type: 'use', link: 'ab' });
+    await vi.waitFor(
+      () => expect([...a.heard, ...b.heard]).toEqual(['linked to B', 'linked to A']),
+      PATIENCE,
+    );
+    a.tell({ type: 'probe', link: 'ab' });
+    b.tell({ type: 'probe', link: 'ab' });
+    await vi.waitFor(() => expect(a.heard).toContain('to ask B'), PATIENCE);
+    await vi.waitFor(() => expect(b.heard).toContain('to ask A'), PATIENCE);
+    a.table.send(pong, null);
+    await vi.waitFor(() => expect(a.reports).toEqual(['taken', 'silent']), PATIENCE);
+    b.tell({ type: 'remove', link: 'ab' });
+    await vi.waitFor(() => expect(b.reports).toEqual(['taken', 'closed']), PATIENCE);
+  });
+
+  it('that ends before it is used was never there', async () => {
+    const [a, b] = createPair();
+    await vi.waitFor(() => expect(b.heard).toEqual(['linked to A']), PATIENCE);
+    b.table.send(ping(1), null);
+    b.tell({ type: 'remove', link: 'ab' });
+    await vi.waitFor(() => expect(b.heard).toEqual(['linked to A', 'linked to nobody']), PATIENCE);
+    await vi.waitFor(() => expect(a.table.views(() => 1)).toEqual([]), PATIENCE);
+    a.tell({ type: 'use', link: 'ab' });
+    a.tell({ type: 'add-local', link: 'next', self: 'page-a', page: 'page-b' });
+    await vi.waitFor(() => expect(a.table.views(() => 1)).toHaveLength(1), PATIENCE);
+    expect(a.heard).toEqual([]);
+  });
+});

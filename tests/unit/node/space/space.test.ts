@@ -1,0 +1,122 @@
+import { expect, it } from 'vitest';
+import { Space, type QuotaState } from '../../../../src/node/space/space.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+
+const MEBIBYTE = 1024 * 1024;
+
+/** A browser that allows a site so many bytes, and a tab that watches them. */
+function browser(freeBytes: number, isSpent = false) {
+  const clock = new ManualClock();
+  const site = { freeBytes, reserve: 0, usage: 0, told: 0, stateBytes: 0, isSpent };
+  const rooms: QuotaState[] = [];
+  const space = new Space({
+    clock,
+    reserve: {
+      isSpent: () => Promise.resolve(site.isSpent),
+      bytes: () => Promise.resolve(site.reserve),
+      fill: (bytes) => {
+        const fits = bytes <= site.freeBytes + site.reserve;
+        if (fits) {
+          site.freeBytes = site.freeBytes + site.reserve - bytes;
+          site.reserve = bytes;
+        }
+        return Promise.resolve(fits);
+      },
+      release: () => {
+        site.freeBytes = site.freeBytes + site.reserve;
+        site.reserve = 0;
+        return Promise.resolve();
+      },
+    },
+    estimate: () => Promise.resolve({ usage: site.usage, quota: 100 }),
+    reclaim: () => Promise.resolve(),
+    stateBytes: () => site.stateBytes,
+    tellOthers: () => {
+      site.told += 1;
+    },
+    onQuota: (quota) => rooms.push(quota),
+  });
+  const pass = async (ms: number): Promise<void> => {
+    clock.advance(ms);
+    for (let turn = 0; turn < 50; turn += 1) await Promise.resolve();
+  };
+  return { site, rooms, space, pass, clock };
+}
+
+it('keeps a reserve with room for a snapshot, and says nothing while there is space', async () => {
+  const { site, rooms, space, pass } = browser(1000 * MEBIBYTE);
+  site.stateBytes = 10 * MEBIBYTE;
+  await pass(10_000);
+  expect(site.reserve).toBe(14 * MEBIBYTE);
+  site.stateBytes = 24 * MEBIBYTE;
+  await pass(60_000);
+  expect(site.reserve).toBe(14 * MEBIBYTE);
+  site.stateBytes = 25 * MEBIBYTE;
+  await pass(60_000);
+  expect(site.reserve).toBe(29 * MEBIBYTE);
+  expect([space.quota, rooms]).toEqual(['ample', []]);
+});
+
+it('warns from four fifths of the quota on', async () => {
+  const { site, rooms, pass } = browser(1000 * MEBIBYTE);
+  site.usage = 79;
+  await pass(10_000);
+  expect(rooms).toEqual([]);
+  site.usage = 80;
+  await pass(60_000);
+  expect(rooms).toEqual(['low']);
+});
+
+it('gives the reserve up for a write without room, tells the other tabs, and looks until it fits again', async () => {
+  const { site, rooms, space, pass } = browser(10 * MEBIBYTE);
+  await pass(10_000);
+  site.freeBytes = 0;
+  await space.onFull();
+  expect([site.reserve, site.freeBytes, site.told]).toEqual([0, 4 * MEBIBYTE, 1]);
+  expect(rooms).toEqual(['short']);
+  site.freeBytes = MEBIBYTE / 2;
+  await pass(10_000);
+  expect(rooms).toEqual(['short', 'short']);
+  site.freeBytes = 20 * MEBIBYTE;
+  await pass(10_000);
+  expect([rooms.at(-1), site.reserve]).toEqual(['ample', 4 * MEBIBYTE]);
+});
+
+it('is content with a small reserve where the browser allows little, and warns', async () => {
+  const { site, rooms, pass } = browser(MEBIBYTE / 4);
+  await pass(10_000);
+  expect([rooms, site.reserve]).toEqual([['low'], MEBIBYTE / 16]);
+});
+
+it('begins without room if a tab before it has given the reserve up', async () => {
+  const { rooms, pass } = browser(20 * MEBIBYTE, true);
+  await pass(0);
+  expect(rooms).toEqual(['short']);
+  await pass(1500);
+  expect(rooms.at(-1)).toBe('ample');
+});
+
+it('looks no more once it is closed', async () => {
+  const { space, clock } = browser(0);
+  space.close();
+  space.onShort();
+  expect(clock.pendingTimers).toBe(0);
+  await Promise.resolve();
+});
+
+it('fills the reserve as soon as the state has grown', async () => {
+  const { site, space, pass } = browser(1000 * MEBIBYTE);
+  site.stateBytes = MEBIBYTE;
+  space.onState();
+  await pass(0);
+  expect(site.reserve).toBe(5 * MEBIBYTE);
+});
+
+it('gives the reserve up once it is less than half of the state and cannot grow', async () => {
+  const { site, rooms, space, pass } = browser(6 * MEBIBYTE);
+  await pass(10_000);
+  site.stateBytes = 9 * MEBIBYTE;
+  space.onState();
+  await pass(0);
+  expect([rooms, site.reserve, site.told]).toEqual([['short'], 0, 1]);
+});

@@ -1,0 +1,82 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { createSignalingServer, type SignalingOptions } from '../../../../signaling/index.ts';
+import { limitKeyOf } from '../../../../signaling/requests/ip-address.ts';
+import { joinRoom, sendJoin, startSite } from '../../../support/signaling-site.ts';
+
+const ALICE = 'alice-0123456789abcdef';
+const BOB = 'bob-0123456789abcdef';
+
+let logged: string[];
+
+beforeEach(() => {
+  logged = [];
+  vi.spyOn(console, 'warn').mockImplementation((line: string) => void logged.push(line));
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+const forwardedFor = (entries: string) => ({ headers: { 'x-forwarded-for': entries } });
+
+type Proxies = NonNullable<SignalingOptions['trustProxy']>;
+
+/** Two clients connect from 127.0.0.1 with these headers. Returns the response to the second one. */
+async function secondResponse(trustProxy: Proxies, first: string, second: string): Promise<unknown> {
+  const site = await startSite({ trustProxy, limits: { connectionsPerAddress: 1 } });
+  await joinRoom(site, ALICE, forwardedFor(first));
+  return (await sendJoin(site, BOB, forwardedFor(second))).next();
+}
+
+test.each<[string, Proxies, string, string]>([
+  ['a proxy on this machine', 'loopback', '192.0.2.1', '192.0.2.2'],
+  ['one proxy', 1, '192.0.2.1', '192.0.2.2'],
+  ['two proxies', 2, '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
+  ['a list of proxies', ['127.0.0.1', '10.0.0.0/8'], '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
+  ['a list with commas', 'loopback, uniquelocal', '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
+  ['a proxy that adds ports', 1, '192.0.2.1:5000', '192.0.2.2:5000'],
+  ['a proxy with IPv6', 1, '[2001:db8:0:1::1]:5000', '[2001:db8:0:2::1]:5000'],
+])('behind %s, each client has its own limits', async (_name, ...clients) => {
+  expect(await secondResponse(...clients)).toMatchObject({ type: 'joined' });
+  expect(logged).toEqual([]);
+});
+
+test.each<[string, Proxies, string, string]>([
+  ['a header while the option is off', false, '192.0.2.1', '192.0.2.2'],
+  ['a header that comes from no trusted proxy', '10.0.0.0/8', '192.0.2.1', '192.0.2.2'],
+  ['an entry before that of a listed proxy', 'loopback', '192.0.2.1', '198.51.100.1, 192.0.2.1'],
+  ['an entry before that of a counted proxy', 1, '192.0.2.1', '198.51.100.1, 192.0.2.1'],
+  ['an entry that names a proxy', 'loopback', '192.0.2.1', '198.51.100.1, 127.0.0.1, 192.0.2.1'],
+  ['an entry that is no address', 1, 'unknown', '_hidden'],
+  ['another port', 1, '192.0.2.1:5000', '192.0.2.1:5001'],
+  ['another address of its /64', 1, '2001:db8:0:1::1', '2001:DB8:0:1:ffff::2'],
+])('a client gains nothing by %s', async (_name, ...clients) => {
+  expect(await secondResponse(...clients)).toMatchObject({ code: 'too-many-connections' });
+});
+
+test('an IPv4 address counts alone, also in the notation of IPv6', () => {
+  const forms = ['192.0.2.1', '::ffff:192.0.2.1', '::FFFF:c000:201'];
+  expect(new Set(forms.map(limitKeyOf)).size).toBe(1);
+  expect(limitKeyOf('::ffff:192.0.2.2')).not.toBe(limitKeyOf('::ffff:192.0.2.1'));
+});
+
+test.each([
+  ['names the client', forwardedFor('192.0.2.1')],
+  ['only ends HTTPS', { origin: 'https://quiz.example', headers: { host: 'quiz.example' } }],
+])('without the option, the server warns once of a proxy that %s', async (_name, proxied) => {
+  const site = await startSite();
+  await joinRoom(site, 'carol-0123456789abcdef', { origin: 'http://localhost:5173' });
+  expect(logged).toEqual([]);
+  await joinRoom(site, ALICE, proxied);
+  await joinRoom(site, BOB, proxied);
+  expect(logged).toEqual([expect.stringMatching(/behind a reverse proxy.* trustProxy/)]);
+});
+
+test.each([[true], [0], [1.5], ['1'], ['proxy.example'], ['0.0.0.0/0'], [[]], [[1]]])(
+  'trustProxy rejects %j',
+  (trustProxy) => {
+    expect(() => createSignalingServer({ trustProxy } as SignalingOptions)).toThrow(
+      'trustProxy: expected the number of proxies, or their addresses',
+    );
+  },
+);
