@@ -9,8 +9,8 @@ import {
   FAILURES_KEY,
   GUEST_RESPONSE,
   GUESTS_WAIT,
-  KEPT,
-  PASSING,
+  BACKED_UP_PREFIX,
+  TRANSIENT_PREFIX,
   REQUEST,
   RESPONSE,
   type Failure,
@@ -22,7 +22,7 @@ import { Views } from './caller/views.ts';
 export const TICK_MS = 1000;
 /** A member whose guests wait says so each second. */
 const GUESTS_WAIT_MS = 2500;
-const FIXED = [{ prefix: KEPT }];
+const FIXED = [{ prefix: BACKED_UP_PREFIX }];
 
 /** The actions of one member's opening. It connects their parts with the mirror, the other pages and the time. */
 export class Runtime implements Context {
@@ -53,7 +53,7 @@ export class Runtime implements Context {
     this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
     seam.listeners.add(onStatus);
     this.mirror = seam.mirror(
-      { prefix: PASSING, also: FIXED },
+      { prefix: TRANSIENT_PREFIX, also: FIXED },
       {
         onMessage: (hasChanged) => this.#onMessage(hasChanged),
         onEnd: (error) => {

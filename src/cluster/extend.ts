@@ -68,15 +68,15 @@ export type { Topics } from './topics/topics.ts';
 
 // Guests
 export type { GuestData } from './guests/client/guest-data.ts';
-export { Line } from './guests/protocol/message-stream.ts';
+export { MessageStream } from './guests/protocol/message-stream.ts';
 export { parseGuestLink } from './api/guest-link.ts';
 export { GUEST_PROTOCOL, type MemberMessage } from './guests/protocol/messages.ts';
 export { keysOfGrant, termsOf } from './guests/protocol/grants.ts';
 export { guestNetworkOf } from './guests/network/guest-network.ts';
 export {
-  type Door,
+  type GuestKeys,
   type GuestNetwork,
-  type HostSearch,
+  type MemberSearch,
   MAX_WIRE_CHARS,
   type Wire,
 } from './guests/network/network.ts';

@@ -9,7 +9,7 @@ export type AppKind = NodeKind<NetworkedReplica<unknown>, NodeStatus, NodeConfig
 /** An app's node has no faults, traces or registers. Only its page can stop or read it. */
 export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start(parts),
-  statusKey: (status) => [statusKeyOf(status), status.resent, status.hasDoor],
+  statusKey: (status) => [statusKeyOf(status), status.resent, status.hasGuestKeys],
   backups: {
     write: ({ operations }, app, capture, { inShortTasks }) =>
       writeBackup(operations.takeCapture(capture), app, inShortTasks),

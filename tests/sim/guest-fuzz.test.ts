@@ -1,6 +1,6 @@
 import { assert, expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../src/actions/index.ts';
-import { PASSING } from '../../src/cluster/seam/action-protocol.ts';
+import { TRANSIENT_PREFIX } from '../../src/cluster/seam/action-protocol.ts';
 import type { Wire } from '../../src/cluster/extend.ts';
 import { GUEST_MUTANTS } from '../../src/sim/scenarios/guests/mutants.ts';
 import { createRawGuest, type RawGuest } from '../../src/sim/scenarios/guests/raw-guest.ts';
@@ -30,7 +30,7 @@ const RULES = {
 };
 
 async function openRoom(tabs: SimTabs, secrets: string[]) {
-  tabs.taps.onDoor = ({ secret }) => secrets.push(secret);
+  tabs.taps.onGuestKeys = ({ secret }) => secrets.push(secret);
   const { tab, cluster } = await tabs.open();
   withActions(cluster, RULES);
   await cluster.put('open/a', 'for all');
@@ -109,7 +109,7 @@ async function play(tabs: SimTabs, oracle: Oracle, seed: number) {
       key === 'open/bid'
         ? value === honest.self.id
         : key.startsWith(`lobby/${honest.self.id}`) && value === 'honest';
-    if (!isOwn && !isHonest && !key.startsWith(PASSING)) problems.push(`change: ${key} = ${value}`);
+    if (!isOwn && !isHonest && !key.startsWith(TRANSIENT_PREFIX)) problems.push(`change: ${key} = ${value}`);
   };
   for (const [listener, name] of [
     [cluster, 'chat'],

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { withActions, type ActionMap, type ActionsOptions } from '../../src/actions/index.ts';
 import { openGuest, type GuestOptions } from '../../src/cluster/guest.ts';
 import { IceServers } from '../../src/cluster/extend.ts';
-import { Line } from '../../src/cluster/guests/protocol/message-stream.ts';
+import { MessageStream } from '../../src/cluster/guests/protocol/message-stream.ts';
 import { parseGuestLink } from '../../src/cluster/api/guest-link.ts';
 import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol/messages.ts';
 import type { SimTab } from '../../src/sim/platform/tab.ts';
@@ -48,7 +48,7 @@ export async function rawGuest(tabs: SimTabs, link: string, hello: object | null
   await tabs.until(() => search.hosts.length > 0);
   const received: MemberMessage[] = [];
   const wire = search.dial(search.hosts[0] ?? expect.unreachable());
-  const line = new Line(wire, tab.page, {
+  const line = new MessageStream(wire, tab.page, {
     onMessage: (message) => received.push(message as MemberMessage),
     onEnd: () => undefined,
   });

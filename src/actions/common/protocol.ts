@@ -1,14 +1,14 @@
 /** The keys and messages of actions (docs/decisions/0061). All values are JSON. */
 
-import { KEPT, PASSING, type Invocation, type StoredError } from '../../cluster/extend.ts';
+import { BACKED_UP_PREFIX, TRANSIENT_PREFIX, type Invocation, type StoredError } from '../../cluster/extend.ts';
 import type { ActionScope } from './types.ts';
 
 export {
   EXECUTOR_KEY,
   GUEST_RESPONSE,
   GUESTS_WAIT,
-  KEPT,
-  PASSING,
+  BACKED_UP_PREFIX,
+  TRANSIENT_PREFIX,
   RECEIPTS,
   REQUEST,
   RESPONSE,
@@ -17,9 +17,9 @@ export {
 export type { ExecutorRecord, Invocation, Request, Response, StoredError } from '../../cluster/extend.ts';
 
 /** A `StoredTimer` for each id. */
-export const TIMERS = `${KEPT}timers/`;
+export const TIMERS = `${BACKED_UP_PREFIX}timers/`;
 /** The last `Failure`s of timers. */
-export const FAILURES_KEY = `${PASSING}failures`;
+export const FAILURES_KEY = `${TRANSIENT_PREFIX}failures`;
 
 /** The most calls that a tab may have pending. */
 export const MAX_PENDING = 1024;

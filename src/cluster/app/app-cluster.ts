@@ -6,8 +6,8 @@ import { closed, ClusterError } from '../api/cluster-error.ts';
 import type { PageEvent } from '../supervisor/platform.ts';
 import { AppHandle } from '../member/app-handle.ts';
 import type { NetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
-import { Redirects } from './redirects.ts';
-import { SuccessorRedirects } from '../successors/successor-redirect.ts';
+import { CatalogRepair } from './catalog-repair.ts';
+import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
 import { choiceOf, FreshStart, type Choice } from './start-anew.ts';
 import { StandIns } from '../member/stand-ins.ts';
 import { compareLogs, electionTimeoutOf } from '../supervisor/votes.ts';
@@ -59,8 +59,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #standIns: StandIns;
   /** The run that fetches a successor's data for `startAnew`. */
   #fetching: AppHandle | null = null;
-  readonly #successorRedirects: SuccessorRedirects;
-  readonly #redirects: Redirects<V>;
+  readonly #successorAnnouncer: SuccessorAnnouncer;
+  readonly #catalogRepair: CatalogRepair<V>;
   readonly #electionTimer: ElectionTimer;
   /** The node restarts after the page was frozen or cached. One return brings several events. */
   #isComingBack = false;
@@ -92,11 +92,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
-    this.#successorRedirects = new SuccessorRedirects(setup, (twin) => {
+    this.#successorAnnouncer = new SuccessorAnnouncer(setup, (twin) => {
       tab.supervisor.run?.survivors?.setForked(true, twin);
       this.#onChange();
     });
-    this.#redirects = new Redirects(tab);
+    this.#catalogRepair = new CatalogRepair(tab);
     // A call ends in the middle of other work, and the app's listeners may make new calls.
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
     if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
@@ -224,7 +224,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** The stand-ins end last, because the hand-over may need their votes. */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
-    this.#successorRedirects.update(null);
+    this.#successorAnnouncer.update(null);
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#startingAnew?.done.catch(() => undefined)]);
     this.#electionTimer.update(null);
@@ -274,14 +274,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#standIns.setHost(status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
-    this.#successorRedirects.update(speaks && this.#fetching === null ? keys : null);
+    this.#successorAnnouncer.update(speaks && this.#fetching === null ? keys : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
     const next = isClosed
       ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
       : this.#buildStatus(this.#isSettled());
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
     this.#electionTimer.update(status && awaitsLeader ? electionTimeoutOf(status) : null);
-    if (run && status) this.#redirects.update(run, this.#findsNoCopy(run)).catch(this.#report);
+    if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#report);
     this.#setStatus(next);
   }
 

@@ -10,7 +10,7 @@ import { createLiveView } from '../data/reads/live.ts';
 import { Presences } from '../data/presence/presence.ts';
 import type { Writable } from '../api/schemas.ts';
 import { Transactions } from '../data/transactions/transactions.ts';
-import { Doorkeeper, type GuestSetup } from '../guests/server/guest-server.ts';
+import { GuestServer, type GuestSetup } from '../guests/server/guest-server.ts';
 import { Invitations } from '../guests/server/invitations.ts';
 import { Identity } from '../member/identity.ts';
 import { createSeam, type Seam } from './member-seam.ts';
@@ -48,7 +48,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
       isReached: (member) => isReached(deps.supervisor.run, member),
     });
     deps.listeners.add(() => this.#presences.onChange());
-    this.#invitations = new Invitations(new Doorkeeper(deps, guests, this.identity.clock, this.#channels));
+    this.#invitations = new Invitations(new GuestServer(deps, guests, this.identity.clock, this.#channels));
   }
 
   abstract get status(): ClusterStatus;

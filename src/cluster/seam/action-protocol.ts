@@ -4,15 +4,15 @@ import { RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
 import type { Grant } from '../guests/protocol/grants.ts';
 
 /** The keys that a backup has. */
-export const KEPT = `${RESERVED}actions/`;
+export const BACKED_UP_PREFIX = `${RESERVED}actions/`;
 /** The highest version that has executed. */
-export const VERSION_KEY = `${KEPT}version`;
+export const VERSION_KEY = `${BACKED_UP_PREFIX}version`;
 
-export const PASSING = `${TRANSIENT}actions/`;
+export const TRANSIENT_PREFIX = `${TRANSIENT}actions/`;
 /** An `ExecutorRecord`. Each commit of actions has its revision as a condition. */
-export const EXECUTOR_KEY = `${PASSING}executor`;
+export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
 /** A `Receipt` for each opening that has called an action. */
-export const RECEIPTS = `${PASSING}receipts/`;
+export const RECEIPTS = `${TRANSIENT_PREFIX}receipts/`;
 
 /** The topic of a `Request`, and the topic of its `Response`. */
 export const REQUEST = 'actions';

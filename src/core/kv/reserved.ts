@@ -6,7 +6,7 @@ export const TRANSIENT = `${RESERVED}transient/`;
 
 /** The keys of invitations (`cluster/guests/grants.ts`). The first invitation creates the door. */
 export const GUESTS = `${TRANSIENT}guests/`;
-export const DOOR_KEY = `${GUESTS}door`;
+export const GUEST_KEYS_KEY = `${GUESTS}door`;
 
 /** A range or a prefix covers reserved keys only if it starts among them. `from` is its start. */
 export function isHidden(key: string, from: string): boolean {

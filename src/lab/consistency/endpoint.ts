@@ -21,10 +21,10 @@ export type Method =
   | 'tests.agent';
 
 /** Carries a call to a member's tab, and the answer back. Expected failures are values. */
-export type Carrier = (method: Method, args: readonly unknown[]) => Promise<unknown>;
+export type MethodCaller = (method: Method, args: readonly unknown[]) => Promise<unknown>;
 
 /** An endpoint that sends all its calls through `carry`. */
-export function endpointOf(carry: Carrier): Endpoint {
+export function endpointOf(carry: MethodCaller): Endpoint {
   const method =
     <F extends (...args: never[]) => Promise<unknown>>(name: Method) =>
     async (...args: Parameters<F>): Promise<Awaited<ReturnType<F>>> =>

@@ -131,7 +131,7 @@ export interface NodeStatus {
   /** Absent: this node treats its members as servers, as the lab does. */
   readonly voting?: VotingStatus;
   /** Guests have been invited, so the page must serve them. */
-  readonly hasDoor?: true;
+  readonly hasGuestKeys?: true;
   /** The cluster version in force. */
   readonly level: number;
   /** The size of the replicated state. Absent: the node is the lab's. */

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import { DOOR_KEY } from '../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { FULL_DISK_VERSION } from '../../core/common/cluster-version.ts';
 import type { Message } from '../../core/message.ts';
@@ -189,11 +189,11 @@ export class NetworkedReplica<S = never> {
     const { parent } = raft.observers;
     const { index } = configurationInForce(raft);
     const { isPaused, stoppedReason } = driver;
-    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}${this.#hasDoor ? ' door' : ''}`;
+    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}${this.#hasGuestKeys ? ' door' : ''}`;
   }
 
-  get #hasDoor(): boolean {
-    return this.core.values.item(DOOR_KEY) !== null;
+  get #hasGuestKeys(): boolean {
+    return this.core.values.item(GUEST_KEYS_KEY) !== null;
   }
 
   status(): NodeStatus {
@@ -232,7 +232,7 @@ export class NetworkedReplica<S = never> {
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
-      ...(this.#hasDoor && { hasDoor: true }),
+      ...(this.#hasGuestKeys && { hasGuestKeys: true }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };

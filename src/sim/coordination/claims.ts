@@ -25,7 +25,7 @@ interface ClaimsParts {
  * Checks and records what nodes tell their pages about locks. A page gives up a lock before its node does. So the clients
  * cannot detect a node that keeps a lock too long, but this class can.
  */
-export class Claims {
+export class LockClaims {
   readonly #claims = new Set<Claim>();
   readonly #tokens = new Tokens();
   /** The request that got a lock with a token. */

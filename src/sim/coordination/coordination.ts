@@ -13,7 +13,7 @@ import { LockClient } from '../workload/lock-client.ts';
 import { INVARIANTS, Referee, type Invariant } from '../workload/referee.ts';
 import { Tokens } from '../workload/tokens.ts';
 import { WatchClient } from '../workload/watch-client.ts';
-import { Claims } from './claims.ts';
+import { LockClaims } from './claims.ts';
 import { NodePage } from './page.ts';
 import { recorded } from './recorded.ts';
 
@@ -48,7 +48,7 @@ const NAMES: Partial<Record<Invariant, string>> = {
 
 /** Gives each node a page with the library's clients, and checks locks, leases and revisions inside the nodes. */
 export class Coordination extends Referee {
-  readonly #claims: Claims;
+  readonly #claims: LockClaims;
   readonly #tokens = new Tokens();
   readonly #pages = new Map<Process, NodePage>();
   /** For each node's state, the locks that its current entry has changed. */
@@ -62,7 +62,7 @@ export class Coordination extends Referee {
     // Any call may fail, because a minority may stay faulty until the end.
     this.onFault(Infinity);
     this.oracle.onChange = (change) => this.#checkFence(change);
-    this.#claims = new Claims({ ...parts, createRecorder: () => this.#createRecorder('lock') });
+    this.#claims = new LockClaims({ ...parts, createRecorder: () => this.#createRecorder('lock') });
   }
 
   get operations(): number {

@@ -1,4 +1,4 @@
-import type { Door, GuestNetwork, MeshHandlers, PageMesh, PathKind, Wire } from '../../cluster/extend.ts';
+import type { GuestKeys, GuestNetwork, MeshHandlers, PageMesh, PathKind, Wire } from '../../cluster/extend.ts';
 import type { Thread } from './device/thread.ts';
 
 /** Gets each text that the page `member` sends to one guest. */
@@ -10,7 +10,7 @@ export class Taps {
   goodbyeDelays: () => readonly number[] = () => [0];
   /** Called for each path of the mesh that opens. `former`: the kind of the last path to that page. */
   onPath: (path: PathKind, former: PathKind | undefined) => void = () => undefined;
-  onDoor: (door: Door) => void = () => undefined;
+  onGuestKeys: (door: GuestKeys) => void = () => undefined;
   /** Called when a guest dials. Null: nobody listens to the wires. */
   onDial: ((guest: Thread) => WireListener) | null = null;
   /** By the guest's first text. A member has nothing else by which to tell who has dialled it. */
@@ -41,9 +41,9 @@ export class Taps {
   tapGuests(page: Thread, network: GuestNetwork): GuestNetwork {
     return {
       ...network,
-      createDoor: async () => {
-        const door = await network.createDoor();
-        this.onDoor(door);
+      createGuestKeys: async () => {
+        const door = await network.createGuestKeys();
+        this.onGuestKeys(door);
         return door;
       },
       listen: (door, options, onWire, onFailure) => {

@@ -7,7 +7,7 @@ import type { BookedFault } from './fault-book.ts';
 import { hasSucceeded } from '../history/call-log.ts';
 import { problemOf } from '../history/verdict.ts';
 import { faultKindsOf, TabNemesis } from './nemesis.ts';
-import type { Session, SessionTab } from './session.ts';
+import type { TestSession, SessionTab } from './session.ts';
 import type * as T from '../contract/types.ts';
 
 const POLL_MS = 20;
@@ -24,7 +24,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
 
   /** `actions`: what the kit can do to a tab. */
   constructor(
-    readonly session: Session,
+    readonly session: TestSession,
     private readonly actions: readonly MemberAction[],
   ) {}
 

@@ -5,7 +5,7 @@ import { presetRules } from '../../faults/presets.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import type { DirectBlock } from '../contract/contract.ts';
 import type { BookedFault } from './fault-book.ts';
-import type { Session } from './session.ts';
+import type { TestSession } from './session.ts';
 
 /** A test must ask for these faults. Two stop the app's own code, and the third would change what existing seeds do. */
 const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
@@ -92,7 +92,7 @@ export class TabNemesis implements NemesisTarget {
   #running: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly session: Session,
+    private readonly session: TestSession,
     private readonly kinds: readonly TabFaultKind[],
     readonly seed: number,
   ) {

@@ -47,7 +47,7 @@ export interface SessionDeps {
 }
 
 /** Collects what the pages of one test report, and tells them of the faults. */
-export class Session {
+export class TestSession {
   readonly tabs: SessionTab[] = [];
   readonly book = new FaultBook();
   readonly log = new CallLog();

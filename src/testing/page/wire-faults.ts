@@ -33,7 +33,7 @@ export class WireFaults {
       new FaultyWire(wire, this.page, clock, (from) => this.#delayOfText(from));
     return {
       digest: (text) => network.digest(text),
-      createDoor: () => network.createDoor(),
+      createGuestKeys: () => network.createGuestKeys(),
       listen: (door, options, onWire) => {
         this.#introduce();
         return network.listen(door, options, (wire) => onWire(faulty(wire)));

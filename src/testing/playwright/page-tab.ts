@@ -1,6 +1,6 @@
 import type { Frame, Page } from '@playwright/test';
 import type { AgentCalls, Uplink } from '../contract/contract.ts';
-import type { Session, SessionTab } from '../conductor/session.ts';
+import type { TestSession, SessionTab } from '../conductor/session.ts';
 import { AGENT, type Bridge, type PageMessage } from './bridge.ts';
 
 /** Playwright's error when the document of a call is gone. The next document registers itself. */
@@ -25,7 +25,7 @@ export class PageTab implements SessionTab {
     /** It can change until the page has loaded the app. */
     public name: string,
     private readonly page: Page,
-    private readonly session: Session,
+    private readonly session: TestSession,
   ) {
     this.browser = page.context();
     page.on('crash', () => (this.#hasCrashed = true));

@@ -1,6 +1,6 @@
 import type { Browser, BrowserContext, Page } from '@playwright/test';
 import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
-import { Session } from '../conductor/session.ts';
+import { TestSession } from '../conductor/session.ts';
 import { BINDING, WORKER_PATH, type PageMessage } from './bridge.ts';
 import { digestOf } from './digest.ts';
 import { PageTab } from './page-tab.ts';
@@ -28,7 +28,7 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
   ) {
     const now = (): number => performance.now();
     const sleep = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs));
-    super(new Session({ seed, clockErrorMs: CLOCK_ERROR_MS, now, sleep, realNow: now, digestOf }), [
+    super(new TestSession({ seed, clockErrorMs: CLOCK_ERROR_MS, now, sleep, realNow: now, digestOf }), [
       'reload',
     ]);
   }

@@ -1,16 +1,16 @@
 import type { SimBrowser } from '../../sim/platform/device/browser.ts';
-import type { Session } from '../conductor/session.ts';
+import type { TestSession } from '../conductor/session.ts';
 import type { SimulatedTab } from './tab.ts';
 import type { TabOptions, TestBrowser } from './types.ts';
 
 /** What a test does with a simulated browser and its device. */
 export class SimulatedBrowser implements TestBrowser {
   readonly #device: SimBrowser;
-  readonly #session: Session;
+  readonly #session: TestSession;
 
   constructor(
     device: SimBrowser,
-    session: Session,
+    session: TestSession,
     readonly openTab: (options?: TabOptions) => SimulatedTab,
   ) {
     this.#device = device;

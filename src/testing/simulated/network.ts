@@ -6,7 +6,7 @@ import { TabNetwork } from '../../sim/platform/network.ts';
 import type { Span } from '../../sim/platform/device/virtual-time.ts';
 import { digestOf } from '../../sim/platform/web/cipher.ts';
 import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
-import { Session } from '../conductor/session.ts';
+import { TestSession } from '../conductor/session.ts';
 import { AppTime } from './app-time.ts';
 import { SimulatedBrowser } from './browser.ts';
 import { completeGlobals } from './globals.ts';
@@ -44,7 +44,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     const latency = options.latencyMs === undefined ? {} : { networkMs: spanOf(options.latencyMs) };
     const network = new TabNetwork({ seed, ...latency }, nextTask);
     const running = new RunningTime(network.time);
-    const session = new Session({
+    const session = new TestSession({
       seed,
       clockErrorMs: 0,
       now: () => network.time.now,
@@ -158,7 +158,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     this.#expectOpen();
     checkOptions('openTab', options, ['name']);
     const name = session.nameFor(options.name);
-    const connect = (): ReturnType<Session['connect']> => session.connect(name);
+    const connect = (): ReturnType<TestSession['connect']> => session.connect(name);
     const sim = new InstrumentedTab(device, {
       network: this.#network,
       running,

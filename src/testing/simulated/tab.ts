@@ -2,7 +2,7 @@ import { TEST_HOOK, type TestHook } from '../../cluster/extend.ts';
 import { openGuest } from '../../cluster/guest.ts';
 import * as library from '../../cluster/index.ts';
 import type { Undo } from '../../faults/kinds.ts';
-import type { Session, SessionTab } from '../conductor/session.ts';
+import type { TestSession, SessionTab } from '../conductor/session.ts';
 import type { InstrumentedTab } from './instrumented-tab.ts';
 import type { TestBrowser, TestTab } from './types.ts';
 
@@ -31,13 +31,13 @@ export class SimulatedTab implements TestTab {
   #resume: (() => void) | null = null;
   #openings = new Map<string, unknown>();
   readonly #sim: InstrumentedTab;
-  readonly #session: Session;
+  readonly #session: TestSession;
 
   constructor(
     readonly name: string,
     readonly browser: TestBrowser,
     sim: InstrumentedTab,
-    session: Session,
+    session: TestSession,
   ) {
     this.#sim = sim;
     this.#session = session;

@@ -1,4 +1,4 @@
-import { DOOR_KEY, GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
 import { RECEIPTS } from '../../../src/cluster/seam/action-protocol.ts';
 import { MAX_WIRE_CHARS } from '../../../src/cluster/extend.ts';
 import {
@@ -16,7 +16,7 @@ const KEYS = [
   'hidden/a',
   'lobby/deep/a',
   'staff/a',
-  DOOR_KEY,
+  GUEST_KEYS_KEY,
   `${RESERVED}actions/version`,
 ];
 const PREFIXES = ['', 'open/', 'open', 'hidden/', 'lobby/', 'staff/', '\uffff', RESERVED, GUESTS, RECEIPTS];

@@ -9,7 +9,7 @@ import { SharedClock } from '../../topics/shared-clock.ts';
 import type { PeerTopics } from '../../topics/topics.ts';
 import type * as T from '../../api/types.ts';
 import { tabOf, type Grant } from '../protocol/grants.ts';
-import type { HostSearch } from '../network/network.ts';
+import type { MemberSearch } from '../network/network.ts';
 import { GUEST_PROTOCOL, type MemberMessage } from '../protocol/messages.ts';
 import { Permit } from '../protocol/rights.ts';
 import type { Guest, GuestStatus } from '../../api/guest-types.ts';
@@ -17,7 +17,7 @@ import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
 import { GuestPresence } from './guest-presence.ts';
 import { phaseOf, REVOKED } from './guest-status.ts';
-import { Heard } from './duplicate-filter.ts';
+import { DuplicateFilter } from './duplicate-filter.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: Pick<Platform, 'clock' | 'createSecret' | 'onPageEvent'>;
@@ -25,7 +25,7 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
   readonly token: string;
   readonly secret: string;
-  search(onChange: () => void): HostSearch;
+  search(onChange: () => void): MemberSearch;
 }
 
 /** The name by which a guest's topics know its only peer. */
@@ -46,7 +46,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #dialer: Dialer;
   readonly #clock: SharedClock;
   readonly #channels: Channels;
-  readonly #heard = new Heard();
+  readonly #heard = new DuplicateFilter();
   readonly #presences = new Map<string, GuestPresence<V>>();
   readonly #topicListeners = new Map<string, (body: never, page: string) => void>();
   readonly #stopListening: () => void;

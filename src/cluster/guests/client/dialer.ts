@@ -1,6 +1,6 @@
 import type { DeviceClock } from '../../../base/clock.ts';
-import { Line, TICK_MS } from '../protocol/message-stream.ts';
-import type { Host, HostSearch } from '../network/network.ts';
+import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
+import type { ListeningMember, MemberSearch } from '../network/network.ts';
 import type { GuestRequest, MemberMessage, Refusal } from '../protocol/messages.ts';
 
 /** A further member is dialled if the last one has not responded within this time. */
@@ -19,11 +19,11 @@ const STABLE_MS = 10_000;
 const REBALANCE_MS = 8000;
 
 interface Candidate {
-  readonly host: Host;
+  readonly host: ListeningMember;
   /** The lowest is preferred. It is random, so the guests spread evenly. A member in this browser goes first. */
   readonly rank: number;
   /** It is dialled, or serves this guest. */
-  line: Line | null;
+  line: MessageStream | null;
   /** When it was last dialled, lost, or first seen. */
   changedAt: number;
   failures: number;
@@ -35,7 +35,7 @@ interface DialerDeps {
   readonly hello: GuestRequest;
   /** From 0 to 1. */
   random(): number;
-  search(onChange: () => void): HostSearch;
+  search(onChange: () => void): MemberSearch;
   /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
   onWelcome(welcome: Extract<MemberMessage, { type: 'welcome' }>): Promise<void>;
   /** The further messages of that member. */
@@ -47,7 +47,7 @@ interface DialerDeps {
 
 /** Keeps a guest connected to one member. It lets go of that one only once the next has welcomed the guest. */
 export class Dialer {
-  readonly search: HostSearch;
+  readonly search: MemberSearch;
   /** When the guest was last served, or has started. */
   aloneSince: number;
   readonly #candidates = new Map<string, Candidate>();
@@ -56,7 +56,7 @@ export class Dialer {
    * The line to the former member, whose messages are ignored. That member deletes the guest's presences when the line closes.
    * So it stays open until the new member has written them.
    */
-  #lingering: Line | null = null;
+  #lingering: MessageStream | null = null;
   #cancelTick: () => void;
   #isClosed = false;
   /** The date minus the monotonic time, at the last tick. */
@@ -72,7 +72,7 @@ export class Dialer {
   }
 
   /** Null: no member serves this guest. */
-  get line(): Line | null {
+  get line(): MessageStream | null {
     return this.#serving?.line ?? null;
   }
 
@@ -158,7 +158,7 @@ export class Dialer {
     const wire = this.search.dial(candidate.host);
     wire.onPath = () => this.#review();
     candidate.changedAt = clock.now();
-    const line: Line = new Line(wire, clock, {
+    const line: MessageStream = new MessageStream(wire, clock, {
       onMessage: (message) => {
         if (line === candidate.line) this.#onMessage(candidate, message as MemberMessage);
       },

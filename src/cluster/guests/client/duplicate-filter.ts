@@ -4,7 +4,7 @@ import type { Message } from '../../topics/channels.ts';
 const MAX_SENDERS = 1024;
 
 /** A guest that moves may get a channel's message from both members. This finds the second copy. */
-export class Heard {
+export class DuplicateFilter {
   readonly #counts = new Map<string, number>();
 
   isNew([, , , tab, count]: Message): boolean {

@@ -1,7 +1,7 @@
 import type { Bytes } from './noise.ts';
 
 /** Carries the payloads of wires between the pages at one door, in order. It is not trusted. */
-export interface Carrier {
+export interface PayloadCarrier {
   readonly kind: 'server' | 'local';
   /** False: the carrier is only for a wire's first texts and its signals. */
   readonly allowsData: boolean;
@@ -11,12 +11,12 @@ export interface Carrier {
 }
 
 export interface CarrierHandlers {
-  onPayload(carrier: Carrier, peer: string, payload: Bytes): void;
+  onPayload(carrier: PayloadCarrier, peer: string, payload: Bytes): void;
   /** Payloads from or to the peer may be lost. Null: those of all peers. */
-  onLost(carrier: Carrier, peer: string | null): void;
+  onLost(carrier: PayloadCarrier, peer: string | null): void;
   /** The hosts or the state of the carrier have changed. */
   onChange(): void;
 }
 
-/** Bounds each queue of one wire. `Line` keeps less than this in flight. */
+/** Bounds each queue of one wire. `MessageStream` keeps less than this in flight. */
 export const MAX_WAITING_BYTES = 2 * 1024 * 1024;

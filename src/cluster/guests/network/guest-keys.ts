@@ -2,7 +2,7 @@ import { GUEST_ROOM_PREFIX } from '../../../../signaling/protocol/messages.ts';
 import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { WebCrypto } from '../../net/web.ts';
-import type { Door } from './network.ts';
+import type { GuestKeys } from './network.ts';
 import type { Bytes, KeyPair } from './noise.ts';
 
 /**
@@ -18,7 +18,7 @@ export async function digest(crypto: WebCrypto, text: string): Promise<string> {
   return toBase64Url(new Uint8Array(hash, 0, DIGEST_BYTES));
 }
 
-export async function createDoor(crypto: WebCrypto): Promise<Door> {
+export async function createGuestKeys(crypto: WebCrypto): Promise<GuestKeys> {
   const { privateKey, publicKey } = await createKeyPair(crypto);
   const { d: secret = '' } = await crypto.subtle.exportKey('jwk', privateKey);
   const room = await digest(crypto, await roomKeyOf(crypto, secret));
@@ -38,7 +38,7 @@ export function publicKeyOf(address: string): Bytes {
   return fromBase64Url(address.slice(DIGEST_CHARS)) ?? new Uint8Array();
 }
 
-export async function keyPairOf(crypto: WebCrypto, { address, secret }: Door): Promise<KeyPair> {
+export async function keyPairOf(crypto: WebCrypto, { address, secret }: GuestKeys): Promise<KeyPair> {
   const key = { kty: 'OKP', crv: 'X25519', x: address.slice(DIGEST_CHARS), d: secret };
   const privateKey = await crypto.subtle.importKey('jwk', key, 'X25519', false, ['deriveBits']);
   return { privateKey, publicKey: publicKeyOf(address) };

@@ -1,5 +1,5 @@
 import type { Web } from '../../net/web.ts';
-import { createDoor, digest } from './guest-keys.ts';
+import { createGuestKeys, digest } from './guest-keys.ts';
 import { listen } from './listen.ts';
 import type { GuestNetwork } from './network.ts';
 import { search } from './search.ts';
@@ -7,7 +7,7 @@ import { search } from './search.ts';
 export function guestNetworkOf(web: Web): GuestNetwork {
   return {
     digest: (text) => digest(web.crypto, text),
-    createDoor: () => createDoor(web.crypto),
+    createGuestKeys: () => createGuestKeys(web.crypto),
     listen: (...given) => listen(web, ...given),
     search: (...given) => search(web, ...given),
   };

@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { Budget } from '../../../base/budget.ts';
 
 /** Starts jobs in the order in which they came, within a rate and a number of jobs at once. A job is its own key. */
-export class Turns {
+export class JobLimiter {
   readonly #waiting = new Set<() => void>();
   readonly #running = new Set<() => void>();
   readonly #budget: Budget;

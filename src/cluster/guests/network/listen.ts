@@ -3,11 +3,11 @@ import type { IceServers } from '../../net/ice-servers.ts';
 import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
 import { checkX25519, createKeyPair, keyPairOf, prologueOf, roomKeyOf, roomOf } from './guest-keys.ts';
-import type { Door, GuestNetworkOptions, Wire } from './network.ts';
+import type { GuestKeys, GuestNetworkOptions, Wire } from './network.ts';
 import { respond, type Bytes, type KeyPair } from './noise.ts';
 import { Offers, Payload, SecureWire, sendPayload, type Route } from './secure-wire.ts';
-import { Station } from './wire-router.ts';
-import { Turns } from './job-limiter.ts';
+import { WireRouter } from './wire-router.ts';
+import { JobLimiter } from './job-limiter.ts';
 
 /** The least time between two handshakes of one peer. */
 const HANDSHAKE_PAUSE_MS = 1000;
@@ -26,7 +26,7 @@ const CONNECTIONS = { atOnce: 128, perSecond: 2, burst: 128 };
 /** The member's half of the network. In a browser without X25519, the page does not become a host. */
 export function listen(
   web: Web,
-  door: Door,
+  door: GuestKeys,
   options: GuestNetworkOptions,
   onWire: (wire: Wire) => void,
   onFailure: (error: unknown) => void = () => undefined,
@@ -47,9 +47,9 @@ export function listen(
 }
 
 class Listener {
-  readonly station: Station;
-  readonly #handshakes: Turns;
-  readonly #connections: Turns;
+  readonly station: WireRouter;
+  readonly #handshakes: JobLimiter;
+  readonly #connections: JobLimiter;
   readonly #strangers = new Set<MemberWire>();
   /** The peers that have opened a wire within the pause, oldest first. */
   readonly #openedAtMs = new Map<string, number>();
@@ -61,10 +61,10 @@ class Listener {
     private readonly onWire: (wire: Wire) => void,
   ) {
     const { room, key } = door;
-    this.#handshakes = new Turns(web.clock, HANDSHAKES);
-    this.#connections = new Turns(web.clock, CONNECTIONS);
+    this.#handshakes = new JobLimiter(web.clock, HANDSHAKES);
+    this.#connections = new JobLimiter(web.clock, CONNECTIONS);
     const onOpening = (route: Route, message: Bytes): void => this.#onOpening(route, message);
-    this.station = new Station(web, { room, key, prefix: HOST_PREFIX, onOpening }, options);
+    this.station = new WireRouter(web, { room, key, prefix: HOST_PREFIX, onOpening }, options);
   }
 
   #onOpening(route: Route, message: Bytes): void {
@@ -132,7 +132,7 @@ class MemberWire extends SecureWire {
     web: Web,
     route: Route,
     iceServers: IceServers,
-    private readonly connections: Turns,
+    private readonly connections: JobLimiter,
     private readonly handlers: Readonly<Record<'onAdmitted' | 'onGone', () => void>>,
   ) {
     super(web, route, iceServers, handlers.onGone);

@@ -1,7 +1,7 @@
 import { HOST_PREFIX } from '../../../../signaling/protocol/messages.ts';
 import { sleep } from '../../../base/clock.ts';
 import type { Web } from '../../net/web.ts';
-import type { Carrier, CarrierHandlers } from './carrier.ts';
+import type { PayloadCarrier, CarrierHandlers } from './carrier.ts';
 import type { Bytes } from './noise.ts';
 
 /** A page keeps its lock for this long after it has closed the carrier, so that its last payloads arrive first. */
@@ -15,7 +15,7 @@ const MAX_PEERS = 1024;
  * Each page holds a Web Lock named after itself. Another page that is granted this lock knows that the page is gone, even
  * after a crash. A browser that offers no locks has no local path.
  */
-export class LocalCarrier implements Carrier {
+export class LocalCarrier implements PayloadCarrier {
   readonly kind = 'local';
   readonly allowsData = true;
   readonly hosts = new Set<string>();

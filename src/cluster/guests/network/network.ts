@@ -5,19 +5,19 @@ import type { PathKind } from '../../net/path.ts';
 export interface GuestNetwork {
   /** The first 128 bits of SHA-256, as 22 characters of base64url. */
   digest(text: string): Promise<string>;
-  createDoor(): Promise<Door>;
+  createGuestKeys(): Promise<GuestKeys>;
   /**
    * Lets guests connect to this page. `onWire` gets each connection once its handshake is done. `onFailure`: the page
    * cannot use the door.
    */
   listen(
-    door: Door,
+    door: GuestKeys,
     options: GuestNetworkOptions,
     onWire: (wire: Wire) => void,
     onFailure?: (error: unknown) => void,
   ): { close(): void };
   /** Finds the pages that listen at a door. `onChange` is called after a change of `hosts` or `signaling`. */
-  search(address: string, options: GuestNetworkOptions, onChange: () => void): HostSearch;
+  search(address: string, options: GuestNetworkOptions, onChange: () => void): MemberSearch;
 }
 
 export interface GuestNetworkOptions extends Omit<NetworkOptions, 'channel'> {
@@ -26,7 +26,7 @@ export interface GuestNetworkOptions extends Omit<NetworkOptions, 'channel'> {
 }
 
 /** The keys by which guests find the members of a cluster, and know that they are members. */
-export interface Door {
+export interface GuestKeys {
   /** It is in every guest's link: `ADDRESS_LENGTH` characters of base64url. */
   readonly address: string;
   /** Only members have it. */
@@ -39,16 +39,16 @@ export const ADDRESS_LENGTH = 65;
 export const MAX_WIRE_CHARS = 10_000;
 
 /** A page that claims to listen. Only a handshake proves that. `isLocal`: it is in this browser. */
-export interface Host {
+export interface ListeningMember {
   readonly id: string;
   readonly isLocal: boolean;
 }
 
-export interface HostSearch {
-  readonly hosts: readonly Host[];
+export interface MemberSearch {
+  readonly hosts: readonly ListeningMember[];
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
   /** Texts that are sent before the handshake is done wait for it. A failed handshake closes the wire. */
-  dial(host: Host): Wire;
+  dial(host: ListeningMember): Wire;
   /** Also closes the wires. */
   close(): void;
 }
@@ -57,7 +57,7 @@ export interface HostSearch {
  * A connection between a guest and a member. It is reliable and ordered until it closes. Nobody else can read or change
  * its texts, and the guest knows that the other end has the door's secret. The member knows nothing about the guest.
  *
- * A wire has no flow control, and need not notice a silent peer: `Line` does both. The owner sets the handlers in the
+ * A wire has no flow control, and need not notice a silent peer: `MessageStream` does both. The owner sets the handlers in the
  * task in which it gets the wire.
  */
 export interface Wire {

@@ -13,7 +13,7 @@ export interface KeyPair {
 }
 
 /** The result of a handshake. `payload` came with the other end's message. */
-export interface Session {
+export interface TransportCiphers {
   readonly sending: Cipher;
   readonly receiving: Cipher;
   readonly payload: Bytes;
@@ -46,7 +46,7 @@ export async function initiate(
   ephemeral: KeyPair,
   payload: Bytes,
   exchange: (message: Bytes) => Promise<Bytes>,
-): Promise<Session> {
+): Promise<TransportCiphers> {
   const state = await Handshake.start(subtle, prologue, responder);
   const answer = await exchange(await state.write(ephemeral, responder, payload));
   const received = await state.read(ephemeral, answer);
@@ -62,7 +62,7 @@ export async function respond(
   ephemeral: KeyPair,
   payload: Bytes,
   message: Bytes,
-): Promise<Session & { readonly answer: Bytes }> {
+): Promise<TransportCiphers & { readonly answer: Bytes }> {
   const state = await Handshake.start(subtle, prologue, own.publicKey);
   const received = await state.read(own, message);
   const answer = await state.write(ephemeral, message.subarray(0, KEY_BYTES), payload);

@@ -1,9 +1,9 @@
 import type { Web } from '../../net/web.ts';
 import { createKeyPair, prologueOf, publicKeyOf, roomOf } from './guest-keys.ts';
-import type { GuestNetworkOptions, HostSearch } from './network.ts';
+import type { GuestNetworkOptions, MemberSearch } from './network.ts';
 import { initiate, type Bytes } from './noise.ts';
 import { Offers, Payload, SecureWire, sendPayload } from './secure-wire.ts';
-import { Station } from './wire-router.ts';
+import { WireRouter } from './wire-router.ts';
 
 /** The guest's half of the network. */
 export function search(
@@ -11,8 +11,8 @@ export function search(
   address: string,
   options: GuestNetworkOptions,
   onChange: () => void,
-): HostSearch {
-  const station = new Station(web, { room: roomOf(address), prefix: 'guest-', onChange }, options);
+): MemberSearch {
+  const station = new WireRouter(web, { room: roomOf(address), prefix: 'guest-', onChange }, options);
   const { local, server } = station;
   let dials = 0;
   return {

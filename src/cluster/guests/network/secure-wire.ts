@@ -2,10 +2,10 @@ import { concatenate } from '../../../core/common/bytes.ts';
 import type { IceServers } from '../../net/ice-servers.ts';
 import type { PathKind } from '../../net/path.ts';
 import type { Web } from '../../net/web.ts';
-import { MAX_WAITING_BYTES, type Carrier } from './carrier.ts';
+import { MAX_WAITING_BYTES, type PayloadCarrier } from './carrier.ts';
 import { DirectPath } from './direct-path.ts';
 import { MAX_WIRE_CHARS, type Wire } from './network.ts';
-import type { Bytes, Session } from './noise.ts';
+import type { Bytes, TransportCiphers } from './noise.ts';
 
 /**
  * The first byte of a payload. The second one numbers the wires between two pages, so that the last payloads of one do
@@ -22,7 +22,7 @@ const OVERHEAD_BYTES = 64;
 
 /** The way to the other end before the wire moves. */
 export interface Route {
-  readonly carrier: Carrier;
+  readonly carrier: PayloadCarrier;
   readonly peer: string;
   readonly number: number;
 }
@@ -51,9 +51,9 @@ export abstract class SecureWire implements Wire {
 
   protected direct: DirectPath | undefined;
   protected maxWaitingBytes = MAX_WAITING_BYTES;
-  #resolveSession: (session: Session | null) => void = () => undefined;
+  #resolveSession: (session: TransportCiphers | null) => void = () => undefined;
   /** Null: the wire has closed before the end of its handshake. */
-  readonly #session = new Promise<Session | null>((resolve) => (this.#resolveSession = resolve));
+  readonly #session = new Promise<TransportCiphers | null>((resolve) => (this.#resolveSession = resolve));
   #receiving: Promise<unknown> = Promise.resolve();
   #waitingBytes = 0;
   #hasMoved = false;
@@ -78,7 +78,7 @@ export abstract class SecureWire implements Wire {
   protected onDirect?(isOpen: boolean): void;
 
   /** The handshake is done. */
-  begin(session: Session): void {
+  begin(session: TransportCiphers): void {
     this.#resolveSession(session);
   }
 

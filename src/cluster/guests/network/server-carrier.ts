@@ -2,10 +2,10 @@ import { HOST_PREFIX } from '../../../../signaling/protocol/messages.ts';
 import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
 import { SignalingClient, type SignalingOptions } from '../../net/signaling-client.ts';
 import type { Web } from '../../net/web.ts';
-import { MAX_WAITING_BYTES, type Carrier, type CarrierHandlers } from './carrier.ts';
+import { MAX_WAITING_BYTES, type PayloadCarrier, type CarrierHandlers } from './carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
 import type { Bytes } from './noise.ts';
-import { Turns } from './job-limiter.ts';
+import { JobLimiter } from './job-limiter.ts';
 
 /** Below the server's default limits for text messages. It closes a connection that exceeds them. */
 const TEXT_RATE = { atOnce: 1, perSecond: 40, burst: 400 };
@@ -14,13 +14,13 @@ const MAX_WAITING_TEXTS = 64;
 const MAX_WAITING_PEERS = 1024;
 
 /** Carries payloads through the signaling server: as frames of its relay, or as paced text messages if it has none. */
-export class ServerCarrier implements Carrier {
+export class ServerCarrier implements PayloadCarrier {
   readonly kind = 'server';
   readonly hosts = new Set<string>();
   state: 'connecting' | 'connected' | 'lost' = 'connecting';
   #hasRelay = false;
   readonly #client: SignalingClient;
-  readonly #turns: Turns;
+  readonly #turns: JobLimiter;
   readonly #texts = new Map<string, string[]>();
   /** The frames that the socket may not have sent yet, oldest first. */
   readonly #frames: [peer: string, bytes: number][] = [];
@@ -33,7 +33,7 @@ export class ServerCarrier implements Carrier {
     private readonly options: GuestNetworkOptions,
     private readonly handlers: CarrierHandlers,
   ) {
-    this.#turns = new Turns(web.clock, TEXT_RATE);
+    this.#turns = new JobLimiter(web.clock, TEXT_RATE);
     const onPayload = (peer: string, payload: Bytes | null): void => {
       // The server sends an empty frame when it has dropped one.
       if (payload?.length) handlers.onPayload(this, peer, payload);

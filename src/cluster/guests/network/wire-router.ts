@@ -1,6 +1,6 @@
 import { createId } from '../../../base/base64url.ts';
 import type { Web } from '../../net/web.ts';
-import type { Carrier, CarrierHandlers } from './carrier.ts';
+import type { PayloadCarrier, CarrierHandlers } from './carrier.ts';
 import { LocalCarrier } from './local-carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
 import type { Bytes } from './noise.ts';
@@ -18,7 +18,7 @@ interface StationOptions {
 }
 
 /** A page at a door, with its carriers and its wires. It hands each payload to its wire. */
-export class Station {
+export class WireRouter {
   readonly local: LocalCarrier;
   readonly server: ServerCarrier | null;
   readonly #wires = new Set<SecureWire>();
@@ -82,7 +82,7 @@ export class Station {
     });
   }
 
-  #onPayload(carrier: Carrier, peer: string, payload: Bytes): void {
+  #onPayload(carrier: PayloadCarrier, peer: string, payload: Bytes): void {
     const [type, number] = payload;
     if (number === undefined || this.#isClosed) return;
     const body = payload.subarray(2);

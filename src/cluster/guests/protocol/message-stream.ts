@@ -37,7 +37,7 @@ export interface LineLimits {
  * JSON messages of any size on a wire. The receiver acknowledges what it has handled, and the sender keeps a credit window.
  * So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer of the network.
  */
-export class Line {
+export class MessageStream {
   /** The characters that wait to be sent. */
   queuedChars = 0;
   isClosed = false;

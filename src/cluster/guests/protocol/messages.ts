@@ -1,4 +1,4 @@
-/** The messages between a guest and its member, as JSON on a `Line` (docs/decisions/0064). */
+/** The messages between a guest and its member, as JSON on a `MessageStream` (docs/decisions/0064). */
 
 import * as v from 'valibot';
 import type { WatchMessage } from '../../../node/contract/contract.ts';

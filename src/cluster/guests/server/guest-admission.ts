@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { Budget } from '../../../base/budget.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
-import { Line, type LineLimits } from '../protocol/message-stream.ts';
+import { MessageStream, type LineLimits } from '../protocol/message-stream.ts';
 import type { Wire } from '../network/network.ts';
 import {
   createRequestSchema,
@@ -12,9 +12,9 @@ import {
   type Refusal,
   type RequestOf,
 } from '../protocol/messages.ts';
-import type { Host } from './session/serving-member.ts';
+import type { ServingMember } from './session/serving-member.ts';
 import { readTerms } from './session/read-terms.ts';
-import { Session } from './session/guest-session.ts';
+import { GuestSession } from './session/guest-session.ts';
 
 /** The most tabs of guests that one member serves, and the most of one guest. */
 const MAX_SESSIONS = 256;
@@ -39,14 +39,14 @@ interface LobbyDeps {
 }
 
 /** The connections of guests to this member. It decides who gets a session. */
-export class Lobby<V> {
+export class GuestAdmission<V> {
   /** By the name of their tab. */
-  readonly sessions = new Map<string, Session<V>>();
+  readonly sessions = new Map<string, GuestSession<V>>();
   /** The lines without a session, oldest first, with their age in ticks. */
-  readonly #visitors = new Map<Line, number>();
+  readonly #visitors = new Map<MessageStream, number>();
 
   constructor(
-    private readonly host: Host<V>,
+    private readonly host: ServingMember<V>,
     private readonly deps: LobbyDeps,
   ) {}
 
@@ -61,7 +61,7 @@ export class Lobby<V> {
       input: new Budget(clock, ...INPUT),
       output: new Budget(clock, ...OUTPUT),
     };
-    let session: Session<V> | undefined;
+    let session: GuestSession<V> | undefined;
     let hasGreeted = false;
     const onMessage = (message: unknown): void => {
       if (session) session.handle(v.parse(REQUESTS, message));
@@ -70,7 +70,7 @@ export class Lobby<V> {
       hasGreeted = true;
     };
     const onEnd = (): void => (session ? session.end() : this.#turnAway(line));
-    const line: Line = new Line(
+    const line: MessageStream = new MessageStream(
       wire,
       clock,
       { onMessage, onEnd, isBusy: () => session?.isBusy === true },
@@ -96,13 +96,13 @@ export class Lobby<V> {
     for (const session of this.sessions.values()) session.end(reason);
   }
 
-  #turnAway(line: Line, reason?: Refusal): void {
+  #turnAway(line: MessageStream, reason?: Refusal): void {
     this.#visitors.delete(line);
     line.close(reason && ({ type: 'refused', reason } satisfies MemberMessage));
   }
 
   /** Throws unless the message is a `hello`. */
-  #greet(line: Line, message: unknown, limits: LineLimits, onSession: (session: Session<V>) => void): void {
+  #greet(line: MessageStream, message: unknown, limits: LineLimits, onSession: (session: GuestSession<V>) => void): void {
     if (!v.is(v.object({ version: v.literal(GUEST_PROTOCOL) }), message)) {
       this.#turnAway(line, 'version');
       return;
@@ -119,7 +119,7 @@ export class Lobby<V> {
     admit().catch(() => this.#turnAway(line, 'no-quorum'));
   }
 
-  async #check(line: Line, { token, secret, tab }: RequestOf<'hello'>): Promise<Admission | Refusal> {
+  async #check(line: MessageStream, { token, secret, tab }: RequestOf<'hello'>): Promise<AdmittedGuest | Refusal> {
     const { host, deps } = this;
     if (!deps.canServe()) return 'no-quorum';
     const [invitation = '', guest = '', history = ''] = await Promise.all(
@@ -133,7 +133,7 @@ export class Lobby<V> {
   }
 
   /** A full member drops a guest of the invitation that has the most. So the guests of one link cannot lock out the others. */
-  #makeRoom({ grant, tab }: Admission): Refusal | null {
+  #makeRoom({ grant, tab }: AdmittedGuest): Refusal | null {
     this.sessions.get(tab)?.end();
     const all = [...this.sessions.values()];
     if (all.filter((session) => session.grant.guest === grant.guest).length >= MAX_TABS) return 'full';
@@ -150,13 +150,13 @@ export class Lobby<V> {
   }
 
   #welcome(
-    line: Line,
-    admission: Admission,
+    line: MessageStream,
+    admission: AdmittedGuest,
     limits: LineLimits,
-    onSession: (session: Session<V>) => void,
+    onSession: (session: GuestSession<V>) => void,
   ): void {
     const { terms, history, tab } = admission;
-    const session = new Session(this.host, line, { ...admission, input: limits.input }, () => {
+    const session = new GuestSession(this.host, line, { ...admission, input: limits.input }, () => {
       this.sessions.delete(tab);
       this.deps.onChange();
     });
@@ -174,7 +174,7 @@ export class Lobby<V> {
   }
 }
 
-interface Admission {
+interface AdmittedGuest {
   readonly grant: Grant;
   readonly terms: InvitationTerms;
   readonly history: string;

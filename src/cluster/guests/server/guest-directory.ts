@@ -10,7 +10,7 @@ const REPEAT_MS = 10_000;
 const FORGET_MS = 3.5 * REPEAT_MS;
 
 /** Which guests each member serves. The members tell each other, because a crowd that comes and goes must not fill the log. */
-export class Roster {
+export class GuestDirectory {
   readonly #others = new Map<string, { readonly grants: readonly Grant[]; readonly heardAt: number }>();
   readonly #budget: Budget;
   /** The last message, and the pages that it went to. */

@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { DOOR_KEY, GUESTS } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS } from '../../../core/kv/reserved.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -24,11 +24,11 @@ import type { NetworkOptions } from '../../supervisor/node-handle.ts';
 import { electionTimeoutOf } from '../../supervisor/votes.ts';
 import { termsOf } from '../protocol/grants.ts';
 import { TICK_MS } from '../protocol/message-stream.ts';
-import type { Door, GuestNetwork } from '../network/network.ts';
+import type { GuestKeys, GuestNetwork } from '../network/network.ts';
 import { Confirmer } from './session/confirmer.ts';
-import type { Host } from './session/serving-member.ts';
-import { Lobby } from './guest-admission.ts';
-import { Roster } from './guest-directory.ts';
+import type { ServingMember } from './session/serving-member.ts';
+import { GuestAdmission } from './guest-admission.ts';
+import { GuestDirectory } from './guest-directory.ts';
 
 export interface GuestSetup {
   readonly guestNetwork?: GuestNetwork | undefined;
@@ -40,12 +40,12 @@ export interface GuestSetup {
 const NO_QUORUM_TIMEOUTS = 4;
 
 /** Serves guests while this tab's node runs and the cluster has a door. Until then, it costs nothing. */
-export class Doorkeeper<V> implements Host<V> {
-  readonly data: Host<V>['data'];
-  readonly topics: Host<V>['topics'];
+export class GuestServer<V> implements ServingMember<V> {
+  readonly data: ServingMember<V>['data'];
+  readonly topics: ServingMember<V>['topics'];
   readonly confirmer: Confirmer;
-  readonly roster: Roster;
-  readonly #lobby: Lobby<V>;
+  readonly roster: GuestDirectory;
+  readonly #lobby: GuestAdmission<V>;
   readonly #clock: Clock;
   /** The invitations and the executor's record. */
   #mirror: Mirror | null = null;
@@ -70,7 +70,7 @@ export class Doorkeeper<V> implements Host<V> {
       read: (keys) => data.items(keys, { consistency: 'local' }),
       now: () => sharedClock.estimate(),
     });
-    const lobby = (this.#lobby = new Lobby(this, {
+    const lobby = (this.#lobby = new GuestAdmission(this, {
       digest: (text) => this.network.digest(text),
       clusterId: () => tab.supervisor.keys.clusterId,
       canServe: () => this.#hasQuorum && sharedClock.isSet,
@@ -79,7 +79,7 @@ export class Doorkeeper<V> implements Host<V> {
         this.#setAlarm();
       },
     }));
-    this.roster = new Roster(this.#clock, topics, () =>
+    this.roster = new GuestDirectory(this.#clock, topics, () =>
       [...lobby.sessions.values()].map(({ grant }) => grant),
     );
     channels.onMessage = (message) => {
@@ -127,24 +127,24 @@ export class Doorkeeper<V> implements Host<V> {
   #review(): void {
     const { run } = this.tab.supervisor;
     const { node } = this.data.calls;
-    const hasDoor = node !== null && run?.status?.hasDoor === true && this.setup.guestNetwork !== undefined;
-    if (hasDoor)
+    const hasGuestKeys = node !== null && run?.status?.hasGuestKeys === true && this.setup.guestNetwork !== undefined;
+    if (hasGuestKeys)
       this.#mirror ??= new Mirror(
         this.data,
         { prefix: GUESTS, also: [{ key: EXECUTOR_KEY }] },
         { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: () => (this.#mirror = null) },
       );
-    const door = hasDoor && !run.hasDeparted ? this.items.get(DOOR_KEY)?.value : undefined;
+    const door = hasGuestKeys && !run.hasDeparted ? this.items.get(GUEST_KEYS_KEY)?.value : undefined;
     if (this.#listening && (this.#listening.node !== node || this.#listening.door !== door)) {
       this.#listening.close();
       this.#listening = null;
       this.#lobby.dismissAll();
       this.#nextTickAt = null;
     }
-    if (door !== undefined) this.#listening ??= { node, door, close: this.#listen(JSON.parse(door) as Door) };
+    if (door !== undefined) this.#listening ??= { node, door, close: this.#listen(JSON.parse(door) as GuestKeys) };
   }
 
-  #listen(door: Door): () => void {
+  #listen(door: GuestKeys): () => void {
     const warn = (error: unknown): void =>
       this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
     try {

@@ -1,7 +1,7 @@
 import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { boundsOfPrefix } from '../../../core/kv/range.ts';
-import { DOOR_KEY, GUESTS, HIDES_KEYS, RESERVED } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey, checkValue } from '../../../base/text-checks.ts';
 import { MAX_NAME_BYTES } from '../../topics/channels.ts';
@@ -22,21 +22,21 @@ import {
   type StoredInvitation,
 } from '../protocol/grants.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
-import type { Door } from '../network/network.ts';
-import type { Doorkeeper } from './guest-server.ts';
+import type { GuestKeys } from '../network/network.ts';
+import type { GuestServer } from './guest-server.ts';
 
 const MAX_NAMES = 100;
 const MAX_LABEL_BYTES = 1000;
 /** A new invitation deletes up to this many that have expired. */
 const MAX_EXPIRED = 50;
 
-const doorIn = ({ value }: ItemView): Door => JSON.parse(value) as Door;
+const doorIn = ({ value }: ItemView): GuestKeys => JSON.parse(value) as GuestKeys;
 const isInvitation = ({ key }: ItemView): boolean =>
   key.startsWith(INVITATIONS) && !key.includes('/', INVITATIONS.length);
 
 /** `invite`, `invitations` and `revoke`. Their commits do not wait for the claims of transactions. */
 export class Invitations<V> {
-  constructor(private readonly keeper: Doorkeeper<V>) {}
+  constructor(private readonly keeper: GuestServer<V>) {}
 
   async invite(options: InviteOptions): Promise<string> {
     const { data, network, tab, sharedClock } = this.keeper;
@@ -49,14 +49,14 @@ export class Invitations<V> {
       throw invalid('invite: the rights are too long');
     // Of two first invitations, one creates the door, and the other starts over.
     for (;;) {
-      const [stored] = await data.items([DOOR_KEY], timeLeft());
+      const [stored] = await data.items([GUEST_KEYS_KEY], timeLeft());
       // A browser that is new to the cluster has learned the time meanwhile.
       checkExpiry(terms.expiresAt, sharedClock.estimate());
-      const door = stored ? doorIn(stored) : await network.createDoor();
+      const door = stored ? doorIn(stored) : await network.createGuestKeys();
       const instructions: Instruction[] = [
         HIDES_KEYS,
-        { op: 'ASSERT_REVISION', key: DOOR_KEY, revision: stored?.revision ?? 0 },
-        ...(stored ? [] : [{ op: 'SET', key: DOOR_KEY, val: JSON.stringify(door) } as const]),
+        { op: 'ASSERT_REVISION', key: GUEST_KEYS_KEY, revision: stored?.revision ?? 0 },
+        ...(stored ? [] : [{ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(door) } as const]),
         ...this.#expired().map(({ key }) => ({ op: 'DELETE_PREFIX', key }) as const),
         { op: 'SET', key: INVITATIONS + id, val },
       ];
@@ -70,7 +70,7 @@ export class Invitations<V> {
     check(checkOptions(options, ['consistency', 'timeoutMs']));
     const all = { ...boundsOfPrefix(GUESTS), limit: Number.MAX_SAFE_INTEGER, isReversed: false };
     const items = await data.items(all, options);
-    const door = items.find(({ key }) => key === DOOR_KEY);
+    const door = items.find(({ key }) => key === GUEST_KEYS_KEY);
     if (door === undefined) return [];
     const { address } = doorIn(door);
     const removals = items.filter((item) => item !== door && !isInvitation(item));
@@ -106,7 +106,7 @@ export class Invitations<V> {
   async #idOf(link: string, options: ReadOptions): Promise<string> {
     const { data, network } = this.keeper;
     const { address, token } = parseGuestLink(link);
-    const [door] = await data.items([DOOR_KEY], options);
+    const [door] = await data.items([GUEST_KEYS_KEY], options);
     if (door === undefined || doorIn(door).address !== address)
       throw badInvitation('This link belongs to another cluster.');
     return network.digest(token);

@@ -9,7 +9,7 @@ import { WatchClient } from '../../workload/watch-client.ts';
 import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, PRESENCES } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
 import type { Stay } from './invitation-model.ts';
-import { ACTION_TIMEOUT_MS, type Venue } from './guest-scenario.ts';
+import { ACTION_TIMEOUT_MS, type GuestScenario } from './guest-scenario.ts';
 
 /** Ranges that reach beyond what any guest may read. */
 const WIDE_RANGES: readonly Range[] = [
@@ -29,7 +29,7 @@ export class GuestClient {
   constructor(
     readonly app: App<Guest>,
     readonly stay: Stay,
-    private readonly venue: Venue,
+    private readonly venue: GuestScenario,
     private readonly isCurious: boolean,
   ) {
     const { cluster: guest, referee } = app;

@@ -3,7 +3,7 @@ import type { StoredChange } from '../../../core/kv/history.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';
 import { markOf, marksIn, PRESENCES, type ActionName } from './areas.ts';
-import type { GuestBook, Stay } from './invitation-model.ts';
+import type { InvitationModel, Stay } from './invitation-model.ts';
 
 /** Each action counts itself here. Some guests may read the key, and so they predict. */
 export const COUNT = 'pub/count';
@@ -30,7 +30,7 @@ export interface Deed {
 type Act = (tx: ActionScope<string>, id: string) => Promise<string>;
 
 /** The actions of a run. It checks what guests have caused in the log. */
-export class Deeds {
+export class GuestEffects {
   readonly actions = { vote: this.#act('vote'), award: this.#act('award'), purge: this.#act('purge') };
   readonly #deeds = new Map<string, Deed>();
   /** The position of the last call of each stay that has taken effect. */
@@ -41,7 +41,7 @@ export class Deeds {
 
   constructor(
     private readonly referee: Referee,
-    private readonly book: GuestBook,
+    private readonly book: InvitationModel,
   ) {
     referee.oracle.onChange = (change) => this.#onChange(change);
     referee.finalChecks.push(() => {

@@ -1,16 +1,16 @@
 import type { Referee } from '../../workload/referee.ts';
-import type { Deeds } from './guest-effects.ts';
-import type { GuestBook } from './invitation-model.ts';
+import type { GuestEffects } from './guest-effects.ts';
+import type { InvitationModel } from './invitation-model.ts';
 import type { Wiretap } from './wiretap.ts';
 
 export const OPTIONS = { app: 'sim', signaling: '/signaling' } as const;
 export const ACTION_TIMEOUT_MS = 15_000;
 
 /** What the members and the guests of a run share. */
-export interface Venue {
+export interface GuestScenario {
   readonly referee: Referee;
-  readonly book: GuestBook;
-  readonly deeds: Deeds;
+  readonly book: InvitationModel;
+  readonly deeds: GuestEffects;
   readonly wiretap: Wiretap;
   /** The members' invitation. */
   invitation: string;

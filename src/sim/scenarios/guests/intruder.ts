@@ -1,10 +1,10 @@
-import { Line, RECEIPTS, RESERVED, type MemberMessage } from '../../../cluster/extend.ts';
+import { MessageStream, RECEIPTS, RESERVED, type MemberMessage } from '../../../cluster/extend.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { ACTIONS, CHANNELS, KEY_AREAS, markOf, NEIGHBOURS, PRESENCES } from './areas.ts';
 import type { Pass, Stay } from './invitation-model.ts';
 import { createRawGuest } from './raw-guest.ts';
-import { OPTIONS, type Venue } from './guest-scenario.ts';
+import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
 const PREFIXES = ['', 'pub', RESERVED, RECEIPTS, ...[...KEY_AREAS, ...PRESENCES].map((area) => `${area}/`)];
 const KEYS = [...NEIGHBOURS, ...KEY_AREAS.map((area) => `${area}/probe`)];
@@ -22,7 +22,7 @@ export class Intruder {
 
   constructor(
     private readonly tab: SimTab,
-    private readonly venue: Venue,
+    private readonly venue: GuestScenario,
   ) {
     const { time } = venue.referee;
     this.#self = { secret: time.createId(), tab: time.createId() };
@@ -44,7 +44,7 @@ export class Intruder {
     const stay = { name: `x${(this.#number += 1)}`, pass, id };
     book.stays.set(stay.name, stay);
     wiretap.stays.set(tab.page, stay);
-    const state = { line: null as Line | null, isWelcome: false };
+    const state = { line: null as MessageStream | null, isWelcome: false };
     const onMessage = (message: MemberMessage): void => {
       state.isWelcome ||= message.type === 'welcome';
       if (message.type === 'watch') state.line?.send({ type: 'feed', id: message.id, response: 'more' });
@@ -58,7 +58,7 @@ export class Intruder {
         else state.line.tick();
       } else if (host !== undefined) {
         state.isWelcome = false;
-        state.line = new Line(search.dial(host), tab.page, { onMessage, onEnd: () => undefined });
+        state.line = new MessageStream(search.dial(host), tab.page, { onMessage, onEnd: () => undefined });
         state.line.send({ ...hello, tab: this.#pick([hello.tab, referee.time.createId()]) });
       }
     }

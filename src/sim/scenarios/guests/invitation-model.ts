@@ -31,7 +31,7 @@ export interface Stay {
 }
 
 /** What the members of a run have allowed, as the checks know it. */
-export class GuestBook {
+export class InvitationModel {
   readonly passes: Pass[] = [];
   readonly stays = new Map<string, Stay>();
   /** No wire to a guest may carry these texts. */

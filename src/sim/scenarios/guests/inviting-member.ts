@@ -7,20 +7,20 @@ import { disturbPageMessages } from '../tabs/user.ts';
 import type { App } from '../../workload/app.ts';
 import { CHANNELS, KEY_AREAS, keyIn, markOf, marksIn, NEIGHBOURS, PRESENCES, RIGHTS } from './areas.ts';
 import { EXPIRED, REVOKED, type Pass } from './invitation-model.ts';
-import { ACTION_TIMEOUT_MS, OPTIONS, type Venue } from './guest-scenario.ts';
+import { ACTION_TIMEOUT_MS, OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
 /** The clocks of two members that hear each other differ by less than this. */
 const CLOCK_ERROR_MS = 1000;
 const LIFETIME_MS = [4000, 20_000] as const;
 
 /** A member. It writes to all areas, and makes and revokes invitations. */
-export class Host extends Member {
+export class InvitingMember extends Member {
   #channels: Channel<string>[] = [];
 
   constructor(
     name: string,
     tab: SimTab,
-    private readonly venue: Venue,
+    private readonly venue: GuestScenario,
   ) {
     super(name, tab, venue.referee);
   }

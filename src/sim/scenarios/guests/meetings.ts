@@ -3,13 +3,13 @@
 import type { MEETING_FAULT_KINDS } from '../../common/schedule.ts';
 import type { Inject } from '../tabs/nemesis.ts';
 import type { GuestClient } from './guest-client.ts';
-import type { Host } from './inviting-member.ts';
+import type { InvitingMember } from './inviting-member.ts';
 
 /** A caller repeats its request each second. */
 const RESEND_MS = [1000, 2200] as const;
 
 export function meetingsOf(
-  hosts: readonly Host[],
+  hosts: readonly InvitingMember[],
   clients: readonly GuestClient[],
 ): Record<(typeof MEETING_FAULT_KINDS)[number], Inject> {
   const callEverywhere = (): void => {

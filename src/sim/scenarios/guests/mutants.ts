@@ -2,9 +2,9 @@ import { Batch } from '../../../actions/executor/batch.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
 import { INVITATIONS } from '../../../cluster/guests/protocol/grants.ts';
 import { Confirmer } from '../../../cluster/guests/server/session/confirmer.ts';
-import { Doorkeeper } from '../../../cluster/guests/server/guest-server.ts';
-import { Session } from '../../../cluster/guests/server/session/guest-session.ts';
-import type { Line } from '../../../cluster/guests/protocol/message-stream.ts';
+import { GuestServer } from '../../../cluster/guests/server/guest-server.ts';
+import { GuestSession } from '../../../cluster/guests/server/session/guest-session.ts';
+import type { MessageStream } from '../../../cluster/guests/protocol/message-stream.ts';
 import { Permit, type Want } from '../../../cluster/guests/protocol/rights.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
@@ -18,7 +18,7 @@ function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): T
 /** The invitations that an executor has read, by their ids. */
 const lastSeen = new Map<string, ItemView>();
 
-const lineOf = (session: object): Line => Reflect.get(session, 'line') as Line;
+const lineOf = (session: object): MessageStream => Reflect.get(session, 'line') as MessageStream;
 
 const BUGS: readonly TabMutant[] = [
   {
@@ -61,7 +61,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-sends-anywhere',
     bug: 'the member does not check the channel on which a guest sends',
-    patchTabs: patch(Session.prototype, 'handle', (handle, { permit }) => (request) => {
+    patchTabs: patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
       if (request.type === 'channel') permit.allows = () => true;
       try {
         handle(request);
@@ -73,14 +73,14 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-hears-all',
     bug: 'the member passes all channels on',
-    patchTabs: patch(Session.prototype, 'onChannel', (_, session) => (body) => {
+    patchTabs: patch(GuestSession.prototype, 'onChannel', (_, session) => (body) => {
       if (body[3] !== session.tab) lineOf(session).send({ type: 'topic', topic: 'channel', body });
     }),
   },
   {
     name: 'guest-names-sender',
     bug: 'the member believes the sender that a guest names on a channel',
-    patchTabs: patch(Session.prototype, 'handle', (handle, session) => (request) => {
+    patchTabs: patch(GuestSession.prototype, 'handle', (handle, session) => (request) => {
       const { grant } = session;
       if (request.type === 'channel') Reflect.set(session, 'grant', { ...grant, guest: request.body[1] });
       try {
@@ -94,7 +94,7 @@ const BUGS: readonly TabMutant[] = [
     name: 'guest-reads-locally',
     bug: 'the member answers the reads of guests from its own copy',
     patchTabs: patch(
-      Session.prototype,
+      GuestSession.prototype,
       'handle',
       (handle) => (request) => handle(request.type === 'read' ? { ...request, isLocal: true } : request),
     ),
@@ -102,14 +102,14 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-opening-per-member',
     bug: 'each member gives the actions of a guest an opening of its own',
-    patchTabs: patch(Doorkeeper.prototype, 'forward', (forward, { topics }) => (request) => {
+    patchTabs: patch(GuestServer.prototype, 'forward', (forward, { topics }) => (request) => {
       forward({ ...request, opening: `${request.opening}${topics.page}` });
     }),
   },
   {
     name: 'guest-send-unconfirmed',
     bug: 'the member sends data without confirming the invitation, and only hangs up when it hears of the revocation',
-    patchTabs: patch(Session.prototype, 'send', (_, session) => (message) => {
+    patchTabs: patch(GuestSession.prototype, 'send', (_, session) => (message) => {
       lineOf(session).send(message);
       return session.drained();
     }),
@@ -152,7 +152,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-views-stay-behind',
     bug: 'a member ignores the watches that a guest brings from another member',
-    patchTabs: patch(Session.prototype, 'handle', (handle) => (request) => {
+    patchTabs: patch(GuestSession.prototype, 'handle', (handle) => (request) => {
       if (request.type !== 'watch' || request.from === undefined || request.also) handle(request);
     }),
   },

@@ -1,11 +1,11 @@
-import { GUEST_PROTOCOL, IceServers, parseGuestLink, type HostSearch } from '../../../cluster/extend.ts';
+import { GUEST_PROTOCOL, IceServers, parseGuestLink, type MemberSearch } from '../../../cluster/extend.ts';
 import { SIGNALING_RECONNECT_MS } from '../../../config/node-config.ts';
 import type { SimTab } from '../../platform/tab.ts';
 
 /** What a guest that does without the library needs to reach a member. */
 export interface RawGuest {
   readonly id: string;
-  readonly search: HostSearch;
+  readonly search: MemberSearch;
   readonly hello: { readonly type: 'hello'; readonly tab: string } & Record<string, unknown>;
 }
 

@@ -20,13 +20,13 @@ import { drawNetwork, RECOVERY_MS, resultOf } from '../tabs/run.ts';
 import type { App } from '../../workload/app.ts';
 import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
 import { RIGHTS } from './areas.ts';
-import { Deeds } from './guest-effects.ts';
-import { EXPIRED, GuestBook } from './invitation-model.ts';
+import { GuestEffects } from './guest-effects.ts';
+import { EXPIRED, InvitationModel } from './invitation-model.ts';
 import type { GuestClient } from './guest-client.ts';
-import { Host } from './inviting-member.ts';
+import { InvitingMember } from './inviting-member.ts';
 import { Intruder } from './intruder.ts';
 import { meetingsOf } from './meetings.ts';
-import type { Venue } from './guest-scenario.ts';
+import type { GuestScenario } from './guest-scenario.ts';
 import { Visitor } from './visitor.ts';
 import { Wiretap } from './wiretap.ts';
 
@@ -58,10 +58,10 @@ export async function runGuests(options: RunOptions): Promise<RunResult> {
 }
 
 class GuestRun {
-  readonly venue: Venue;
+  readonly venue: GuestScenario;
   readonly faults = new Map<string, number>();
   readonly #network: TabNetwork;
-  readonly #hosts: Host[] = [];
+  readonly #hosts: InvitingMember[] = [];
   readonly #visitors: Visitor[] = [];
   readonly #schedule: readonly Fault[];
   readonly #voters: number;
@@ -75,19 +75,19 @@ class GuestRun {
       onReplica: (replica) => referee.oracle.follow(replica),
     });
     const referee = new Referee(this.#network.time, narrate);
-    const book = new GuestBook(referee);
+    const book = new InvitationModel(referee);
     const wiretap = new Wiretap(referee, book);
-    const deeds = new Deeds(referee, book);
+    const deeds = new GuestEffects(referee, book);
     const { taps } = this.#network;
     taps.onDial = (guest) => wiretap.listenTo(guest);
-    taps.onDoor = ({ secret }) => book.secrets.add(secret);
+    taps.onGuestKeys = ({ secret }) => book.secrets.add(secret);
     this.venue = { referee, book, wiretap, deeds, invitation: '', version: 1, messageDelays: () => [0] };
     // In some runs, the first browser has a second member.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
       this.#addHost(at < this.#voters ? undefined : this.#hosts[0]?.tab.browser);
   }
 
-  get hosts(): Host[] {
+  get hosts(): InvitingMember[] {
     return this.#hosts.filter(({ hasQuit }) => !hasQuit);
   }
 
@@ -103,7 +103,7 @@ class GuestRun {
     const { referee, book } = this.venue;
     const { time } = referee;
     for (const host of this.hosts) await time.run(host.open());
-    const voters = ({ app }: Host): number =>
+    const voters = ({ app }: InvitingMember): number =>
       app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
     await this.#expect('the cluster does not form', () =>
       this.hosts.every((host) => voters(host) === this.#voters),
@@ -170,14 +170,14 @@ class GuestRun {
       if (typeof endings.get(EXPIRED)?.lastWrite === 'number') referee.note('invitation expired');
   }
 
-  async #asHost(work: (host: Host, app: App<Cluster>) => Promise<void>): Promise<void> {
+  async #asHost(work: (host: InvitingMember, app: App<Cluster>) => Promise<void>): Promise<void> {
     const { time, violation } = this.venue.referee;
     const host = drawOne(time.random, this.hosts);
     if (host?.app && violation === null) await time.run(work(host, host.app));
   }
 
-  #addHost(browser?: SimBrowser): Host {
-    const host = new Host(HOSTS.charAt(this.#hosts.length), this.#network.openTab(browser), this.venue);
+  #addHost(browser?: SimBrowser): InvitingMember {
+    const host = new InvitingMember(HOSTS.charAt(this.#hosts.length), this.#network.openTab(browser), this.venue);
     this.#hosts.push(host);
     return host;
   }
@@ -240,7 +240,7 @@ class GuestRun {
     // The member keeps its guests, and does not hear of revocations.
     'member-cut': (host) => cut(host, this.hosts),
     'guest-cut': (person, { strength }) =>
-      cut(person, person instanceof Host ? this.#present : this.hosts.slice(strength < 0.5 ? 0 : 1)),
+      cut(person, person instanceof InvitingMember ? this.#present : this.hosts.slice(strength < 0.5 ? 0 : 1)),
   };
 
   async #expect(otherwise: string, holds: () => boolean): Promise<void> {

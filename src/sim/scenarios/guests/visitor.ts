@@ -6,7 +6,7 @@ import type { SimTab } from '../../platform/tab.ts';
 import { App } from '../../workload/app.ts';
 import { EXPIRED, REVOKED, type Pass, type Stay } from './invitation-model.ts';
 import { GuestClient } from './guest-client.ts';
-import { OPTIONS, type Venue } from './guest-scenario.ts';
+import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
 /** The key of `localStorage` that names a browser until its site data is cleared. */
 const BROWSER_KEY = 'simulated browser';
@@ -21,7 +21,7 @@ export class Visitor extends Person<Guest> {
   constructor(
     name: string,
     tab: SimTab,
-    private readonly venue: Venue,
+    private readonly venue: GuestScenario,
     private pass: Pass,
     private readonly isCurious: boolean,
   ) {

@@ -2,7 +2,7 @@ import type { WireListener } from '../../platform/taps.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
 import { CHANNELS, marksIn, mayUse, PRESENCES } from './areas.ts';
-import type { GuestBook, Stay } from './invitation-model.ts';
+import type { InvitationModel, Stay } from './invitation-model.ts';
 
 /** A mark or a secret may be split between two texts. */
 const OVERLAP_CHARS = 100;
@@ -15,7 +15,7 @@ export class Wiretap {
 
   constructor(
     private readonly referee: Referee,
-    private readonly book: GuestBook,
+    private readonly book: InvitationModel,
   ) {}
 
   listenTo(guest: Thread): WireListener {

@@ -5,14 +5,14 @@ import { Budget } from '../../../../base/budget.ts';
 import { costOf, MAX_VALUE_BYTES, RATE, type Message } from '../../../topics/channels.ts';
 import type { Rights } from '../../../api/types.ts';
 import type { Grant } from '../../protocol/grants.ts';
-import type { Line } from '../../protocol/message-stream.ts';
+import type { MessageStream } from '../../protocol/message-stream.ts';
 import type { GuestRequest, MemberMessage, Refusal, RequestOf } from '../../protocol/messages.ts';
 import { Permit, type Want } from '../../protocol/rights.ts';
-import type { Host } from './serving-member.ts';
+import type { ServingMember } from './serving-member.ts';
 import { readTerms } from './read-terms.ts';
-import { ServedPresence } from './presence-handler.ts';
-import { ServedWatches } from './watch-handler.ts';
-import type { Served } from './session-context.ts';
+import { PresenceHandler } from './presence-handler.ts';
+import { WatchHandler } from './watch-handler.ts';
+import type { SessionContext } from './session-context.ts';
 
 /** What a request counts beyond its text, against the 256 K characters a second that a guest may send. */
 const COST = { key: 512, range: 8192, watch: 8192, presence: 8192, newCall: 4096 };
@@ -36,13 +36,13 @@ interface SessionSetup {
 }
 
 /** Serves one tab of an admitted guest. A request that no correct guest sends throws, which ends the session. */
-export class Session<V> implements Served<V> {
-  readonly data: Served<V>['data'];
+export class GuestSession<V> implements SessionContext<V> {
+  readonly data: SessionContext<V>['data'];
   readonly grant: Grant;
   readonly tab: string;
   readonly permit: Permit;
-  readonly #watches = new ServedWatches<V>(this);
-  readonly #presence = new ServedPresence<V>(this);
+  readonly #watches = new WatchHandler<V>(this);
+  readonly #presence = new PresenceHandler<V>(this);
   readonly #channels: Budget;
   readonly #waiting: (() => Promise<void>)[] = [];
   #running = 0;
@@ -56,8 +56,8 @@ export class Session<V> implements Served<V> {
   #hasEnded = false;
 
   constructor(
-    private readonly host: Host<V>,
-    private readonly line: Line,
+    private readonly host: ServingMember<V>,
+    private readonly line: MessageStream,
     private readonly setup: SessionSetup,
     private readonly onEnd: () => void,
   ) {

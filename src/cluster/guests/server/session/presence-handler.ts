@@ -4,18 +4,18 @@ import { checkValue } from '../../../../base/text-checks.ts';
 import { PENDING_OWNER } from '../../../data/writes/instructions.ts';
 import { keysOfGrant } from '../../protocol/grants.ts';
 import { MAX_PRESENCE_BYTES, type RequestOf } from '../../protocol/messages.ts';
-import type { Served } from './session-context.ts';
+import type { SessionContext } from './session-context.ts';
 
 const RETRY_MS = 1000;
 /** A guest whose socket was cut has this long to write its entries again. */
 const RETURN_MS = 3000;
 
 /** The entries of one guest in presences. They are ephemeral keys of its member, so they also go when that crashes. */
-export class ServedPresence<V> {
+export class PresenceHandler<V> {
   /** For each key, the revision of the last write. It resolves with null if that write's outcome is unknown. */
   readonly #written = new Map<string, Promise<number | null>>();
 
-  constructor(private readonly served: Served<V>) {}
+  constructor(private readonly served: SessionContext<V>) {}
 
   set({ id, name, text }: RequestOf<'presence'>): void {
     const { served } = this;

@@ -1,14 +1,14 @@
 import type { InvitationTerms, ReadOptions } from '../../../api/types.ts';
 import { timeoutOf } from '../../../data/calls/call-options.ts';
 import { hasExpired, invitationIn, keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
-import type { Host } from './serving-member.ts';
+import type { ServingMember } from './serving-member.ts';
 
 /**
  * Null: the grant has ended for good, and the guest may be told so. The read is linearizable, because a copy that is behind
  * would also lack a new invitation. An expired invitation is deleted first, because the cluster's time can go back.
  */
 export async function readTerms<V>(
-  { data, sharedClock }: Host<V>,
+  { data, sharedClock }: ServingMember<V>,
   grant: Grant,
   options?: ReadOptions,
 ): Promise<InvitationTerms | null> {

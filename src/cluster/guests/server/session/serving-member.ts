@@ -5,7 +5,7 @@ import type { Request } from '../../../seam/action-protocol.ts';
 import type { Confirmer } from './confirmer.ts';
 
 /** What the sessions of guests need from their member. */
-export interface Host<V> {
+export interface ServingMember<V> {
   readonly data: SharedData<V>;
   readonly topics: Topics;
   readonly sharedClock: SharedClock;

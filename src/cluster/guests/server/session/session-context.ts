@@ -4,7 +4,7 @@ import type { MemberMessage } from '../../protocol/messages.ts';
 import type { Permit, Want } from '../../protocol/rights.ts';
 
 /** A guest's session, as its reads, watches and presences see it. */
-export interface Served<V> {
+export interface SessionContext<V> {
   readonly data: SharedData<V>;
   readonly grant: Grant;
   readonly tab: string;

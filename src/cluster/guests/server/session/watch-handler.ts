@@ -1,7 +1,7 @@
 import type { WatchMessage, WatchScope } from '../../../../node/contract/contract.ts';
 import type { Watch } from '../../../data/reads/watch.ts';
 import { MAX_WATCHES, type RequestOf } from '../../protocol/messages.ts';
-import type { Served } from './session-context.ts';
+import type { SessionContext } from './session-context.ts';
 
 /** The node keeps the changes of a watch for so many ticks while its guest does not ask for more. */
 const PATIENCE_TICKS = 5;
@@ -16,10 +16,10 @@ interface Feed {
 }
 
 /** The watches of one guest. Each has one message on its way, as between a page and its node. */
-export class ServedWatches<V> {
+export class WatchHandler<V> {
   readonly #feeds = new Map<number, Feed>();
 
-  constructor(private readonly served: Served<V>) {}
+  constructor(private readonly served: SessionContext<V>) {}
 
   open({ id, scope, from, also }: RequestOf<'watch'>): void {
     const hasAlso = [...this.#feeds.values()].some((feed) => feed.scope.also);

@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Turns } from '../../../../../src/cluster/guests/network/job-limiter.ts';
+import { JobLimiter } from '../../../../../src/cluster/guests/network/job-limiter.ts';
 import { systemClock } from '../../../../../src/base/clock.ts';
 
 test('jobs start in order, within the number at once and the rate', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const turns = new Turns(
+  const turns = new JobLimiter(
     { ...systemClock, now: () => performance.now() },
     { atOnce: 2, perSecond: 1, burst: 3 },
   );

@@ -65,7 +65,7 @@ const until = <T>(read: () => T) => expect.poll(read, { interval: 5, timeout: 20
 async function start(server: SignalingOptions | null = {}, own: Partial<GuestNetworkOptions> = {}) {
   vi.stubGlobal('navigator', server === null ? { locks } : {});
   const site = await startSite(server ?? {});
-  const door = await network.createDoor();
+  const door = await network.createGuestKeys();
   const options: GuestNetworkOptions = {
     app: 'test',
     signalingUrl: server && `ws://127.0.0.1:${site.port}/signaling`,
@@ -98,7 +98,7 @@ async function start(server: SignalingOptions | null = {}, own: Partial<GuestNet
 }
 
 test('a door has an address of the agreed length, and a digest is the start of SHA-256', async () => {
-  expect((await network.createDoor()).address).toMatch(new RegExp(`^[\\w-]{${ADDRESS_LENGTH}}$`));
+  expect((await network.createGuestKeys()).address).toMatch(new RegExp(`^[\\w-]{${ADDRESS_LENGTH}}$`));
   expect(await network.digest('abc')).toBe('ungWv48Bz-pBQUDeXa4iIw');
 });
 
@@ -107,8 +107,8 @@ test('a browser without X25519 gets an error that says so', async () => {
     .spyOn(crypto.subtle, 'generateKey')
     .mockRejectedValue(new DOMException('', 'NotSupportedError'));
   onTestFinished(() => spy.mockRestore());
-  await expect(network.createDoor()).rejects.toMatchObject({ code: 'not-running' });
-  await expect(network.createDoor()).rejects.toThrow('X25519');
+  await expect(network.createGuestKeys()).rejects.toMatchObject({ code: 'not-running' });
+  await expect(network.createGuestKeys()).rejects.toThrow('X25519');
 });
 
 describe.each([
@@ -145,7 +145,7 @@ describe.each([
 
   test('fails its handshake with another app or another key', async () => {
     const { dial, door, served } = await start(server);
-    const otherKey = door.address.slice(0, 22) + (await network.createDoor()).address.slice(22);
+    const otherKey = door.address.slice(0, 22) + (await network.createGuestKeys()).address.slice(22);
     for (const { guest } of [await dial({ app: 'other' }), await dial({}, otherKey)])
       await until(() => guest.closes).toBe(1);
     expect(served).toEqual([]);

@@ -21,7 +21,7 @@ function heard(wire: Wire): string[] {
 async function dial(tabs: SimTabs, { isLocal = false, relay = true } = {}) {
   const member = tabs.openTab();
   const guest = tabs.openTab(isLocal ? member.browser : undefined);
-  const door = await member.guestNetwork.createDoor();
+  const door = await member.guestNetwork.createGuestKeys();
   const accepted: { wire: Wire; events: string[] }[] = [];
   member.guestNetwork.listen(door, { ...OPTIONS, relay }, (wire) =>
     accepted.push({ wire, events: heard(wire) }),

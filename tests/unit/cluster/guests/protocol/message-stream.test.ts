@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Budget } from '../../../../../src/base/budget.ts';
-import { Line, type LineLimits } from '../../../../../src/cluster/guests/protocol/message-stream.ts';
+import { MessageStream, type LineLimits } from '../../../../../src/cluster/guests/protocol/message-stream.ts';
 import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/cluster/guests/network/network.ts';
 
 /** A line whose peer is the test. Time passes only by `pass`. */
@@ -35,7 +35,7 @@ function open(limitsOf?: (clock: { now(): number }) => LineLimits) {
     state.now += ms;
     for (const [callback, at] of [...timers]) if (at <= state.now && timers.delete(callback)) callback();
   };
-  return { line: new Line(wire, clock, owner, limitsOf?.(clock)), wire, state, timers, pass };
+  return { line: new MessageStream(wire, clock, owner, limitsOf?.(clock)), wire, state, timers, pass };
 }
 
 it('a message travels in parts that are whole Unicode, and waits for credit', async () => {

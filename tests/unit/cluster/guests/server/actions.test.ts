@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as v from 'valibot';
 import { withActions } from '../../../../../src/actions/index.ts';
-import { DOOR_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
@@ -39,7 +39,7 @@ describe('an action of a guest', () => {
       await expect(run('refuse')).rejects.toMatchObject({ message: 'Too low.', code: 'low' });
       await expect(run('get', 7 as never)).rejects.toThrow('Argument 1 of "get"');
       for (const name of ['get', 'put', 'remove'] as const)
-        await expect(run(name, DOOR_KEY)).rejects.toMatchObject({ code: 'invalid', message: hidden(name) });
+        await expect(run(name, GUEST_KEYS_KEY)).rejects.toMatchObject({ code: 'invalid', message: hidden(name) });
       await expect(run('list', GUESTS)).rejects.toMatchObject({ code: 'invalid' });
       expect(await run('list', '')).toMatchObject([{ key: 'secret' }]);
     }),

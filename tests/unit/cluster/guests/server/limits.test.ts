@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RECEIPTS } from '../../../../../src/cluster/seam/action-protocol.ts';
-import { DOOR_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
 import { add, openWith } from '../../../../support/sim-actions.ts';
 import { rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
@@ -36,7 +36,7 @@ describe('a modified guest', () => {
       const { line, received } = await rawGuest(tabs, link);
       const reads = [
         'secret',
-        DOOR_KEY,
+        GUEST_KEYS_KEY,
         `${RECEIPTS}other`,
         'people/notes/1',
         `public/${'x'.repeat(3000)}`,

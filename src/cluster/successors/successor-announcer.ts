@@ -12,33 +12,33 @@ const MAX_PREDECESSORS = 3;
 
 const NOTHING = (): void => undefined;
 
-interface SuccessorRedirectDeps {
+interface SuccessorAnnouncerDeps {
   readonly platform: Platform;
   readonly network: NetworkOptions;
   readonly app: string | null;
 }
 
-interface Redirect {
+interface RoomNotice {
   /** The secret of the cluster whose pages are redirected. */
   readonly room: string;
   messageFor(room: ClusterKeys): DepartureMessage;
   onMessage?(message: DepartureMessage): void;
-  /** The redirect for a further room, which is known only from this one. */
-  next?(room: ClusterKeys): Redirect | null;
+  /** The notice for a further room, which is known only from this one. */
+  next?(room: ClusterKeys): RoomNotice | null;
 }
 
 /** Tells the tabs of a cluster's predecessor and of its fork that this cluster has a quorum (docs/decisions/0030). */
-export class SuccessorRedirects {
-  readonly #inPredecessor: SuccessorRedirect;
-  readonly #inFork: SuccessorRedirect;
+export class SuccessorAnnouncer {
+  readonly #inPredecessor: RoomAnnouncer;
+  readonly #inFork: RoomAnnouncer;
 
   /** `onFork`: a predecessor turns out to have a second successor. */
   constructor(
-    private readonly deps: SuccessorRedirectDeps,
+    private readonly deps: SuccessorAnnouncerDeps,
     private readonly onFork: (twin: string) => void,
   ) {
-    this.#inPredecessor = new SuccessorRedirect(deps);
-    this.#inFork = new SuccessorRedirect(deps);
+    this.#inPredecessor = new RoomAnnouncer(deps);
+    this.#inFork = new RoomAnnouncer(deps);
   }
 
   /** `keys` are those of this tab's cluster. Null: this tab redirects no page. */
@@ -47,7 +47,7 @@ export class SuccessorRedirects {
     const predecessor = lineage?.predecessor;
     const fork = lineage?.isForked === true ? lineage.fork : null;
     this.#inPredecessor.show(
-      keys && predecessor ? this.#redirectTo(keys.secret, [predecessor, keys.secret]) : null,
+      keys && predecessor ? this.#noticeOf(keys.secret, [predecessor, keys.secret]) : null,
     );
     this.#inFork.show(
       fork && { room: fork.secret, messageFor: () => ({ type: 'fork', isOver: false, twin: null }) },
@@ -55,7 +55,7 @@ export class SuccessorRedirects {
   }
 
   /** `chain` has the secrets of the clusters from the redirected one to this one. */
-  #redirectTo(secret: string, chain: readonly [string, string, ...string[]]): Redirect {
+  #noticeOf(secret: string, chain: readonly [string, string, ...string[]]): RoomNotice {
     const { platform } = this.deps;
     const [room, itsSuccessor] = chain;
     return {
@@ -71,38 +71,38 @@ export class SuccessorRedirects {
       next: ({ clusterId }) => {
         const { predecessor } = new Lineage(platform, clusterId);
         const isEnd = predecessor === null || chain.includes(predecessor) || chain.length > MAX_PREDECESSORS;
-        return isEnd ? null : this.#redirectTo(secret, [predecessor, ...chain]);
+        return isEnd ? null : this.#noticeOf(secret, [predecessor, ...chain]);
       },
     };
   }
 }
 
 /** Stays in the signaling room of another cluster, without a node, and sends one message to each page there. */
-class SuccessorRedirect {
-  #redirect: Redirect | null = null;
+class RoomAnnouncer {
+  #notice: RoomNotice | null = null;
   #mesh: PageMesh | null = null;
-  #next: SuccessorRedirect | null = null;
+  #next: RoomAnnouncer | null = null;
 
-  constructor(private readonly deps: SuccessorRedirectDeps) {}
+  constructor(private readonly deps: SuccessorAnnouncerDeps) {}
 
-  show(redirect: Redirect | null): void {
-    if (redirect?.room === this.#redirect?.room) return;
-    this.#redirect = redirect;
+  show(notice: RoomNotice | null): void {
+    if (notice?.room === this.#notice?.room) return;
+    this.#notice = notice;
     this.#mesh?.close();
     this.#mesh = null;
     this.#next?.show(null);
-    if (redirect !== null) void this.#open(redirect);
+    if (notice !== null) void this.#open(notice);
   }
 
-  async #open(redirect: Redirect): Promise<void> {
+  async #open(notice: RoomNotice): Promise<void> {
     const { platform, network, app } = this.deps;
-    const keys = await platform.deriveKeys(redirect.room, app);
-    if (redirect !== this.#redirect) return;
+    const keys = await platform.deriveKeys(notice.room, app);
+    if (notice !== this.#notice) return;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
     // The page's greeting may come before or after this side of the connection is open.
     const greet = (page: string): void => {
-      tell(mesh, page, redirect.messageFor(keys));
+      tell(mesh, page, notice.messageFor(keys));
       tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
       platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
     };
@@ -117,12 +117,12 @@ class SuccessorRedirect {
         onGreeted: greet,
         onMessage: (_page, value) => {
           const message = parseDeparture(value);
-          if (typeof message === 'object') redirect.onMessage?.(message);
+          if (typeof message === 'object') notice.onMessage?.(message);
           return true;
         },
       },
     );
     this.#mesh = mesh;
-    (this.#next ??= new SuccessorRedirect(this.deps)).show(redirect.next?.(keys) ?? null);
+    (this.#next ??= new RoomAnnouncer(this.deps)).show(notice.next?.(keys) ?? null);
   }
 }

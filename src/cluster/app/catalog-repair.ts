@@ -4,7 +4,7 @@ import type { AppHandle } from '../member/app-handle.ts';
 import { Lineage } from '../successors/lineage.ts';
 
 /** Undoes a redirect of the catalog that would hide this browser's only copy of a write. */
-export class Redirects<V> {
+export class CatalogRepair<V> {
   #hadQuorum = false;
   #checked: AppHandle | null = null;
 
