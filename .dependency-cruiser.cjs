@@ -13,6 +13,50 @@ const only = (folder, allowed, comment) => ({
   },
 });
 
+/** Only these may import a seam of the library. */
+const seam = (name, users, comment) => ({
+  name: `seam-${name}`,
+  comment,
+  severity: 'error',
+  from: { path: '^(src|bench|mutate|scripts)/', pathNot: users },
+  to: { path: `^src/cluster/${name}\\.ts$` },
+});
+
+/**
+ * The children of each folder, from the bottom up. A child imports only the children before it, and no file of its parent.
+ * The lab is grouped by its features instead. `tests/unit/folders.test.ts` keeps this table complete.
+ */
+const LAYERS = {
+  signaling: 'protocol requests options redis server site',
+  'src/actions': 'common caller executor',
+  'src/bindings': 'react',
+  'src/check': 'history formats search store traces',
+  'src/cluster': 'net mesh supervisor browser status api topics successors data member seam guests app open',
+  'src/cluster/data': 'calls locks reads writes transactions presence',
+  'src/cluster/guests': 'network protocol client server',
+  'src/cluster/guests/server': 'session',
+  'src/cluster/mesh': 'messages paths remote topology',
+  'src/core': 'common kv raft abd session',
+  'src/node': 'replica space contract platform operations network',
+  'src/runtime': 'round-trips driver session calls departures',
+  'src/sim': 'common disk nodes invariants platform workload coordination world scenarios mutants steered',
+  'src/sim/platform': 'device web',
+  'src/sim/scenarios': 'tabs days guests waits',
+  'src/storage': 'common indexeddb wal',
+  'src/testing': 'contract history page conductor playwright simulated',
+  'src/tools': 'drive cli',
+  'src/tools/cli': 'home',
+  'src/trace': 'events log merging recording story',
+};
+
+const layered = (folder, children) =>
+  children.map((child, at) => ({
+    name: `layer ${folder}/${child}`,
+    severity: 'error',
+    from: { path: `^${folder}/${child}/` },
+    to: { path: `^${folder}/`, pathNot: `^${folder}/(${children.slice(0, at + 1).join('|')})/` },
+  }));
+
 const CORE = '^src/core/';
 const CONFIG = '^src/config/(node-config|option-names|parse-url|ticks)\\.ts$';
 const TEXT = '^src/text/';
@@ -53,7 +97,7 @@ module.exports = {
     ),
     only(
       'actions',
-      ['^src/cluster/(index|guest|extend)\\.ts$'],
+      ['^src/cluster/(index|guest|addon)\\.ts$'],
       'An add-on uses the public entry and the seam.',
     ),
     only(
@@ -72,12 +116,7 @@ module.exports = {
     ),
     only(
       'testing',
-      [
-        CORE,
-        '^src/(base|check|cluster|config|faults|instruments|node|runtime|trace)/',
-        '^src/actions/common/protocol\\.ts$',
-        '^src/sim/platform/',
-      ],
+      [CORE, '^src/(base|check|cluster|config|faults|instruments|node|runtime|trace)/', '^src/sim/platform/'],
       'The test kits of apps. They know neither the lab nor the tools.',
     ),
     only(
@@ -91,14 +130,26 @@ module.exports = {
     ),
     {
       name: 'one-seam',
-      comment: 'Code on top of the library uses its public entry and its seam. Only mutants reach inside.',
+      comment:
+        'Code on top of the library uses its public entries and its three seams. Only mutants reach inside.',
       severity: 'error',
       from: {
         path: '^(src|bench|mutate|scripts)/',
         pathNot: ['^src/cluster/', '^src/sim/scenarios/[a-z]+/(action-|mesh-)?mutants\\.ts$'],
       },
-      to: { path: '^src/cluster/', pathNot: '^src/cluster/(index|guest|extend|link-target)\\.ts$' },
+      to: {
+        path: '^src/cluster/',
+        pathNot: '^src/cluster/(index|guest|link-target|addon|platform|lab)\\.ts$',
+      },
     },
+    seam(
+      'addon',
+      '^src/(actions|sim|testing)/',
+      'The simulator and the test kits also know the keys of actions.',
+    ),
+    seam('platform', '^src/(sim|testing)/', 'Only they replace the browser.'),
+    seam('lab', '^src/lab/', 'It has internals that no app may rely on.'),
+    ...Object.entries(LAYERS).flatMap(([folder, children]) => layered(folder, children.split(' '))),
     {
       name: 'lab-imports',
       comment: 'The lab stands on the library. It knows no tools.',

@@ -97,8 +97,8 @@ async function buildModules() {
 function typesOfMembers() {
   const entryFor = (source, importer = '') => {
     if (/bindings[\\/]guest-react\./.test(importer)) return source.startsWith('./react/') && 'tabraft/react';
-    const isOfGuest = /cluster[\\/]guest(s[\\/]types)?(\.d)?\.ts$/.test(importer);
-    return isOfGuest && source !== './guests/types.ts' && 'tabraft';
+    const isOfGuest = /cluster[\\/](guest|api[\\/]guest-types)(\.d)?\.ts$/.test(importer);
+    return isOfGuest && source !== './api/guest-types.ts' && 'tabraft';
   };
   const handler = (source, importer) => {
     const id = entryFor(source, importer);

@@ -30,18 +30,3 @@ export function judgeKey(room: string, peer: string, key = ''): Rejection | null
   if (room === GUEST_ROOM_PREFIX + hash) return null;
   return { code: 'malformed', reason: 'a host needs the key of its room' };
 }
-
-/**
- * The guest of a full room that loses its place to a newcomer: the newest one of the address with the most places. That
- * address must keep as many places as the newcomer's gets, or the two would take turns. `guests` has the oldest first.
- */
-export function whoMakesRoom<T extends { readonly address: string | null }>(
-  guests: readonly T[],
-  newcomer: T,
-): T | undefined {
-  const places = new Map<string | null, number>();
-  const placesOf = ({ address }: T): number => places.get(address) ?? 0;
-  for (const guest of guests) places.set(guest.address, placesOf(guest) + 1);
-  const most = Math.max(placesOf(newcomer) + 2, ...places.values());
-  return guests.findLast((guest) => placesOf(guest) === most);
-}

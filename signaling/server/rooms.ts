@@ -2,7 +2,8 @@ import type { Rejection } from '../requests/admission.ts';
 import type { Connection } from './connection.ts';
 import type { Fleet, OwnRooms } from '../redis/fleet.ts';
 import type { PeerPlace } from '../redis/fleet-messages.ts';
-import { reaches, roleOf, whoMakesRoom, type Role } from './guests.ts';
+import { whoMakesRoom } from '../protocol/fair-share.ts';
+import { reaches, roleOf, type Role } from './guests.ts';
 import type { SignalingLimits } from '../options/options.ts';
 import type { Ice, ServerMessage } from '../protocol/messages.ts';
 import type { RelayQueues } from './relay-queues.ts';
@@ -18,7 +19,7 @@ const REPLACED: Rejection = { code: 'replaced', reason: 'the same peer connected
 
 /**
  * Keeps rooms of peers, and relays messages between the peers of one room. A room's name is a hash, and the server
- * cannot read the payloads (see protocol.ts). Peers of the same room may be connected to other servers.
+ * cannot read the payloads (see signaling/protocol/messages.ts). Peers of the same room may be connected to other servers.
  */
 export class Rooms implements OwnRooms {
   /** Null: there is only this server. */
@@ -56,8 +57,8 @@ export class Rooms implements OwnRooms {
     }
     if (!peers.includes(peer) && peers.length >= this.#limitOf(role)) {
       const guests = role === 'guest' ? peers.flatMap((each) => room.get(each) ?? []) : [];
-      const displaced = whoMakesRoom(guests, connection);
-      if (displaced === undefined) return this.#roomFull(role);
+      const displaced = whoMakesRoom(guests, ({ address }) => address, connection.address);
+      if (displaced === null) return this.#roomFull(role);
       this.#turnAway(displaced, role);
     }
     connection.settle();

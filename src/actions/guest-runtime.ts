@@ -1,57 +1,67 @@
-import { SEAM, type CallerSeam } from '../cluster/extend.ts';
-import type { ErrorCode } from '../cluster/index.ts';
-import { Caller } from './caller/caller.ts';
-import type { CallerContext } from './common/context.ts';
-import { EXECUTOR_KEY, RECEIPTS, RESPONSE, VERSION_KEY, type Response } from './common/protocol.ts';
-import { TICK_MS } from './member-runtime.ts';
-import { Views } from './caller/views.ts';
+import {
+  EXECUTOR_KEY,
+  RECEIPTS_PREFIX,
+  RESPONSE_TOPIC,
+  VERSION_KEY,
+  type ClusterError,
+  type ExecutorResponse,
+  type GuestSeam,
+  type Mirror,
+} from '../cluster/addon.ts';
+import { ActionCaller } from './caller/caller.ts';
+import { ActionViews } from './caller/views.ts';
+import { TICK_MS, type ActionContext, type AnyOptions } from './common/context.ts';
 
-const FIXED = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
+/** Besides its own receipt, a guest may read only these keys of actions. */
+const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
 
 /** The actions of a guest. It calls and predicts as a member does, and its member passes the requests on. */
-export class GuestRuntime implements CallerContext {
-  readonly seam: CallerSeam<unknown>;
-  readonly mirror: CallerContext['mirror'];
-  readonly caller: Caller;
-  readonly views = new Views(this, () => this.caller.pending.values(), FIXED);
+export class GuestRuntime implements ActionContext {
+  readonly mirror: Mirror;
+  readonly caller: ActionCaller;
+  readonly views: ActionViews;
+  #cancelTick: () => void;
 
   constructor(
-    readonly cluster: CallerContext['cluster'] & { readonly [SEAM]: CallerSeam<unknown> },
-    public options: CallerContext['options'],
+    readonly cluster: ActionContext['cluster'],
+    readonly seam: GuestSeam,
+    public options: AnyOptions,
   ) {
-    const seam = (this.seam = cluster[SEAM]);
-    const { views } = this;
-    const caller = (this.caller = new Caller(this, (isAdded) => views.refresh(isAdded)));
-    const onWelcome = (): void => {
-      views.watch();
-      caller.recentRevision.renew();
-      caller.resend();
-    };
-    const tick = (): void => {
-      cancelTick = seam.clock.after(TICK_MS, tick);
-      caller.recentRevision.renew();
-      if (caller.pending.size > 0) caller.ask();
-    };
-    let cancelTick = seam.clock.after(TICK_MS, tick);
-    seam.listeners.add(onWelcome);
+    this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
+    this.caller = new ActionCaller(this, (change) => this.views.refresh(change));
+    this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
     this.mirror = seam.mirror(
-      { key: RECEIPTS + (seam.guest?.opening ?? ''), also: FIXED },
-      {
-        onMessage: (hasChanged) => {
-          if (!hasChanged) return undefined;
-          const shown = views.refresh();
-          caller.review();
-          return shown;
-        },
-        onEnd: (error) => {
-          cancelTick();
-          caller.fail(error?.code ?? 'closed', error?.message ?? 'This cluster was closed.');
-          views.end(error);
-        },
-      },
+      { key: RECEIPTS_PREFIX + seam.opening, also: FIXED_SCOPES },
+      { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: (error) => this.#end(error) },
     );
-    seam.topics.on(RESPONSE, ({ last, error }: Response) => {
-      if (error) caller.fail(error.code as ErrorCode, error.message, last);
-    });
+    seam.onWelcome(() => this.#onWelcome());
+    seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse) => this.caller.onResponse(response));
+  }
+
+  /** The guest knows its rights now. Its former member may have lost requests. */
+  #onWelcome(): void {
+    this.views.updateScopes();
+    this.caller.recentRevision.renew();
+    this.caller.resend();
+  }
+
+  /** Resolves once the views show the change. */
+  #onMirror(hasChanged: boolean): Promise<void> | undefined {
+    if (!hasChanged) return undefined;
+    const shown = this.views.refresh('mirror-changed');
+    this.caller.review();
+    return shown;
+  }
+
+  #tick(): void {
+    this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
+    this.caller.recentRevision.renew();
+    if (this.caller.pending.size > 0) this.caller.ask();
+  }
+
+  #end(error: ClusterError | null): void {
+    this.#cancelTick();
+    this.caller.end(error);
+    this.views.end(error);
   }
 }

@@ -1,16 +1,24 @@
 /** `tabraft/actions`: docs/actions.md. */
 
-import { checkNames, SEAM } from '../cluster/extend.ts';
+import { SEAM, type Seam } from '../cluster/addon.ts';
 import type { Guest } from '../cluster/guest.ts';
 import type { Cluster, Schemas } from '../cluster/index.ts';
-import { GuestRuntime } from './guest-runtime.ts';
-import { Runtime } from './member-runtime.ts';
+import type { AnyOptions, MemberContext } from './common/context.ts';
 import type { ActionMap, Actions, ActionsOptions } from './common/types.ts';
+import { GuestRuntime } from './guest-runtime.ts';
+import { MemberRuntime } from './member-runtime.ts';
+import { problemOf } from './options.ts';
 
-const MAX_MS = 3_600_000;
+/** Hot reload may evaluate this module again, so the cluster itself keeps its actions, under this property. */
+const INSTALLED: unique symbol = Symbol.for('tabraft/actions');
 
-/** Hot reload may evaluate this module again, so the cluster keeps its actions. */
-const ACTIONS = Symbol.for('tabraft/actions');
+interface Installed {
+  readonly runtime: MemberRuntime | GuestRuntime;
+  readonly actions: Actions<ActionMap, unknown>;
+}
+
+/** A cluster or a guest, as the add-on sees it. */
+type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?: Installed };
 
 /**
  * Gives a cluster or a guest its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
@@ -20,57 +28,31 @@ export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A>,
 ): Actions<A, V, S>;
-export function withActions(cluster: object, options: Runtime['options']): unknown {
-  const problem =
-    SEAM in Object(cluster) ? problemOf(options) : 'expected an open cluster of the same release';
+export function withActions(cluster: unknown, options: AnyOptions): unknown {
+  if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
+  const problem = problemOf(options);
   if (problem !== null) throw new TypeError(`withActions: ${problem}`);
-  if (Reflect.get(cluster, ACTIONS) === undefined)
-    Reflect.set(cluster, ACTIONS, start(cluster as Runtime['cluster'], options));
-  const [runtime, actions] = Reflect.get(cluster, ACTIONS) as ReturnType<typeof start>;
+  cluster[INSTALLED] ??= install(cluster, options);
+  const { runtime, actions } = cluster[INSTALLED];
   runtime.options = options;
   return actions;
 }
 
-function start(
-  cluster: Runtime['cluster'],
-  options: Runtime['options'],
-): [Runtime | GuestRuntime, Actions<ActionMap, unknown>] {
-  const runtime = new (cluster[SEAM].guest ? GuestRuntime : Runtime)(cluster, options);
-  return [
-    runtime,
-    { run: (name, ...args) => runtime.caller.run(name, args), live: (scope) => runtime.views.open(scope) },
-  ];
+function isOpening(cluster: unknown): cluster is Opening {
+  return SEAM in Object(cluster);
 }
 
-function problemOf(options: Runtime['options']): string | null {
-  const unknown = checkNames(options, [
-    'version',
-    'actions',
-    'args',
-    'timeoutMs',
-    'deadlineMs',
-    'onTimerError',
-  ]);
-  if (unknown !== null) return unknown;
-  const { version, actions, args = {}, timeoutMs = 1, deadlineMs = 1, onTimerError = isFunction } = options;
-  const areSchemas = (list: unknown): boolean =>
-    Array.isArray(list) && list.every((each) => '~standard' in Object(each));
-  if (!Number.isSafeInteger(version) || version < 0) return 'version: expected an integer from 0';
-  if (Object(actions) !== actions) return 'actions: expected an object';
-  const [bad] = Object.entries({ onTimerError, ...actions }).find(([, each]) => !isFunction(each)) ?? [];
-  if (bad !== undefined) return `${bad}: expected a function`;
-  if (![timeoutMs, deadlineMs].every((ms) => Number.isFinite(ms) && ms > 0 && ms <= MAX_MS))
-    return `timeoutMs, deadlineMs: expected a number above 0, at most ${MAX_MS}`;
-  return (
-    checkNames(args, Object.keys(actions), 'action') ??
-    (Object.values(args).every(areSchemas)
-      ? null
-      : 'args: expected a list of Standard Schemas for each action')
-  );
-}
-
-function isFunction(value: unknown): boolean {
-  return typeof value === 'function';
+function install(cluster: Opening, options: AnyOptions): Installed {
+  const seam = cluster[SEAM];
+  const runtime =
+    seam.kind === 'guest'
+      ? new GuestRuntime(cluster, seam, options)
+      : new MemberRuntime(cluster, seam, options);
+  const actions: Installed['actions'] = {
+    run: (name, ...args) => runtime.caller.run(name, args),
+    live: (scope) => runtime.views.open(scope),
+  };
+  return { runtime, actions };
 }
 
 export type * from './common/types.ts';

@@ -1,6 +1,6 @@
 /** The public types of `window.tabraft` (docs/lab-api.md). */
 
-import type { LinkChannel, PathKind } from '../cluster/extend.ts';
+import type { LinkChannel, PathKind } from '../cluster/lab.ts';
 import type { Shared } from '../cluster/index.ts';
 import type { HistoryEvent } from '../check/history/history.ts';
 import type { FaultRule } from '../faults/rule.ts';

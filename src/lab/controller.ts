@@ -1,5 +1,5 @@
+import type { Pairing } from './pairing/pairing.ts';
 import {
-  type Pairing,
   DAMAGED_LINK,
   fragmentOf,
   offerIn,
@@ -7,7 +7,7 @@ import {
   browserPlatform,
   ClusterTab,
   TEXT,
-} from '../cluster/extend.ts';
+} from '../cluster/lab.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { NodeNotice } from '../node/contract/contract.ts';
 import type { Tabraft } from './api.ts';

@@ -1,4 +1,4 @@
-import { IceServers } from '../cluster/extend.ts';
+import { IceServers } from '../cluster/lab.ts';
 import type { PageConfig } from '../config/schema.ts';
 import { loadConfig } from './load-config.ts';
 

@@ -3,12 +3,11 @@ import {
   type PageMessages,
   Mesh,
   type KnownPeer,
-  type Pairing,
   nullIfGone,
-  loadPairing,
   type PageMesh,
   type HandleOptions,
-} from '../cluster/extend.ts';
+} from '../cluster/lab.ts';
+import type { Pairing } from './pairing/pairing.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { FaultRule } from '../faults/rule.ts';
 import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
@@ -210,7 +209,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   /** Connects devices without a signaling server. */
   async pairing(): Promise<Pairing> {
-    const [mesh, Pairing] = await Promise.all([this.#opened, loadPairing()]);
+    // Few pages connect without a signaling server, so that code is loaded on demand.
+    const [mesh, { Pairing }] = await Promise.all([this.#opened, import('./pairing/pairing.ts')]);
     if (!(mesh instanceof Mesh) || this.stoppedReason !== null) throw new Error(NO_NODE);
     return (this.#pairing ??= new Pairing(this.options.keys, mesh));
   }

@@ -1,5 +1,5 @@
 import type { PageConfig } from '../config/schema.ts';
-import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/extend.ts';
+import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/lab.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol/messages.ts';
 import { classLinkIn } from './classroom/link.ts';
 import { LabController } from './controller.ts';

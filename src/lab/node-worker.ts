@@ -1,4 +1,4 @@
-import { watchWorker, type NodeWorker } from '../cluster/extend.ts';
+import { watchWorker, type NodeWorker } from '../cluster/lab.ts';
 
 function startWorker(): NodeWorker {
   // Bundlers recognise the worker only in exactly this form.

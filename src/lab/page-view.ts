@@ -1,4 +1,4 @@
-import { hasWebRtc, missingPermission, phaseOf } from '../cluster/extend.ts';
+import { hasWebRtc, missingPermission, phaseOf } from '../cluster/lab.ts';
 import type { PeerStatus, Status } from './api.ts';
 import type { LabHandle } from './lab-handle.ts';
 import type { LabStatus } from './node/contract.ts';

@@ -1,6 +1,7 @@
 import type { StopCode } from '../runtime/driver/stop-code.ts';
 import type { FaultRule, LinkCounters, LogEntryView, Status, Tabraft, TestReport, Algorithm } from './api.ts';
-import { whyNotStartAnew, type Pairing } from '../cluster/extend.ts';
+import { whyNotStartAnew } from '../cluster/lab.ts';
+import type { Pairing } from './pairing/pairing.ts';
 import type { CheckResult } from '../check/linearizability.ts';
 import type { OpenWrite } from './consistency/open-write.ts';
 import type { TraceVerdict } from '../check/traces/trace-invariants.ts';

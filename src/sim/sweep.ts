@@ -1,6 +1,7 @@
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
 import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
-import { algorithmOfMutant, MUTANTS, type Mutant } from './mutants/catalog.ts';
+import { algorithmOfMutant, MUTANTS } from './mutants/catalog.ts';
+import type { Mutant } from './common/mutant.ts';
 import { run } from './run.ts';
 import {
   APP_FAULT_KINDS,

@@ -1,7 +1,7 @@
 import { assert, expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../src/actions/index.ts';
 import { TRANSIENT_PREFIX } from '../../src/cluster/seam/action-protocol.ts';
-import type { Wire } from '../../src/cluster/extend.ts';
+import type { Wire } from '../../src/cluster/platform.ts';
 import { GUEST_MUTANTS } from '../../src/sim/scenarios/guests/mutants.ts';
 import { createRawGuest, type RawGuest } from '../../src/sim/scenarios/guests/raw-guest.ts';
 import { Oracle } from '../../src/sim/workload/oracle.ts';
@@ -51,7 +51,7 @@ async function sendAnything(tabs: SimTabs, raw: RawGuest, fuzz: GuestFuzz): Prom
   const state = { wire: null as Wire | null };
   const send = (texts: readonly string[]): void => texts.forEach((text) => state.wire?.send(text));
   const dial = async (): Promise<void> => {
-    const [host] = raw.search.hosts;
+    const [host] = raw.search.members;
     assert(host);
     const wire = raw.search.dial(host);
     const own = { text: '' };
@@ -70,7 +70,7 @@ async function sendAnything(tabs: SimTabs, raw: RawGuest, fuzz: GuestFuzz): Prom
     send(fuzz.textsOf(fuzz.chance(0.2) ? fuzz.damaged(hello) : hello));
     if (fuzz.chance(0.9)) await tabs.sleep(150);
   };
-  await tabs.until(() => raw.search.hosts.length > 0);
+  await tabs.until(() => raw.search.members.length > 0);
   for (let step = 0; step < STEPS; step += 1) {
     // Some wires are left open, and say nothing more.
     const leavesWire = fuzz.chance(0.01);

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { withActions, type ActionMap, type ActionsOptions } from '../../src/actions/index.ts';
 import { openGuest, type GuestOptions } from '../../src/cluster/guest.ts';
-import { IceServers } from '../../src/cluster/extend.ts';
+import { IceServers } from '../../src/cluster/platform.ts';
 import { MessageStream } from '../../src/cluster/guests/protocol/message-stream.ts';
 import { parseGuestLink } from '../../src/cluster/api/guest-link.ts';
 import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol/messages.ts';
@@ -45,17 +45,17 @@ export async function rawGuest(tabs: SimTabs, link: string, hello: object | null
     iceServers,
   } as const;
   const search = tab.guestNetwork.search(address, options, () => undefined);
-  await tabs.until(() => search.hosts.length > 0);
+  await tabs.until(() => search.members.length > 0);
   const received: MemberMessage[] = [];
-  const wire = search.dial(search.hosts[0] ?? expect.unreachable());
-  const line = new MessageStream(wire, tab.page, {
+  const wire = search.dial(search.members[0] ?? expect.unreachable());
+  const stream = new MessageStream(wire, tab.page, {
     onMessage: (message) => received.push(message as MemberMessage),
     onEnd: () => undefined,
   });
   const ids = { secret: tabs.time.createId(), tab: tabs.time.createId() };
   if (hello !== null) {
-    line.send({ type: 'hello', version: GUEST_PROTOCOL, token, ...ids, ...hello });
-    await tabs.until(() => received.length > 0 || line.isClosed);
+    stream.send({ type: 'hello', version: GUEST_PROTOCOL, token, ...ids, ...hello });
+    await tabs.until(() => received.length > 0 || stream.isClosed);
   }
-  return { line, wire, received };
+  return { stream, wire, received };
 }

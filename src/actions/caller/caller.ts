@@ -1,20 +1,23 @@
-import { ClusterError, MAX_GUEST_CALLS, type Write } from '../../cluster/extend.ts';
-import type { ErrorCode } from '../../cluster/index.ts';
-import { executorOf, timeOf, valueOf, versionLead, type CallerContext } from '../common/context.ts';
-import { failed, restoredError } from '../common/errors.ts';
-import { invocationOf } from '../common/invoke.ts';
 import {
-  MAX_PENDING,
-  RECEIPTS,
-  REQUEST,
+  ClusterError,
+  encodeCall,
+  MAX_GUEST_CALLS,
+  RECEIPTS_PREFIX,
+  REQUEST_TOPIC,
   VERSION_KEY,
-  type Invocation,
-  type Receipt,
-  type Request,
-} from '../common/protocol.ts';
+  type CallRequest,
+  type EncodedCall,
+  type ExecutorResponse,
+} from '../../cluster/addon.ts';
+import type { ErrorCode } from '../../cluster/index.ts';
+import { executorOf, MAX_PENDING_CALLS, standingOf, timeOf, type ActionContext } from '../common/context.ts';
+import { failed, restoredError } from '../common/errors.ts';
+import { invocationOf } from '../common/invocation.ts';
+import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
+import type { PendingCall } from './pending-call.ts';
 import { RecentRevision } from './recent-revision.ts';
 
-const TIMEOUT_MS = 30_000;
+const DEFAULT_TIMEOUT_MS = 30_000;
 /** Later calls are not sent while the arguments of the sent ones are this long. */
 const WINDOW_CHARS = 128 * 1024;
 /** A call may have blocked its executor's page by an endless loop. So it goes to no more than this many. */
@@ -24,214 +27,253 @@ const OUTDATED = 'This page runs an older version of the app. Reload it.';
 const IN_DOUBT =
   'This tab was away for so long that the cluster has forgotten whether the action was executed.';
 const OLDER_MEMBERS = 'The members run an older version of the app. One of them has to reload it.';
+const EXECUTOR_LOST = 'The tab that executed the action has stopped responding.';
 
-export interface Call {
-  /** It does not change once the call is sent. */
-  number: number;
-  readonly run: Invocation;
-  readonly at: number;
-  /** A recent revision when the call was first sent. Absent: it was not sent. */
-  since?: number;
-  /** How many executors have got it. */
-  executors: number;
-  /** The writes that it will probably make, and the state of the views on which they were predicted. */
-  prediction?: { readonly writes: readonly Write[]; readonly basis: number };
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: unknown) => void;
-  readonly cancel: () => void;
-}
+/** Updates the views. Resolves once they show the change. */
+type ShowChange = (change: 'call-added' | 'calls-ended') => Promise<void>;
 
-/** This tab's calls. They are sent until their receipt is in the tab's own copy. */
-export class Caller {
-  /** In the order of their numbers, without gaps. */
-  readonly pending = new Map<number, Call>();
+/** This tab's calls. They are sent again and again until their receipt is in the tab's own copy. */
+export class ActionCaller {
+  /** By their numbers, in order and without gaps. Calls end in that order too. */
+  readonly pending = new Map<number, PendingCall>();
   readonly recentRevision: RecentRevision;
   readonly #opening: string;
-  #last = 0;
-  /** The page that has got the calls up to `#sent`. */
-  #executor: string | undefined;
-  #sent = 0;
+  #lastNumber = 0;
+  /** Null: this tab knows of no executor yet, so it has sent nothing. */
+  #executorPage: string | null = null;
+  /** The calls up to this number were sent to that page. 0: the next request has them all. */
+  #sentUpTo = 0;
   #isSendPlanned = false;
+  /** A call has ended since the last `ask`. */
   #hasProgressed = false;
 
   constructor(
-    private readonly context: CallerContext,
-    /** Pending calls were added, or removed. Resolves once the views show that. */
-    private readonly onChange: (isAdded: boolean) => Promise<void>,
+    private readonly context: ActionContext,
+    private readonly showChange: ShowChange,
   ) {
-    this.#opening = context.seam.guest?.opening ?? context.seam.createId();
-    this.recentRevision = new RecentRevision(context, () => this.pending.size > 0 && this.#send(false));
+    const { seam } = context;
+    this.#opening = seam.kind === 'guest' ? seam.opening : seam.createId();
+    this.recentRevision = new RecentRevision(context, () => this.#sendIfPending());
   }
 
-  run(name: string, args: readonly unknown[]): Promise<unknown> {
+  run(action: string, args: readonly unknown[]): Promise<unknown> {
+    const { context } = this;
+    const { seam } = context;
     return new Promise((resolve, reject) => {
-      const { context } = this;
-      const { seam, options, cluster } = context;
-      const run = invocationOf(context, name, args);
-      const refusal = seam.data.failure ?? this.#refusalOf(name);
-      const most = seam.guest ? MAX_GUEST_CALLS : MAX_PENDING;
-      if (refusal !== null) throw refusal;
-      if (versionLead(context) < 0) throw failed('outdated', OUTDATED);
-      if (this.pending.size >= most) throw failed('overloaded', `This tab has ${most} pending actions.`);
-      const cancel = seam.clock.after(options.timeoutMs ?? TIMEOUT_MS, () => {
-        const { hasQuorum, message } = cluster.status;
-        this.fail(
-          hasQuorum ? 'timed-out' : 'no-leader',
-          `The action got no answer in time. ${message ?? ''}`.trim(),
-          call.number,
-        );
-      });
-      const call: Call = {
-        number: (this.#last += 1),
-        run,
-        at: timeOf(context),
+      const invocation = invocationOf(context, action, args);
+      this.#checkCanCall(action);
+      const timeoutMs = context.options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+      this.#lastNumber += 1;
+      const call: PendingCall = {
+        number: this.#lastNumber,
+        invocation,
+        calledAt: timeOf(context),
+        since: null,
         executors: 0,
+        prediction: null,
         resolve,
         reject,
-        cancel,
+        cancelTimeout: seam.clock.after(timeoutMs, () => this.#onTimeout(call)),
       };
       this.pending.set(call.number, call);
       this.recentRevision.renew();
-      void this.onChange(true);
-      if (this.#isSendPlanned) return;
-      this.#isSendPlanned = true;
-      seam.clock.soon(() => {
-        this.#isSendPlanned = false;
-        this.#send(false);
-      });
-    }).finally(this.context.seam.data.waits.begin('executor'));
+      void this.showChange('call-added');
+      this.#planSend();
+    }).finally(seam.beginWait());
   }
 
-  /** A member with a later version becomes the executor. A guest cannot. */
-  #refusalOf(action: string): ClusterError | null {
+  /** Call this when the mirror has changed. */
+  review(): void {
     const { context } = this;
-    const { guest } = context.seam;
-    const isNewer = context.mirror.items.has(VERSION_KEY) && versionLead(context) > 0;
-    return guest && (guest.refusal({ action }) ?? (isNewer ? failed('older-tabs', OLDER_MEMBERS) : null));
+    if (this.#executorPage === null) this.#dropRefused();
+    const hasEnded = this.#endExecuted();
+    if (hasEnded) this.#hasProgressed = true;
+    if (standingOf(context) === 'outdated') this.fail('outdated', OUTDATED);
+    const executor = executorOf(context);
+    this.#failInDoubt(executor?.collected ?? 0);
+    const isReplaced = (executor?.page ?? null) !== this.#executorPage;
+    if (isReplaced) this.#switchTo(executor);
+    // A call that has ended makes room in the window.
+    if (isReplaced || hasEnded) this.#sendIfPending();
+  }
+
+  /** Asks the executor for a response. If no call has ended since the last time, a request may be lost. */
+  ask(): void {
+    if (!this.#hasProgressed) this.#sentUpTo = 0;
+    this.#hasProgressed = false;
+    this.#send({ wantsResponse: true });
+  }
+
+  /** The way to the executor has changed, so requests may be lost. */
+  resend(): void {
+    this.#sentUpTo = 0;
+    this.#sendIfPending();
+  }
+
+  onResponse({ error, last }: ExecutorResponse): void {
+    if (error !== undefined) this.fail(error.code as ErrorCode, error.message, last);
+  }
+
+  /** Null: the cluster was closed. */
+  end(error: ClusterError | null): void {
+    this.fail(error?.code ?? 'closed', error?.message ?? 'This cluster was closed.');
+  }
+
+  /** Rejects the calls up to a number. */
+  fail(code: ErrorCode, message: string, upTo = Infinity): void {
+    this.#settle(upTo, 0, (call) => {
+      // A call that was sent may still take effect. No executor runs that of an outdated tab, though.
+      const mayTakeEffect = call.since !== null && code !== 'outdated';
+      call.reject(new ClusterError(code, mayTakeEffect ? 'unknown' : 'failed', message));
+    });
+  }
+
+  #checkCanCall(action: string): void {
+    const { seam } = this.context;
+    const refusal = seam.failure() ?? this.#refusalOfGuest(action);
+    if (refusal !== null) throw refusal;
+    if (standingOf(this.context) === 'outdated') throw failed('outdated', OUTDATED);
+    const maxCalls = seam.kind === 'guest' ? MAX_GUEST_CALLS : MAX_PENDING_CALLS;
+    if (this.pending.size >= maxCalls)
+      throw failed('overloaded', `This tab has ${maxCalls} pending actions.`);
+  }
+
+  /** Null: this tab is a member, or a guest that may call the action as far as it knows. */
+  #refusalOfGuest(action: string): ClusterError | null {
+    const { seam, mirror } = this.context;
+    if (seam.kind === 'member') return null;
+    const refusal = seam.refusal({ action });
+    if (refusal !== null) return refusal;
+    // A member with a newer version becomes the executor. A guest cannot.
+    const isNewer = mirror.items.has(VERSION_KEY) && standingOf(this.context) === 'newer';
+    return isNewer ? failed('older-tabs', OLDER_MEMBERS) : null;
   }
 
   /** A guest may call before it knows its rights. Nothing was sent then, so the remaining calls can get new numbers. */
   #dropRefused(): void {
     const calls = [...this.pending.values()];
-    this.#last -= calls.length;
+    this.#lastNumber -= calls.length;
     this.pending.clear();
     for (const call of calls) {
-      const refusal = this.#refusalOf(call.run[0]);
+      const refusal = this.#refusalOfGuest(call.invocation.action);
       if (refusal === null) {
-        this.pending.set((call.number = this.#last += 1), call);
+        this.#lastNumber += 1;
+        call.number = this.#lastNumber;
+        this.pending.set(call.number, call);
       } else {
-        call.cancel();
+        call.cancelTimeout();
         call.reject(refusal);
       }
     }
   }
 
-  /** Ends the calls up to `last`. One that an executor has got may still take effect, unless this tab is outdated. */
-  fail(code: ErrorCode, message: string, last = Infinity): void {
-    this.#end(last, ({ since, reject }) =>
-      reject(
-        new ClusterError(code, since === undefined || code === 'outdated' ? 'failed' : 'unknown', message),
-      ),
-    );
+  /** The earlier calls fail too, because calls end in order. */
+  #onTimeout(call: PendingCall): void {
+    const { hasQuorum, message } = this.context.cluster.status;
+    const text = `The action got no answer in time. ${message ?? ''}`.trim();
+    this.fail(hasQuorum ? 'timed-out' : 'no-leader', text, call.number);
   }
 
-  /** The mirror has changed. */
-  review(): void {
-    const { context } = this;
-    if (this.#executor === undefined) this.#dropRefused();
-    const item = context.mirror.items.get(RECEIPTS + this.#opening);
-    const { last = 0, outcomes = {} } = (valueOf(item) ?? {}) as Partial<Receipt>;
-    const hasEnded = this.#end(
-      last,
-      ({ resolve, reject }, number) => {
-        const { value, error } = outcomes[number] ?? {};
-        if (error) reject(restoredError(error));
-        else resolve(value);
-      },
-      item?.revision,
-    );
-    this.#hasProgressed ||= hasEnded;
-    if (versionLead(context) < 0) this.fail('outdated', OUTDATED);
-    const { page, wasBlocked, collected = 0 } = executorOf(context) ?? {};
-    if (item === undefined) this.#failInDoubt(collected);
-    const isNew = page !== this.#executor;
-    if (isNew) {
-      const most = wasBlocked === true ? 1 : MAX_EXECUTORS;
-      const suspects = [...this.pending].filter(([, { executors }]) => executors >= most);
-      this.fail(
-        'timed-out',
-        'The tab that executed the action has stopped responding.',
-        suspects.at(-1)?.[0] ?? 0,
-      );
-      for (const call of this.pending.values()) if (call.since !== undefined) call.executors += 1;
-      this.#executor = page;
-      this.#sent = 0;
-    }
-    if (this.pending.size > 0 && (isNew || hasEnded)) this.#send(false);
+  /** Ends the calls that the receipt shows. Returns whether there were any. */
+  #endExecuted(): boolean {
+    const item = this.context.mirror.items.get(RECEIPTS_PREFIX + this.#opening);
+    const receipt = receiptIn(item);
+    return this.#settle(receipt.last, item?.revision ?? 0, (call) => {
+      const outcome = receipt.outcomes[call.number];
+      if (outcome?.error === undefined) call.resolve(outcome?.value);
+      else call.reject(restoredError(outcome.error));
+    });
   }
 
   /** A deleted receipt may have shown that these calls were executed. So no executor runs them, or responds. */
   #failInDoubt(collected: number): void {
-    const inDoubt = [...this.pending.values()].filter(({ since = Infinity }) => since < collected);
-    this.fail('session-expired', IN_DOUBT, inDoubt.at(-1)?.number ?? 0);
+    if (this.context.mirror.items.has(RECEIPTS_PREFIX + this.#opening)) return;
+    const upTo = this.#lastNumberWhere(({ since }) => since !== null && since < collected);
+    this.fail('session-expired', IN_DOUBT, upTo);
   }
 
-  /** Asks the executor for a response. If no call has ended since the last time, a request may be lost. */
-  ask(): void {
-    if (!this.#hasProgressed) this.#sent = 0;
-    this.#hasProgressed = false;
-    this.#send(true);
+  #switchTo(executor: ExecutorRecord | null): void {
+    // If the former executor was blocked, any call that it had may be the cause.
+    const maxExecutors = executor?.wasBlocked === true ? 1 : MAX_EXECUTORS;
+    const lastSuspect = this.#lastNumberWhere(({ executors }) => executors >= maxExecutors);
+    this.fail('timed-out', EXECUTOR_LOST, lastSuspect);
+    for (const call of this.pending.values()) if (call.since !== null) call.executors += 1;
+    this.#executorPage = executor?.page ?? null;
+    this.#sentUpTo = 0;
   }
 
-  /** The way to the executor has changed, so requests may be lost. */
-  resend(): void {
-    this.#sent = 0;
-    if (this.pending.size > 0) this.#send(false);
+  /** 0: no pending call matches. */
+  #lastNumberWhere(matches: (call: PendingCall) => boolean): number {
+    return [...this.pending.values()].findLast(matches)?.number ?? 0;
   }
 
-  #send(wantsResponse: boolean): void {
+  /** The calls of one task share a request. */
+  #planSend(): void {
+    if (this.#isSendPlanned) return;
+    this.#isSendPlanned = true;
+    this.context.seam.clock.soon(() => {
+      this.#isSendPlanned = false;
+      this.#send({ wantsResponse: false });
+    });
+  }
+
+  #sendIfPending(): void {
+    if (this.pending.size > 0) this.#send({ wantsResponse: false });
+  }
+
+  #send({ wantsResponse }: { readonly wantsResponse: boolean }): void {
     const { cluster, options, seam } = this.context;
-    const revision = this.recentRevision.value;
-    const calls: [number, Invocation][] = [];
-    let chars = 0;
-    if (this.#executor === undefined || seam.topics.page === null) return;
-    for (const [number, call] of this.pending) {
-      if (chars >= WINDOW_CHARS) break;
-      chars += call.run[1].length;
-      if (number <= this.#sent) continue;
-      const since = call.since ?? revision;
-      if (since === null) break;
-      call.since = since;
-      call.executors ||= 1;
-      calls.push([number, call.run]);
-      this.#sent = number;
-    }
-    const [[first, { since = 0 }] = [this.#last + 1, {}]] = this.pending;
-    const { version } = options;
-    seam.topics.deliver(this.#executor, REQUEST, {
+    if (this.#executorPage === null || seam.page() === null) return;
+    const calls = this.#takeUnsent();
+    const [oldest] = this.pending.values();
+    const request: CallRequest = {
       opening: this.#opening,
       caller: cluster.self.id,
-      version,
-      first,
-      since,
+      version: options.version,
+      first: oldest?.number ?? this.#lastNumber + 1,
+      since: oldest?.since ?? 0,
       calls,
       wantsResponse,
-    } satisfies Request);
+    };
+    seam.send(this.#executorPage, REQUEST_TOPIC, request);
   }
 
-  /** Settles the calls up to `last` once the views show their end. Returns whether there were any. */
-  #end(last: number, settle: (call: Call, number: number) => void, revision = 0): boolean {
-    const ended: [number, Call][] = [];
-    for (const [number, call] of this.pending) {
-      if (number > last) break;
-      call.cancel();
-      this.pending.delete(number);
-      ended.push([number, call]);
+  /** The calls within the window that the executor has not got. They count as sent from now on. */
+  #takeUnsent(): EncodedCall[] {
+    const recentRevision = this.recentRevision.value;
+    const unsent: EncodedCall[] = [];
+    let chars = 0;
+    for (const call of this.pending.values()) {
+      if (chars >= WINDOW_CHARS) break;
+      chars += call.invocation.args.length;
+      if (call.number <= this.#sentUpTo) continue;
+      if (call.since === null) {
+        // A new call waits until the leader has confirmed a revision.
+        if (recentRevision === null) break;
+        call.since = recentRevision;
+        call.executors = 1;
+      }
+      unsent.push(encodeCall({ number: call.number, ...call.invocation }));
+      this.#sentUpTo = call.number;
+    }
+    return unsent;
+  }
+
+  /**
+   * Removes the calls up to a number. Their promises settle once all views show that, and the revision. Returns whether
+   * there were any.
+   */
+  #settle(upTo: number, revision: number, settle: (call: PendingCall) => void): boolean {
+    const ended: PendingCall[] = [];
+    for (const call of this.pending.values()) {
+      if (call.number > upTo) break;
+      call.cancelTimeout();
+      this.pending.delete(call.number);
+      ended.push(call);
     }
     if (ended.length === 0) return false;
-    void Promise.all([this.onChange(false), this.context.seam.data.untilShown([''], revision)]).then(() => {
-      for (const [number, call] of ended) settle(call, number);
-    });
+    const shown = Promise.all([this.showChange('calls-ended'), this.context.seam.untilShown(revision)]);
+    void shown.then(() => ended.forEach(settle));
     return true;
   }
 }

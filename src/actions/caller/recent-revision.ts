@@ -1,5 +1,5 @@
-import type { CallerContext } from '../common/context.ts';
-import { EXECUTOR_KEY } from '../common/protocol.ts';
+import { EXECUTOR_KEY } from '../../cluster/addon.ts';
+import type { ActionContext } from '../common/context.ts';
 
 /** Both times are far below the age at which receipts are deleted. */
 const RENEW_MS = 10 * 60_000;
@@ -12,11 +12,12 @@ const READ_MS = 120_000;
  * revision of that copy would be in doubt, because receipts have been deleted since (docs/decisions/0061).
  */
 export class RecentRevision {
+  /** `askedOn` is the device's date. Null: the leader has not responded yet. */
   #confirmed: { readonly revision: number; readonly askedOn: number } | null = null;
   #isAsking = false;
 
   constructor(
-    private readonly context: CallerContext,
+    private readonly context: ActionContext,
     private readonly onConfirmed: () => void,
   ) {}
 
@@ -33,15 +34,16 @@ export class RecentRevision {
   }
 
   async #ask(): Promise<void> {
-    const { clock, data } = this.context.seam;
-    const askedOn = clock.deviceNow();
+    const { seam } = this.context;
+    const askedOn = seam.clock.deviceNow();
     this.#isAsking = true;
     // After a failure, the next second asks again.
-    const items = await data.items([EXECUTOR_KEY], { timeoutMs: READ_MS }).catch(() => null);
+    const items = await seam.read([EXECUTOR_KEY], { timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
     if (items === null) return;
     // The executor's record is newer than all receipts that have been deleted.
-    this.#confirmed = { revision: items[0]?.revision ?? 0, askedOn };
+    const [record] = items;
+    this.#confirmed = { revision: record?.revision ?? 0, askedOn };
     this.onConfirmed();
   }
 

@@ -1,58 +1,65 @@
-import type { CallerSeam, ItemView, Mirror, Seam, Write } from '../../cluster/extend.ts';
+import {
+  EXECUTOR_KEY,
+  VERSION_KEY,
+  type ItemView,
+  type MemberSeam,
+  type Mirror,
+  type Seam,
+} from '../../cluster/addon.ts';
 import type { Cluster } from '../../cluster/index.ts';
-import { EXECUTOR_KEY, VERSION_KEY, type ExecutorRecord } from './protocol.ts';
+import { executorIn, versionIn, type ExecutorRecord } from './stored-state.ts';
 import type { ActionMap, ActionsOptions } from './types.ts';
 
-/** What the parts of one opening's actions share. */
-export interface CallerContext {
+/** A member may have this many pending calls. */
+export const MAX_PENDING_CALLS = 1024;
+/** A tab that waits for the executor asks it this often. */
+export const TICK_MS = 1000;
+
+export type AnyOptions = ActionsOptions<ActionMap<unknown>>;
+
+/** What the parts of one opening's actions share, in a member or in a guest. */
+export interface ActionContext {
   readonly cluster: Pick<Cluster, 'self'> & {
     readonly status: Pick<Cluster['status'], 'hasQuorum' | 'message'>;
   };
-  readonly seam: CallerSeam<unknown>;
-  /** The keys of `protocol.ts`, of the views, and those that predictions read. */
+  readonly seam: Seam;
+  /** The reserved keys of actions, the keys of the views, and those that predictions read. All are at one revision. */
   readonly mirror: Mirror;
-  options: ActionsOptions<ActionMap<unknown>>;
+  /** A later call of `withActions` replaces them. */
+  options: AnyOptions;
 }
 
 /** The context in a member, which can also execute. */
-export interface Context extends CallerContext {
+export interface MemberContext extends ActionContext {
   readonly cluster: Pick<Cluster, 'status' | 'self'>;
-  readonly seam: Seam<unknown>;
+  readonly seam: MemberSeam;
 }
 
-const parsed = new WeakMap<ItemView, unknown>();
+/** This tab's version of the app, compared with the highest one that has executed. */
+export type VersionStanding = 'outdated' | 'current' | 'newer';
 
-/** The value of one of the add-on's keys. Callers must not change it. */
-export function valueOf(item: ItemView | undefined): unknown {
-  if (item !== undefined && !parsed.has(item)) parsed.set(item, JSON.parse(item.value));
-  return item && parsed.get(item);
+export function standingOf({ mirror, options }: ActionContext): VersionStanding {
+  const executed = versionIn(mirror.items.get(VERSION_KEY));
+  if (options.version === executed) return 'current';
+  return options.version < executed ? 'outdated' : 'newer';
 }
 
-export function itemsUnder({ mirror }: Context, prefix: string): ItemView[] {
+/** Null: no page has executed yet, or the mirror has not loaded. */
+export function executorOf({ mirror }: ActionContext): ExecutorRecord | null {
+  return executorIn(mirror.items.get(EXECUTOR_KEY));
+}
+
+export function isExecutor(context: MemberContext): boolean {
+  return executorOf(context)?.page === context.seam.page() && standingOf(context) === 'current';
+}
+
+export function itemsUnder({ mirror }: MemberContext, prefix: string): ItemView[] {
   const found: ItemView[] = [];
   for (const item of mirror.items.values()) if (item.key.startsWith(prefix)) found.push(item);
   return found;
 }
 
-export function executorOf({ mirror }: CallerContext): ExecutorRecord | undefined {
-  return valueOf(mirror.items.get(EXECUTOR_KEY)) as ExecutorRecord | undefined;
-}
-
-/** Above 0: this tab runs a later version than the cluster has had. Below 0: it is outdated. */
-export function versionLead({ mirror, options }: CallerContext): number {
-  return options.version - Number(valueOf(mirror.items.get(VERSION_KEY)) ?? -1);
-}
-
-export function isExecutor(context: Context): boolean {
-  return executorOf(context)?.page === context.seam.topics.page && versionLead(context) === 0;
-}
-
 /** The cluster's time, as actions get it. 0: this tab does not know it yet. */
-export function timeOf({ seam }: CallerContext): number {
-  return Math.floor(seam.sharedClock.estimate());
-}
-
-/** Null deletes the key. */
-export function setting(key: string, value: unknown): Write {
-  return { op: 'SET', key, val: value === null ? null : JSON.stringify(value) };
+export function timeOf({ seam }: ActionContext): number {
+  return Math.floor(seam.clusterTime());
 }

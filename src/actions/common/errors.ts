@@ -1,25 +1,33 @@
-import { ClusterError } from '../../cluster/extend.ts';
+import { ClusterError, type StoredError } from '../../cluster/addon.ts';
 import type { ErrorCode } from '../../cluster/index.ts';
-import type { StoredError } from './protocol.ts';
 
-const MAX_MESSAGE_LENGTH = 2000;
+const MAX_TEXT_LENGTH = 2000;
 
 export function failed(code: ErrorCode, message: string): ClusterError {
   return new ClusterError(code, 'failed', message);
 }
 
-/** An error reaches its caller as its name, its message and its `code`. */
-export function storedError(thrown: unknown): StoredError {
-  const { name = 'Error', message = thrown, code } = Object(thrown) as Partial<Record<string, unknown>>;
-  const shown = typeof code === 'string' ? textOf(code) : Number.isFinite(code) ? code : undefined;
-  return { name: textOf(name), message: textOf(message), code: shown };
+/** Throws `invalid` if there is a problem with the subject. */
+export function check(subject: string, problem: string | null): void {
+  if (problem !== null) throw failed('invalid', `${subject}: ${problem}`);
 }
 
-/** An action can throw anything, and `String` throws for some objects. */
+/** An error reaches its caller as its name, its message and its `code`. An action can throw any value. */
+export function storedError(thrown: unknown): StoredError {
+  const { name = 'Error', message = thrown, code } = Object(thrown) as Partial<Record<string, unknown>>;
+  return { name: textOf(name), message: textOf(message), code: storedCode(code) };
+}
+
+/** Only a text or a finite number is kept. */
+function storedCode(code: unknown): unknown {
+  if (typeof code === 'string') return textOf(code);
+  return Number.isFinite(code) ? code : undefined;
+}
+
+/** `String` throws for some objects, so only texts and numbers are converted. */
 function textOf(field: unknown): string {
-  const text =
-    typeof field === 'string' || typeof field === 'number' ? String(field) : 'An action has failed.';
-  return text.slice(0, MAX_MESSAGE_LENGTH);
+  if (typeof field !== 'string' && typeof field !== 'number') return 'An action has failed.';
+  return String(field).slice(0, MAX_TEXT_LENGTH);
 }
 
 /**
@@ -27,8 +35,8 @@ function textOf(field: unknown): string {
  * So a guest gets only the errors that the app has worded.
  */
 export function errorForGuest(thrown: unknown, action: string): unknown {
-  const kinds = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, DOMException];
-  if (!kinds.some((kind) => thrown instanceof kind)) return thrown;
+  const builtIn = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, DOMException];
+  if (!builtIn.some((kind) => thrown instanceof kind)) return thrown;
   // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
   console.error(`tabraft: the action "${action}" of a guest has failed.`, thrown);
   return {
@@ -45,5 +53,5 @@ export function restoredError(stored: StoredError): Error {
 
 /** Whether the cluster would reject the same commit again. */
 export function isLasting(error: unknown): error is ClusterError {
-  return error instanceof ClusterError && ['too-large', 'older-tabs'].includes(error.code);
+  return error instanceof ClusterError && (error.code === 'too-large' || error.code === 'older-tabs');
 }

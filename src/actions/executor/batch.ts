@@ -1,203 +1,239 @@
 import {
-  keysOfGrant,
-  termsOf,
+  RECEIPTS_PREFIX,
   type Instruction,
+  type Invocation,
+  type InvitationAt,
   type ItemView,
   type Layer,
   type Write,
-} from '../../cluster/extend.ts';
-import { itemsUnder, setting, timeOf, valueOf, type Context } from '../common/context.ts';
-import { invoke, type Facts } from '../common/invoke.ts';
+} from '../../cluster/addon.ts';
+import type { RunFacts } from '../common/action-scope.ts';
+import { timeOf, type MemberContext } from '../common/context.ts';
+import { invoke } from '../common/invoke.ts';
 import {
+  deletionOf,
   FAILURES_KEY,
-  RECEIPTS,
-  TIMERS,
-  type Failure,
-  type Invocation,
-  type Outcome,
-  type Receipt,
-  type Request,
-  type StoredTimer,
-} from '../common/protocol.ts';
+  failuresIn,
+  receiptIn,
+  timerIn,
+  TIMERS_PREFIX,
+  writeOf,
+  writeOfFailures,
+  type CallOutcome,
+  type FailedTimer,
+} from '../common/stored-state.ts';
+import type { CallerQueue, QueuedCall } from './caller-queue.ts';
+import { TimerTimes } from './timers.ts';
 
-const DEADLINE_MS = 2000;
+const DEFAULT_DEADLINE_MS = 2000;
 /** A batch takes no further action beyond any of these. */
 const MAX_ACTIONS = 256;
 const MAX_MS = 20;
 const MAX_CHARS = 64 * 1024;
-const KEPT_FAILURES = 20;
+const MAX_STORED_FAILURES = 20;
 
-/** The calls of one opening, as the executor has them. */
-export interface Queue extends Omit<Request, 'calls'> {
-  readonly page: string;
-  readonly heardAt: number;
-  /** The calls by number, each with the cluster's time at which it arrived. */
-  readonly calls: Map<number, readonly [run: Invocation, arrivedAt: number]>;
-  /** The calls before this number are in a batch, or were executed. */
-  next: number;
+/** A caller whose calls this batch may run. */
+interface BatchCaller {
+  readonly queue: CallerQueue;
+  readonly rights: CallerRights;
+  /** The stored receipt, with the calls of this batch. */
+  readonly receipt: { last: number; at: number; outcomes: Record<number, CallOutcome> };
 }
 
+type CallerRights =
+  { readonly kind: 'member' } | { readonly kind: 'guest'; readonly invitationAt: InvitationAt };
+
 /** Some actions that run one after the other, and commit as one transaction. */
-export class Batch {
+export class ActionBatch {
+  /** They hold if all that the batch has read is still true. That includes the receipts, and the grants of guests. */
   readonly conditions: Instruction[];
+  /** The writes of the actions, and the receipts of their callers. They take effect together, so no call runs twice. */
   readonly writes: Map<string, Write>;
   /** The number of each queue's last call in this batch. */
-  readonly served = new Map<Queue, number>();
-  /** A read has failed, so the outcomes do not count. */
+  readonly served = new Map<CallerQueue, number>();
+  /** A read has failed. An action may have caught that error, so no outcome of this batch counts. */
   isBroken = false;
+  /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
   readonly #layer: Layer;
-  /** The time of each timer, with the writes so far. None is before `#earliest`. */
-  readonly #timers = new Map<string, number>();
-  #earliest = Infinity;
+  readonly #timers: TimerTimes;
   readonly #endsAt: number;
-  #reading = 0;
+  #openReads = 0;
   #actions = 0;
   #chars = 0;
 
+  /** `inFlight` has the writes of earlier batches whose commits have not ended. */
   constructor(
-    private readonly context: Context,
+    private readonly context: MemberContext,
     inFlight: Map<string, Write>,
   ) {
     const { seam } = context;
-    const reads = seam.readSet((of) => {
-      const reading = seam.data.items(of, { consistency: 'local' });
-      this.#reading += 1;
-      void reading.catch(() => (this.isBroken = true)).then(() => (this.#reading -= 1));
-      return reading;
-    }, inFlight);
+    const reads = seam.readSet((of) => this.#track(seam.read(of, { consistency: 'local' })), inFlight);
     this.conditions = reads.conditions;
     this.#layer = seam.layer(reads);
     this.writes = this.#layer.writes;
     this.#endsAt = seam.clock.now() + MAX_MS;
-    for (const item of itemsUnder(context, TIMERS)) this.#noteTimer(item.key, valueOf(item) as StoredTimer);
+    this.#timers = new TimerTimes(context);
     for (const write of inFlight.values()) {
       // If a timer's commit fails, nothing that came after it may succeed.
-      if (write.key.startsWith(TIMERS))
+      if (write.key.startsWith(TIMERS_PREFIX))
         this.conditions.push({ op: 'ASSERT', key: write.key, val: write.val });
-      this.#noteWrite(write);
+      this.#timers.noteWrite(write);
+    }
+  }
+
+  /**
+   * Runs one call of each queue in turn, after the timers that were due when it arrived. `collected` is that of the
+   * `ExecutorRecord`.
+   */
+  async runCalls(queues: readonly CallerQueue[], collected: number): Promise<void> {
+    const callers = await this.#readCallers(queues, collected);
+    const turns = [...callers.values()];
+    // A caller that was served goes to the end of the list, where this loop finds it again.
+    for (const caller of turns) {
+      const call = caller.queue.next;
+      if (call === null) continue;
+      if (this.#timers.mayHaveDue(call.arrivedAt)) await this.fireTimers(call.arrivedAt);
+      if (this.#isFull) break;
+      const facts = this.#factsOf(caller);
+      if (facts === null) continue;
+      this.#noteOutcome(caller, call, facts.now, await this.#run(call.invocation, facts));
+      turns.push(caller);
+    }
+    for (const queue of this.served.keys()) {
+      const receipt = callers.get(queue)?.receipt;
+      if (receipt !== undefined) this.#write(writeOf(RECEIPTS_PREFIX + queue.header.opening, receipt));
+    }
+  }
+
+  /** Fires the timers up to a time, in order. A timer is deleted even if its action fails, so that it does not fire again. */
+  async fireTimers(until: number): Promise<void> {
+    while (!this.#isFull) {
+      const key = this.#timers.firstDue(Math.min(until, timeOf(this.context)));
+      if (key === null) return;
+      // The mirror may be behind the copy, so the timer may have been moved or deleted.
+      const item = await this.#layer.item(key);
+      const timer = item === undefined ? null : timerIn(item);
+      const now = timeOf(this.context);
+      this.#timers.set(key, timer?.at ?? null);
+      if (timer === null || timer.at > now) continue;
+
+      this.#write(deletionOf(key));
+      const id = key.slice(TIMERS_PREFIX.length);
+      const { invocation, caller, invitation } = timer;
+      const { error } = await this.#run(invocation, {
+        caller,
+        invitation,
+        now,
+        timer: id,
+        isPrediction: false,
+      });
+      if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
     }
   }
 
   get #isFull(): boolean {
+    // The first action always runs, however long the reads before it took.
     const isLong = this.#actions > 0 && this.context.seam.clock.now() > this.#endsAt;
     return isLong || this.isBroken || this.#actions >= MAX_ACTIONS || this.#chars >= MAX_CHARS;
   }
 
-  /** Fires the timers up to a time, in order. A timer is deleted even if its action fails, so that it does not fire again. */
-  async fire(until: number): Promise<void> {
-    while (!this.#isFull) {
-      let key = '';
-      this.#earliest = Infinity;
-      for (const [each, at] of this.#timers) {
-        if (at >= this.#earliest) continue;
-        key = each;
-        this.#earliest = at;
-      }
-      if (this.#earliest > Math.min(until, timeOf(this.context))) return;
-      const timer = valueOf(await this.#layer.item(key)) as StoredTimer | undefined;
-      const now = timeOf(this.context);
-      // The mirror may be behind the copy.
-      this.#noteTimer(key, timer);
-      if (timer === undefined || timer.at > now) continue;
-      this.#write(setting(key, null));
-      const id = key.slice(TIMERS.length);
-      const { caller, invitation = null } = timer;
-      const { error } = await this.#run(timer.run, { caller, invitation, now, timer: id });
-      if (error === undefined) continue;
-      const failures = (valueOf(await this.#layer.item(FAILURES_KEY)) ?? []) as Failure[];
-      const failure: Failure = [(failures.at(-1)?.[0] ?? 0) + 1, id, timer.run[0], error];
-      this.#write(setting(FAILURES_KEY, [...failures, failure].slice(-KEPT_FAILURES)));
-    }
+  #track<T>(read: Promise<T>): Promise<T> {
+    this.#openReads += 1;
+    const onFailure = (): void => {
+      this.isBroken = true;
+    };
+    void read.catch(onFailure).then(() => {
+      this.#openReads -= 1;
+    });
+    return read;
   }
 
-  /** Runs one call of each queue in turn, after the timers that were due when it arrived. `collected` is that of the `ExecutorRecord`. */
-  async serve(queues: readonly Queue[], collected: number): Promise<void> {
-    const [stored, grants] = await Promise.all([
-      Promise.all(queues.map(({ opening }) => this.#layer.item(RECEIPTS + opening))),
-      Promise.all(queues.map((queue) => this.#readGrant(queue))),
+  /** Reads the receipt and the rights of each caller. It leaves out those whose calls must not run now. */
+  async #readCallers(
+    queues: readonly CallerQueue[],
+    collected: number,
+  ): Promise<Map<CallerQueue, BatchCaller>> {
+    const receiptKeyOf = ({ header }: CallerQueue): string => RECEIPTS_PREFIX + header.opening;
+    const [receipts, allRights] = await Promise.all([
+      Promise.all(queues.map((queue) => this.#layer.item(receiptKeyOf(queue)))),
+      Promise.all(queues.map((queue) => this.#readRights(queue))),
     ]);
-    const receipts = new Map<Queue, { -readonly [K in keyof Receipt]: Receipt[K] }>();
+    const callers = new Map<CallerQueue, BatchCaller>();
     for (const [at, queue] of queues.entries()) {
-      const receipt = (valueOf(stored[at]) ?? { last: 0, at: 0, outcomes: {} }) as Receipt;
-      const needed = Object.entries(receipt.outcomes).filter(([number]) => Number(number) >= queue.first);
-      queue.next = Math.max(receipt.last + 1, queue.first);
-      // A deleted receipt may have shown that the call was executed.
-      const isInDoubt = stored[at] === undefined && queue.since < collected;
-      // A caller must take its results before it gets more.
-      if (!isInDoubt && JSON.stringify(needed).length < MAX_CHARS)
-        receipts.set(queue, { ...receipt, outcomes: Object.fromEntries(needed) });
+      const rights = allRights[at];
+      const receipt = startingReceipt(queue, receipts[at], collected);
+      queue.continueAfter(receiptIn(receipts[at]).last);
+      if (receipt !== null && rights !== undefined) callers.set(queue, { queue, rights, receipt });
     }
-    // The loop also visits the queues that it puts at the end.
-    const turns = [...receipts];
-    for (const [queue, receipt] of turns) {
-      const number = Math.max(queue.next, queue.first);
-      const call = queue.calls.get(number);
-      if (call === undefined) continue;
-      if (this.#earliest <= call[1]) await this.fire(call[1]);
-      if (this.#isFull) break;
-      const now = timeOf(this.context);
-      const invitation = this.invitationOf(queue, grants[queues.indexOf(queue)] ?? [], now);
-      if (invitation === undefined) continue;
-      receipt.at = now;
-      const outcome = await this.#run(call[0], { caller: queue.caller, invitation, now, timer: null });
-      if (Object.keys(outcome).length > 0) {
-        receipt.outcomes[number] = outcome;
-        this.#chars += JSON.stringify(outcome).length;
-      }
-      receipt.last = number;
-      queue.next = number + 1;
-      this.served.set(queue, number);
-      turns.push([queue, receipt]);
+    return callers;
+  }
+
+  /** The read of a grant becomes a condition of the commit. So no action of a guest takes effect after its revocation. */
+  async #readRights({ header }: CallerQueue): Promise<CallerRights> {
+    if (header.grant === undefined) return { kind: 'member' };
+    return { kind: 'guest', invitationAt: await this.context.seam.readGrant(header.grant, this.#layer) };
+  }
+
+  /** Null: the caller is a guest that is not invited any more. */
+  #factsOf({ queue, rights }: BatchCaller): RunFacts | null {
+    const now = timeOf(this.context);
+    const invitation = rights.kind === 'guest' ? rights.invitationAt(now) : null;
+    if (rights.kind === 'guest' && invitation === null) return null;
+    return { caller: queue.header.caller, invitation, now, timer: null, isPrediction: false };
+  }
+
+  #noteOutcome(
+    { queue, receipt }: BatchCaller,
+    { number }: QueuedCall,
+    at: number,
+    outcome: CallOutcome,
+  ): void {
+    if (outcome.value !== undefined || outcome.error !== undefined) {
+      receipt.outcomes[number] = outcome;
+      this.#chars += JSON.stringify(outcome).length;
     }
-    for (const queue of this.served.keys())
-      this.#write(setting(RECEIPTS + queue.opening, receipts.get(queue)));
+    receipt.last = number;
+    receipt.at = at;
+    queue.continueAfter(number);
+    this.served.set(queue, number);
   }
 
-  /** Null: the caller is a member. Undefined: it is a guest that is not invited any more. */
-  invitationOf(
-    { grant }: Queue,
-    items: readonly (ItemView | undefined)[],
-    now: number,
-  ): Facts['invitation'] | undefined {
-    if (grant === undefined) return null;
-    const terms = termsOf(grant, (key) => items.find((item) => item?.key === key), now);
-    return terms === null ? undefined : { id: terms.id, label: terms.label };
+  async #storeFailure(failure: Omit<FailedTimer, 'number'>): Promise<void> {
+    const earlier = failuresIn(await this.#layer.item(FAILURES_KEY));
+    const number = (earlier.at(-1)?.number ?? 0) + 1;
+    this.#write(writeOfFailures([...earlier, { number, ...failure }].slice(-MAX_STORED_FAILURES)));
   }
 
-  /** These reads become conditions of the commit. So no action of a guest takes effect after its revocation. */
-  #readGrant({ grant }: Queue): Promise<(ItemView | undefined)[]> {
-    return Promise.all((grant ? keysOfGrant(grant) : []).map((key) => this.#layer.item(key)));
-  }
-
-  async #run(invocation: Invocation, facts: Omit<Facts, 'isPrediction'>): Promise<Outcome> {
-    const { context } = this;
-    const { writes, value, error } = await invoke(
-      context,
-      invocation,
-      { ...facts, isPrediction: false },
-      {
-        source: this.#layer,
-        limitMs: context.options.deadlineMs ?? DEADLINE_MS,
-        isWaiting: () => this.#reading > 0,
-      },
-    );
+  async #run(invocation: Invocation, facts: RunFacts): Promise<CallOutcome> {
+    const result = await invoke(this.context, invocation, facts, {
+      source: this.#layer,
+      limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
+      isReading: () => this.#openReads > 0,
+    });
     this.#actions += 1;
-    for (const write of writes) this.#write(write);
-    return error ? { error } : value === undefined ? {} : { value };
+    if (result.kind !== 'returned') return { error: result.error };
+    for (const write of result.writes) this.#write(write);
+    return { value: result.value };
   }
 
   #write(write: Write): void {
     this.#chars += write.key.length + (write.val?.length ?? 0);
     this.writes.set(write.key, write);
-    this.#noteWrite(write);
+    this.#timers.noteWrite(write);
   }
+}
 
-  #noteWrite({ key, val }: Write): void {
-    if (key.startsWith(TIMERS)) this.#noteTimer(key, JSON.parse(val ?? 'null') as StoredTimer | null);
-  }
-
-  #noteTimer(key: string, timer?: StoredTimer | null): void {
-    this.#timers.set(key, timer?.at ?? Infinity);
-    this.#earliest = Math.min(this.#earliest, timer?.at ?? Infinity);
-  }
+/** The stored receipt, without the outcomes that the caller has taken. Null: no call of this queue may run now. */
+function startingReceipt(
+  { header }: CallerQueue,
+  item: ItemView | undefined,
+  collected: number,
+): BatchCaller['receipt'] | null {
+  // A deleted receipt may have shown that the call was executed.
+  if (item === undefined && header.since < collected) return null;
+  const { last, at, outcomes } = receiptIn(item);
+  const needed = Object.entries(outcomes).filter(([number]) => Number(number) >= header.first);
+  // A caller must take its results before it gets more.
+  if (JSON.stringify(needed).length >= MAX_CHARS) return null;
+  return { last, at, outcomes: Object.fromEntries(needed) };
 }

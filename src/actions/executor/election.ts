@@ -1,22 +1,22 @@
-import { HIDES_KEYS, type Instruction } from '../../cluster/extend.ts';
-import type { ClusterError } from '../../cluster/index.ts';
+import {
+  EXECUTOR_KEY,
+  HIDES_KEYS,
+  RECEIPTS_PREFIX,
+  VERSION_KEY,
+  type ClusterError,
+  type Instruction,
+  type ItemView,
+} from '../../cluster/addon.ts';
 import {
   executorOf,
   itemsUnder,
-  setting,
+  standingOf,
+  TICK_MS,
   timeOf,
-  valueOf,
-  versionLead,
-  type Context,
+  type MemberContext,
 } from '../common/context.ts';
 import { isLasting } from '../common/errors.ts';
-import {
-  EXECUTOR_KEY,
-  RECEIPTS,
-  VERSION_KEY,
-  type ExecutorRecord,
-  type Receipt,
-} from '../common/protocol.ts';
+import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
 
 const RETRY_MS = 1000;
 /** A leader that another tab has replaced as the executor waits this long, because that tab may not reach it. */
@@ -25,85 +25,104 @@ const REPLACED_MS = 10_000;
 const STALE_MS = 2 * 3_600_000;
 const MAX_STALE = 100;
 
+/** `blocked`: the executor's node responds, and its page does not. An action may be the cause. */
+type TakeoverReason = 'blocked' | 'other';
+
+interface ElectionListener {
+  /** This tab is about to replace an executor whose page is blocked. */
+  onBlocked(): void;
+  /** The cluster rejects the takeover, so no call can be executed. */
+  onRejected(error: ClusterError): void;
+}
+
 /** Decides when this tab becomes the executor. It takes over by replacing the `ExecutorRecord`. */
-export class Election {
-  /** For how many seconds this tab has asked the executor in vain. */
-  silentSeconds = 0;
-  #nextAt = -Infinity;
+export class ExecutorElection {
+  /** For how many ticks this tab has asked the executor in vain. */
+  silentTicks = 0;
+  #isTakingOver = false;
+  /** After a failed takeover, the next one waits until this time. */
+  #retryAt = -Infinity;
   #tookOverAt = -Infinity;
 
   constructor(
-    private readonly context: Context,
-    /** The cluster rejects the takeover, so no call can be executed. */
-    private readonly onRejected: (error: ClusterError) => void,
+    private readonly context: MemberContext,
+    private readonly listener: ElectionListener,
   ) {}
 
+  /** Call this after a change of the status or the mirror, and each tick. */
   review(): void {
-    const { context } = this;
-    const { seam, cluster, mirror } = context;
-    const { page } = seam.topics;
-    const lead = versionLead(context);
-    const now = seam.clock.now();
-    if (
-      page === null ||
-      mirror.scopes.length === 0 ||
-      !cluster.status.hasQuorum ||
-      lead < 0 ||
-      now < this.#nextAt
-    )
-      return;
-    const current = executorOf(context)?.page;
-    if (current === undefined || lead > 0) {
-      void this.#takeOver(page, false);
-    } else if (current !== page) {
-      const isGone = !seam.isReachable(current);
-      const isBlocked = !isGone && this.silentSeconds * 1000 > seam.patienceMs();
-      const isPreferred =
-        cluster.status.role === 'leader' && (isGone || now > this.#tookOverAt + REPLACED_MS);
-      if (isPreferred || isBlocked || (isGone && this.silentSeconds > 1))
-        void this.#takeOver(page, isBlocked);
-    }
+    const { seam, cluster, mirror } = this.context;
+    const page = seam.page();
+    const isMirrorLoaded = mirror.scopes.length > 0;
+    if (page === null || !isMirrorLoaded || !cluster.status.hasQuorum || !this.#mayTakeOver) return;
+    const reason = this.#reasonToTakeOver(page);
+    if (reason !== null) void this.#takeOver(page, reason);
   }
 
   /** An executor that stays for long takes over from itself, to delete receipts. */
-  collect(page: string): void {
-    if (this.context.seam.clock.now() >= this.#nextAt && this.#stale().length === MAX_STALE)
-      void this.#takeOver(page, false);
+  collectReceipts(page: string): void {
+    if (this.#mayTakeOver && this.#staleReceipts().length === MAX_STALE) void this.#takeOver(page, 'other');
   }
 
-  #stale(): ReturnType<typeof itemsUnder> {
-    const before = timeOf(this.context) - STALE_MS;
-    return itemsUnder(this.context, RECEIPTS)
-      .filter((item) => (valueOf(item) as Receipt).at < before)
+  get #mayTakeOver(): boolean {
+    return !this.#isTakingOver && this.context.seam.clock.now() >= this.#retryAt;
+  }
+
+  /** Null: the executor stays. */
+  #reasonToTakeOver(ownPage: string): TakeoverReason | null {
+    const { seam, cluster } = this.context;
+    const executor = executorOf(this.context);
+    const standing = standingOf(this.context);
+    if (standing === 'outdated') return null;
+    if (executor === null || standing === 'newer') return 'other';
+    if (executor.page === ownPage) return null;
+
+    // The leader is preferred, because its commits take one round trip less.
+    const isLeader = cluster.status.role === 'leader';
+    if (!seam.isReachable(executor.page)) return isLeader || this.silentTicks > 1 ? 'other' : null;
+    if (this.silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
+    return isLeader && seam.clock.now() > this.#tookOverAt + REPLACED_MS ? 'other' : null;
+  }
+
+  #staleReceipts(): ItemView[] {
+    const staleBefore = timeOf(this.context) - STALE_MS;
+    return itemsUnder(this.context, RECEIPTS_PREFIX)
+      .filter((item) => receiptIn(item).at < staleBefore)
       .slice(0, MAX_STALE);
   }
 
-  async #takeOver(page: string, wasBlocked: boolean): Promise<void> {
+  async #takeOver(page: string, reason: TakeoverReason): Promise<void> {
+    const { seam } = this.context;
+    if (reason === 'blocked') this.listener.onBlocked();
+    this.#isTakingOver = true;
+    try {
+      const { applied } = await seam.commit(this.#instructionsOf(page, reason), 'first');
+      if (applied) this.#tookOverAt = seam.clock.now();
+    } catch (error) {
+      if (isLasting(error)) this.listener.onRejected(error);
+      this.#retryAt = seam.clock.now() + RETRY_MS;
+    }
+    this.#isTakingOver = false;
+  }
+
+  /** Of two tabs that take over at once, only one succeeds. */
+  #instructionsOf(page: string, reason: TakeoverReason): Instruction[] {
     const { context } = this;
-    const { seam, mirror, options } = context;
-    const stale = this.#stale();
-    const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
-    const record: ExecutorRecord = { page, collected, wasBlocked };
-    const unchanged = (key: string): Instruction => ({
+    const isUnchanged = (key: string): Instruction => ({
       op: 'ASSERT_REVISION',
       key,
-      revision: mirror.items.get(key)?.revision ?? 0,
+      revision: context.mirror.items.get(key)?.revision ?? 0,
     });
+    const stale = this.#staleReceipts();
+    const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
     const instructions = [
       HIDES_KEYS,
-      ...[EXECUTOR_KEY, VERSION_KEY].map(unchanged),
-      ...stale.flatMap(({ key }) => [unchanged(key), setting(key, null)]),
-      setting(EXECUTOR_KEY, record),
-      ...(versionLead(context) > 0 ? [setting(VERSION_KEY, options.version)] : []),
+      isUnchanged(EXECUTOR_KEY),
+      isUnchanged(VERSION_KEY),
+      ...stale.flatMap(({ key }) => [isUnchanged(key), deletionOf(key)]),
+      writeOf(EXECUTOR_KEY, { page, collected, wasBlocked: reason === 'blocked' }),
     ];
-    this.#nextAt = Infinity;
-    try {
-      const { applied } = await seam.data.commit(instructions, seam.data.ownTimeoutMs, 'first');
-      if (applied) this.#tookOverAt = seam.clock.now();
-      this.#nextAt = 0;
-    } catch (error) {
-      if (isLasting(error)) this.onRejected(error);
-      this.#nextAt = seam.clock.now() + RETRY_MS;
-    }
+    if (standingOf(context) === 'newer') instructions.push(writeOf(VERSION_KEY, context.options.version));
+    return instructions;
   }
 }

@@ -1,25 +1,23 @@
 import {
   ClusterError,
-  sleep,
-  type Claim,
-  type Instruction,
-  type ItemView,
-  type Write,
-} from '../../cluster/extend.ts';
-import type { TransactionResult } from '../../cluster/index.ts';
-import { Batch, type Queue } from './batch.ts';
-import { executorOf, isExecutor, itemsUnder, timeOf, valueOf, type Context } from '../common/context.ts';
-import { isLasting, storedError } from '../common/errors.ts';
-import {
   EXECUTOR_KEY,
-  MAX_PENDING,
-  TIMERS,
-  type Request,
-  type Response,
-  type StoredTimer,
-} from '../common/protocol.ts';
+  GUEST_RESPONSE_TOPIC,
+  RESPONSE_TOPIC,
+  sleep,
+  type CallRequest,
+  type Claim,
+  type ExecutorResponse,
+  type Instruction,
+  type Write,
+} from '../../cluster/addon.ts';
+import { executorOf, isExecutor, itemsUnder, timeOf, type MemberContext } from '../common/context.ts';
+import { isLasting, storedError } from '../common/errors.ts';
+import { timeOfTimer, TIMERS_PREFIX } from '../common/stored-state.ts';
+import { ActionBatch } from './batch.ts';
+import { CallerQueue } from './caller-queue.ts';
+import { dueTimers } from './timers.ts';
 
-const MAX_COMMITS = 32;
+const MAX_COMMITS_IN_FLIGHT = 32;
 /** The pause after a commit has failed for another reason than a conflict. */
 const RETRY_MS = 250;
 /** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
@@ -27,13 +25,14 @@ const SILENT_MS = 5000;
 /** The worker wakes the executor at least this often while there are timers. */
 const MAX_ALARM_MS = 5000;
 
-const timeOfTimer = (item: ItemView): number => (valueOf(item) as StoredTimer).at;
-
-/** The timers that should have fired. */
-export function dueTimers(context: Context): ItemView[] {
-  const now = timeOf(context);
-  return itemsUnder(context, TIMERS).filter((item) => timeOfTimer(item) <= now);
-}
+/**
+ * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write has
+ * changed what the batch with these instructions had read. `failed`: a read or a commit has failed.
+ */
+type Pipeline =
+  | { readonly state: 'healthy' }
+  | { readonly state: 'conflict'; readonly instructions: readonly Instruction[] }
+  | { readonly state: 'failed' };
 
 /**
  * Runs the actions of all tabs while this tab is the executor. A batch starts on the writes of earlier batches, without
@@ -42,99 +41,115 @@ export function dueTimers(context: Context): ItemView[] {
  * Every tab queues the calls that it gets, because a caller may learn first that this tab is the executor.
  */
 export class Executor {
-  /** The queue that was served longest ago is first. */
-  readonly #queues = new Map<string, Queue>();
+  /** By opening. The queue that was served longest ago is first. */
+  readonly #queues = new Map<string, CallerQueue>();
   readonly #commits = new Set<Promise<void>>();
+  /** The newest write of each key in those commits. */
   readonly #inFlight = new Map<string, Write>();
-  /** The first commit that has conflicted. Empty: one has failed otherwise. Null: all is well. */
-  #lost: readonly Instruction[] | null = null;
+  #pipeline: Pipeline = { state: 'healthy' };
+  /** Held from a conflict until a commit succeeds, or nothing is left to do. Other writes of its keys wait meanwhile. */
   #claim: Claim | null = null;
-  #isRunning = false;
+  #isWorking = false;
+  /** Something has changed since the last look for work. */
   #isWoken = false;
 
-  constructor(
-    private readonly context: Context,
-    private readonly respond: (queue: Queue, response: Omit<Response, 'opening'>) => void,
-  ) {}
+  constructor(private readonly context: MemberContext) {}
 
-  onRequest({ calls, ...request }: Request, page: string): void {
+  onRequest(request: CallRequest, page: string): void {
     const { seam, cluster } = this.context;
+    const now = timeOf(this.context);
     // Until this tab knows the time, all timers go first.
-    const now = timeOf(this.context) || Infinity;
-    const queue: Queue = this.#queues.get(request.opening) ?? {
-      ...request,
-      page,
-      heardAt: 0,
-      calls: new Map(),
-      next: 0,
-    };
-    if (request.first >= queue.first) Object.assign(queue, request, { page, heardAt: seam.clock.now() });
-    for (const number of queue.calls.keys()) if (number < queue.first) queue.calls.delete(number);
-    for (const [number, run] of calls)
-      if (number < queue.first + MAX_PENDING && !queue.calls.has(number)) queue.calls.set(number, [run, now]);
+    const arrivedAt = now === 0 ? Infinity : now;
+    const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page);
+    queue.add(request, page, { heardAt: seam.clock.now(), arrivedAt });
     this.#queues.set(request.opening, queue);
-    if (request.wantsResponse && cluster.status.hasQuorum) this.respond({ ...queue, page }, {});
-    this.wake();
+    if (request.wantsResponse && cluster.status.hasQuorum) this.#respond(queue, page, {});
+    this.#wake();
   }
 
   /** Call this after each message of the mirror, and each second. */
   review(): void {
-    const { context } = this;
-    const { seam, mirror } = context;
+    const now = this.context.seam.clock.now();
     for (const [opening, { heardAt }] of this.#queues)
-      if (seam.clock.now() - heardAt > SILENT_MS) this.#queues.delete(opening);
-    if (isExecutor(context)) {
-      const now = timeOf(context);
-      const waits = itemsUnder(context, TIMERS).map((item) => timeOfTimer(item) - now);
-      if (waits.length > 0)
-        mirror.watch.ask(waits.reduce((least, ms) => (ms > 0 && ms < least ? ms : least), MAX_ALARM_MS));
+      if (now - heardAt > SILENT_MS) this.#queues.delete(opening);
+    if (isExecutor(this.context)) this.#setAlarm();
+    this.#wake();
+  }
+
+  /** Drops the queued calls. Callers that still want theirs send them again. */
+  forgetCalls(): void {
+    this.#queues.clear();
+  }
+
+  /** The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a `review`. */
+  #setAlarm(): void {
+    const timers = itemsUnder(this.context, TIMERS_PREFIX);
+    if (timers.length === 0) return;
+    const now = timeOf(this.context);
+    let delayMs = MAX_ALARM_MS;
+    for (const timer of timers) {
+      const leftMs = timeOfTimer(timer) - now;
+      if (leftMs > 0) delayMs = Math.min(delayMs, leftMs);
     }
-    this.wake();
+    this.context.mirror.watch.ask(delayMs);
   }
 
-  wake(): void {
+  #wake(): void {
     this.#isWoken = true;
-    if (this.#isRunning) return;
-    this.#isRunning = true;
-    void this.#run();
+    if (!this.#isWorking) void this.#work();
   }
 
-  async #run(): Promise<void> {
+  async #work(): Promise<void> {
+    this.#isWorking = true;
     while (this.#isWoken) {
       this.#isWoken = false;
-      if (this.#lost !== null) await this.#recover();
-      if (isExecutor(this.context) && timeOf(this.context) > 0 && this.#commits.size < MAX_COMMITS)
-        await this.#runBatch();
+      if (this.#pipeline.state !== 'healthy') await this.#recover();
+      if (this.#canStartBatch) await this.#runBatch();
     }
     if (this.#commits.size === 0) this.#releaseClaim();
-    this.#isRunning = false;
+    this.#isWorking = false;
   }
 
-  /** The later batches have built on a commit that has failed. The receipts show where to continue. */
+  get #canStartBatch(): boolean {
+    const knowsTime = timeOf(this.context) > 0;
+    return isExecutor(this.context) && knowsTime && this.#commits.size < MAX_COMMITS_IN_FLIGHT;
+  }
+
+  /** Only the first setback counts. The later ones follow from it. */
+  #interrupt(setback: Pipeline): void {
+    if (this.#pipeline.state === 'healthy') this.#pipeline = setback;
+  }
+
+  /** Waits until nothing is in flight. The receipts then show where to continue. */
   async #recover(): Promise<void> {
-    const { clock, data } = this.context.seam;
+    const { seam } = this.context;
     await Promise.all(this.#commits);
-    const lost = this.#lost ?? [];
-    if (lost.length === 0) await sleep(clock, RETRY_MS);
-    else if (isExecutor(this.context)) await (this.#claim ??= data.calls.claims.take()).turn(lost);
-    for (const queue of this.#queues.values()) queue.next = 0;
-    this.#lost = null;
+    const pipeline = this.#pipeline;
+    if (pipeline.state !== 'conflict') {
+      await sleep(seam.clock, RETRY_MS);
+    } else if (isExecutor(this.context)) {
+      this.#claim ??= seam.takeClaim();
+      await this.#claim.turn(pipeline.instructions);
+    }
+    for (const queue of this.#queues.values()) queue.continueAfter(0);
+    this.#pipeline = { state: 'healthy' };
   }
 
   async #runBatch(): Promise<void> {
     const { context } = this;
+    const isRunnable = ({ header, next }: CallerQueue): boolean =>
+      header.version === context.options.version && next !== null;
+    const queues = [...this.#queues.values()].filter(isRunnable);
+    const hasDueTimer = dueTimers(context).some(({ key }) => !this.#inFlight.has(key));
+    if (queues.length === 0 && !hasDueTimer) return;
+
+    // The commit fails if another tab has taken over by then.
     const revision = context.mirror.items.get(EXECUTOR_KEY)?.revision ?? 0;
-    const collected = executorOf(context)?.collected ?? 0;
-    const timers = dueTimers(context).filter(({ key }) => !this.#inFlight.has(key));
-    const queues = [...this.#queues.values()].filter(
-      ({ calls, next, first, version }) =>
-        version === context.options.version && calls.has(Math.max(next, first)),
-    );
-    if (timers.length + queues.length === 0) return;
-    const batch = new Batch(context, this.#inFlight);
+    const fence: Instruction = { op: 'ASSERT_REVISION', key: EXECUTOR_KEY, revision };
+    const batch = new ActionBatch(context, this.#inFlight);
     try {
-      await batch.serve(queues, collected);
-      await batch.fire(timeOf(context));
+      await batch.runCalls(queues, executorOf(context)?.collected ?? 0);
+      await batch.fireTimers(timeOf(context));
     } catch (error) {
       batch.isBroken = true;
       // A `ClusterError`: the node has not responded to a read. Anything else is a bug, which the page reports.
@@ -143,37 +158,50 @@ export class Executor {
           throw error;
         });
     }
-    if (batch.isBroken) this.#lost ??= [];
-    else if (batch.writes.size > 0)
-      this.#commit(batch, { op: 'ASSERT_REVISION', key: EXECUTOR_KEY, revision });
-    this.#isWoken ||= batch.isBroken || batch.writes.size > 0;
+
+    if (batch.isBroken) this.#interrupt({ state: 'failed' });
+    else if (batch.writes.size > 0) this.#commit(batch, fence);
+    else return;
+    // The batch may have been full.
+    this.#isWoken = true;
   }
 
-  #commit({ conditions, writes, served }: Batch, fence: Instruction): void {
+  #commit({ conditions, writes, served }: ActionBatch, fence: Instruction): void {
+    const { seam } = this.context;
     const instructions = [fence, ...conditions, ...writes.values()];
     for (const [key, write] of writes) this.#inFlight.set(key, write);
-    for (const queue of served.keys())
-      if (this.#queues.delete(queue.opening)) this.#queues.set(queue.opening, queue);
-    const onResult = ({ applied }: TransactionResult): void => {
+    for (const queue of served.keys()) this.#moveToEnd(queue);
+
+    const onResult = ({ applied }: { readonly applied: boolean }): void => {
       if (applied) this.#releaseClaim();
-      else this.#lost ??= instructions;
-      for (const { page } of served.keys()) this.context.seam.supply(page);
+      else this.#interrupt({ state: 'conflict', instructions });
+      for (const { page } of served.keys()) seam.supply(page);
     };
     const onError = (error: unknown): void => {
-      this.#lost ??= [];
-      if (isLasting(error))
-        for (const [queue, last] of served) this.respond(queue, { last, error: storedError(error) });
+      this.#interrupt({ state: 'failed' });
+      if (!isLasting(error)) return;
+      for (const [queue, last] of served)
+        this.#respond(queue, queue.page, { last, error: storedError(error) });
     };
-    const { data } = this.context.seam;
-    const commit = data
-      .commit(instructions, data.ownTimeoutMs, this.#claim === null ? 'last' : 'first')
-      .then(onResult, onError)
-      .then(() => {
-        for (const [key, write] of writes) if (this.#inFlight.get(key) === write) this.#inFlight.delete(key);
-        this.#commits.delete(commit);
-        this.wake();
-      });
+    const onEnd = (): void => {
+      for (const [key, write] of writes) if (this.#inFlight.get(key) === write) this.#inFlight.delete(key);
+      this.#commits.delete(commit);
+      this.#wake();
+    };
+    // A commit must not wait for the executor's own claim.
+    const place = this.#claim === null ? 'last' : 'first';
+    const commit = seam.commit(instructions, place).then(onResult, onError).then(onEnd);
     this.#commits.add(commit);
+  }
+
+  #moveToEnd(queue: CallerQueue): void {
+    const { opening } = queue.header;
+    if (this.#queues.delete(opening)) this.#queues.set(opening, queue);
+  }
+
+  #respond({ header }: CallerQueue, page: string, response: Omit<ExecutorResponse, 'opening'>): void {
+    const topic = header.grant === undefined ? RESPONSE_TOPIC : GUEST_RESPONSE_TOPIC;
+    this.context.seam.send(page, topic, { ...response, opening: header.opening });
   }
 
   #releaseClaim(): void {

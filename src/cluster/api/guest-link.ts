@@ -1,7 +1,7 @@
 import { badInvitation } from './cluster-error.ts';
 import { parseFragment, valuesIn } from '../net/fragment.ts';
 
-/** A guest's link is `#g=`, the address of the cluster's door, and the invitation's token. */
+/** A guest's link is `#g=`, the address of the cluster's guest keys, and the invitation's token. */
 export interface GuestLink {
   readonly address: string;
   readonly token: string;

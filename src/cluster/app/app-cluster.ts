@@ -93,7 +93,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
     this.#successorAnnouncer = new SuccessorAnnouncer(setup, (twin) => {
-      tab.supervisor.run?.survivors?.setForked(true, twin);
+      tab.supervisor.run?.survivors?.gossip.setForked(true, twin);
       this.#onChange();
     });
     this.#catalogRepair = new CatalogRepair(tab);

@@ -1,6 +1,7 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { checkNames } from '../../config/option-names.ts';
-import { SEAM } from '../seam/caller-seam.ts';
+import { TAB_PARTS } from '../seam/common-seam.ts';
+import { SEAM, type MemberSeam } from '../seam/seam.ts';
 import { Channels } from '../topics/channels.ts';
 import type { ClusterTab } from '../member/cluster-tab.ts';
 import { invalid } from '../api/cluster-error.ts';
@@ -10,10 +11,10 @@ import { createLiveView } from '../data/reads/live.ts';
 import { Presences } from '../data/presence/presence.ts';
 import type { Writable } from '../api/schemas.ts';
 import { Transactions } from '../data/transactions/transactions.ts';
-import { GuestServer, type GuestSetup } from '../guests/server/guest-server.ts';
+import { GuestServer, type GuestServerSetup } from '../guests/server/guest-server.ts';
 import { Invitations } from '../guests/server/invitations.ts';
 import { Identity } from '../member/identity.ts';
-import { createSeam, type Seam } from './member-seam.ts';
+import { createMemberSeam, type MemberParts } from './member-seam.ts';
 import type { ClusterStatus } from '../status/status.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { NodeHandle } from '../supervisor/node-handle.ts';
@@ -25,7 +26,8 @@ type CallsDeps<V> = ClusterTab<AppHandle, NodeConfig, V>;
 /** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
 export abstract class ClusterCalls<V> extends EventTarget {
   readonly self: { readonly id: string };
-  readonly [SEAM]: Seam<V>;
+  readonly [SEAM]: MemberSeam;
+  readonly [TAB_PARTS]: MemberParts<V>;
   protected readonly identity: Identity;
   readonly #deps: CallsDeps<V>;
   readonly #channels: Channels;
@@ -33,14 +35,13 @@ export abstract class ClusterCalls<V> extends EventTarget {
   readonly #presences: Presences<V>;
   readonly #invitations: Invitations<V>;
 
-  constructor(deps: CallsDeps<V>, guests: GuestSetup) {
+  constructor(deps: CallsDeps<V>, guests: GuestServerSetup) {
     super();
     this.#deps = deps;
     this.#transactions = new Transactions(deps.data);
     this.identity = new Identity(deps);
     this.self = Object.freeze({ id: this.identity.id });
     this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
-    this[SEAM] = createSeam(deps, this.identity.clock);
     this.#presences = new Presences({
       data: deps.data,
       memberOf: () => deps.supervisor.run?.memberId ?? null,
@@ -48,7 +49,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
       isReached: (member) => isReached(deps.supervisor.run, member),
     });
     deps.listeners.add(() => this.#presences.onChange());
-    this.#invitations = new Invitations(new GuestServer(deps, guests, this.identity.clock, this.#channels));
+    const guestServer = new GuestServer(deps, guests, this.identity.clock, this.#channels);
+    this.#invitations = new Invitations(guestServer);
+    this[TAB_PARTS] = { data: deps.data, topics: deps.topics, sharedClock: this.identity.clock };
+    this[SEAM] = createMemberSeam(deps, guestServer);
   }
 
   abstract get status(): ClusterStatus;

@@ -1,37 +1,60 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import { createCallerSeam } from '../seam/caller-seam.ts';
-import type { ClusterTab } from '../member/cluster-tab.ts';
-import type { Write } from '../data/transactions/layer.ts';
-import { ReadSet, type ReadCopy } from '../data/transactions/read-set.ts';
-import type { SharedClock } from '../topics/shared-clock.ts';
+import { ReadSet } from '../data/transactions/read-set.ts';
+import type { SharedData } from '../data/writes/shared-data.ts';
+import type { Grant } from '../guests/protocol/grants.ts';
+import type { GuestServer } from '../guests/server/guest-server.ts';
 import type { AppHandle } from '../member/app-handle.ts';
+import type { ClusterTab } from '../member/cluster-tab.ts';
+import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
+import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
+import type { Topics } from '../topics/topics.ts';
 
-export type Seam<V> = ReturnType<typeof createSeam<V>>;
+/** A page gets this many election timeouts to respond, at least `MIN_PATIENCE_MS`, and `PATIENCE_MARGIN_MS` more. */
+const PATIENCE_TIMEOUTS = 1.5;
+const MIN_PATIENCE_MS = 3000;
+const PATIENCE_MARGIN_MS = 1000;
 
-/** The seam of a member. It adds to a caller's seam what an add-on needs to write. */
-export function createSeam<V>(tab: ClusterTab<AppHandle, NodeConfig, V>, sharedClock: SharedClock) {
-  const { data, topics, listeners } = tab;
-  const memberOf = (page: string): string | null | undefined =>
-    topics.peers.find((peer) => peer.page === page)?.memberId;
+export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
+
+export function createMemberSeam<V>(
+  tab: ClusterTab<AppHandle, NodeConfig, V>,
+  guests: GuestServer<V>,
+): MemberSeam {
+  const { data, topics, listeners, supervisor } = tab;
+  const { platform } = tab.setup;
+  const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
   return {
-    ...createCallerSeam({ data, topics, listeners, sharedClock, guest: null }, tab.setup.platform),
-    data,
-    topics,
-    /** Whether this tab is connected to the page, and hears its node. */
-    isReachable(page: string): boolean {
-      const memberId = memberOf(page);
-      const member = tab.supervisor.run?.status?.members.find(({ id }) => id === memberId);
-      return member?.reachable ?? memberId !== undefined;
+    ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform.clock),
+    kind: 'member',
+    createId: () => platform.createSecret(),
+    onStatus(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
     },
-    /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
-    supply(page: string): void {
-      const member = memberOf(page);
+    onGreeted: (listener) => void topics.greetingListeners.add(listener),
+    isReachable(page) {
+      const peer = peerAt(page);
+      if (peer === undefined) return false;
+      const member = supervisor.run?.status?.members.find(({ id }) => id === peer.memberId);
+      // An observer is no member, so its connection is all that this tab knows of it.
+      return member?.reachable ?? true;
+    },
+    patienceMs() {
+      const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
+      return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
+    },
+
+    readSet: (read, inFlight) => new ReadSet(read, inFlight),
+    commit: (instructions, place) => data.commit(instructions, data.ownTimeoutMs, place),
+    takeClaim: () => data.calls.claims.take(),
+    supply(page) {
+      const member = peerAt(page)?.memberId;
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
     },
-    /** A page that is silent for longer is blocked. By then, a node that has crashed counts as unreachable. */
-    patienceMs: () => Math.max(3000, 1.5 * electionTimeoutOf(tab.supervisor.run?.status ?? null)) + 1000,
-    readSet: (read: ReadCopy, inFlight?: Map<string, Write>) => new ReadSet(read, inFlight),
+
+    readGrant: (grant, source) => guests.readGrant(grant as Grant, source),
+    routeGuestCalls: (executor) => guests.calls.routeTo(executor),
   };
 }

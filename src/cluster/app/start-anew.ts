@@ -68,12 +68,12 @@ export class FreshStart<V> {
     const rejection = whyNotStartAnew(run.status);
     if (rejection !== null) throw invalid(rejection);
     try {
-      const agreed = await (run.survivors?.agree(() => standIns.isSearching, choice !== 'ignore') ??
+      const agreed = await (run.survivors?.election.agree(() => standIns.isSearching, choice !== 'ignore') ??
         run.bootstrapState());
       if (agreed !== null && 'secret' in agreed) await this.#join(agreed, choice === 'force');
       else await this.#found(agreed);
     } finally {
-      run.survivors?.giveUp();
+      run.survivors?.election.giveUp();
     }
   }
 
@@ -129,7 +129,7 @@ export class FreshStart<V> {
     // Another tab of this browser may keep writing to the old cluster. Its invitation must then still lead there.
     const hasQuorum = status?.hasQuorum === true;
     const isInUse = hasQuorum && siblingsOf(status, standIns.members).length > 0;
-    if (hasQuorum && !isInUse && othersOf(status).length === 0) copy.run.survivors?.setForked(false);
+    if (hasQuorum && !isInUse && othersOf(status).length === 0) copy.run.survivors?.gossip.setForked(false);
     await Promise.all([standIns.close(), copy.run.end(false)]);
     // This browser may have left the other side of a fork for this one.
     await tab.catalog.undoRedirect(copy.keys.secret);
@@ -141,7 +141,7 @@ export class FreshStart<V> {
   /** The invitation will lead to the successor in the whole browser, so the newest copy of any of its tabs counts. */
   async #checkCopies(base: Base): Promise<void> {
     const { run, standIns } = this.deps;
-    const state = await run.survivors?.ownCopyAfter(base, () => standIns.isSearching);
+    const state = await run.survivors?.election.ownCopyAfter(base, () => standIns.isSearching);
     if (state) await this.checkCopy(state, base, run);
   }
 

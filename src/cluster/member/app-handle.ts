@@ -184,7 +184,7 @@ export class AppHandle extends NodeHandle {
     // The other page's greeting may come before this side of the connection is open. Only the later event can send.
     const greet = (page: string): void => {
       this.#announcements?.onGreeted(page);
-      this.survivors?.onGreeted(page);
+      this.survivors?.gossip.onGreeted(page);
     };
     return {
       gatesLinks: false,

@@ -1,65 +1,100 @@
-/** The keys and messages of actions that a member needs to serve guests. `actions/protocol.ts` has the others. */
+/**
+ * The keys and messages of actions that the library knows too, because a member checks and relays the calls of its guests.
+ * What the keys contain is known only to the add-on (`src/actions/common/stored-state.ts`).
+ */
 
 import { RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
-import type { Grant } from '../guests/protocol/grants.ts';
 
-/** The keys that a backup has. */
+/** The keys of actions that a backup has. */
 export const BACKED_UP_PREFIX = `${RESERVED}actions/`;
-/** The highest version that has executed. */
-export const VERSION_KEY = `${BACKED_UP_PREFIX}version`;
-
+/** The keys of actions that have a meaning only in their own cluster. */
 export const TRANSIENT_PREFIX = `${TRANSIENT}actions/`;
-/** An `ExecutorRecord`. Each commit of actions has its revision as a condition. */
-export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
-/** A `Receipt` for each opening that has called an action. */
-export const RECEIPTS = `${TRANSIENT_PREFIX}receipts/`;
 
-/** The topic of a `Request`, and the topic of its `Response`. */
-export const REQUEST = 'actions';
-export const RESPONSE = 'executor';
-/** The topic of a `Response` for a guest, to the member that serves it. */
-export const GUEST_RESPONSE = 'guest-response';
-/** A member tells all others that its guests wait for the executor. Guests cannot take over by themselves. */
-export const GUESTS_WAIT = 'guests-wait';
+/** The highest version of the app that has executed. Every guest may read it. */
+export const VERSION_KEY = `${BACKED_UP_PREFIX}version`;
+/** Names the executor. Every guest may read it. */
+export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
+/** An opening's receipt is under this prefix and the opening's id. A guest may read only its own. */
+export const RECEIPTS_PREFIX = `${TRANSIENT_PREFIX}receipts/`;
+
+/** The topic of a `CallRequest`. */
+export const REQUEST_TOPIC = 'actions';
+/** The topic of an `ExecutorResponse` to a caller. */
+export const RESPONSE_TOPIC = 'executor';
+/** The topic of an `ExecutorResponse` for a guest, on its way to the member that serves the guest. */
+export const GUEST_RESPONSE_TOPIC = 'guest-response';
+/** A member tells all members that its guests wait for the executor. Guests cannot take over by themselves. */
+export const GUESTS_WAIT_TOPIC = 'guests-wait';
 
 /** The most calls that a guest may have pending. */
 export const MAX_GUEST_CALLS = 100;
 
-/** An action's name, and its arguments as JSON. */
-export type Invocation = readonly [name: string, args: string];
-
-export interface ExecutorRecord {
-  readonly page: string;
-  /** The highest revision of a receipt that was deleted. */
-  readonly collected: number;
-  /** The previous executor's page was blocked, perhaps by an action. */
-  readonly wasBlocked: boolean;
+/** An action with its arguments. */
+export interface Invocation {
+  readonly action: string;
+  /** A list, as JSON. */
+  readonly args: string;
 }
 
-/** The fields of an error. */
+export interface NumberedCall extends Invocation {
+  /** An opening numbers its calls from 1, without gaps. */
+  readonly number: number;
+}
+
+/** What a caller says of itself in each request. */
+export interface RequestHeader {
+  /** The id of the caller's opening. For a guest, its member sets this. */
+  readonly opening: string;
+  /** The caller's `self.id`. For a guest, its member sets this. */
+  readonly caller: string;
+  /** Absent: the caller is a member. Otherwise the guest's member has set it, and only `readGrant` of the seam can read it. */
+  readonly grant?: unknown;
+  /** The version of the caller's app. */
+  readonly version: number;
+  /** The number of the oldest pending call. The executor must not start a call with a lower number. */
+  readonly first: number;
+  /** The revision that the caller had when it first sent that call. */
+  readonly since: number;
+  readonly wantsResponse: boolean;
+}
+
+/** A request as it travels between pages. */
+export interface CallRequest extends RequestHeader {
+  readonly calls: readonly EncodedCall[];
+}
+
+/** Shows that the executor's page works. */
+export interface ExecutorResponse {
+  readonly opening: string;
+  /** Present: the cluster has rejected the commit of the calls up to `last`, and would do so again. */
+  readonly error?: StoredError;
+  readonly last?: number;
+}
+
+/** The fields of an error that reach its caller. */
 export interface StoredError {
   readonly name: string;
   readonly message: string;
   readonly code?: unknown;
 }
 
-export interface Request {
-  /** The id of the caller's opening, and its `self.id`. For a guest, its member sets these two, and `grant`. */
-  readonly opening: string;
-  readonly caller: string;
-  readonly grant?: Grant;
-  readonly version: number;
-  /** The number of the oldest pending call. The executor must not start a call with a lower number. */
-  readonly first: number;
-  /** The revision that the caller had when it first sent that call. */
-  readonly since: number;
-  readonly calls: readonly (readonly [number: number, run: Invocation])[];
-  readonly wantsResponse: boolean;
+// Messages and stored timers have these tuples. Only the functions below read or write their positions.
+
+export type EncodedInvocation = readonly [action: string, args: string];
+export type EncodedCall = readonly [number: number, invocation: EncodedInvocation];
+
+export function encodeInvocation({ action, args }: Invocation): EncodedInvocation {
+  return [action, args];
 }
 
-/** Shows that the executor's page works. With an error: the cluster rejects the commit of the calls up to `last`. */
-export interface Response {
-  readonly opening: string;
-  readonly last?: number;
-  readonly error?: StoredError;
+export function decodeInvocation([action, args]: EncodedInvocation): Invocation {
+  return { action, args };
+}
+
+export function encodeCall(call: NumberedCall): EncodedCall {
+  return [call.number, encodeInvocation(call)];
+}
+
+export function decodeCall([number, invocation]: EncodedCall): NumberedCall {
+  return { number, ...decodeInvocation(invocation) };
 }

@@ -4,7 +4,14 @@ import { checkKey, checkValue } from '../../base/text-checks.ts';
 import { Budget } from '../../base/budget.ts';
 import { invalid } from '../api/cluster-error.ts';
 import { toJson } from '../api/to-json.ts';
-import { notifyAll } from '../data/reads/view-store.ts';
+import { notifyAll } from '../../base/notify.ts';
+import {
+  CHANNEL_TOPIC,
+  decodePacket,
+  encodePacket,
+  type ChannelPacket,
+  type EncodedPacket,
+} from './channel-packet.ts';
 import type { PeerTopics } from './topics.ts';
 import type { Channel, ChannelMessage } from '../api/types.ts';
 
@@ -18,8 +25,6 @@ export function costOf(json: string): number {
   return Math.ceil(json.length / UNIT_CHARS);
 }
 
-/** The channel's name, the sender's `self.id`, the value as JSON, the sender's tab, and how many messages that has sent. */
-export type Message = readonly [name: string, from: string, json: string, tab: string, count: number];
 type Listener = (message: ChannelMessage<never>) => void;
 
 /** The channels of one opening. They share its rate limit. */
@@ -28,8 +33,8 @@ export class Channels {
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #budget: Budget;
   #count = 0;
-  /** Gets each message that this tab sends or receives. */
-  onMessage: (message: Message) => void = () => undefined;
+  /** Gets each value that this tab sends or receives. */
+  onPacket: (packet: ChannelPacket) => void = () => undefined;
 
   constructor(
     clock: Clock,
@@ -39,11 +44,12 @@ export class Channels {
     private readonly check: (name: string) => void = () => undefined,
   ) {
     this.#budget = new Budget(clock, RATE);
-    topics.on('channel', (message: Message) => {
-      const [name, from, json, tab] = message;
+    topics.on(CHANNEL_TOPIC, (body: EncodedPacket) => {
+      const packet = decodePacket(body);
+      const { channel, from, json, tab } = packet;
       const value = JSON.parse(json) as never;
-      this.onMessage(message);
-      const listeners = this.#listeners.get(name);
+      this.onPacket(packet);
+      const listeners = this.#listeners.get(channel);
       if (listeners !== undefined) notifyAll(clock, listeners, () => ({ from, tab, value }));
     });
   }
@@ -97,9 +103,10 @@ export class Channels {
     if (problem !== null) throw invalid(`send: ${problem}`);
     const { page } = this.topics;
     if (page === null || !this.#budget.take(costOf(json))) return false;
-    const message: Message = [name, this.selfId, json, page, (this.#count += 1)];
-    this.topics.broadcast('channel', message, true);
-    this.onMessage(message);
+    this.#count += 1;
+    const packet = { channel: name, from: this.selfId, json, tab: page, count: this.#count };
+    this.topics.broadcast(CHANNEL_TOPIC, encodePacket(packet), true);
+    this.onPacket(packet);
     return true;
   }
 }

@@ -1,6 +1,8 @@
 import type { DeviceClock } from '../../base/clock.ts';
 import type { PeerTopics } from './topics.ts';
 
+export const CLOCK_TOPIC = 'clock';
+
 /** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
 const JUMP_MS = 250;
 /** A tab asks again after the first time while it is unsure, and otherwise after the second. */
@@ -53,7 +55,7 @@ export class SharedClock {
 
   constructor(private readonly deps: SharedClockDeps) {
     this.#dateMs = deps.clock.deviceNow() - this.#monotonic();
-    deps.topics.on('clock', (message: Message, page) => this.#onMessage(message, page));
+    deps.topics.on(CLOCK_TOPIC, (message: Message, page) => this.#onMessage(message, page));
   }
 
   get isSet(): boolean {
@@ -100,8 +102,8 @@ export class SharedClock {
     const message = [this.#monotonic(), clock.deviceNow()];
     const reference = this.deps.reference();
     const isUnsure = !this.isSet || this.#jump !== null;
-    if (isUnsure) topics.broadcast('clock', message);
-    else if (reference !== null) topics.send(reference, 'clock', message);
+    if (isUnsure) topics.broadcast(CLOCK_TOPIC, message);
+    else if (reference !== null) topics.send(reference, CLOCK_TOPIC, message);
     this.#askIn(isUnsure || reference !== null ? UNSURE_MS : SURE_MS);
   }
 
@@ -154,7 +156,7 @@ export class SharedClock {
     const own = this.estimate();
     const { isSure } = this;
     if (time === undefined) {
-      if (isSure) topics.send(page, 'clock', [askedAt, askedOn, own]);
+      if (isSure) topics.send(page, CLOCK_TOPIC, [askedAt, askedOn, own]);
       return;
     }
     const at = this.#monotonic();

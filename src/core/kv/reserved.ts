@@ -4,8 +4,9 @@ export const RESERVED = '\ufffftabraft/';
 /** The reserved keys that have a meaning only in their own cluster. A backup omits them. */
 export const TRANSIENT = `${RESERVED}transient/`;
 
-/** The keys of invitations (`cluster/guests/grants.ts`). The first invitation creates the door. */
+/** The keys of invitations (`src/cluster/guests/protocol/grants.ts`). */
 export const GUESTS = `${TRANSIENT}guests/`;
+/** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
 
 /** A range or a prefix covers reserved keys only if it starts among them. `from` is its start. */

@@ -234,7 +234,7 @@ export interface RaftOptions {
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */
   readonly removeLearnerTicks: number | null;
-  /** The highest cluster version that this server reads (`core/cluster-version.ts`). */
+  /** The highest cluster version that this server reads (`core/common/cluster-version.ts`). */
   readonly level: number;
   /** The display names of the first members. */
   readonly memberNames: readonly string[];

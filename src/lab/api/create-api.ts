@@ -1,4 +1,4 @@
-import { whyNotStartAnew, type SharedData } from '../../cluster/extend.ts';
+import { whyNotStartAnew, type SharedData } from '../../cluster/lab.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';

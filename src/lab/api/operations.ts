@@ -20,13 +20,11 @@ import {
   ENDED,
   SILENT,
   WORKER_GRACE_MS,
-  checkKey,
-  checkValue,
   consistencyOf,
   timeoutOf,
   type DataCalls,
-  checkWrite,
-} from '../../cluster/extend.ts';
+} from '../../cluster/lab.ts';
+import { checkKey, checkValue, checkWrite } from '../../base/text-checks.ts';
 import type { CallMethod } from '../tabs/messages.ts';
 import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';

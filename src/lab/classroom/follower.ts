@@ -1,4 +1,4 @@
-import type { Mesh } from '../../cluster/extend.ts';
+import type { Mesh } from '../../cluster/lab.ts';
 import { parseToFollower, type Scene, type ToFollower } from './messages.ts';
 import { parseSigned, TeacherVerifier, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';

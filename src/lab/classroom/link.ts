@@ -1,4 +1,4 @@
-import { parseFragment, type Fragment } from '../../cluster/extend.ts';
+import { parseFragment, type Fragment } from '../../cluster/lab.ts';
 
 /** The link of a class has its secret in the fragment, under this name. */
 export const CLASS = 'class';

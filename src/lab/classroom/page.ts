@@ -1,4 +1,4 @@
-import { fragmentOf, type Fragment } from '../../cluster/extend.ts';
+import { fragmentOf, type Fragment } from '../../cluster/lab.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import './follow.ts';
 import { StartError } from '../start-error.ts';

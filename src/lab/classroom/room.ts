@@ -1,4 +1,4 @@
-import { browserMeshWeb, Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../cluster/extend.ts';
+import { browserMeshWeb, Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../cluster/lab.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import { createId } from '../../base/base64url.ts';
 import { createIceServers } from '../ice-servers.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { SECRET_BYTES } from '../../cluster/extend.ts';
+import { SECRET_BYTES } from '../../cluster/lab.ts';
 import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { type Mesh, createSecret } from '../../cluster/extend.ts';
+import { type Mesh, createSecret } from '../../cluster/lab.ts';
 import { parseAnswer, type Answer, type Scene } from './messages.ts';
 import { classFragment } from './link.ts';
 import { TeacherKey, type Signed } from './signature.ts';

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import type { Entered, ShownCode } from '../../cluster/extend.ts';
+import type { Entered, ShownCode } from '../pairing/pairing.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { OpenPairing } from '../view.ts';
 import { ActionEvent } from '../common/action.ts';

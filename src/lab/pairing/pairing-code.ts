@@ -1,7 +1,7 @@
 import { concatenate, DecodeError, encoded, Reader } from '../../core/common/bytes.ts';
 import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 import { readDescription, writeDescription, type Description } from './description.ts';
-import { sealBytes, unsealBytes, type ClusterKeys } from '../../cluster/net/secret.ts';
+import { sealBytes, unsealBytes, type ClusterKeys } from '../../cluster/lab.ts';
 
 /**
  * The codes by which two devices connect without a signaling server. One shows an offer, and the other answers with a

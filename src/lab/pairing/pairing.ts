@@ -1,9 +1,9 @@
-import { hasWebRtc } from '../../cluster/net/needs.ts';
-import { CONNECT_TIMEOUT_MS, type Connection } from '../../cluster/mesh/paths/connection.ts';
+import { hasWebRtc } from '../../cluster/lab.ts';
+import { CONNECT_TIMEOUT_MS, type Connection } from '../../cluster/lab.ts';
 import { parseDescription, toSdp, type Description } from './description.ts';
 import { markOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
-import { fragmentWithOffer, offerIn, parseFragment } from '../../cluster/net/fragment.ts';
-import type { ClusterKeys } from '../../cluster/net/secret.ts';
+import { fragmentWithOffer, offerIn, parseFragment } from '../../cluster/lab.ts';
+import type { ClusterKeys } from '../../cluster/lab.ts';
 
 /** Creates the connections whose signals the user carries. `Mesh` implements it. */
 export interface PairingHost {

@@ -1,4 +1,4 @@
-import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../cluster/extend.ts';
+import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../cluster/lab.ts';
 import { openTab } from '../common/texts/actions.ts';
 import { hasEnded, type PageView } from '../view.ts';
 import type { Banner, Offer } from './banner.ts';

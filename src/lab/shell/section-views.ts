@@ -1,5 +1,5 @@
 import type { LitElement, ReactiveController } from 'lit';
-import { FEW_TABS } from '../../cluster/extend.ts';
+import { FEW_TABS } from '../../cluster/lab.ts';
 import { SectionsWithin } from './sections-within.ts';
 import type { PageView } from '../view.ts';
 

@@ -1,4 +1,4 @@
-import { FEW_TABS } from '../../cluster/extend.ts';
+import { FEW_TABS } from '../../cluster/lab.ts';
 
 /** Other tabs that a visible page asks at once. With more, it would keep a whole class awake. */
 export const AT_ONCE = 4;

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../cluster/extend.ts';
+import { ClusterError } from '../../cluster/lab.ts';
 import type { Written } from '../../cluster/index.ts';
 import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
 import { messageOf } from '../../core/common/error-text.ts';

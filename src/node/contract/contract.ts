@@ -197,7 +197,7 @@ export interface NodeReport<S extends NodeStatus> {
 }
 
 /**
- * A node's capabilities. It reads the log up to cluster version `level` (`core/cluster-version.ts`), and frames up to
+ * A node's capabilities. It reads the log up to cluster version `level` (`core/common/cluster-version.ts`), and frames up to
  * version `frames`. `observers`: it supplies observers, so it reads their messages. Earlier releases omit `observers`.
  */
 export interface Capabilities {

@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
  */
 export type QuotaState = 'ample' | 'low' | 'short';
 
-/** The site's reserve of space (`storage/reserve.ts`). */
+/** The site's reserve of space (`storage/common/reserve.ts`). */
 export interface Reserve {
   /** Whether the reserve was released, and has not been refilled since. */
   isSpent(): Promise<boolean>;

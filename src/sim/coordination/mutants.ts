@@ -2,19 +2,9 @@ import type { Reader } from '../../core/common/bytes.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
-import type { LockRules } from '../../runtime/calls/held-locks.ts';
 import { resultOf } from '../../runtime/session/session.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
-
-/** A mutant of locks, sessions or watches. */
-export interface CoordinationMutant {
-  readonly name: string;
-  /** The bug, and where it was found. */
-  readonly bug: string;
-  readonly lockRules?: LockRules;
-  /** Changes the parts of a node before it runs. */
-  readonly assembled?: (parts: AssembledParts) => void;
-}
+import type { Mutant } from '../common/mutant.ts';
 
 /** Sends lock requests outside the node's session, so that a duplicate is applied again. */
 function askWithoutSession({ node: { session, driver } }: AssembledParts): void {
@@ -61,7 +51,7 @@ function forgetHistoryWhenRestored({ node: { values } }: AssembledParts): void {
     changesFrom(revision)?.filter((change) => change.revision > restoredAt) ?? null;
 }
 
-export const COORDINATION_MUTANTS: readonly CoordinationMutant[] = [
+export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'expires-by-own-clock',
     bug: 'each node ends sessions by its own clock, not by the time in the log',

@@ -1,4 +1,4 @@
-import { OperationCalls, SharedData, TEXT } from '../../cluster/extend.ts';
+import { OperationCalls, SharedData, TEXT } from '../../cluster/platform.ts';
 import { ClusterError, type ErrorCode, type Shared } from '../../cluster/index.ts';
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';

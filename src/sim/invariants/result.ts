@@ -1,5 +1,5 @@
 import type { Violation } from './invariants.ts';
-import type { Mutant } from '../mutants/catalog.ts';
+import type { Mutant } from '../common/mutant.ts';
 import type { Algorithm, Fault } from '../common/schedule.ts';
 import type { SimTraces } from '../common/traces.ts';
 

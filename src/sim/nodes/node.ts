@@ -22,7 +22,7 @@ import type { Stamp, Tracer } from '../../trace/log/tracer.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { CrashOutcome, SimDisk } from '../disk/disk.ts';
 import { laterMachineFrom } from './later-release.ts';
-import type { Mutant } from '../mutants/catalog.ts';
+import type { Mutant } from '../common/mutant.ts';
 import type { Parcel } from './network.ts';
 import { Process, type Scheduler } from '../common/scheduler.ts';
 import { dateOf, MAX_RECORDED_BYTES, type SimTraces } from '../common/traces.ts';

@@ -12,7 +12,7 @@ import {
   type Platform,
   type TestHook,
   type WorkerFailure,
-} from '../../cluster/extend.ts';
+} from '../../cluster/platform.ts';
 import { openGuest, type Guest, type GuestOptions } from '../../cluster/guest.ts';
 import {
   createCluster,

@@ -1,4 +1,11 @@
-import type { GuestKeys, GuestNetwork, MeshHandlers, PageMesh, PathKind, Wire } from '../../cluster/extend.ts';
+import type {
+  GuestKeys,
+  GuestNetwork,
+  MeshHandlers,
+  PageMesh,
+  PathKind,
+  Wire,
+} from '../../cluster/platform.ts';
 import type { Thread } from './device/thread.ts';
 
 /** Gets each text that the page `member` sends to one guest. */
@@ -10,7 +17,7 @@ export class Taps {
   goodbyeDelays: () => readonly number[] = () => [0];
   /** Called for each path of the mesh that opens. `former`: the kind of the last path to that page. */
   onPath: (path: PathKind, former: PathKind | undefined) => void = () => undefined;
-  onGuestKeys: (door: GuestKeys) => void = () => undefined;
+  onGuestKeys: (guestKeys: GuestKeys) => void = () => undefined;
   /** Called when a guest dials. Null: nobody listens to the wires. */
   onDial: ((guest: Thread) => WireListener) | null = null;
   /** By the guest's first text. A member has nothing else by which to tell who has dialled it. */
@@ -42,16 +49,16 @@ export class Taps {
     return {
       ...network,
       createGuestKeys: async () => {
-        const door = await network.createGuestKeys();
-        this.onGuestKeys(door);
-        return door;
+        const guestKeys = await network.createGuestKeys();
+        this.onGuestKeys(guestKeys);
+        return guestKeys;
       },
-      listen: (door, options, onWire, onFailure) => {
+      listen: (guestKeys, options, onWire, onFailure) => {
         const onTappedWire = (wire: Wire): void => {
           onWire(wire);
           if (this.onDial !== null) this.#tapMember(page, wire);
         };
-        return network.listen(door, options, onTappedWire, onFailure);
+        return network.listen(guestKeys, options, onTappedWire, onFailure);
       },
       search: (...given) => {
         const search = network.search(...given);

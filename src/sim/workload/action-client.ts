@@ -1,5 +1,5 @@
 import { withActions, type ActionScope } from '../../actions/index.ts';
-import { SEAM, type Seam } from '../../cluster/extend.ts';
+import { SEAM, type MemberSeam } from '../../cluster/addon.ts';
 import { ClusterError, type Cluster } from '../../cluster/index.ts';
 import { drawOne } from '../../core/common/random.ts';
 import type { App } from './app.ts';
@@ -33,10 +33,6 @@ interface Call {
   end: Answer | Pick<ClusterError, 'outcome'> | null;
 }
 
-export function seamOf(cluster: Cluster): Seam<unknown> {
-  return Reflect.get(cluster, SEAM) as Seam<unknown>;
-}
-
 /** Calls the rules as actions and as transactions, and writes their keys directly. It checks each call with the ledger. */
 export class ActionClient {
   readonly version: number;
@@ -50,12 +46,13 @@ export class ActionClient {
     private readonly deploy: Deploy,
   ) {
     const { cluster, referee } = app;
-    const { listeners, topics } = seamOf(cluster);
+    const seam = Reflect.get(cluster, SEAM) as MemberSeam;
     const notePage = (): void => {
-      if (topics.page !== null) this.#pages.add(topics.page);
+      const page = seam.page();
+      if (page !== null) this.#pages.add(page);
     };
     notePage();
-    listeners.add(notePage);
+    seam.onStatus(notePage);
     this.version = deploy.version;
     this.#timeoutMs = app.chance(0.2) ? SHORT_TIMEOUT_MS : TIMEOUT_MS;
     this.#actions = withActions(cluster, {

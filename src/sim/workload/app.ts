@@ -30,6 +30,8 @@ export class App<C = Shared> {
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Changes the length of each pause of `repeat`. */
   stretch = (pauseMs: number): number => pauseMs;
+  /** The timeout of a call that has no such option. It follows the election timeout. */
+  ownTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
   /** The locks that this app holds, and that no tab may steal. */
   heldLocks = 0;
   /** The holders of locks work at least until this virtual time. */

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster/index.ts';
-import { seamOf } from './action-client.ts';
+import { partsOf } from './tab-parts.ts';
 import type { App } from './app.ts';
 
 /** The time between the two readings that tell whether a clock runs at half speed. */
@@ -7,7 +7,7 @@ const READING_MS = 1000;
 
 /** Reads the cluster's time while the app is open. A message may correct it, so it is also read around each one. */
 export async function readClock(app: App<Cluster>): Promise<void> {
-  const { topics } = seamOf(app.cluster);
+  const { topics } = partsOf(app.cluster);
   const receive = topics.receive.bind(topics);
   let last = 0;
   const read = (): void => {
@@ -30,7 +30,7 @@ export async function readClock(app: App<Cluster>): Promise<void> {
 export function timeOfLeader(apps: readonly App<Cluster>[]): number {
   // A stand-in may lead. Its page is not known here, so any page serves.
   const leader = apps.find(({ cluster }) => cluster.status.role === 'leader') ?? apps[0];
-  return leader === undefined ? 0 : seamOf(leader.cluster).sharedClock.estimate();
+  return leader === undefined ? 0 : partsOf(leader.cluster).sharedClock.estimate();
 }
 
 /** A tab agrees with the leader, or it has been ahead and runs at half speed. */

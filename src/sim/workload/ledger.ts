@@ -1,4 +1,4 @@
-import { EXECUTOR_KEY } from '../../actions/common/protocol.ts';
+import { EXECUTOR_KEY } from '../../cluster/addon.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Referee } from './referee.ts';
 import { decide, readsOf, RULED, type Decision, type Deed } from './rules.ts';

@@ -1,6 +1,6 @@
 import { TraceHash } from '../../trace/events/hash.ts';
 import type { Violation } from '../invariants/invariants.ts';
-import type { Mutant } from '../mutants/catalog.ts';
+import type { Mutant } from '../common/mutant.ts';
 import type { RunResult } from '../invariants/result.ts';
 import { Oracle } from './oracle.ts';
 import type { VirtualTime } from '../platform/device/virtual-time.ts';

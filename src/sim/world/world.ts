@@ -18,7 +18,7 @@ import { SimClient } from '../nodes/client.ts';
 import { Coordination } from '../coordination/coordination.ts';
 import { SimDisk } from '../disk/disk.ts';
 import { Invariants } from '../invariants/invariants.ts';
-import type { Mutant } from '../mutants/catalog.ts';
+import type { Mutant } from '../common/mutant.ts';
 import { Nemesis } from '../nodes/nemesis.ts';
 import { whyTooEarly } from '../invariants/version-invariants.ts';
 import { ObserverInvariants } from '../invariants/observer-invariants.ts';

@@ -1,4 +1,4 @@
-import { EXECUTOR_KEY } from '../../actions/common/protocol.ts';
+import { EXECUTOR_KEY } from '../../cluster/addon.ts';
 import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract/contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */

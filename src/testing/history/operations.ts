@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../check/history/history.ts';
 import type { Answer, Asked } from '../../check/history/recorder.ts';
 import type { Condition, RequestedChange, Transaction } from '../../check/history/store-request.ts';
-import { originalName } from '../../cluster/extend.ts';
+import { originalName } from '../../cluster/platform.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { boundsOfPrefix, isWithin, type KeyRange } from '../../core/kv/range.ts';
 import { isHidden } from '../../core/kv/reserved.ts';

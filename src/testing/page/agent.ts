@@ -1,4 +1,4 @@
-import type { AppSetup } from '../../cluster/extend.ts';
+import type { AppSetup } from '../../cluster/platform.ts';
 import type { Guest } from '../../cluster/guest.ts';
 import type { Cluster } from '../../cluster/index.ts';
 import {

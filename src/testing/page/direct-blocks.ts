@@ -1,4 +1,4 @@
-import type { PageMesh, Platform } from '../../cluster/extend.ts';
+import type { PageMesh, Platform } from '../../cluster/platform.ts';
 import { NO_FAULTS, type DirectBlock, type FaultView, type Uplink } from '../contract/contract.ts';
 
 /** Tells the meshes of one page, those of its stand-ins included, which direct paths the test has blocked. */

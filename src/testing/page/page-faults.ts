@@ -1,5 +1,5 @@
-import { REQUEST, RESPONSE } from '../../actions/common/protocol.ts';
-import type { TopicMessage, Topics } from '../../cluster/extend.ts';
+import { REQUEST_TOPIC, RESPONSE_TOPIC } from '../../cluster/addon.ts';
+import type { TopicMessage, Topics } from '../../cluster/platform.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { MessageProxy } from '../../faults/proxy.ts';
 import type { FaultRule } from '../../faults/rule.ts';
@@ -48,7 +48,7 @@ export class PageFaults {
       this.#proxy.send({
         from: topics.page as MemberId,
         to: page as MemberId,
-        type: topic === REQUEST || topic === RESPONSE ? 'action' : topic,
+        type: topic === REQUEST_TOPIC || topic === RESPONSE_TOPIC ? 'action' : topic,
         // The sender may change the body while the message waits.
         message: JSON.parse(JSON.stringify(message)) as TopicMessage,
       });

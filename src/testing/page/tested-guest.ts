@@ -1,6 +1,9 @@
-import { SEAM, type GuestData } from '../../cluster/extend.ts';
+import { TAB_PARTS, type GuestData } from '../../cluster/platform.ts';
 import type { Guest, GuestOptions } from '../../cluster/guest.ts';
 import { DIGEST, type OpeningStatus } from '../contract/contract.ts';
+
+/** The page under test may run that release. */
+const PARTS_OF_0_3_0 = Symbol.for('tabraft/seam/1');
 
 /** A guest that a page under test has opened. */
 export class TestedGuest {
@@ -12,7 +15,8 @@ export class TestedGuest {
     private readonly guest: Pick<Guest, 'status'>,
     private readonly options: unknown,
   ) {
-    const { data } = Reflect.get(guest, SEAM) as { data: GuestData<unknown> };
+    const parts: unknown = Reflect.get(guest, TAB_PARTS) ?? Reflect.get(guest, PARTS_OF_0_3_0);
+    const { data } = parts as { data: GuestData<unknown> };
     const onWelcome = data.onWelcome.bind(data);
     data.onWelcome = (permit, history) => {
       this.cluster = DIGEST + history;

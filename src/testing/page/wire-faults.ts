@@ -1,4 +1,4 @@
-import type { GuestNetwork, Wire } from '../../cluster/extend.ts';
+import type { GuestNetwork, Wire } from '../../cluster/platform.ts';
 import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
 import { judge } from '../../faults/rules.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -34,9 +34,9 @@ export class WireFaults {
     return {
       digest: (text) => network.digest(text),
       createGuestKeys: () => network.createGuestKeys(),
-      listen: (door, options, onWire) => {
+      listen: (guestKeys, options, onWire) => {
         this.#introduce();
-        return network.listen(door, options, (wire) => onWire(faulty(wire)));
+        return network.listen(guestKeys, options, (wire) => onWire(faulty(wire)));
       },
       search: (...given) => {
         this.#introduce();

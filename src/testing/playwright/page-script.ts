@@ -1,5 +1,5 @@
 import { wrap } from 'comlink';
-import { TEST_HOOK, watchWorker, type NodeWorker, type TestHook } from '../../cluster/extend.ts';
+import { TEST_HOOK, watchWorker, type NodeWorker, type TestHook } from '../../cluster/platform.ts';
 import type { AgentCalls, NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent } from '../page/agent.ts';
 import { AGENT, BINDING, WORKER_PATH, type Bridge, type WorkerCalls, type WorkerMessage } from './bridge.ts';

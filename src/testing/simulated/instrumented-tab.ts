@@ -1,4 +1,4 @@
-import type { AppSetup, TestHook } from '../../cluster/extend.ts';
+import type { AppSetup, TestHook } from '../../cluster/platform.ts';
 import { ClusterError, type Cluster, type ClusterOptions } from '../../cluster/index.ts';
 import type { AppKind } from '../../node/app-node.ts';
 import type { SimBrowser } from '../../sim/platform/device/browser.ts';
@@ -136,8 +136,8 @@ export class InstrumentedTab extends SimTab {
   }
 
   #guardGuest(page: Thread, guest: object, { data }: TestedGuest): void {
-    const call = data.call.bind(data);
-    data.call = (request, timeoutMs) => {
+    const call = data.request.bind(data);
+    data.request = (request, timeoutMs) => {
       if (!page.isAlive) return Promise.reject(this.#ended());
       this.deps.running.onActivity('of' in request && isUpkeep(request.of) ? 0 : (timeoutMs ?? 0));
       return call(request, timeoutMs);

@@ -1,4 +1,4 @@
-import { TEST_HOOK, type TestHook } from '../../cluster/extend.ts';
+import { TEST_HOOK, type TestHook } from '../../cluster/platform.ts';
 import { openGuest } from '../../cluster/guest.ts';
 import * as library from '../../cluster/index.ts';
 import type { Undo } from '../../faults/kinds.ts';

@@ -5,12 +5,12 @@ type Run = (name: string, ...args: unknown[]) => Promise<unknown>;
 
 /** Replaces `run` of the actions that the app gives this cluster later. */
 export function wrapActions(cluster: object, wrap: (run: Run) => Run): void {
-  let kept: readonly [unknown, { run: Run }] | undefined;
+  let kept: { readonly actions: { run: Run } } | undefined;
   Object.defineProperty(cluster, ACTIONS, {
     get: () => kept,
     set: (given: NonNullable<typeof kept>) => {
       kept = given;
-      given[1].run = wrap(given[1].run);
+      given.actions.run = wrap(given.actions.run);
     },
   });
 }

@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { algorithmOfMutant, findMutant, MUTANTS, type Mutant } from '../../sim/mutants/catalog.ts';
+import { algorithmOfMutant, findMutant, MUTANTS } from '../../sim/mutants/catalog.ts';
+import type { Mutant } from '../../sim/common/mutant.ts';
 import { run } from '../../sim/run.ts';
 import { ALGORITHMS, isOfTabs, type Algorithm, type Fault } from '../../sim/common/schedule.ts';
 import {

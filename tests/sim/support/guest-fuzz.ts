@@ -1,6 +1,6 @@
 import { GUEST_KEYS_KEY, GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
-import { RECEIPTS } from '../../../src/cluster/seam/action-protocol.ts';
-import { MAX_WIRE_CHARS } from '../../../src/cluster/extend.ts';
+import { RECEIPTS_PREFIX } from '../../../src/cluster/seam/action-protocol.ts';
+import { MAX_WIRE_CHARS } from '../../../src/cluster/guests/network/network.ts';
 import {
   createRandom,
   drawOne,
@@ -19,7 +19,18 @@ const KEYS = [
   GUEST_KEYS_KEY,
   `${RESERVED}actions/version`,
 ];
-const PREFIXES = ['', 'open/', 'open', 'hidden/', 'lobby/', 'staff/', '\uffff', RESERVED, GUESTS, RECEIPTS];
+const PREFIXES = [
+  '',
+  'open/',
+  'open',
+  'hidden/',
+  'lobby/',
+  'staff/',
+  '\uffff',
+  RESERVED,
+  GUESTS,
+  RECEIPTS_PREFIX,
+];
 const NAMES = ['__proto__', 'constructor', 'toString', '', 'lobby/deep', RESERVED];
 const ODD: readonly unknown[] = [
   null,
@@ -71,7 +82,7 @@ export class GuestFuzz {
     return texts;
   }
 
-  /** Texts that ignore the rules of a line. */
+  /** Texts that ignore the rules of a stream. */
   noise(): string[] {
     const repeated = (text: string, count: number) => () => Array<string>(count).fill(text);
     return this.pick<() => string[]>(

@@ -1,14 +1,13 @@
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { withActions, type Actions } from '../../../src/actions/index.ts';
-import { SEAM, type Seam } from '../../../src/cluster/extend.ts';
+import { partsOf } from '../../../src/sim/workload/tab-parts.ts';
 import { ClusterError } from '../../../src/cluster/index.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { inTabs } from '../../support/sim-tabs.ts';
 
 const COUNTER = { version: 1, actions: { add } };
 const FAR = { networkMs: [100, 100], portMs: [0, 0], diskMs: [1, 1] } as const;
-const seamOf = (cluster: object) => Reflect.get(cluster, SEAM) as Seam<unknown>;
 const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
 describe('an action', () => {
@@ -279,7 +278,7 @@ describe('the queue', () => {
     'costs one request for a call, and none for the calls of other tabs',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, () => COUNTER);
-      const transmit = vi.spyOn(seamOf(b.cluster).topics, 'transmit');
+      const transmit = vi.spyOn(partsOf(b.cluster).topics, 'transmit');
       await b.run('add', 'n');
       await a.run('add', 'n');
       await tabs.sleep(3000);
@@ -328,7 +327,7 @@ describe('each call takes effect once', () => {
     'if requests are lost, repeated and late, also after their receipt is deleted',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, () => COUNTER);
-      const { topics } = seamOf(b.cluster);
+      const { topics } = partsOf(b.cluster);
       const transmit = topics.transmit.bind(topics);
       const copies: Parameters<typeof transmit>[1][] = [];
       topics.transmit = (page, message) => {
@@ -337,20 +336,20 @@ describe('each call takes effect once', () => {
       expect(await b.run('add', 'n')).toBe(1);
       const repeat = async ({ cluster }: typeof a) => {
         await tabs.sleep(7000); // The executor has forgotten the caller.
-        for (const copy of copies) seamOf(cluster).topics.receive(topics.page ?? '', copy);
+        for (const copy of copies) partsOf(cluster).topics.receive(topics.page ?? '', copy);
         await tabs.sleep(1000);
         expect(await b.valueOf('n')).toBe(1);
       };
       await repeat(a);
       const receipts = () =>
-        seamOf(b.cluster).data.items(
+        partsOf(b.cluster).data.items(
           { from: '\ufffftabraft/transient/actions/receipts/', to: null, limit: 9, isReversed: false },
           {},
         );
       expect(await receipts()).toHaveLength(1);
       for (const { tab } of [a, b]) tab.browser.epochMs += 3 * 3_600_000;
       const d = await openWith(tabs, COUNTER);
-      seamOf(a.cluster).sharedClock.set(0);
+      partsOf(a.cluster).sharedClock.set(0);
       await d.cluster.ready();
       withActions(a.cluster, { ...COUNTER, version: 2 });
       await tabs.until(async () => (await receipts()).length === 0);
@@ -413,7 +412,7 @@ describe('the executor', () => {
     'is replaced while its page is blocked, and the calls that it had are not repeated',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, where);
-      const { topics } = seamOf(a.cluster);
+      const { topics } = partsOf(a.cluster);
       const receive = topics.receive.bind(topics);
       topics.receive = () => undefined;
       await expect(b.run('where')).rejects.toMatchObject({

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { withActions } from '../../../src/actions/index.ts';
-import { seamOf } from '../../../src/sim/workload/action-client.ts';
+import { partsOf } from '../../../src/sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { FORBIDDEN, visitWith } from '../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
@@ -18,7 +18,7 @@ const where = (at: number) => ({
 
 /** The page gets no message of another one, as if its thread were blocked. Its node goes on. */
 function block(cluster: Cluster<unknown>): () => void {
-  const { topics } = seamOf(cluster as Cluster);
+  const { topics } = partsOf(cluster);
   const receive = topics.receive.bind(topics);
   topics.receive = () => undefined;
   return () => (topics.receive = receive);
@@ -190,7 +190,7 @@ it(
   inTabs(async (tabs) => {
     const options = { version: 1, actions: { take: (_tx: Tx, text: string) => text.length } };
     const [, b] = await threeWith(tabs, () => options);
-    const transmit = vi.spyOn(seamOf(b.cluster as Cluster).topics, 'transmit');
+    const transmit = vi.spyOn(partsOf(b.cluster).topics, 'transmit');
     await Promise.all(Array.from({ length: 8 }, () => b.run('take', 'x'.repeat(50_000))));
     const counts = transmit.mock.calls.flatMap(
       ([, { body }]) => (body as { calls?: unknown[] }).calls?.length ?? [],

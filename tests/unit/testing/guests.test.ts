@@ -1,7 +1,7 @@
 import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import { openGuest } from '../../../src/cluster/guest.ts';
-import { Session } from '../../../src/cluster/guests/server/session/guest-session.ts';
+import { GuestSession } from '../../../src/cluster/guests/server/session/guest-session.ts';
 import { createTestNetwork, explore, type TestNetwork } from '../../../src/testing/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
@@ -50,8 +50,11 @@ test('ready waits for a guest, whose reads are in the history', async () => {
 
 test('a stale read of a guest is not linearizable', async () => {
   // eslint-disable-next-line @typescript-eslint/unbound-method
-  const { handle } = Session.prototype;
-  vi.spyOn(Session.prototype, 'handle').mockImplementation(function (this: Session<unknown>, request) {
+  const { handle } = GuestSession.prototype;
+  vi.spyOn(GuestSession.prototype, 'handle').mockImplementation(function (
+    this: GuestSession<unknown>,
+    request,
+  ) {
     handle.call(this, request.type === 'read' ? { ...request, isLocal: true } : request);
   });
   const network = createTestNetwork();

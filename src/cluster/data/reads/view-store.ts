@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { notifyAll } from '../../../base/notify.ts';
 import type { LiveView, Snapshot } from '../../api/types.ts';
 
 export const LOADING: Snapshot<never> = Object.freeze({
@@ -29,22 +30,4 @@ export function createViewStore<V>(clock: Clock): ViewStore<V> {
       notifyAll(clock, listeners, () => snapshot);
     },
   };
-}
-
-/** A listener may end other subscriptions, and may throw. */
-export function notifyAll<T>(
-  clock: Clock,
-  listeners: ReadonlySet<(value: T) => void>,
-  valueOf: () => T,
-): void {
-  for (const listener of [...listeners]) {
-    try {
-      if (listeners.has(listener)) listener(valueOf());
-    } catch (error) {
-      // The page reports the error, as it does for an event listener.
-      clock.soon(() => {
-        throw error;
-      });
-    }
-  }
 }

@@ -1,23 +1,24 @@
-import { createCallerSeam, SEAM, type CallerSeam } from '../../seam/caller-seam.ts';
-import { Channels, type Message } from '../../topics/channels.ts';
+import type { DeviceClock } from '../../../base/clock.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
+import type { Guest, GuestStatus } from '../../api/guest-types.ts';
+import type * as T from '../../api/types.ts';
 import { createLiveView } from '../../data/reads/live.ts';
 import type { ReadDeps } from '../../data/reads/readable-data.ts';
+import { createCommonSeam, TAB_PARTS, type TabParts } from '../../seam/common-seam.ts';
+import { SEAM, type GuestSeam } from '../../seam/seam.ts';
 import { nextChange } from '../../status/next-change.ts';
 import type { Platform } from '../../supervisor/platform.ts';
+import { Channels } from '../../topics/channels.ts';
 import { SharedClock } from '../../topics/shared-clock.ts';
-import type { PeerTopics } from '../../topics/topics.ts';
-import type * as T from '../../api/types.ts';
-import { tabOf, type Grant } from '../protocol/grants.ts';
 import type { MemberSearch } from '../network/network.ts';
-import { GUEST_PROTOCOL, type MemberMessage } from '../protocol/messages.ts';
+import { tabOf, type Grant } from '../protocol/grants.ts';
+import { GUEST_PROTOCOL, type DataMessage, type TopicDelivery, type Welcome } from '../protocol/messages.ts';
 import { Permit } from '../protocol/rights.ts';
-import type { Guest, GuestStatus } from '../../api/guest-types.ts';
 import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
 import { GuestPresence } from './guest-presence.ts';
-import { phaseOf, REVOKED } from './guest-status.ts';
-import { DuplicateFilter } from './duplicate-filter.ts';
+import { REVOKED, statusOf } from './guest-status.ts';
+import { GuestTopics, MEMBER } from './guest-topics.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: Pick<Platform, 'clock' | 'createSecret' | 'onPageEvent'>;
@@ -28,27 +29,26 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   search(onChange: () => void): MemberSearch;
 }
 
-/** The name by which a guest's topics know its only peer. */
-const MEMBER = 'member';
-/** A guest whose line is this far behind drops what may be lost, or is sent again anyway. */
-const MAX_QUEUED_CHARS = 256 * 1024;
-
-/** `Guest` on top of a line to a member. */
+/** `Guest` on top of a stream to a member. */
 export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly self: { readonly id: string };
-  readonly [SEAM]: CallerSeam<V>;
+  readonly [SEAM]: GuestSeam;
+  readonly [TAB_PARTS]: TabParts<GuestData<V>>;
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
   #status: GuestStatus;
+  /** Null: no member has welcomed the guest yet. They never change afterwards. */
   #terms: T.InvitationTerms | null = null;
+  /** As `tabOf` names it. */
   readonly #tab: string;
+  readonly #clock: DeviceClock;
   readonly #data: GuestData<V>;
   readonly #dialer: Dialer;
-  readonly #clock: SharedClock;
+  readonly #topics: GuestTopics;
+  readonly #sharedClock: SharedClock;
   readonly #channels: Channels;
-  readonly #heard = new DuplicateFilter();
   readonly #presences = new Map<string, GuestPresence<V>>();
-  readonly #topicListeners = new Map<string, (body: never, page: string) => void>();
+  readonly #welcomeListeners = new Set<() => void>();
   readonly #stopListening: () => void;
 
   constructor(setup: GuestSetup<V>) {
@@ -58,10 +58,12 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const tab = platform.createSecret();
     this.self = Object.freeze({ id: grant.guest });
     this.#tab = tabOf(grant, tab);
-    const data = (this.#data = new GuestData(setup, {
-      send: (request) => this.#dialer.line?.send(request),
+    this.#clock = clock;
+    this.#data = new GuestData(setup, {
+      send: (request) => this.#dialer.stream?.send(request),
       status: () => this.#status,
-    }));
+    });
+    this.#data.waits.onChange = () => clock.soon(() => this.#onChange());
     this.#dialer = new Dialer({
       clock,
       hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
@@ -72,27 +74,17 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       onRevoked: () => this.#end(new ClusterError('forbidden', 'failed', REVOKED)),
       onChange: () => this.#onChange(),
     });
-    data.waits.onChange = () => clock.soon(() => this.#onChange());
-    const topics = this.#createTopics();
-    this.#clock = new SharedClock({
+    const topics = new GuestTopics(this.#tab, () => this.#dialer.stream);
+    this.#topics = topics;
+    this.#sharedClock = new SharedClock({
       clock,
       topics,
-      reference: () => topics.page && MEMBER,
+      reference: () => (topics.page === null ? null : MEMBER),
       store: () => undefined,
     });
-    this.#channels = new Channels(clock, topics, grant.guest, (channel) => {
-      const refusal = data.failure?.code === 'forbidden' ? data.failure : data.permit?.refusal({ channel });
-      if (refusal) throw refusal;
-    });
-    const guest = {
-      opening: this.#tab,
-      invitation: () => this.#terms && { id: this.#terms.id, label: this.#terms.label },
-      refusal: (want: Parameters<Permit['refusal']>[0]) => data.permit?.refusal(want) ?? null,
-    };
-    this[SEAM] = createCallerSeam(
-      { data, topics, listeners: new Set(), sharedClock: this.#clock, guest },
-      platform,
-    );
+    this.#channels = new Channels(clock, topics, grant.guest, (channel) => this.#checkChannel(channel));
+    this[TAB_PARTS] = { data: this.#data, topics, sharedClock: this.#sharedClock };
+    this[SEAM] = this.#createSeam();
     this.#stopListening = platform.onPageEvent((event) => {
       if (event === 'departing') this.#dialer.hangUp();
     });
@@ -146,7 +138,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   now(): number {
-    return this.#clock.now();
+    return this.#sharedClock.now();
   }
 
   close(): Promise<void> {
@@ -154,79 +146,56 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return Promise.resolve();
   }
 
-  #createTopics(): PeerTopics {
-    const dialer = this.#dialer;
-    const tab = this.#tab;
-    const broadcast = (type: string, body: unknown): void => {
-      if (dialer.line !== null && dialer.line.queuedChars < MAX_QUEUED_CHARS)
-        dialer.line.send({ type, body });
-    };
-    const send = (_page: string, topic: string, body: unknown): void => broadcast(topic, body);
+  #createSeam(): GuestSeam {
     return {
-      get page() {
-        return dialer.line && tab;
-      },
-      get peers() {
-        return dialer.line ? [MEMBER] : [];
-      },
-      on: (topic, listener) => void this.#topicListeners.set(topic, listener),
-      send,
-      deliver: send,
-      broadcast,
+      ...createCommonSeam(this[TAB_PARTS], this.#clock),
+      kind: 'guest',
+      opening: this.#tab,
+      invitation: () => (this.#terms === null ? null : { id: this.#terms.id, label: this.#terms.label }),
+      refusal: (want) => this.#data.permit?.refusal(want) ?? null,
+      onWelcome: (listener) => void this.#welcomeListeners.add(listener),
     };
   }
 
-  #onMessage(message: MemberMessage): void {
-    if (
-      message.type === 'topic' &&
-      message.topic === 'channel' &&
-      !this.#heard.isNew(message.body as Message)
-    )
-      return;
-    if (message.type === 'topic') this.#topicListeners.get(message.topic)?.(message.body as never, MEMBER);
-    else if ('id' in message) this.#data.onMessage(message);
+  /** Throws if the guest is revoked, or knows that it may not use the channel. */
+  #checkChannel(channel: string): void {
+    const { failure, permit } = this.#data;
+    if (failure?.code === 'forbidden') throw failure;
+    const refusal = permit?.refusal({ channel }) ?? null;
+    if (refusal !== null) throw refusal;
   }
 
-  async #onWelcome({ terms, history, time }: Extract<MemberMessage, { type: 'welcome' }>): Promise<void> {
-    const seam = this[SEAM];
+  #onMessage(message: DataMessage | TopicDelivery): void {
+    if (message.type === 'topic') this.#topics.receive(message);
+    else this.#data.onMessage(message);
+  }
+
+  /** Resolves once the new member has written the guest's presences. */
+  async #onWelcome({ terms, history, time }: Welcome): Promise<void> {
     this.#terms ??= terms;
     // This is late by the message's way. The response to `ask` corrects it.
-    if (!this.#clock.isSet) this.#clock.set(time - seam.clock.deviceNow());
-    this.#clock.ask();
+    if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
+    this.#sharedClock.ask();
     this.#data.onWelcome(new Permit(terms, this.#tab), history);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
-    for (const listener of seam.listeners) listener();
+    for (const listener of this.#welcomeListeners) listener();
     this.#onChange();
     await Promise.allSettled(writes);
   }
 
-  /** Null: the guest is closed. */
+  /** Null: the guest is closed. That may follow its revocation. */
   #end(error: ClusterError | null): void {
     if (this.#data.failure === null) this.#dialer.close();
     this.#stopListening();
-    this.#clock.close();
+    this.#sharedClock.close();
     this.#data.end(error);
     this.#onChange();
   }
 
   #buildStatus(): GuestStatus {
-    const { failure } = this.#data;
-    const { line, search } = this.#dialer;
-    const { phase, message } =
-      failure === null
-        ? phaseOf(this.#dialer, this[SEAM].clock.now(), this.#data.waits.awaited)
-        : failure.code === 'closed'
-          ? ({ phase: 'closed', message: null } as const)
-          : ({ phase: 'revoked', message: REVOKED } as const);
-    const signaling = failure === null ? search.signaling : 'none';
-    return {
-      phase,
-      message,
-      hasQuorum: phase === 'ready',
-      signaling,
-      path: line?.wire.path ?? null,
-      invitation: this.#terms,
-    };
+    const { failure, waits } = this.#data;
+    const now = this.#clock.now();
+    return statusOf({ dialer: this.#dialer, now, failure, awaited: waits.awaited, invitation: this.#terms });
   }
 
   #onChange(): void {
@@ -237,8 +206,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 }
 
-/** A number from 0 to 1. It comes from the platform's ids, so the simulator's seed determines it. */
+/** A number from 0 to 1. It is a hash of one of the platform's ids, so the simulator's seed determines it. */
 function fractionOf(id: string): number {
-  const PRIME = 1_000_003;
-  return Array.from(id).reduce((sum, char) => (sum * 67 + char.charCodeAt(0)) % PRIME, 0) / PRIME;
+  const MODULUS = 1_000_003;
+  let hash = 0;
+  for (const char of id) hash = (hash * 67 + char.charCodeAt(0)) % MODULUS;
+  return hash / MODULUS;
 }

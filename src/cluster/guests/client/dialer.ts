@@ -1,7 +1,14 @@
 import type { DeviceClock } from '../../../base/clock.ts';
-import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
 import type { ListeningMember, MemberSearch } from '../network/network.ts';
-import type { GuestRequest, MemberMessage, Refusal } from '../protocol/messages.ts';
+import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
+import type {
+  DataMessage,
+  Hello,
+  MemberMessage,
+  Refusal,
+  TopicDelivery,
+  Welcome,
+} from '../protocol/messages.ts';
 
 /** A further member is dialled if the last one has not responded within this time. */
 const STAGGER_MS = 1500;
@@ -10,36 +17,41 @@ const MAX_ATTEMPTS = 3;
 const HOPE_MS = 7000;
 /** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
 const SLEPT_MS = 7000;
-/** The pause before a member is dialled again doubles from the first to the second. While another one serves, it is longer. */
-const RETRY_MS = [1000, 8000] as const;
+/** The pause before a member is dialled again doubles with each failure. */
+const MIN_RETRY_MS = 1000;
+const MAX_RETRY_MS = 8000;
+/** While another member serves the guest, that pause is so many times as long. */
 const SERVED_FACTOR = 8;
 /** A member that was lost after this long counts as having worked. */
 const STABLE_MS = 10_000;
-/** A guest moves to a member that it prefers only after a random part of this time. */
+/** A guest moves to a member that it prefers only after a random part of this time, so that a crowd does not move at once. */
 const REBALANCE_MS = 8000;
 
+/** A member that may serve this guest. */
 interface Candidate {
-  readonly host: ListeningMember;
-  /** The lowest is preferred. It is random, so the guests spread evenly. A member in this browser goes first. */
+  readonly member: ListeningMember;
+  /** The lowest is preferred. It is random, so the guests spread evenly. A member in this browser has a rank below 0. */
   readonly rank: number;
-  /** It is dialled, or serves this guest. */
-  line: MessageStream | null;
+  /** Null: the member is neither dialled nor serves this guest. */
+  stream: MessageStream | null;
   /** When it was last dialled, lost, or first seen. */
   changedAt: number;
+  /** The attempts in a row that have failed. */
   failures: number;
+  /** Why it did not serve the guest the last time. Null: it gave no reason. */
   refusal: Refusal | null;
 }
 
 interface DialerDeps {
   readonly clock: DeviceClock;
-  readonly hello: GuestRequest;
+  readonly hello: Hello;
   /** From 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
   /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
-  onWelcome(welcome: Extract<MemberMessage, { type: 'welcome' }>): Promise<void>;
+  onWelcome(welcome: Welcome): Promise<void>;
   /** The further messages of that member. */
-  onMessage(message: MemberMessage): void;
+  onMessage(message: DataMessage | TopicDelivery): void;
   onRevoked(): void;
   /** Called after any change, and each second. */
   onChange(): void;
@@ -50,13 +62,15 @@ export class Dialer {
   readonly search: MemberSearch;
   /** When the guest was last served, or has started. */
   aloneSince: number;
+  /** By the member's id. */
   readonly #candidates = new Map<string, Candidate>();
+  /** It always has a stream. Null: no member serves this guest. */
   #serving: Candidate | null = null;
   /**
-   * The line to the former member, whose messages are ignored. That member deletes the guest's presences when the line closes.
-   * So it stays open until the new member has written them.
+   * The stream to the former member, whose messages are ignored. That member deletes the guest's presences when the stream
+   * closes. So it stays open until the new member has written them.
    */
-  #lingering: MessageStream | null = null;
+  #formerStream: MessageStream | null = null;
   #cancelTick: () => void;
   #isClosed = false;
   /** The date minus the monotonic time, at the last tick. */
@@ -72,25 +86,22 @@ export class Dialer {
   }
 
   /** Null: no member serves this guest. */
-  get line(): MessageStream | null {
-    return this.#serving?.line ?? null;
+  get stream(): MessageStream | null {
+    return this.#serving?.stream ?? null;
   }
 
-  /** Why the members that are open do not serve this guest. */
-  get refusals(): (Refusal | null)[] {
-    return [...this.#candidates.values()].map(({ refusal }) => refusal);
+  get knowsMembers(): boolean {
+    return this.#candidates.size > 0;
+  }
+
+  /** The reasons that the open members have given for not serving this guest. */
+  get refusals(): Refusal[] {
+    return [...this.#candidates.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
   /** A member is being dialled that has not failed before. */
   get isHopeful(): boolean {
     return this.#attempts.some(({ failures }) => failures === 0);
-  }
-
-  get #attempts(): Candidate[] {
-    const now = this.deps.clock.now();
-    return [...this.#candidates.values()].filter(
-      (each) => each.line !== null && each !== this.#serving && now - each.changedAt < HOPE_MS,
-    );
   }
 
   /** The page is unloaded or frozen, so the members need not wait for its silence. */
@@ -106,6 +117,14 @@ export class Dialer {
     this.search.close();
   }
 
+  /** The members that were dialled lately, and have not responded. */
+  get #attempts(): Candidate[] {
+    const now = this.deps.clock.now();
+    return [...this.#candidates.values()].filter(
+      (each) => each.stream !== null && each !== this.#serving && now - each.changedAt < HOPE_MS,
+    );
+  }
+
   #tick(): void {
     const { clock } = this.deps;
     const formerLeadMs = this.#dateLeadMs;
@@ -113,79 +132,90 @@ export class Dialer {
     this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
     // The members have given this guest up meanwhile.
     if (this.#dateLeadMs - formerLeadMs > SLEPT_MS) this.hangUp();
-    for (const { line } of this.#candidates.values()) line?.tick();
+    for (const { stream } of this.#candidates.values()) stream?.tick();
     this.#review();
   }
 
   #review(): void {
     if (this.#isClosed) return;
-    const { hosts } = this.search;
-    const now = this.deps.clock.now();
-    // The server may list a member before this browser does. That member starts anew, and its old line stays meanwhile.
-    for (const { id, isLocal } of hosts) {
-      const known = this.#candidates.get(id);
-      if (!isLocal || known?.host.isLocal !== false) continue;
-      this.#candidates.delete(id);
-      this.#candidates.set(`${id} by the server`, known);
-    }
-    for (const [id, { line }] of this.#candidates)
-      if (line === null && !hosts.some((host) => host.id === id)) this.#candidates.delete(id);
-    for (const host of hosts) {
-      if (this.#candidates.has(host.id)) continue;
-      const rank = this.deps.random() - (host.isLocal ? 1 : 0);
-      this.#candidates.set(host.id, { host, rank, line: null, changedAt: now, failures: 0, refusal: null });
-    }
-    const all = [...this.#candidates.values()];
-    const attempts = this.#attempts;
-    if (attempts.length < MAX_ATTEMPTS && attempts.every(({ changedAt }) => now - changedAt >= STAGGER_MS)) {
-      const due = all.filter((each) => each.line === null && now - each.changedAt >= this.#pauseOf(each));
-      const [next] = due.sort((a, b) => a.failures - b.failures || a.rank - b.rank);
-      if (next) this.#dial(next);
-    }
+    this.#updateCandidates();
+    const next = this.#nextToDial();
+    if (next !== undefined) this.#dial(next);
     this.deps.onChange();
   }
 
+  #updateCandidates(): void {
+    const { members } = this.search;
+    const candidates = this.#candidates;
+    // The server may list a member before this browser does. That member starts anew, and its old stream stays meanwhile.
+    for (const { id, isLocal } of members) {
+      const known = candidates.get(id);
+      if (known === undefined || known.member.isLocal || !isLocal) continue;
+      candidates.delete(id);
+      candidates.set(`${id} by the server`, known);
+    }
+    // A stream may outlive the member's place in the list, because it needs no server once it is direct.
+    for (const [id, { stream }] of candidates)
+      if (stream === null && !members.some((member) => member.id === id)) candidates.delete(id);
+    for (const member of members) {
+      if (candidates.has(member.id)) continue;
+      const rank = this.deps.random() - (member.isLocal ? 1 : 0);
+      const changedAt = this.deps.clock.now();
+      candidates.set(member.id, { member, rank, stream: null, changedAt, failures: 0, refusal: null });
+    }
+  }
+
+  #nextToDial(): Candidate | undefined {
+    const now = this.deps.clock.now();
+    const attempts = this.#attempts;
+    if (attempts.length >= MAX_ATTEMPTS || attempts.some(({ changedAt }) => now - changedAt < STAGGER_MS))
+      return undefined;
+    const isDue = (each: Candidate): boolean =>
+      each.stream === null && now - each.changedAt >= this.#pauseOf(each);
+    const due = [...this.#candidates.values()].filter(isDue);
+    return due.sort((one, other) => one.failures - other.failures || one.rank - other.rank).at(0);
+  }
+
   #pauseOf({ failures, rank }: Candidate): number {
-    const retryMs = failures === 0 ? 0 : Math.min(RETRY_MS[0] * 2 ** (failures - 1), RETRY_MS[1]);
+    const retryMs = failures === 0 ? 0 : Math.min(MIN_RETRY_MS * 2 ** (failures - 1), MAX_RETRY_MS);
     if (this.#serving === null) return retryMs;
     if (rank >= this.#serving.rank) return Infinity;
     // The low digits of the rank are random, even for the best one.
-    return retryMs * SERVED_FACTOR + TICK_MS + (Math.abs(rank * 1e9) % REBALANCE_MS);
+    const spreadMs = Math.abs(rank * 1e9) % REBALANCE_MS;
+    return retryMs * SERVED_FACTOR + TICK_MS + spreadMs;
   }
 
   #dial(candidate: Candidate): void {
     const { clock, hello } = this.deps;
-    const wire = this.search.dial(candidate.host);
+    const wire = this.search.dial(candidate.member);
     wire.onPath = () => this.#review();
-    candidate.changedAt = clock.now();
-    const line: MessageStream = new MessageStream(wire, clock, {
+    const stream: MessageStream = new MessageStream(wire, clock, {
       onMessage: (message) => {
-        if (line === candidate.line) this.#onMessage(candidate, message as MemberMessage);
+        if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage);
       },
       onEnd: () => {
-        if (line === candidate.line) this.#onLost(candidate, null);
+        if (stream === candidate.stream) this.#onLost(candidate, null);
       },
     });
-    candidate.line = line;
-    line.send(hello);
+    candidate.stream = stream;
+    candidate.changedAt = clock.now();
+    stream.send(hello);
   }
 
   #onMessage(candidate: Candidate, message: MemberMessage): void {
-    if (message.type === 'refused') {
-      if (message.reason === 'revoked') this.deps.onRevoked();
-      else this.#onLost(candidate, message.reason);
-      return;
-    }
-    if (message.type !== 'welcome') {
-      this.deps.onMessage(message);
-      return;
-    }
+    if (message.type === 'welcome') this.#onWelcome(candidate, message);
+    else if (message.type !== 'refused') this.deps.onMessage(message);
+    else if (message.reason === 'revoked') this.deps.onRevoked();
+    else this.#onLost(candidate, message.reason);
+  }
+
+  #onWelcome(candidate: Candidate, welcome: Welcome): void {
     if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
     for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
     candidate.refusal = null;
     this.#serving = candidate;
-    const former = this.#lingering;
-    void this.deps.onWelcome(message).then(() => former?.close());
+    const formerStream = this.#formerStream;
+    void this.deps.onWelcome(welcome).then(() => formerStream?.close());
   }
 
   #onLost(candidate: Candidate, refusal: Refusal | null): void {
@@ -197,21 +227,21 @@ export class Dialer {
   }
 
   #retire(former: Candidate): void {
-    this.#lingering?.close();
-    this.#lingering = former.line;
-    former.line = null;
+    this.#formerStream?.close();
+    this.#formerStream = former.stream;
+    former.stream = null;
     former.changedAt = this.deps.clock.now();
   }
 
   #dropAll(): void {
-    this.#lingering?.close();
+    this.#formerStream?.close();
     for (const candidate of this.#candidates.values()) this.#drop(candidate);
   }
 
   #drop(candidate: Candidate): void {
-    if (candidate.line === null) return;
-    candidate.line.close();
-    candidate.line = null;
+    if (candidate.stream === null) return;
+    candidate.stream.close();
+    candidate.stream = null;
     candidate.changedAt = this.deps.clock.now();
     if (candidate !== this.#serving) return;
     this.#serving = null;

@@ -1,25 +1,39 @@
 import type { KeyRange } from '../../../core/kv/range.ts';
-import type { WatchResponse } from '../../../node/contract/contract.ts';
+import type { WatchResponse, WatchScope } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { closed, ClusterError } from '../../api/cluster-error.ts';
+import type { GuestStatus } from '../../api/guest-types.ts';
+import type { ReadOptions } from '../../api/types.ts';
 import { consistencyOf, timeoutOf } from '../../data/calls/call-options.ts';
 import { ReadableData, type ReadDeps } from '../../data/reads/readable-data.ts';
 import type { ReaderPort, Watch } from '../../data/reads/watch.ts';
-import type { ReadOptions } from '../../api/types.ts';
-import { MAX_WATCHES, type GuestRequest, type MemberMessage, type RequestOf } from '../protocol/messages.ts';
-import { keyScopeOf, type Permit } from '../protocol/rights.ts';
-import type { GuestStatus } from '../../api/guest-types.ts';
+import {
+  MAX_WATCHES,
+  type DataMessage,
+  type FeedRequest,
+  type GuestRequest,
+  type PresenceRequest,
+  type ReadRequest,
+  type ResultResponse,
+} from '../protocol/messages.ts';
+import { keyScopeOf, type Permit, type Want } from '../protocol/rights.ts';
 
-type Result = Extract<MemberMessage, { type: 'result' }>;
-type Call = Omit<RequestOf<'read'>, 'id'> | Omit<RequestOf<'presence'>, 'id'>;
+/** A request that has one response, before it has got its id. */
+type SingleRequest = Omit<ReadRequest, 'id'> | Omit<PresenceRequest, 'id'>;
 
-interface Pending {
-  readonly call: Call;
-  readonly resolve: (result: Result) => void;
+interface PendingRequest {
+  readonly request: SingleRequest;
+  readonly resolve: (result: ResultResponse) => void;
   readonly reject: (error: ClusterError) => void;
 }
 
-export interface GuestLine {
+interface FedWatch {
+  readonly watch: Watch<unknown>;
+  /** The watch takes it for a port to its node. */
+  readonly port: ReaderPort;
+}
+
+export interface MemberConnection {
   /** Does nothing while no member serves the guest. */
   send(request: GuestRequest): void;
   status(): GuestStatus;
@@ -30,125 +44,144 @@ export class GuestData<V> extends ReadableData<V> {
   failure: ClusterError | null = null;
   /** Null: no member has told the guest its rights yet. */
   permit: Permit | null = null;
+  /** Requests and watches share their ids. A watch gets a new one for each member, so it ignores the former one's messages. */
   #lastId = 0;
-  readonly #calls = new Map<number, Pending>();
-  readonly #feeds = new Map<number, { readonly watch: Watch<unknown>; readonly port: ReaderPort }>();
+  readonly #pending = new Map<number, PendingRequest>();
+  readonly #fed = new Map<number, FedWatch>();
+  /** The history from which the watches have their revisions. Null: no member has served the guest yet. */
   #history: string | null = null;
 
   constructor(
     deps: ReadDeps<V>,
-    private readonly line: GuestLine,
+    private readonly connection: MemberConnection,
   ) {
     super(deps);
   }
 
+  /** A guest reads one key at a time, so only the first of a list counts. */
   async items(
     of: readonly string[] | KeyRange,
     options: ReadOptions | undefined,
   ): Promise<readonly ItemView[]> {
     const isLocal = consistencyOf(options) === 'local';
     const timeoutMs = timeoutOf(options, this.deps.config);
-    const what = 'from' in of ? of : (of[0] ?? '');
-    return (await this.call({ type: 'read', of: what, isLocal }, timeoutMs)).items;
+    const keyOrRange = 'from' in of ? of : (of[0] ?? '');
+    const { items } = await this.request({ type: 'read', of: keyOrRange, isLocal }, timeoutMs);
+    return items;
   }
 
-  /** The call is sent to each member that serves the guest, until one responds. */
-  call(call: Call, timeoutMs: number | null): Promise<Result> {
+  /** The request is sent to each member that serves the guest, until one responds. Null: it has no timeout. */
+  request(request: SingleRequest, timeoutMs: number | null): Promise<ResultResponse> {
     const { config, platform } = this.deps;
-    const id = (this.#lastId += 1);
+    const id = this.#nextId();
     const endWait = this.waits.begin('cluster');
-    let cancel: (() => void) | undefined;
-    return new Promise<Result>((resolve, reject) => {
+    let cancelTimeout: (() => void) | undefined;
+    return new Promise<ResultResponse>((resolve, reject) => {
       if (this.failure !== null) throw this.failure;
-      if (this.#calls.size >= config.limits.pendingRequests)
-        throw new ClusterError('overloaded', 'failed', `This guest has ${this.#calls.size} pending reads.`);
-      if (timeoutMs !== null) cancel = platform.clock.after(timeoutMs, () => reject(this.#lateError()));
-      const pending = { call, resolve, reject };
-      this.#calls.set(id, pending);
+      if (this.#pending.size >= config.limits.pendingRequests)
+        throw new ClusterError('overloaded', 'failed', `This guest has ${this.#pending.size} pending reads.`);
+      if (timeoutMs !== null)
+        cancelTimeout = platform.clock.after(timeoutMs, () => reject(this.#timeoutError()));
+      const pending = { request, resolve, reject };
+      this.#pending.set(id, pending);
       this.#send(id, pending);
     }).finally(() => {
-      cancel?.();
+      cancelTimeout?.();
       endWait();
-      this.#calls.delete(id);
+      this.#pending.delete(id);
     });
   }
 
   /** Another member serves the guest from now on. */
   onWelcome(permit: Permit, history: string): void {
     this.permit = permit;
-    for (const [id, pending] of this.#calls) this.#send(id, pending);
-    if (history === (this.#history ?? history)) this.feedAll();
-    else this.forgetRevisions();
+    for (const [id, pending] of this.#pending) this.#send(id, pending);
+    const isStartedAnew = this.#history !== null && this.#history !== history;
+    if (isStartedAnew) this.forgetRevisions();
+    else this.feedAll();
     this.#history = history;
   }
 
-  onMessage(message: Extract<MemberMessage, { id: number }>): void {
-    const pending = this.#calls.get(message.id);
-    const feed = this.#feeds.get(message.id);
-    this.#calls.delete(message.id);
-    if (message.type === 'result') {
-      pending?.resolve(message);
-    } else if (message.type === 'watch') {
-      feed?.port.onmessage?.call(feed.port as MessagePort, { data: message.message } as MessageEvent);
-    } else {
-      const error = new ClusterError(message.code, 'failed', message.message);
-      pending?.reject(error);
-      feed?.watch.end(error);
+  onMessage(message: DataMessage): void {
+    const pending = this.#pending.get(message.id);
+    const fed = this.#fed.get(message.id);
+    this.#pending.delete(message.id);
+    switch (message.type) {
+      case 'result':
+        pending?.resolve(message);
+        return;
+      case 'watch':
+        fed?.port.onmessage?.call(fed.port as MessagePort, { data: message.message } as MessageEvent);
+        return;
+      case 'failed': {
+        const error = new ClusterError(message.code, 'failed', message.message);
+        pending?.reject(error);
+        fed?.watch.end(error);
+      }
     }
   }
 
   /** Null: the guest is closed, so its watches end without an error. */
   override end(error: ClusterError | null): void {
     this.failure = error ?? closed();
-    for (const { reject } of this.#calls.values()) reject(this.failure);
+    for (const { reject } of this.#pending.values()) reject(this.failure);
     super.end(error);
   }
 
   protected feed(watch: Watch<unknown>): void {
-    const id = (this.#lastId += 1);
+    const id = this.#nextId();
     const port: ReaderPort = {
       onmessage: null,
       postMessage: (response: WatchResponse) => {
-        if (this.#feeds.has(id)) this.line.send({ type: 'feed', id, response } as GuestRequest);
+        // A guest's watches set no alarms, which a `WatchResponse` could also be.
+        if (this.#fed.has(id)) this.connection.send({ type: 'feed', id, response } as FeedRequest);
       },
-      close: () => void this.#feeds.delete(id),
+      close: () => void this.#fed.delete(id),
     };
     watch.follow({ port1: port, port2: null }, (scope) => {
-      const { from, also } = scope;
-      const isFull = this.#feeds.size >= MAX_WATCHES;
-      const error =
-        this.failure ??
-        this.permit?.refusal(keyScopeOf(scope)) ??
-        (isFull
-          ? new ClusterError('overloaded', 'failed', `A guest can have ${MAX_WATCHES} watches and views.`)
-          : null);
+      const error = this.#whyNotWatch(scope);
       if (error !== null) {
         watch.end(error);
         return;
       }
-      this.#feeds.set(id, { watch, port });
-      this.line.send({ type: 'watch', id, scope: keyScopeOf(scope), from, also: also && [...also] });
+      this.#fed.set(id, { watch, port });
+      this.connection.send({
+        type: 'watch',
+        id,
+        scope: keyScopeOf(scope),
+        from: scope.from,
+        also: scope.also,
+      });
     });
   }
 
-  #send(id: number, { call, reject }: Pending): void {
-    const want =
-      'name' in call
-        ? { presence: call.name }
-        : typeof call.of === 'string'
-          ? { key: call.of }
-          : { range: call.of };
-    const refusal = this.permit?.refusal(want);
-    if (refusal) reject(refusal);
-    else this.line.send({ ...call, id });
+  #whyNotWatch(scope: WatchScope): ClusterError | null {
+    if (this.failure !== null) return this.failure;
+    const refusal = this.permit?.refusal(keyScopeOf(scope)) ?? null;
+    if (refusal !== null) return refusal;
+    if (this.#fed.size < MAX_WATCHES) return null;
+    return new ClusterError('overloaded', 'failed', `A guest can have ${MAX_WATCHES} watches and views.`);
   }
 
-  #lateError(): ClusterError {
-    const { hasQuorum, message } = this.line.status();
-    return new ClusterError(
-      hasQuorum ? 'timed-out' : 'no-leader',
-      'failed',
-      `The read got no answer in time. ${message ?? ''}`.trim(),
-    );
+  #nextId(): number {
+    this.#lastId += 1;
+    return this.#lastId;
   }
+
+  #send(id: number, { request, reject }: PendingRequest): void {
+    const refusal = this.permit?.refusal(wantOf(request)) ?? null;
+    if (refusal === null) this.connection.send({ ...request, id });
+    else reject(refusal);
+  }
+
+  #timeoutError(): ClusterError {
+    const { hasQuorum, message } = this.connection.status();
+    const text = `The read got no answer in time. ${message ?? ''}`.trim();
+    return new ClusterError(hasQuorum ? 'timed-out' : 'no-leader', 'failed', text);
+  }
+}
+
+function wantOf(request: SingleRequest): Want {
+  if (request.type === 'presence') return { presence: request.name };
+  return typeof request.of === 'string' ? { key: request.of } : { range: request.of };
 }

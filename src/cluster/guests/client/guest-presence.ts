@@ -1,27 +1,36 @@
-import { sleep } from '../../../base/clock.ts';
 import { checkKey, checkValue } from '../../../base/text-checks.ts';
-import { MAX_NAME_BYTES } from '../../topics/channels.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import { check } from '../../data/calls/call-options.ts';
-import { instructionsOfChange } from '../../data/writes/instructions.ts';
-import type { Write } from '../../data/transactions/layer.ts';
-import { createLiveView } from '../../data/reads/live.ts';
 import type { LiveView, Presence } from '../../api/types.ts';
+import { check } from '../../data/calls/call-options.ts';
+import { EntryWriter } from '../../data/presence/entry-writer.ts';
+import { createLiveView } from '../../data/reads/live.ts';
+import type { Write } from '../../data/transactions/layer.ts';
+import { instructionsOfChange } from '../../data/writes/instructions.ts';
+import { MAX_NAME_BYTES } from '../../topics/channels.ts';
 import { MAX_PRESENCE_BYTES } from '../protocol/messages.ts';
 import type { GuestData } from './guest-data.ts';
 
 /** A guest writes its entry at most this often. */
-const PAUSE_MS = 100;
+const WRITE_INTERVAL_MS = 100;
 
-/** One presence of a guest. One write is in flight at a time, and it has the newest value. It may be held again after its close. */
+/** What the holders of a presence share, from the first `presence(name)` to the last `close()`. */
+interface Holding<V> {
+  readonly view: LiveView<V>;
+  readonly presence: Presence<V>;
+  holders: number;
+}
+
+/**
+ * One presence of a guest. It outlives its holders until its entry is removed, and may be held again meanwhile. So the writes
+ * of the next holder cannot overtake the removal.
+ */
 export class GuestPresence<V> {
   readonly #key: string;
-  #held: { readonly view: LiveView<V>; readonly presence: Presence<V>; holders: number } | null = null;
+  readonly #writer: EntryWriter;
+  /** Null: nobody holds the presence. */
+  #holding: Holding<V> | null = null;
+  /** The newest value, encoded. Null: the guest has no entry. */
   #text: string | null = null;
-  #isDirty = false;
-  #isWriting = false;
-  /** The calls of `set` that no write has taken yet. */
-  readonly #waiting: { readonly resolve: () => void; readonly reject: (error: unknown) => void }[] = [];
 
   constructor(
     private readonly data: GuestData<V>,
@@ -32,88 +41,85 @@ export class GuestPresence<V> {
   ) {
     if (checkKey(name, MAX_NAME_BYTES) !== null) throw invalid('presence: expected a name');
     this.#key = `${name}/${tab}`;
+    const store = {
+      write: () => this.#write(),
+      // A write waits for the next member by itself, so a failure is final. As in a member, `set` resolves after `close`.
+      judgeFailure: () => ({ isReported: data.failure?.code !== 'closed', isRepeated: false }),
+      isMissing: () => this.#isMissing,
+      isStopped: () => false,
+      onIdle: () => this.#reportIfUnused(),
+    };
+    this.#writer = new EntryWriter(data.deps.platform.clock, store, WRITE_INTERVAL_MS);
   }
 
   hold(): Presence<V> {
-    this.#held ??= this.#open();
-    this.#held.holders += 1;
-    return this.#held.presence;
+    this.#holding ??= this.#open();
+    this.#holding.holders += 1;
+    return this.#holding.presence;
   }
 
   /** The last member removes its entry, so the next one has to own it. */
   async writeAgain(): Promise<void> {
-    if (this.#text !== null) await this.#writeSoon();
+    if (this.#text !== null) await this.#writer.write();
   }
 
-  #open(): { view: LiveView<V>; presence: Presence<V>; holders: number } {
+  #open(): Holding<V> {
     const view = createLiveView(this.data, { prefix: `${this.name}/` });
     const set = async (value: unknown): Promise<void> => {
-      if (held.holders <= 0) throw invalid('This presence was closed.');
+      if (holding.holders <= 0) throw invalid('This presence was closed.');
       await this.#set(value as V | null);
     };
-    const close = (): void => {
-      if ((held.holders -= 1) !== 0) return;
-      this.#held = null;
-      view.close();
-      if (this.#text !== null) this.#set(null).catch(() => undefined);
-      else if (!this.#isWriting) this.onUnused();
-    };
-    const held = { view, presence: { ...view, key: this.#key, set, close }, holders: 0 };
-    view.subscribe(() => {
-      if (this.#isMissing && !this.#isWriting) void this.#write();
-    });
-    return held;
+    const close = (): void => this.#release(holding);
+    const holding: Holding<V> = { view, presence: { ...view, key: this.#key, set, close }, holders: 0 };
+    view.subscribe(() => this.#writer.resume());
+    return holding;
+  }
+
+  #release(holding: Holding<V>): void {
+    holding.holders -= 1;
+    if (holding.holders !== 0) return;
+    this.#holding = null;
+    holding.view.close();
+    // If the removal fails, the guest has ended, and its member removes the entry.
+    if (this.#text !== null) this.#set(null).catch(() => undefined);
+    else this.#reportIfUnused();
+  }
+
+  #reportIfUnused(): void {
+    if (this.#holding === null && !this.#writer.isWriting) this.onUnused();
   }
 
   get #isMissing(): boolean {
-    const { loaded, entries } = this.#held?.view.getSnapshot() ?? {};
-    return this.#text !== null && loaded === true && entries?.some(({ key }) => key === this.#key) === false;
+    if (this.#holding === null || this.#text === null) return false;
+    const { loaded, entries } = this.#holding.view.getSnapshot();
+    return loaded && !entries.some(({ key }) => key === this.#key);
   }
 
   #set(value: V | null): Promise<void> {
-    const { data } = this;
-    const { codec, config, schemas } = data.deps;
-    const change = value === null ? { delete: this.#key } : { put: this.#key, value };
-    const { val } = instructionsOfChange(change, codec, config.limits, schemas)[0] as Write;
-    check(checkValue(val, MAX_PRESENCE_BYTES));
-    // A value that the view would leave out throws here.
-    if (val !== null) data.decode(this.#key, val);
-    this.#text = val;
-    return this.#writeSoon().finally(data.waits.begin('cluster'));
+    this.#text = value === null ? null : this.#encode(value);
+    return this.#writer.write().finally(this.data.waits.begin('cluster'));
   }
 
-  #writeSoon(): Promise<void> {
-    this.#isDirty = true;
-    return new Promise<void>((resolve, reject) => {
-      this.#waiting.push({ resolve, reject });
-      if (!this.#isWriting) void this.#write();
-    });
+  /** Throws for a value that is too long, or that the view would leave out. */
+  #encode(value: V): string | null {
+    const { codec, config, schemas } = this.data.deps;
+    const [write] = instructionsOfChange({ put: this.#key, value }, codec, config.limits, schemas);
+    const text = (write as Write).val;
+    check(checkValue(text, MAX_PRESENCE_BYTES));
+    if (text !== null) this.data.decode(this.#key, text);
+    return text;
   }
 
   async #write(): Promise<void> {
     const { data, name } = this;
-    this.#isWriting = true;
-    do {
-      const served = this.#waiting.splice(0);
-      const text = this.#text;
-      const pause = sleep(data.deps.platform.clock, PAUSE_MS);
-      this.#isDirty = false;
-      try {
-        const { revision = 0 } = await data.call({ type: 'presence', name, text }, null);
-        await data.untilShown([this.#key], revision);
-        for (const { resolve } of served) resolve();
-        await pause;
-        this.#isDirty ||= this.#isMissing;
-      } catch (error) {
-        if (this.#text === text) this.#text = null;
-        // As in a member, `set` resolves when the cluster closes.
-        for (const call of served) {
-          if (data.failure?.code === 'closed') call.resolve();
-          else call.reject(error);
-        }
-      }
-    } while (this.#isDirty);
-    this.#isWriting = false;
-    if (this.#held === null) this.onUnused();
+    const text = this.#text;
+    try {
+      const { revision = 0 } = await data.request({ type: 'presence', name, text }, null);
+      await data.untilShown([this.#key], revision);
+    } catch (error) {
+      // A rejected value must not be written again. A newer one stays.
+      if (this.#text === text) this.#text = null;
+      throw error;
+    }
   }
 }

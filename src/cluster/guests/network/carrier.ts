@@ -1,6 +1,6 @@
 import type { Bytes } from './noise.ts';
 
-/** Carries the payloads of wires between the pages at one door, in order. It is not trusted. */
+/** Carries the payloads of wires between the pages in a guests' room, in order. It is not trusted. */
 export interface PayloadCarrier {
   readonly kind: 'server' | 'local';
   /** False: the carrier is only for a wire's first texts and its signals. */
@@ -12,9 +12,10 @@ export interface PayloadCarrier {
 
 export interface CarrierHandlers {
   onPayload(carrier: PayloadCarrier, peer: string, payload: Bytes): void;
-  /** Payloads from or to the peer may be lost. Null: those of all peers. */
-  onLost(carrier: PayloadCarrier, peer: string | null): void;
-  /** The hosts or the state of the carrier have changed. */
+  /** Payloads from or to the peer may be lost. */
+  onLost(carrier: PayloadCarrier, peer: string): void;
+  onAllLost(carrier: PayloadCarrier): void;
+  /** The members or the state of the carrier have changed. */
   onChange(): void;
 }
 

@@ -8,6 +8,9 @@ const MAX_SIGNALS = 50;
 const CONNECT_TIMEOUT_MS = 15_000;
 /** How long the texts before a goodbye may take. */
 const GOODBYE_MS = 5000;
+const GOODBYE = new Uint8Array(1);
+
+export type SignalingRole = 'offerer' | 'answerer';
 
 export interface DirectHandlers {
   onSignal(signal: string): void;
@@ -23,8 +26,9 @@ export interface DirectHandlers {
  * inside the wire. A binary message is a goodbye.
  */
 export class DirectPath {
-  #connection: RTCPeerConnection | undefined;
-  #channel: RTCDataChannel | undefined;
+  /** Both are null until the ICE servers are known. */
+  #connection: RTCPeerConnection | null = null;
+  #channel: RTCDataChannel | null = null;
   /** Keeps the signals in order. */
   #steps: Promise<RTCPeerConnection>;
   #signals = 0;
@@ -33,13 +37,15 @@ export class DirectPath {
 
   constructor(
     private readonly web: Web,
-    private readonly isOfferer: boolean,
+    private readonly role: SignalingRole,
     iceServers: IceServers,
     private readonly handlers: DirectHandlers,
   ) {
     this.#cancelTimeout = web.clock.after(CONNECT_TIMEOUT_MS, this.#fail);
     this.#steps = iceServers.renew().then(() => this.#connect(iceServers.list));
-    this.#step(async (connection) => isOfferer && this.#describe(connection));
+    this.#step(async (connection) => {
+      if (role === 'offerer') await this.#describe(connection);
+    });
   }
 
   /** Takes a signal of the other end. The description comes first, and an invalid one ends the attempt. */
@@ -49,8 +55,8 @@ export class DirectPath {
       this.#step(async (connection) => {
         // Candidates count only as signals of their own.
         const sdp = signal.replace(/^a=candidate.*\r?\n?/gim, '');
-        await connection.setRemoteDescription({ type: this.isOfferer ? 'answer' : 'offer', sdp });
-        if (!this.isOfferer) await this.#describe(connection);
+        await connection.setRemoteDescription({ type: this.role === 'offerer' ? 'answer' : 'offer', sdp });
+        if (this.role === 'answerer') await this.#describe(connection);
       });
     } else if (this.#signals <= MAX_SIGNALS) {
       // A browser may reject a kind of candidate that another one makes.
@@ -64,6 +70,7 @@ export class DirectPath {
     const channel = this.#channel;
     if (channel?.readyState !== 'open' || channel.bufferedAmount > MAX_WAITING_BYTES) return false;
     try {
+      // TypeScript has an overload for each of the two types, but none for their union.
       channel.send(text as string);
       return true;
     } catch {
@@ -76,7 +83,7 @@ export class DirectPath {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#cancelTimeout();
-    if (this.send(new Uint8Array(1))) this.#cancelTimeout = this.web.clock.after(GOODBYE_MS, this.#fail);
+    if (this.send(GOODBYE)) this.#cancelTimeout = this.web.clock.after(GOODBYE_MS, this.#fail);
     else this.#fail();
   }
 
@@ -98,8 +105,10 @@ export class DirectPath {
 
   #connect(iceServers: RTCIceServer[]): RTCPeerConnection {
     if (this.#isClosed) throw new Error('the path is closed');
-    const connection = (this.#connection = this.web.createConnection(iceServers));
-    const channel = (this.#channel = connection.createDataChannel('guest', { negotiated: true, id: 0 }));
+    const connection = this.web.createConnection(iceServers);
+    this.#connection = connection;
+    const channel = connection.createDataChannel('guest', { negotiated: true, id: 0 });
+    this.#channel = channel;
     connection.onicecandidate = ({ candidate }) => {
       const text = candidate?.candidate;
       if (text) this.#step(() => this.#emit(text));
@@ -108,7 +117,8 @@ export class DirectPath {
       if (connection.connectionState === 'failed') this.#fail();
     };
     // A correct peer opens no other channel.
-    connection.ondatachannel = channel.onclose = this.#fail;
+    connection.ondatachannel = this.#fail;
+    channel.onclose = this.#fail;
     channel.onmessage = ({ data }) => {
       if (typeof data !== 'string') this.#fail();
       else if (!this.#isClosed) this.handlers.onText(data);

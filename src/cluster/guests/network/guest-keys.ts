@@ -6,7 +6,7 @@ import type { GuestKeys } from './network.ts';
 import type { Bytes, KeyPair } from './noise.ts';
 
 /**
- * A door's secret is an X25519 private key. Its address is the hash of the room's key, followed by the public key. The
+ * The secret of a cluster's `GuestKeys` is an X25519 private key. Their address is the hash of the room's key, followed by the public key. The
  * room's key is a hash of the secret. A member shows it to the signaling server, which learns nothing else from it.
  */
 

@@ -29,21 +29,25 @@ export class JobLimiter {
   }
 
   #advance(): void {
-    const { atOnce, perSecond } = this.limits;
     for (const job of this.#waiting) {
-      if (this.#running.size >= atOnce) return;
+      if (this.#running.size >= this.limits.atOnce) return;
       if (!this.#budget.take()) {
-        if (this.#hasTimer) return;
-        this.#hasTimer = true;
-        this.clock.after(1000 / perSecond, () => {
-          this.#hasTimer = false;
-          this.#advance();
-        });
+        this.#advanceLater();
         return;
       }
       this.#waiting.delete(job);
       this.#running.add(job);
       job();
     }
+  }
+
+  /** By then, the rate allows another job. */
+  #advanceLater(): void {
+    if (this.#hasTimer) return;
+    this.#hasTimer = true;
+    this.clock.after(1000 / this.limits.perSecond, () => {
+      this.#hasTimer = false;
+      this.#advance();
+    });
   }
 }

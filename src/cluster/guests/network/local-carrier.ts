@@ -8,9 +8,11 @@ import type { Bytes } from './noise.ts';
 const LINGER_MS = 1000;
 const MAX_PEERS = 1024;
 
+type Word = 'who' | 'here' | 'bye';
+
 /**
  * Carries payloads between the pages of one browser. Each page reads a channel of its own. On the room's channel, guests
- * ask `who`, and hosts say `here` and `bye`.
+ * ask `who`, and members say `here` and `bye`.
  *
  * Each page holds a Web Lock named after itself. Another page that is granted this lock knows that the page is gone, even
  * after a crash. A browser that offers no locks has no local path.
@@ -18,7 +20,7 @@ const MAX_PEERS = 1024;
 export class LocalCarrier implements PayloadCarrier {
   readonly kind = 'local';
   readonly allowsData = true;
-  readonly hosts = new Set<string>();
+  readonly members = new Set<string>();
   /** The channels of the pages whose locks this page waits for. */
   readonly #peers = new Map<string, BroadcastChannel>();
   readonly #closing = new AbortController();
@@ -48,27 +50,34 @@ export class LocalCarrier implements PayloadCarrier {
   async #run(): Promise<void> {
     const { signal } = this.#closing;
     if (signal.aborted) return;
-    const isHost = this.self.startsWith(HOST_PREFIX);
-    const all = this.web.openBroadcast(this.#nameOf(''));
-    const own = this.web.openBroadcast(this.#nameOf(this.self));
-    const say = (word: string): void => all.postMessage([this.self, word]);
-    all.onmessage = own.onmessage = ({ data }) => {
+    const isMember = this.self.startsWith(HOST_PREFIX);
+    const roomChannel = this.web.openBroadcast(this.#nameOf(''));
+    const ownChannel = this.web.openBroadcast(this.#nameOf(this.self));
+    const say = (word: Word): void => roomChannel.postMessage([this.self, word]);
+    const onMessage = ({ data }: MessageEvent): void => {
       const [peer, content] = Array.isArray(data) ? (data as unknown[]) : [];
-      if (typeof peer !== 'string' || peer.startsWith(HOST_PREFIX) === isHost) return;
-      if (content instanceof Uint8Array) {
-        if (this.#watch(peer)) this.handlers.onPayload(this, peer, content.slice());
-      } else if (isHost) say('here');
-      else this.#setHost(peer, content === 'here' && this.#watch(peer));
+      // Guests talk only to members, and members only to guests.
+      if (typeof peer !== 'string' || peer.startsWith(HOST_PREFIX) === isMember) return;
+      if (content instanceof Uint8Array) this.#onPayload(peer, content);
+      else if (isMember) say('here');
+      else this.#setMember(peer, content === 'here' && this.#watch(peer));
     };
-    say(isHost ? 'here' : 'who');
+    roomChannel.onmessage = onMessage;
+    ownChannel.onmessage = onMessage;
+    say(isMember ? 'here' : 'who');
+
     await new Promise((resolve) => signal.addEventListener('abort', resolve));
-    if (isHost) say('bye');
-    all.close();
-    own.close();
+    if (isMember) say('bye');
+    roomChannel.close();
+    ownChannel.close();
     await sleep(this.web.clock, LINGER_MS);
   }
 
-  /** False: there are too many peers, or the carrier is closed. */
+  #onPayload(peer: string, payload: Uint8Array): void {
+    if (this.#watch(peer)) this.handlers.onPayload(this, peer, payload.slice());
+  }
+
+  /** Starts to wait for the peer's lock. False: there are too many peers, or the carrier is closed. */
   #watch(peer: string): boolean {
     if (this.#peers.has(peer)) return true;
     if (this.#peers.size >= MAX_PEERS || this.#closing.signal.aborted) return false;
@@ -77,15 +86,16 @@ export class LocalCarrier implements PayloadCarrier {
     void this.#withLock(peer, () => undefined).then(() => {
       channel.close();
       if (!this.#peers.delete(peer)) return;
-      this.#setHost(peer, false);
+      this.#setMember(peer, false);
       this.handlers.onLost(this, peer);
     });
     return true;
   }
 
-  #setHost(peer: string, isHere: boolean): void {
-    if (this.hosts.has(peer) === isHere) return;
-    this.hosts[isHere ? 'add' : 'delete'](peer);
+  #setMember(peer: string, isHere: boolean): void {
+    if (this.members.has(peer) === isHere) return;
+    if (isHere) this.members.add(peer);
+    else this.members.delete(peer);
     this.handlers.onChange();
   }
 

@@ -8,16 +8,21 @@ export interface GuestNetwork {
   createGuestKeys(): Promise<GuestKeys>;
   /**
    * Lets guests connect to this page. `onWire` gets each connection once its handshake is done. `onFailure`: the page
-   * cannot use the door.
+   * cannot use the keys.
    */
   listen(
-    door: GuestKeys,
+    keys: GuestKeys,
     options: GuestNetworkOptions,
     onWire: (wire: Wire) => void,
     onFailure?: (error: unknown) => void,
-  ): { close(): void };
-  /** Finds the pages that listen at a door. `onChange` is called after a change of `hosts` or `signaling`. */
+  ): WireListener;
+  /** Finds the pages that listen at an address. `onChange` is called after a change of `members` or `signaling`. */
   search(address: string, options: GuestNetworkOptions, onChange: () => void): MemberSearch;
+}
+
+export interface WireListener {
+  /** Also closes the wires. */
+  close(): void;
 }
 
 export interface GuestNetworkOptions extends Omit<NetworkOptions, 'channel'> {
@@ -45,17 +50,17 @@ export interface ListeningMember {
 }
 
 export interface MemberSearch {
-  readonly hosts: readonly ListeningMember[];
+  readonly members: readonly ListeningMember[];
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
   /** Texts that are sent before the handshake is done wait for it. A failed handshake closes the wire. */
-  dial(host: ListeningMember): Wire;
+  dial(member: ListeningMember): Wire;
   /** Also closes the wires. */
   close(): void;
 }
 
 /**
  * A connection between a guest and a member. It is reliable and ordered until it closes. Nobody else can read or change
- * its texts, and the guest knows that the other end has the door's secret. The member knows nothing about the guest.
+ * its texts, and the guest knows that the other end has the secret of the `GuestKeys`. The member knows nothing about the guest.
  *
  * A wire has no flow control, and need not notice a silent peer: `MessageStream` does both. The owner sets the handlers in the
  * task in which it gets the wire.

@@ -33,7 +33,8 @@ export class Cipher {
 
   async run(use: 'encrypt' | 'decrypt', bytes: Bytes, additionalData = new Uint8Array()): Promise<Bytes> {
     const iv = new DataView(new ArrayBuffer(12));
-    iv.setBigUint64(4, this.#nonce++);
+    iv.setBigUint64(4, this.#nonce);
+    this.#nonce += 1n;
     return new Uint8Array(await this.subtle[use]({ name: 'AES-GCM', iv, additionalData }, this.key, bytes));
   }
 }
@@ -87,7 +88,8 @@ class Handshake {
 
   async write(ephemeral: KeyPair, other: Bytes, payload: Bytes): Promise<Bytes> {
     await this.#mixHash(ephemeral.publicKey);
-    const sealed = await (await this.#mixKey(ephemeral, other)).run('encrypt', payload, this.#hash);
+    const cipher = await this.#mixKey(ephemeral, other);
+    const sealed = await cipher.run('encrypt', payload, this.#hash);
     await this.#mixHash(sealed);
     return concatenate([ephemeral.publicKey, sealed]);
   }
@@ -96,7 +98,8 @@ class Handshake {
     const other = message.subarray(0, KEY_BYTES);
     const sealed = message.subarray(KEY_BYTES);
     await this.#mixHash(other);
-    const payload = await (await this.#mixKey(own, other)).run('decrypt', sealed, this.#hash);
+    const cipher = await this.#mixKey(own, other);
+    const payload = await cipher.run('decrypt', sealed, this.#hash);
     await this.#mixHash(sealed);
     return payload;
   }

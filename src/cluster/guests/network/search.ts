@@ -2,7 +2,7 @@ import type { Web } from '../../net/web.ts';
 import { createKeyPair, prologueOf, publicKeyOf, roomOf } from './guest-keys.ts';
 import type { GuestNetworkOptions, MemberSearch } from './network.ts';
 import { initiate, type Bytes } from './noise.ts';
-import { Offers, Payload, SecureWire, sendPayload } from './secure-wire.ts';
+import { encodeOffers, PayloadType, SecureWire, sendPayload, WIRE_NUMBERS } from './secure-wire.ts';
 import { WireRouter } from './wire-router.ts';
 
 /** The guest's half of the network. */
@@ -12,56 +12,58 @@ export function search(
   options: GuestNetworkOptions,
   onChange: () => void,
 ): MemberSearch {
-  const station = new WireRouter(web, { room: roomOf(address), prefix: 'guest-', onChange }, options);
-  const { local, server } = station;
+  const router = new WireRouter(web, { room: roomOf(address), prefix: 'guest-', onChange }, options);
+  const { local, server } = router;
   let dials = 0;
   return {
-    get hosts() {
-      const ids = new Set([...local.hosts, ...(server?.hosts ?? [])]);
-      return [...ids].map((id) => ({ id, isLocal: local.hosts.has(id) }));
+    get members() {
+      const ids = new Set([...local.members, ...(server?.members ?? [])]);
+      return [...ids].map((id) => ({ id, isLocal: local.members.has(id) }));
     },
     get signaling() {
       return server?.state ?? 'none';
     },
     dial({ id }) {
-      const carrier = server === null || local.hosts.has(id) ? local : server;
-      const route = { carrier, peer: id, number: dials++ % 256 };
-      const wire: GuestWire = new GuestWire(web, route, options.iceServers, () => station.remove(wire));
-      station.add(wire);
+      const carrier = server === null || local.members.has(id) ? local : server;
+      const route = { carrier, peer: id, number: dials % WIRE_NUMBERS };
+      dials += 1;
+      const wire: GuestWire = new GuestWire(web, route, options.iceServers, () => router.remove(wire));
+      router.add(wire);
       wire.shakeHands(address, options.app).catch(wire.fail);
       return wire;
     },
-    close: () => station.close(),
+    close: () => router.close(),
   };
 }
 
+/** The guest's end of a wire. */
 class GuestWire extends SecureWire {
+  /** Null: the wire does not wait for the member's part of the handshake. */
   #onAnswer: ((answer: Bytes) => void) | null = null;
 
   async shakeHands(address: string, app: string): Promise<void> {
-    const { web } = this;
-    const { carrier } = this.route;
-    const offers = (carrier.allowsData ? Offers.dataOnCarrier : 0) + (web.hasWebRtc() ? Offers.webRtc : 0);
-    const exchange = async (message: Bytes): Promise<Bytes> =>
-      new Promise((resolve) => {
-        this.#onAnswer = resolve;
-        if (this.isClosed || !sendPayload(this.route, Payload.open, message)) this.fail();
-      });
-    const ephemeral = await createKeyPair(web.crypto);
+    const { crypto } = this.web;
+    const offers = encodeOffers({
+      dataOnCarrier: this.route.carrier.allowsData,
+      webRtc: this.web.hasWebRtc(),
+    });
+    const ephemeral = await createKeyPair(crypto);
+    const exchange = (message: Bytes): Promise<Bytes> => this.#exchange(message);
     this.begin(
-      await initiate(
-        web.crypto.subtle,
-        prologueOf(app),
-        publicKeyOf(address),
-        ephemeral,
-        Uint8Array.of(offers),
-        exchange,
-      ),
+      await initiate(crypto.subtle, prologueOf(app), publicKeyOf(address), ephemeral, offers, exchange),
     );
   }
 
+  /** Sends the first message of the handshake, and resolves with the second. */
+  #exchange(message: Bytes): Promise<Bytes> {
+    return new Promise((resolve) => {
+      this.#onAnswer = resolve;
+      if (this.isClosed || !sendPayload(this.route, PayloadType.open, message)) this.fail();
+    });
+  }
+
   override receive(type: number | undefined, body: Bytes): void {
-    if (type !== Payload.more || this.#onAnswer === null) {
+    if (type !== PayloadType.more || this.#onAnswer === null) {
       super.receive(type, body);
       return;
     }
@@ -70,11 +72,11 @@ class GuestWire extends SecureWire {
   }
 
   /** Only a member admits. */
-  async admit(): Promise<boolean> {
+  admit(): Promise<boolean> {
     return Promise.resolve(false);
   }
 
   protected onSignal(signal: string): void {
-    this.connect(false).signal(signal);
+    this.connect('answerer').signal(signal);
   }
 }

@@ -3,7 +3,7 @@ import type { IceServers } from '../../net/ice-servers.ts';
 import type { PathKind } from '../../net/path.ts';
 import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES, type PayloadCarrier } from './carrier.ts';
-import { DirectPath } from './direct-path.ts';
+import { DirectPath, type SignalingRole } from './direct-path.ts';
 import { MAX_WIRE_CHARS, type Wire } from './network.ts';
 import type { Bytes, TransportCiphers } from './noise.ts';
 
@@ -11,24 +11,44 @@ import type { Bytes, TransportCiphers } from './noise.ts';
  * The first byte of a payload. The second one numbers the wires between two pages, so that the last payloads of one do
  * not end the next. `open` and the first `more` of the member carry the handshake. Each later one carries a record.
  */
-export const Payload = { open: 0, more: 1, close: 2 } as const;
-/** The bits of the byte that a guest sends in its handshake. */
-export const Offers = { dataOnCarrier: 1, webRtc: 2 } as const;
+export const PayloadType = { open: 0, more: 1, close: 2 } as const;
+/** That byte has so many values. */
+export const WIRE_NUMBERS = 256;
+
+/** The paths that a guest accepts. It says so in its handshake. */
+export interface GuestOffers {
+  /** The carrier may carry all texts, and not only the first ones. */
+  readonly dataOnCarrier: boolean;
+  readonly webRtc: boolean;
+}
+
+const DATA_ON_CARRIER_BIT = 1;
+const WEB_RTC_BIT = 2;
+
+export function encodeOffers({ dataOnCarrier, webRtc }: GuestOffers): Bytes {
+  return Uint8Array.of((dataOnCarrier ? DATA_ON_CARRIER_BIT : 0) | (webRtc ? WEB_RTC_BIT : 0));
+}
+
+export function decodeOffers([bits = 0]: Bytes): GuestOffers {
+  return { dataOnCarrier: (bits & DATA_ON_CARRIER_BIT) !== 0, webRtc: (bits & WEB_RTC_BIT) !== 0 };
+}
 
 /** The first character of a record. After `moved`, the sender's texts take the data channel. */
-const Record = { text: 't', signal: 's', moved: 'm' } as const;
+const RecordType = { text: 't', signal: 's', moved: 'm' } as const;
 /** What a waiting record or text costs besides its length. This bounds a flood of empty ones. */
 const OVERHEAD_BYTES = 64;
 
+type Way = 'carrier' | 'direct';
+
 /** The way to the other end before the wire moves. */
-export interface Route {
+export interface WireRoute {
   readonly carrier: PayloadCarrier;
   readonly peer: string;
   readonly number: number;
 }
 
 export function sendPayload(
-  { carrier, peer, number }: Route,
+  { carrier, peer, number }: WireRoute,
   type: number,
   body = new Uint8Array(),
 ): boolean {
@@ -49,22 +69,25 @@ export abstract class SecureWire implements Wire {
   /** Resolves once the records so far are with the carrier. WebCrypto is asynchronous, so this keeps them in order. */
   sending: Promise<unknown> = Promise.resolve();
 
-  protected direct: DirectPath | undefined;
+  /** Null: no attempt of WebRTC has begun. A wire makes only one. */
+  protected direct: DirectPath | null = null;
   protected maxWaitingBytes = MAX_WAITING_BYTES;
-  #resolveSession: (session: TransportCiphers | null) => void = () => undefined;
+  #resolveCiphers: (ciphers: TransportCiphers | null) => void = () => undefined;
   /** Null: the wire has closed before the end of its handshake. */
-  readonly #session = new Promise<TransportCiphers | null>((resolve) => (this.#resolveSession = resolve));
+  readonly #ciphers = new Promise<TransportCiphers | null>((resolve) => (this.#resolveCiphers = resolve));
   #receiving: Promise<unknown> = Promise.resolve();
+  /** The records that wait to be decrypted, and the early texts. */
   #waitingBytes = 0;
-  #hasMoved = false;
-  #hasOtherMoved = false;
+  /** Where each end sends. Each moves to the data channel once, and never back. */
+  #sendsBy: Way = 'carrier';
+  #otherSendsBy: Way = 'carrier';
   #hasDirectEnded = false;
   /** Texts from the data channel wait until both ends have moved. */
   readonly #early: string[] = [];
 
   constructor(
     protected readonly web: Web,
-    readonly route: Route,
+    readonly route: WireRoute,
     private readonly iceServers: IceServers,
     /** Called once, whichever end closes the wire. */
     private readonly onGone: () => void,
@@ -78,26 +101,30 @@ export abstract class SecureWire implements Wire {
   protected onDirect?(isOpen: boolean): void;
 
   /** The handshake is done. */
-  begin(session: TransportCiphers): void {
-    this.#resolveSession(session);
+  begin(ciphers: TransportCiphers): void {
+    this.#resolveCiphers(ciphers);
   }
 
   send(text: string): void {
-    if (!this.#hasMoved) this.#sendRecord(Record.text + text);
-    // The owner does not expect `onClose` within its own call.
-    else if (!this.isClosed && this.direct?.send(text) !== true) {
-      this.direct?.close();
-      this.web.clock.soon(this.fail);
+    if (this.isClosed) return;
+    if (this.#sendsBy === 'carrier') {
+      this.#sendRecord(RecordType.text + text);
+      return;
     }
+    if (this.direct?.send(text) === true) return;
+    // A text is lost, so no later one may follow. The owner does not expect `onClose` within its own call.
+    this.direct?.close();
+    this.web.clock.soon(this.fail);
   }
 
   receive(type: number | undefined, body: Bytes): void {
-    if (type !== Payload.more) {
+    if (type !== PayloadType.more) {
       this.#afterRecords(() => this.#onCarrierEnd());
       return;
     }
     if (!this.#reserve(body.length)) return;
-    const record = this.#session.then((session) => session?.receiving.run('decrypt', body)).catch(() => null);
+    // Null: the record is forged, or one before it is missing.
+    const record = this.#ciphers.then((ciphers) => ciphers?.receiving.run('decrypt', body)).catch(() => null);
     this.#inOrder(async () => {
       const plain = await record;
       this.#waitingBytes -= body.length + OVERHEAD_BYTES;
@@ -113,9 +140,10 @@ export abstract class SecureWire implements Wire {
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    this.#resolveSession(null);
+    this.#resolveCiphers(null);
     this.direct?.close();
-    if (!this.#hasMoved) this.sending = this.sending.then(() => sendPayload(this.route, Payload.close));
+    if (this.#sendsBy === 'carrier')
+      this.sending = this.sending.then(() => sendPayload(this.route, PayloadType.close));
     this.onDirect?.(false);
     this.onGone();
   }
@@ -127,21 +155,13 @@ export abstract class SecureWire implements Wire {
     this.onClose();
   };
 
-  protected connect(isOfferer: boolean): DirectPath {
-    return (this.direct ??= new DirectPath(this.web, isOfferer, this.iceServers, {
+  /** Begins the attempt of WebRTC, unless it has begun. */
+  protected connect(role: SignalingRole): DirectPath {
+    this.direct ??= new DirectPath(this.web, role, this.iceServers, {
       onSignal: (signal) => {
-        if (!this.#hasMoved) this.#sendRecord(Record.signal + signal);
+        if (this.#sendsBy === 'carrier') this.#sendRecord(RecordType.signal + signal);
       },
-      onOpen: (kind) => {
-        if (!this.#hasMoved) this.#sendRecord(Record.moved);
-        this.#hasMoved = true;
-        if (kind !== this.path) {
-          this.path = kind;
-          this.onPath();
-        }
-        this.onDirect?.(true);
-        this.#flush();
-      },
+      onOpen: (kind) => this.#onDirectOpen(kind),
       onText: (text) => {
         if (!this.#reserve(text.length)) return;
         this.#early.push(text);
@@ -152,23 +172,43 @@ export abstract class SecureWire implements Wire {
         this.onDirect?.(false);
         this.#flush();
       },
-    }));
+    });
+    return this.direct;
+  }
+
+  /** It is called again when ICE chooses other candidates. */
+  #onDirectOpen(kind: PathKind): void {
+    if (this.#sendsBy === 'carrier') this.#sendRecord(RecordType.moved);
+    this.#sendsBy = 'direct';
+    if (kind !== this.path) {
+      this.path = kind;
+      this.onPath();
+    }
+    this.onDirect?.(true);
+    this.#flush();
   }
 
   #onRecord(record: string): void {
     const body = record.slice(1);
-    if (this.#hasOtherMoved || body.length > MAX_WIRE_CHARS) this.fail();
-    else if (record.startsWith(Record.text)) this.onText(body);
-    else if (record.startsWith(Record.signal)) this.onSignal(body);
-    else if (record === Record.moved && this.direct !== undefined) {
-      this.#hasOtherMoved = true;
+    // No record follows `moved`.
+    if (this.#otherSendsBy === 'direct' || body.length > MAX_WIRE_CHARS) {
+      this.fail();
+    } else if (record.startsWith(RecordType.text)) {
+      this.onText(body);
+    } else if (record.startsWith(RecordType.signal)) {
+      this.onSignal(body);
+    } else if (record === RecordType.moved && this.direct !== null) {
+      this.#otherSendsBy = 'direct';
       this.#flush();
-    } else this.fail();
+    } else {
+      this.fail();
+    }
   }
 
   /** A goodbye on the data channel may overtake the other end's `moved`. The wire then ends after that record. */
   #flush(): void {
-    if (!this.#hasOtherMoved || !(this.#hasMoved || this.#hasDirectEnded)) return;
+    if (this.#otherSendsBy === 'carrier') return;
+    if (this.#sendsBy === 'carrier' && !this.#hasDirectEnded) return;
     for (const text of this.#early.splice(0)) {
       this.#waitingBytes -= text.length + OVERHEAD_BYTES;
       if (text.length > MAX_WIRE_CHARS) this.fail();
@@ -178,7 +218,8 @@ export abstract class SecureWire implements Wire {
   }
 
   #onCarrierEnd(wasCut = false): void {
-    if (this.isClosed || (this.#hasMoved && this.#hasOtherMoved)) return;
+    const needsCarrier = this.#sendsBy === 'carrier' || this.#otherSendsBy === 'carrier';
+    if (this.isClosed || !needsCarrier) return;
     this.wasCut = wasCut;
     this.fail();
   }
@@ -209,10 +250,10 @@ export abstract class SecureWire implements Wire {
   #sendRecord(record: string): void {
     if (this.isClosed) return;
     const bytes = new TextEncoder().encode(record);
-    const sealed = this.#session.then((session) => session?.sending.run('encrypt', bytes));
+    const sealed = this.#ciphers.then((ciphers) => ciphers?.sending.run('encrypt', bytes));
     this.sending = this.sending.then(async () => {
       const body = await sealed;
-      if (body && !sendPayload(this.route, Payload.more, body)) this.fail();
+      if (body !== undefined && !sendPayload(this.route, PayloadType.more, body)) this.fail();
     });
   }
 }

@@ -4,20 +4,22 @@ import type { PayloadCarrier, CarrierHandlers } from './carrier.ts';
 import { LocalCarrier } from './local-carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
 import type { Bytes } from './noise.ts';
-import { Payload, type Route, type SecureWire } from './secure-wire.ts';
+import { PayloadType, type WireRoute, type SecureWire } from './secure-wire.ts';
 import { ServerCarrier } from './server-carrier.ts';
 
-interface StationOptions {
+interface RouterOptions {
   readonly room: string;
   /** The start of this page's id in the room. */
   readonly prefix: string;
-  /** The room's key. Only a host has it. */
+  /** The room's key. Only a member has it. */
   readonly key?: string;
-  onOpening?(route: Route, message: Bytes): void;
+  /** Absent: this page is a guest, which accepts no wires. */
+  onOpening?(route: WireRoute, message: Bytes): void;
+  /** The list of members or the state of the server has changed. */
   onChange?(): void;
 }
 
-/** A page at a door, with its carriers and its wires. It hands each payload to its wire. */
+/** One page's carriers and wires in the guests' room of a cluster. It hands each payload to its wire. */
 export class WireRouter {
   readonly local: LocalCarrier;
   readonly server: ServerCarrier | null;
@@ -31,17 +33,18 @@ export class WireRouter {
 
   constructor(
     web: Web,
-    private readonly own: StationOptions,
+    private readonly own: RouterOptions,
     options: GuestNetworkOptions,
   ) {
     const { room, prefix, key } = own;
     const peer = prefix + createId(web.crypto);
+    // A carrier reports its first state while it is being constructed.
     let isStarted = false;
     const handlers: CarrierHandlers = {
       onPayload: (...received) => this.#onPayload(...received),
-      onLost: ({ kind }, lost) => {
-        const wires = this.#routed[kind];
-        for (const wire of lost === null ? [...wires.values()] : [wires.get(lost)]) wire?.loseCarrier();
+      onLost: ({ kind }, lostPeer) => this.#routed[kind].get(lostPeer)?.loseCarrier(),
+      onAllLost: ({ kind }) => {
+        for (const wire of [...this.#routed[kind].values()]) wire.loseCarrier();
       },
       onChange: () => {
         if (isStarted && !this.#isClosed) own.onChange?.();
@@ -87,7 +90,7 @@ export class WireRouter {
     if (number === undefined || this.#isClosed) return;
     const body = payload.subarray(2);
     const wire = this.#routed[carrier.kind].get(peer);
-    if (type === Payload.open) this.own.onOpening?.({ carrier, peer, number }, body);
+    if (type === PayloadType.open) this.own.onOpening?.({ carrier, peer, number }, body);
     else if (wire?.route.number === number) wire.receive(type, body);
   }
 

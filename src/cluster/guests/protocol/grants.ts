@@ -7,25 +7,36 @@ import { GUESTS } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 
-export const INVITATIONS = `${GUESTS}invitations/`;
+export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
 
-/** A guest, by its `self.id`, and the id of the invitation with which it came. */
+/** A guest's claim to the rights of an invitation. */
 export interface Grant {
+  /** The id of the invitation with which the guest came. It is the digest of the link's token. */
   readonly invitation: string;
+  /** The guest's `self.id`. */
   readonly guest: string;
 }
 
-/** The invitation's id is the digest of its token. */
 export interface StoredInvitation {
   readonly terms: InvitationTerms;
   readonly token: string;
 }
 
-/** The grant holds while the first key exists, and the second does not. */
-export function keysOfGrant({ invitation, guest }: Grant): [invitation: string, removal: string] {
-  return [INVITATIONS + invitation, `${INVITATIONS}${invitation}/${guest}`];
+export function invitationKeyOf(id: string): string {
+  return INVITATIONS_PREFIX + id;
 }
 
+/** This key exists once the guest has been removed from the invitation. */
+export function removalKeyOf({ invitation, guest }: Grant): string {
+  return `${invitationKeyOf(invitation)}/${guest}`;
+}
+
+/** All keys that `termsOf` reads. */
+export function keysOfGrant(grant: Grant): string[] {
+  return [invitationKeyOf(grant.invitation), removalKeyOf(grant)];
+}
+
+/** An item stays the same object until its key changes, so each value is parsed once. */
 const parsed = new WeakMap<ItemView, StoredInvitation>();
 
 export function invitationIn(item: ItemView): StoredInvitation {
@@ -38,15 +49,20 @@ export function hasExpired({ expiresAt }: InvitationTerms, now: number): boolean
   return expiresAt !== null && now >= expiresAt;
 }
 
-/** Null: the grant does not hold. */
+/** The one check of a grant. Null: the invitation is revoked or has expired, or the guest was removed. */
 export function termsOf(
   grant: Grant,
-  read: (key: string) => ItemView | undefined,
+  items: ReadonlyMap<string, ItemView>,
   now: number,
 ): InvitationTerms | null {
-  const [invitation, removal] = keysOfGrant(grant).map(read);
-  const terms = invitation && invitationIn(invitation).terms;
-  return terms === undefined || removal !== undefined || hasExpired(terms, now) ? null : terms;
+  const invitation = items.get(invitationKeyOf(grant.invitation));
+  if (invitation === undefined || items.has(removalKeyOf(grant))) return null;
+  const { terms } = invitationIn(invitation);
+  return hasExpired(terms, now) ? null : terms;
+}
+
+export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
+  return new Map(items.map((item) => [item.key, item]));
 }
 
 /** `digest` is that of a secret which only the guest's browser has. A member's `self.id` is shorter. */

@@ -1,13 +1,20 @@
-import type { Clock } from '../../../base/clock.ts';
 import { Budget } from '../../../base/budget.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { CreditWindow, MAX_WINDOW_BYTES } from '../../net/credit-window.ts';
 import type { Wire } from '../network/network.ts';
 
-/** The first character of a text on the wire. A `mark` asks for an `ack` once all before it has been handled. */
+/**
+ * The first character of a text on the wire. A message is any number of `part`s and a `last`. A `mark` asks for an `ack` once
+ * all before it has been handled.
+ */
 const Kind = { part: '+', last: '.', mark: '?', ack: '!', ping: 'p', pong: 'q' } as const;
 const PART_CHARS = 8192;
 /** A text counts as this much longer, so the window also limits the number of short ones. */
 const TEXT_COST = 64;
+/** A peer that keeps its credit window never makes this much wait. */
+const MAX_INBOX_COST = 2 * MAX_WINDOW_BYTES;
+/** The most pings and pongs that a peer may send: each second, and at once. */
+const PINGS = { perSecond: 4, burst: 20 };
 
 /** The owner calls `tick` this often. */
 export const TICK_MS = 1000;
@@ -16,8 +23,8 @@ const SILENT_TICKS = 6;
 /** The first text takes the round trips of the handshake, and nobody knows yet how long they are. */
 const FIRST_TICKS = 20;
 
-export interface LineOwner {
-  /** It may throw, which ends the line. */
+export interface StreamOwner {
+  /** It may throw, which ends the stream. */
   onMessage(message: unknown): void;
   /** The wire has closed, or the peer is silent or has broken a rule. Not called after `close`. */
   onEnd(): void;
@@ -25,45 +32,56 @@ export interface LineOwner {
   isBusy?(): boolean;
 }
 
-export interface LineLimits {
+/** What a member allows a guest. */
+export interface StreamLimits {
   /** The longest message that the peer may send. */
   messageChars: number;
-  /** Messages wait while these are in debt. The line charges both for characters, and the owner may charge more. */
+  /** Messages wait while these are in debt. The stream charges both for characters, and the owner may charge more. */
   readonly input: Budget;
   readonly output: Budget;
 }
 
 /**
- * JSON messages of any size on a wire. The receiver acknowledges what it has handled, and the sender keeps a credit window.
- * So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer of the network.
+ * JSON messages of any size on a wire, with flow control. The receiver acknowledges what it has handled, and the sender keeps
+ * a credit window. So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer of the network.
  */
 export class MessageStream {
   /** The characters that wait to be sent. */
   queuedChars = 0;
   isClosed = false;
-  readonly #outbox: string[] = [];
+
+  // Sending
+  #outbox: string[] = [];
   readonly #window = new CreditWindow();
-  #unacknowledged = 0;
+  /** The marks without an `ack`. A peer that sends more acks than marks has broken a rule. */
+  #openMarks = 0;
   readonly #onDrained: (() => void)[] = [];
-  readonly #inbox: string[] = [];
+
+  // Receiving
+  #inbox: string[] = [];
   #inboxCost = 0;
-  #message = '';
+  /** The parts of the message that is arriving. */
+  #partial = '';
   #isReading = false;
+
+  // Noticing a peer that is gone
   #silentTicks = 0;
+  #maxSilentTicks = FIRST_TICKS;
   /** Ticks since this side has sent anything. On a slow link, the peer would hear the response to its ping too late. */
   #idleTicks = 0;
-  #limitTicks = FIRST_TICKS;
   readonly #pings: Budget;
-  #cancelTimer: (() => void) | null = null;
+
+  /** Null: neither direction waits for its budget. */
+  #cancelBudgetTimer: (() => void) | null = null;
 
   constructor(
     readonly wire: Wire,
     private readonly clock: Clock,
-    private readonly owner: LineOwner,
+    private readonly owner: StreamOwner,
     /** Absent: the peer is trusted. */
-    private readonly limits?: LineLimits,
+    private readonly limits?: StreamLimits,
   ) {
-    this.#pings = new Budget(clock, 4, 20);
+    this.#pings = new Budget(clock, PINGS.perSecond, PINGS.burst);
     wire.onText = (text) => this.#onText(text);
     wire.onClose = () => this.#end();
   }
@@ -71,17 +89,12 @@ export class MessageStream {
   send(message: unknown): void {
     if (this.isClosed) return;
     const json = JSON.stringify(message);
-    for (let start = 0; start < json.length;) {
-      // A part must not end within a surrogate pair.
-      const end = start + PART_CHARS - ((json.codePointAt(start + PART_CHARS - 1) ?? 0) > 0xffff ? 1 : 0);
-      this.#outbox.push((end < json.length ? Kind.part : Kind.last) + json.slice(start, end));
-      start = end;
-    }
+    this.#outbox.push(...textsOf(json));
     this.queuedChars += json.length;
     this.#write();
   }
 
-  /** Resolves once nothing waits to be sent, or the line is closed. */
+  /** Resolves once nothing waits to be sent, or the stream is closed. */
   async drained(): Promise<void> {
     if (this.#outbox.length > 0) await new Promise<void>((resolve) => this.#onDrained.push(resolve));
   }
@@ -90,8 +103,8 @@ export class MessageStream {
   tick(): void {
     this.#silentTicks += 1;
     this.#idleTicks += 1;
-    const isQuiet = Math.max(this.#silentTicks, this.#idleTicks) > PING_TICKS;
-    if (this.#silentTicks > this.#limitTicks) this.#end();
+    const isQuiet = this.#silentTicks > PING_TICKS || this.#idleTicks > PING_TICKS;
+    if (this.#silentTicks > this.#maxSilentTicks) this.#end();
     else if (isQuiet && !this.isClosed) this.#transmit(Kind.ping);
     this.resume();
   }
@@ -101,20 +114,17 @@ export class MessageStream {
     this.#write();
   }
 
-  /** `last` is short. It is left out if other messages wait, because one of them may be sent in part. */
-  close(last?: unknown): void {
+  /** `lastMessage` is short. It is left out if other messages wait, because one of them may be sent in part. */
+  close(lastMessage?: unknown): void {
     if (this.isClosed) return;
-    if (last !== undefined && this.#outbox.length === 0) this.#transmit(Kind.last + JSON.stringify(last));
+    if (lastMessage !== undefined && this.#outbox.length === 0)
+      this.#transmit(Kind.last + JSON.stringify(lastMessage));
     this.isClosed = true;
-    this.#outbox.length = this.#inbox.length = 0;
-    this.#cancelTimer?.();
+    this.#outbox = [];
+    this.#inbox = [];
+    this.#cancelBudgetTimer?.();
     this.wire.close();
-    this.#write();
-  }
-
-  #transmit(text: string): void {
-    this.#idleTicks = 0;
-    this.wire.send(text);
+    this.#reportDrained();
   }
 
   #end(): void {
@@ -126,30 +136,36 @@ export class MessageStream {
   #onText(text: string): void {
     if (this.isClosed) return;
     this.#silentTicks = 0;
-    this.#limitTicks = SILENT_TICKS;
-    if (this.#take(text)) this.resume();
+    this.#maxSilentTicks = SILENT_TICKS;
+    if (this.#accept(text)) this.resume();
     else this.#end();
   }
 
-  /** False: the peer has broken a rule. */
-  #take(text: string): boolean {
-    if (text === Kind.ack) {
-      this.#window.onAck(this.clock.now());
-      return (this.#unacknowledged -= 1) >= 0;
+  /** Acks, pings and pongs never wait in the inbox. False: the peer has broken a rule. */
+  #accept(text: string): boolean {
+    switch (text) {
+      case Kind.ack:
+        this.#window.onAck(this.clock.now());
+        this.#openMarks -= 1;
+        return this.#openMarks >= 0;
+      case Kind.ping:
+        this.#transmit(Kind.pong);
+        return this.#pings.take();
+      case Kind.pong:
+        return this.#pings.take();
+      default:
+        this.#inbox.push(text);
+        this.#inboxCost += costOf(text);
+        return this.#inboxCost <= MAX_INBOX_COST;
     }
-    if (text === Kind.ping) this.#transmit(Kind.pong);
-    if (text === Kind.ping || text === Kind.pong) return this.#pings.take();
-    this.#inbox.push(text);
-    this.#inboxCost += text.length + TEXT_COST;
-    return this.#inboxCost <= 2 * MAX_WINDOW_BYTES;
   }
 
   #read(): void {
+    // The owner may call `resume` while it handles a message.
     if (this.#isReading) return;
     this.#isReading = true;
     try {
-      while (this.#inbox.length > 0 && this.owner.isBusy?.() !== true && this.#canAfford(this.limits?.input))
-        this.#handle(this.#inbox.shift() ?? '');
+      while (this.#canRead()) this.#handle(this.#inbox.shift() ?? '');
     } catch (error) {
       this.#end();
       // With a trusted peer, this is a bug, which the page reports.
@@ -161,41 +177,79 @@ export class MessageStream {
     this.#isReading = false;
   }
 
+  #canRead(): boolean {
+    return this.#inbox.length > 0 && this.owner.isBusy?.() !== true && this.#canAfford(this.limits?.input);
+  }
+
   #handle(text: string): void {
-    this.#inboxCost -= text.length + TEXT_COST;
-    this.limits?.input.charge(text.length + TEXT_COST);
+    this.#inboxCost -= costOf(text);
+    this.limits?.input.charge(costOf(text));
     if (text === Kind.mark) {
       this.#transmit(Kind.ack);
       return;
     }
-    const json = this.#message + text.slice(1);
+    const json = this.#partial + text.slice(1);
     if (json.length > (this.limits?.messageChars ?? Infinity))
       throw new RangeError('The message is too long.');
-    this.#message = text.startsWith(Kind.part) ? json : '';
-    if (!text.startsWith(Kind.part)) this.owner.onMessage(JSON.parse(json));
+    if (text.startsWith(Kind.part)) {
+      this.#partial = json;
+    } else {
+      this.#partial = '';
+      this.owner.onMessage(JSON.parse(json));
+    }
   }
 
   #write(): void {
     while (this.#outbox.length > 0 && this.#window.hasCredit && this.#canAfford(this.limits?.output)) {
       const text = this.#outbox.shift() ?? '';
-      this.queuedChars -= text.length - 1;
-      this.limits?.output.charge(text.length + TEXT_COST);
+      this.queuedChars -= text.length - Kind.part.length;
+      this.limits?.output.charge(costOf(text));
       this.#transmit(text);
-      if (!this.#window.add(text.length + TEXT_COST)) continue;
-      this.#window.mark(this.clock.now());
-      this.#unacknowledged += 1;
-      this.#transmit(Kind.mark);
+      const needsMark = this.#window.add(costOf(text));
+      if (needsMark) {
+        this.#window.mark(this.clock.now());
+        this.#openMarks += 1;
+        this.#transmit(Kind.mark);
+      }
     }
-    if (this.#outbox.length === 0) for (const resolve of this.#onDrained.splice(0)) resolve();
+    if (this.#outbox.length === 0) this.#reportDrained();
   }
 
+  #transmit(text: string): void {
+    this.#idleTicks = 0;
+    this.wire.send(text);
+  }
+
+  #reportDrained(): void {
+    for (const resolve of this.#onDrained.splice(0)) resolve();
+  }
+
+  /** If the budget is in debt, the stream resumes once that is paid. */
   #canAfford(budget: Budget | undefined): boolean {
     const debtMs = budget?.debtMs ?? 0;
-    if (debtMs > 0)
-      this.#cancelTimer ??= this.clock.after(Math.ceil(debtMs), () => {
-        this.#cancelTimer = null;
-        this.resume();
-      });
-    return debtMs === 0;
+    if (debtMs === 0) return true;
+    this.#cancelBudgetTimer ??= this.clock.after(Math.ceil(debtMs), () => {
+      this.#cancelBudgetTimer = null;
+      this.resume();
+    });
+    return false;
   }
+}
+
+function costOf(text: string): number {
+  return text.length + TEXT_COST;
+}
+
+/** The texts that carry a message. None ends within a surrogate pair, because a wire encodes each text alone. */
+function textsOf(json: string): string[] {
+  const texts: string[] = [];
+  let start = 0;
+  while (start < json.length) {
+    const lastIndex = start + PART_CHARS - 1;
+    const startsPair = (json.codePointAt(lastIndex) ?? 0) > 0xffff;
+    const end = startsPair ? lastIndex : lastIndex + 1;
+    texts.push((end < json.length ? Kind.part : Kind.last) + json.slice(start, end));
+    start = end;
+  }
+  return texts;
 }

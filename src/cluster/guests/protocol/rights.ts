@@ -1,9 +1,9 @@
 import { boundsOfPrefix, type Bounds } from '../../../core/kv/range.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
-import { EXECUTOR_KEY, RECEIPTS, VERSION_KEY } from '../../seam/action-protocol.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { Rights } from '../../api/types.ts';
+import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
 
 /** No key is this long. A member would have to keep longer prefixes for nothing. */
 const MAX_BOUND_CHARS = 2048;
@@ -28,32 +28,65 @@ export class Permit {
   ) {}
 
   allows(want: Want): boolean {
-    const { read, actions, channels, presence } = this.rights;
-    if ('action' in want) return actions.includes(want.action);
-    if ('channel' in want) return channels.includes(want.channel);
-    if ('presence' in want) return presence.includes(want.presence);
-    const start = 'range' in want ? want.range.from : 'key' in want ? want.key : want.prefix;
-    if (start.length > MAX_BOUND_CHARS) return false;
-    if (start.startsWith(RESERVED))
-      return 'key' in want && [EXECUTOR_KEY, VERSION_KEY, RECEIPTS + this.tab].includes(start);
-    if ('range' in want) return read.some((prefix) => isInside(want.range, boundsOfPrefix(prefix)));
-    // A presence covers only the keys directly under its name.
-    const folder = 'key' in want ? start.slice(0, start.lastIndexOf('/') + 1) : start;
-    return read.some((prefix) => start.startsWith(prefix)) || presence.some((name) => folder === `${name}/`);
+    const { rights } = this;
+    if ('action' in want) return rights.actions.includes(want.action);
+    if ('channel' in want) return rights.channels.includes(want.channel);
+    if ('presence' in want) return rights.presence.includes(want.presence);
+    if ('range' in want) return this.#allowsRange(want.range);
+    if ('prefix' in want) return this.#allowsPrefix(want.prefix);
+    return this.#allowsKey(want.key);
   }
 
-  /** The error names only what the guest has asked for. */
+  /** Null: the guest may do this. The error names only what the guest has asked for. */
   refusal(want: Want): ClusterError | null {
     if (this.allows(want)) return null;
-    const [[kind, name] = []] = Object.entries(want);
-    const what =
-      'range' in want ? 'this range: it must lie within one prefix' : `the ${kind} ${JSON.stringify(name)}`;
-    return new ClusterError('forbidden', 'failed', `The invitation does not cover ${what}.`);
+    return new ClusterError('forbidden', 'failed', `The invitation does not cover ${describe(want)}.`);
+  }
+
+  #allowsKey(key: string): boolean {
+    // A guest needs these three to call actions. Other reserved keys hold secrets, or the results of other callers.
+    if (key === EXECUTOR_KEY || key === VERSION_KEY || key === RECEIPTS_PREFIX + this.tab) return true;
+    if (!isAppKey(key)) return false;
+    // A presence covers only the keys directly under its name.
+    const folder = key.slice(0, key.lastIndexOf('/') + 1);
+    return this.#isReadable(key) || this.#isPresence(folder);
+  }
+
+  /** The prefix of a presence also covers keys further below. So the member checks each key that it sends, too. */
+  #allowsPrefix(prefix: string): boolean {
+    return isAppKey(prefix) && (this.#isReadable(prefix) || this.#isPresence(prefix));
+  }
+
+  #allowsRange(range: Bounds): boolean {
+    return isAppKey(range.from) && this.rights.read.some((prefix) => isInside(range, boundsOfPrefix(prefix)));
+  }
+
+  #isReadable(keyOrPrefix: string): boolean {
+    return this.rights.read.some((prefix) => keyOrPrefix.startsWith(prefix));
+  }
+
+  #isPresence(folder: string): boolean {
+    return this.rights.presence.some((name) => folder === `${name}/`);
   }
 }
 
+/** Whether a key, a prefix or the start of a range can belong to the app. */
+function isAppKey(start: string): boolean {
+  return start.length <= MAX_BOUND_CHARS && !start.startsWith(RESERVED);
+}
+
 function isInside(inner: Bounds, outer: Bounds): boolean {
-  return inner.from >= outer.from && (outer.to === null || (inner.to !== null && inner.to <= outer.to));
+  if (inner.from < outer.from) return false;
+  // Null: a range has no end.
+  return outer.to === null || (inner.to !== null && inner.to <= outer.to);
+}
+
+function describe(want: Want): string {
+  if ('range' in want) return 'this range: it must lie within one prefix';
+  // Each other kind has one field, which names it.
+  return Object.entries(want)
+    .map(([kind, name]) => `the ${kind} ${JSON.stringify(name)}`)
+    .join();
 }
 
 /** The keys of a watch's scope, without its other fields. */

@@ -1,36 +1,33 @@
-import * as v from 'valibot';
+import { whoMakesRoom } from '../../../../signaling/protocol/fair-share.ts';
 import { Budget } from '../../../base/budget.ts';
-import type { InvitationTerms } from '../../api/types.ts';
-import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
-import { MessageStream, type LineLimits } from '../protocol/message-stream.ts';
 import type { Wire } from '../network/network.ts';
+import { guestIdOf, tabOf } from '../protocol/grants.ts';
+import { MessageStream, type StreamLimits, type StreamOwner } from '../protocol/message-stream.ts';
 import {
-  createRequestSchema,
   GUEST_PROTOCOL,
   MAX_REQUEST_CHARS,
-  type MemberMessage,
+  type Hello,
   type Refusal,
-  type RequestOf,
+  type Welcome,
 } from '../protocol/messages.ts';
-import type { ServingMember } from './session/serving-member.ts';
+import { GuestSession, hangUp, type AdmittedGuest } from './session/guest-session.ts';
 import { readTerms } from './session/read-terms.ts';
-import { GuestSession } from './session/guest-session.ts';
+import { hasVersion, parseHello, parseRequest } from './session/requests.ts';
+import type { ServingMember } from './session/serving-member.ts';
 
 /** The most tabs of guests that one member serves, and the most of one guest. */
 const MAX_SESSIONS = 256;
-const MAX_TABS = 8;
+const MAX_TABS_OF_GUEST = 8;
 /** The most connections that wait for their admission. A further one displaces the oldest. */
-const MAX_VISITORS = 256;
+const MAX_APPLICANTS = 256;
 /** A connection may wait this long. It may have to find a WebRTC path first. */
-const VISIT_TICKS = 30;
+const MAX_WAIT_TICKS = 30;
 const MAX_HELLO_CHARS = 1024;
-/** Characters a second, and at once, from and to each guest. A request counts as more than its text (`session.ts`). */
-const INPUT = [256 * 1024, 1024 * 1024] as const;
-const OUTPUT = [1024 * 1024, 4 * 1024 * 1024] as const;
+/** The characters from and to each guest. A request counts as more than its text (`REQUEST_COST`). */
+const INPUT = { perSecond: 256 * 1024, burst: 1024 * 1024 };
+const OUTPUT = { perSecond: 1024 * 1024, burst: 4 * 1024 * 1024 };
 
-const REQUESTS = createRequestSchema();
-
-interface LobbyDeps {
+interface AdmissionDeps {
   digest(text: string): Promise<string>;
   clusterId(): string;
   canServe(): boolean;
@@ -38,145 +35,159 @@ interface LobbyDeps {
   onChange(): void;
 }
 
+/** A connection only moves forward through these. Before `admitted`, it gets nothing but a refusal. */
+type Stage<V> =
+  | { readonly name: 'awaiting-hello' | 'checking' }
+  | { readonly name: 'admitted'; readonly session: GuestSession<V> };
+
+interface Applicant<V> {
+  readonly stream: MessageStream;
+  readonly limits: StreamLimits;
+  stage: Stage<V>;
+  waitedTicks: number;
+}
+
+type Verdict =
+  | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly history: string }
+  | { readonly kind: 'refused'; readonly reason: Refusal };
+
 /** The connections of guests to this member. It decides who gets a session. */
 export class GuestAdmission<V> {
-  /** By the name of their tab. */
+  /** By the name of their tab. The oldest is first. */
   readonly sessions = new Map<string, GuestSession<V>>();
-  /** The lines without a session, oldest first, with their age in ticks. */
-  readonly #visitors = new Map<MessageStream, number>();
+  /** The connections without a session. The oldest is first. */
+  readonly #applicants = new Set<Applicant<V>>();
 
   constructor(
-    private readonly host: ServingMember<V>,
-    private readonly deps: LobbyDeps,
+    private readonly member: ServingMember<V>,
+    private readonly deps: AdmissionDeps,
   ) {}
 
   get isEmpty(): boolean {
-    return this.sessions.size + this.#visitors.size === 0;
+    return this.sessions.size === 0 && this.#applicants.size === 0;
   }
 
   onWire(wire: Wire): void {
-    const { clock } = this.host.data.deps.platform;
-    const limits = {
+    const { clock } = this.member.data.deps.platform;
+    const limits: StreamLimits = {
       messageChars: MAX_HELLO_CHARS,
-      input: new Budget(clock, ...INPUT),
-      output: new Budget(clock, ...OUTPUT),
+      input: new Budget(clock, INPUT.perSecond, INPUT.burst),
+      output: new Budget(clock, OUTPUT.perSecond, OUTPUT.burst),
     };
-    let session: GuestSession<V> | undefined;
-    let hasGreeted = false;
-    const onMessage = (message: unknown): void => {
-      if (session) session.handle(v.parse(REQUESTS, message));
-      else if (hasGreeted) throw new Error('A guest has to wait for its welcome.');
-      else this.#greet(line, message, limits, (admitted) => (session = admitted));
-      hasGreeted = true;
+    const owner: StreamOwner = {
+      onMessage: (message) => this.#onMessage(applicant, message),
+      onEnd: () => this.#onEnd(applicant),
+      isBusy: () => applicant.stage.name === 'admitted' && applicant.stage.session.isBusy,
     };
-    const onEnd = (): void => (session ? session.end() : this.#turnAway(line));
-    const line: MessageStream = new MessageStream(
-      wire,
-      clock,
-      { onMessage, onEnd, isBusy: () => session?.isBusy === true },
-      limits,
-    );
-    const [oldest] = this.#visitors.keys();
-    if (oldest && this.#visitors.size >= MAX_VISITORS) this.#turnAway(oldest, 'full');
-    this.#visitors.set(line, 0);
+    const stream = new MessageStream(wire, clock, owner, limits);
+    const applicant: Applicant<V> = { stream, limits, stage: { name: 'awaiting-hello' }, waitedTicks: 0 };
+
+    const [oldest] = this.#applicants;
+    if (oldest !== undefined && this.#applicants.size >= MAX_APPLICANTS) this.#turnAway(oldest, 'full');
+    this.#applicants.add(applicant);
     this.deps.onChange();
   }
 
   tick(): void {
-    for (const [line, ticks] of this.#visitors) {
-      this.#visitors.set(line, ticks + 1);
-      if (ticks >= VISIT_TICKS) this.#turnAway(line);
-      else line.tick();
+    for (const applicant of this.#applicants) {
+      applicant.waitedTicks += 1;
+      if (applicant.waitedTicks > MAX_WAIT_TICKS) this.#turnAway(applicant);
+      else applicant.stream.tick();
     }
     for (const session of this.sessions.values()) session.tick();
   }
 
   dismissAll(reason?: Refusal): void {
-    for (const line of this.#visitors.keys()) this.#turnAway(line, reason);
+    for (const applicant of this.#applicants) this.#turnAway(applicant, reason);
     for (const session of this.sessions.values()) session.end(reason);
   }
 
-  #turnAway(line: MessageStream, reason?: Refusal): void {
-    this.#visitors.delete(line);
-    line.close(reason && ({ type: 'refused', reason } satisfies MemberMessage));
+  /** It throws for a message that no correct guest sends, which ends the stream. */
+  #onMessage(applicant: Applicant<V>, message: unknown): void {
+    const { stage } = applicant;
+    switch (stage.name) {
+      case 'awaiting-hello':
+        applicant.stage = { name: 'checking' };
+        this.#onHello(applicant, message);
+        return;
+      case 'checking':
+        throw new Error('A guest has to wait for its welcome.');
+      case 'admitted':
+        stage.session.handle(parseRequest(message));
+    }
   }
 
-  /** Throws unless the message is a `hello`. */
-  #greet(line: MessageStream, message: unknown, limits: LineLimits, onSession: (session: GuestSession<V>) => void): void {
-    if (!v.is(v.object({ version: v.literal(GUEST_PROTOCOL) }), message)) {
-      this.#turnAway(line, 'version');
+  #onEnd(applicant: Applicant<V>): void {
+    if (applicant.stage.name === 'admitted') applicant.stage.session.end();
+    else this.#turnAway(applicant);
+  }
+
+  #onHello(applicant: Applicant<V>, message: unknown): void {
+    if (!hasVersion(message, GUEST_PROTOCOL)) {
+      this.#turnAway(applicant, 'version');
       return;
     }
-    const hello = v.parse(REQUESTS, message);
-    if (hello.type !== 'hello') throw new Error('A guest has to begin with hello.');
-    const admit = async (): Promise<void> => {
-      const checked = await this.#check(line, hello);
-      const refusal =
-        typeof checked === 'string' ? checked : line.isClosed ? 'no-path' : this.#makeRoom(checked);
-      if (typeof checked === 'string' || refusal !== null) this.#turnAway(line, refusal ?? undefined);
-      else this.#welcome(line, checked, limits, onSession);
-    };
-    admit().catch(() => this.#turnAway(line, 'no-quorum'));
+    // The check fails if the cluster does not respond.
+    this.#admit(applicant, parseHello(message)).catch(() => this.#turnAway(applicant, 'no-quorum'));
   }
 
-  async #check(line: MessageStream, { token, secret, tab }: RequestOf<'hello'>): Promise<AdmittedGuest | Refusal> {
-    const { host, deps } = this;
-    if (!deps.canServe()) return 'no-quorum';
-    const [invitation = '', guest = '', history = ''] = await Promise.all(
-      [token, secret, deps.clusterId()].map((text) => deps.digest(text)),
-    );
-    const grant = { invitation, guest: guestIdOf(guest) };
-    const terms = await host.data.withOwnTimeout((timeoutMs) => readTerms(host, grant, { timeoutMs }));
-    if (terms === null) return 'revoked';
-    if (line.isClosed || !(await line.wire.admit())) return 'no-path';
-    return { grant, terms, history, tab: tabOf(grant, tab) };
+  async #admit(applicant: Applicant<V>, hello: Hello): Promise<void> {
+    const verdict = await this.#check(applicant.stream, hello);
+    if (verdict.kind === 'refused') this.#turnAway(applicant, verdict.reason);
+    else if (applicant.stream.isClosed) this.#turnAway(applicant);
+    else if (!this.#makeRoom(verdict.guest)) this.#turnAway(applicant, 'full');
+    else this.#welcome(applicant, verdict.guest, verdict.history);
   }
 
-  /** A full member drops a guest of the invitation that has the most. So the guests of one link cannot lock out the others. */
-  #makeRoom({ grant, tab }: AdmittedGuest): Refusal | null {
+  /** The guest proves its invitation and its id by their secrets, whose digests they are. */
+  async #check(stream: MessageStream, { token, secret, tab }: Hello): Promise<Verdict> {
+    const { member, deps } = this;
+    if (!deps.canServe()) return { kind: 'refused', reason: 'no-quorum' };
+    const [invitation, guestDigest, history] = await Promise.all([
+      deps.digest(token),
+      deps.digest(secret),
+      deps.digest(deps.clusterId()),
+    ]);
+    const grant = { invitation, guest: guestIdOf(guestDigest) };
+    const terms = await member.data.withOwnTimeout((timeoutMs) => readTerms(member, grant, timeoutMs));
+    if (terms === null) return { kind: 'refused', reason: 'revoked' };
+    const hasPath = !stream.isClosed && (await stream.wire.admit());
+    if (!hasPath) return { kind: 'refused', reason: 'no-path' };
+    return { kind: 'invited', guest: { grant, terms, tab: tabOf(grant, tab) }, history };
+  }
+
+  /** A full member drops a guest of the invitation that has the most. False: there is no room for this one. */
+  #makeRoom({ grant, tab }: AdmittedGuest): boolean {
+    // A tab that dials again replaces its own session.
     this.sessions.get(tab)?.end();
-    const all = [...this.sessions.values()];
-    if (all.filter((session) => session.grant.guest === grant.guest).length >= MAX_TABS) return 'full';
-    if (all.length < MAX_SESSIONS) return null;
-    const counts = new Map<string, number>();
-    for (const {
-      grant: { invitation },
-    } of all)
-      counts.set(invitation, (counts.get(invitation) ?? 0) + 1);
-    const most = Math.max(...counts.values());
-    if (most <= (counts.get(grant.invitation) ?? 0) + 1) return 'full';
-    all.findLast((session) => counts.get(session.grant.invitation) === most)?.end('full');
-    return null;
+    const sessions = [...this.sessions.values()];
+    const ownTabs = sessions.filter((session) => session.grant.guest === grant.guest);
+    if (ownTabs.length >= MAX_TABS_OF_GUEST) return false;
+    if (sessions.length < MAX_SESSIONS) return true;
+    const displaced = whoMakesRoom(sessions, (session) => session.grant.invitation, grant.invitation);
+    displaced?.end('full');
+    return displaced !== null;
   }
 
-  #welcome(
-    line: MessageStream,
-    admission: AdmittedGuest,
-    limits: LineLimits,
-    onSession: (session: GuestSession<V>) => void,
-  ): void {
-    const { terms, history, tab } = admission;
-    const session = new GuestSession(this.host, line, { ...admission, input: limits.input }, () => {
-      this.sessions.delete(tab);
-      this.deps.onChange();
-    });
-    this.#visitors.delete(line);
-    this.sessions.set(tab, session);
-    onSession(session);
+  #welcome(applicant: Applicant<V>, guest: AdmittedGuest, history: string): void {
+    const { member, deps } = this;
+    const { stream, limits } = applicant;
+    const onEnd = (): void => {
+      this.sessions.delete(guest.tab);
+      deps.onChange();
+    };
+    const session = new GuestSession(member, guest, { stream, input: limits.input, onEnd });
+    this.#applicants.delete(applicant);
+    this.sessions.set(guest.tab, session);
+    applicant.stage = { name: 'admitted', session };
     limits.messageChars = MAX_REQUEST_CHARS;
-    line.send({
-      type: 'welcome',
-      terms,
-      history,
-      time: this.host.sharedClock.estimate(),
-    } satisfies MemberMessage);
-    this.deps.onChange();
+    const time = member.sharedClock.estimate();
+    stream.send({ type: 'welcome', terms: guest.terms, history, time } satisfies Welcome);
+    deps.onChange();
   }
-}
 
-interface AdmittedGuest {
-  readonly grant: Grant;
-  readonly terms: InvitationTerms;
-  readonly history: string;
-  readonly tab: string;
+  #turnAway(applicant: Applicant<V>, reason?: Refusal): void {
+    this.#applicants.delete(applicant);
+    hangUp(applicant.stream, reason);
+  }
 }

@@ -1,57 +1,78 @@
-import type { Clock } from '../../../base/clock.ts';
 import { Budget } from '../../../base/budget.ts';
-import type { Topics } from '../../topics/topics.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Invitation } from '../../api/types.ts';
+import type { Topics } from '../../topics/topics.ts';
 import type { Grant } from '../protocol/grants.ts';
 
 const TOPIC = 'guests';
 /** A message may be lost, so a list is repeated this often. */
 const REPEAT_MS = 10_000;
 const FORGET_MS = 3.5 * REPEAT_MS;
+/** How many lists a member sends while a crowd arrives. */
+const LISTS = { perSecond: 4, burst: 10 };
+
+interface GuestList {
+  /** One for each tab. */
+  readonly grants: readonly Grant[];
+  readonly heardAt: number;
+}
 
 /** Which guests each member serves. The members tell each other, because a crowd that comes and goes must not fill the log. */
 export class GuestDirectory {
-  readonly #others = new Map<string, { readonly grants: readonly Grant[]; readonly heardAt: number }>();
+  /** By the page of the other member. */
+  readonly #lists = new Map<string, GuestList>();
   readonly #budget: Budget;
-  /** The last message, and the pages that it went to. */
-  #told = '';
-  #toldAt = -Infinity;
+  /** The last list that had guests, with the pages that it went to. Null: the others know that this member serves none. */
+  #announced: { readonly text: string; readonly at: number } | null = null;
 
   constructor(
     private readonly clock: Clock,
     private readonly topics: Topics,
     /** One for each tab that this member serves. */
-    private readonly own: () => Grant[],
+    private readonly ownGrants: () => Grant[],
   ) {
-    this.#budget = new Budget(clock, 4, 10);
-    topics.on(TOPIC, (grants: Grant[], page) => {
-      for (const [each, { heardAt }] of this.#others)
-        if (clock.now() - heardAt > FORGET_MS) this.#others.delete(each);
-      this.#others.set(page, { grants: [...grants], heardAt: clock.now() });
-    });
+    this.#budget = new Budget(clock, LISTS.perSecond, LISTS.burst);
+    topics.on(TOPIC, (grants: Grant[], page) => this.#onList(grants, page));
   }
 
+  /** The guests of all members that this tab reaches, by their ids. */
   guestsOf(invitation: string): Invitation['guests'] {
-    const heard = this.topics.peers.flatMap(({ page }) => {
-      const { grants = [], heardAt = 0 } = this.#others.get(page) ?? {};
-      return this.clock.now() - heardAt > FORGET_MS ? [] : grants;
+    const othersGrants = this.topics.peers.flatMap(({ page }) => {
+      const list = this.#lists.get(page);
+      return list === undefined || this.#isOld(list) ? [] : list.grants;
     });
     const tabs = new Map<string, number>();
-    for (const grant of [...this.own(), ...heard])
+    for (const grant of [...this.ownGrants(), ...othersGrants])
       if (grant.invitation === invitation) tabs.set(grant.guest, (tabs.get(grant.guest) ?? 0) + 1);
-    return [...tabs].map(([id, count]) => ({ id, tabs: count })).sort((a, b) => (a.id < b.id ? -1 : 1));
+    return [...tabs.keys()].sort().map((id) => ({ id, tabs: tabs.get(id) ?? 0 }));
   }
 
-  /** Tells the others what they do not know yet. False: it has to be called again. */
-  tell(): boolean {
-    const grants = this.own();
-    const news =
-      grants.length === 0 ? '' : JSON.stringify([grants, this.topics.peers.map(({ page }) => page)]);
-    if (news === this.#told && (news === '' || this.clock.now() - this.#toldAt < REPEAT_MS)) return true;
-    if (!this.#budget.take()) return false;
-    this.#told = news;
-    this.#toldAt = this.clock.now();
+  /** Tells the others what they do not know yet. `postponed`: the rate forbids that now, so call it again. */
+  announce(): 'done' | 'postponed' {
+    const grants = this.ownGrants();
+    const pages = this.topics.peers.map(({ page }) => page);
+    const text = grants.length === 0 ? null : JSON.stringify([grants, pages]);
+    if (this.#isKnown(text)) return 'done';
+    if (!this.#budget.take()) return 'postponed';
+    this.#announced = text === null ? null : { text, at: this.clock.now() };
     this.topics.broadcast(TOPIC, grants);
-    return true;
+    return 'done';
+  }
+
+  /** An empty list is sent only once. If that message is lost, the others forget the former list by its age. */
+  #isKnown(text: string | null): boolean {
+    const last = this.#announced;
+    if (last === null) return text === null;
+    return text === last.text && this.clock.now() - last.at < REPEAT_MS;
+  }
+
+  #onList(grants: readonly Grant[], page: string): void {
+    for (const [other, list] of this.#lists) if (this.#isOld(list)) this.#lists.delete(other);
+    // The copy throws for a damaged message, which is then rejected.
+    this.#lists.set(page, { grants: [...grants], heardAt: this.clock.now() });
+  }
+
+  #isOld({ heardAt }: GuestList): boolean {
+    return this.clock.now() - heardAt > FORGET_MS;
   }
 }

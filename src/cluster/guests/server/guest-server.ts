@@ -1,36 +1,34 @@
+import type { Clock } from '../../../base/clock.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { GUEST_KEYS_KEY, GUESTS } from '../../../core/kv/reserved.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
-import type { Clock } from '../../../base/clock.ts';
-import {
-  EXECUTOR_KEY,
-  GUEST_RESPONSE,
-  GUESTS_WAIT,
-  REQUEST,
-  RESPONSE,
-  type ExecutorRecord,
-  type Request,
-  type Response,
-} from '../../seam/action-protocol.ts';
-import type { Channels } from '../../topics/channels.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
-import type { ClusterTab } from '../../member/cluster-tab.ts';
 import { Mirror } from '../../data/reads/mirror.ts';
-import type { SharedClock } from '../../topics/shared-clock.ts';
+import type { Source } from '../../data/transactions/layer.ts';
+import type { SharedData } from '../../data/writes/shared-data.ts';
 import type { AppHandle } from '../../member/app-handle.ts';
+import type { ClusterTab } from '../../member/cluster-tab.ts';
+import type { InvitationAt } from '../../seam/seam.ts';
 import type { NetworkOptions } from '../../supervisor/node-handle.ts';
+import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import { electionTimeoutOf } from '../../supervisor/votes.ts';
-import { termsOf } from '../protocol/grants.ts';
+import type { Channels } from '../../topics/channels.ts';
+import type { SharedClock } from '../../topics/shared-clock.ts';
+import type { Topics } from '../../topics/topics.ts';
+import type { GuestKeys, GuestNetwork, WireListener } from '../network/network.ts';
+import { byKey, keysOfGrant, termsOf, type Grant } from '../protocol/grants.ts';
 import { TICK_MS } from '../protocol/message-stream.ts';
-import type { GuestKeys, GuestNetwork } from '../network/network.ts';
-import { Confirmer } from './session/confirmer.ts';
-import type { ServingMember } from './session/serving-member.ts';
+import { CallRouter } from './call-router.ts';
 import { GuestAdmission } from './guest-admission.ts';
 import { GuestDirectory } from './guest-directory.ts';
+import { Confirmer } from './session/confirmer.ts';
+import type { GuestSession } from './session/guest-session.ts';
+import type { ServingMember } from './session/serving-member.ts';
 
-export interface GuestSetup {
+export interface GuestServerSetup {
+  /** Absent: this tab cannot serve guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
   readonly network: NetworkOptions;
   readonly onNotice: (notice: NodeNotice) => void;
@@ -38,27 +36,37 @@ export interface GuestSetup {
 
 /** A member that has had no quorum for this many election timeouts sends its guests away. An election takes less. */
 const NO_QUORUM_TIMEOUTS = 4;
+/** The worker's alarm may come this much early by the page's clock. */
+const ALARM_TOLERANCE_MS = TICK_MS / 10;
 
-/** Serves guests while this tab's node runs and the cluster has a door. Until then, it costs nothing. */
+interface Listening {
+  /** All sessions belong to this node, because the copy of the next one may be older. */
+  readonly node: OperationCalls;
+  /** The stored `GuestKeys`. */
+  readonly keys: string;
+  /** Null: this tab could not start to listen. */
+  readonly listener: WireListener | null;
+}
+
+/** Serves guests while this tab's node runs and the cluster has had an invitation. Until then, it costs nothing. */
 export class GuestServer<V> implements ServingMember<V> {
-  readonly data: ServingMember<V>['data'];
-  readonly topics: ServingMember<V>['topics'];
+  readonly data: SharedData<V>;
+  readonly topics: Topics;
   readonly confirmer: Confirmer;
-  readonly roster: GuestDirectory;
-  readonly #lobby: GuestAdmission<V>;
+  readonly directory: GuestDirectory;
+  readonly calls: CallRouter<V>;
+  readonly #admission: GuestAdmission<V>;
   readonly #clock: Clock;
-  /** The invitations and the executor's record. */
+  /** The guest keys and the invitations. Null: the cluster has none, or is closed. */
   #mirror: Mirror | null = null;
-  /** All sessions belong to one node, because the copy of the next one may be older. */
-  #listening: { readonly node: unknown; readonly door: string; close(): void } | null = null;
-  /** Null: no alarm is set. */
+  #listening: Listening | null = null;
+  /** Null: no alarm is set, because no guest is connected. */
   #nextTickAt: number | null = null;
   #ticksWithoutQuorum = 0;
-  #doGuestsWait = false;
 
   constructor(
     readonly tab: ClusterTab<AppHandle, NodeConfig, V>,
-    private readonly setup: GuestSetup,
+    private readonly setup: GuestServerSetup,
     readonly sharedClock: SharedClock,
     channels: Channels,
   ) {
@@ -70,34 +78,28 @@ export class GuestServer<V> implements ServingMember<V> {
       read: (keys) => data.items(keys, { consistency: 'local' }),
       now: () => sharedClock.estimate(),
     });
-    const lobby = (this.#lobby = new GuestAdmission(this, {
+    this.#admission = new GuestAdmission(this, {
       digest: (text) => this.network.digest(text),
       clusterId: () => tab.supervisor.keys.clusterId,
       canServe: () => this.#hasQuorum && sharedClock.isSet,
       onChange: () => {
-        this.roster.tell();
+        this.directory.announce();
         this.#setAlarm();
       },
-    }));
-    this.roster = new GuestDirectory(this.#clock, topics, () =>
-      [...lobby.sessions.values()].map(({ grant }) => grant),
-    );
-    channels.onMessage = (message) => {
-      for (const session of lobby.sessions.values()) session.onChannel(message);
+    });
+    this.directory = new GuestDirectory(this.#clock, topics, () => this.#sessions.map(({ grant }) => grant));
+    this.calls = new CallRouter(topics, this.#admission.sessions);
+    channels.onPacket = (packet) => {
+      for (const session of this.#admission.sessions.values()) session.channels.toGuest(packet);
     };
-    topics.on(GUEST_RESPONSE, (body: Response) => {
-      if (body.error) void lobby.sessions.get(body.opening)?.send({ type: 'topic', topic: RESPONSE, body });
-    });
     tab.listeners.add(() => this.#review());
-    topics.greetingListeners.add((page) => {
-      if (page === this.#executorPage) for (const session of lobby.sessions.values()) session.resend();
-    });
   }
 
   get network(): GuestNetwork {
     const { guestNetwork } = this.setup;
-    if (guestNetwork) return guestNetwork;
-    throw new ClusterError('not-running', 'failed', 'This tab cannot serve guests.');
+    if (guestNetwork === undefined)
+      throw new ClusterError('not-running', 'failed', 'This tab cannot serve guests.');
+    return guestNetwork;
   }
 
   /** The keys of invitations, as far as this tab has them. */
@@ -106,93 +108,112 @@ export class GuestServer<V> implements ServingMember<V> {
   }
 
   audienceOf(channel: string): number {
-    return [...this.#lobby.sessions.values()].filter(({ permit }) => permit.allows({ channel })).length;
+    return this.#sessions.filter(({ permit }) => permit.allows({ channel })).length;
   }
 
-  forward(request: Request): void {
-    const page = this.#executorPage;
-    this.#doGuestsWait ||= request.wantsResponse;
-    if (page !== undefined) this.topics.deliver(page, REQUEST, request);
+  /** For the executor of actions. The guest may be one of another member. */
+  async readGrant(grant: Grant, source: Source): Promise<InvitationAt> {
+    const found = await Promise.all(keysOfGrant(grant).map((key) => source.item(key)));
+    const items = byKey(found.filter((item) => item !== undefined));
+    return (now) => {
+      const terms = termsOf(grant, items, now);
+      return terms === null ? null : { id: terms.id, label: terms.label };
+    };
   }
 
-  get #executorPage(): string | undefined {
-    const record = this.items.get(EXECUTOR_KEY);
-    return record && (JSON.parse(record.value) as ExecutorRecord).page;
+  get #sessions(): GuestSession<V>[] {
+    return [...this.#admission.sessions.values()];
   }
 
   get #hasQuorum(): boolean {
     return this.tab.supervisor.run?.status?.hasQuorum === true;
   }
 
+  /** Starts or stops listening, as the node and the guest keys come and go. */
   #review(): void {
     const { run } = this.tab.supervisor;
     const { node } = this.data.calls;
-    const hasGuestKeys = node !== null && run?.status?.hasGuestKeys === true && this.setup.guestNetwork !== undefined;
-    if (hasGuestKeys)
-      this.#mirror ??= new Mirror(
-        this.data,
-        { prefix: GUESTS, also: [{ key: EXECUTOR_KEY }] },
-        { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: () => (this.#mirror = null) },
-      );
-    const door = hasGuestKeys && !run.hasDeparted ? this.items.get(GUEST_KEYS_KEY)?.value : undefined;
-    if (this.#listening && (this.#listening.node !== node || this.#listening.door !== door)) {
-      this.#listening.close();
-      this.#listening = null;
-      this.#lobby.dismissAll();
-      this.#nextTickAt = null;
+    if (node === null || run?.status?.hasGuestKeys !== true || this.setup.guestNetwork === undefined) {
+      this.#stopListening();
+      return;
     }
-    if (door !== undefined) this.#listening ??= { node, door, close: this.#listen(JSON.parse(door) as GuestKeys) };
+    this.#mirror ??= this.#openMirror();
+    const keys = this.items.get(GUEST_KEYS_KEY)?.value;
+    if (keys === undefined || run.hasDeparted) {
+      this.#stopListening();
+    } else if (this.#listening?.node !== node || this.#listening.keys !== keys) {
+      this.#stopListening();
+      this.#listening = { node, keys, listener: this.#listen(JSON.parse(keys) as GuestKeys) };
+    }
   }
 
-  #listen(door: GuestKeys): () => void {
+  #openMirror(): Mirror {
+    const onEnd = (): void => {
+      this.#mirror = null;
+    };
+    return new Mirror(
+      this.data,
+      { prefix: GUESTS },
+      { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd },
+    );
+  }
+
+  #listen(keys: GuestKeys): WireListener | null {
     const warn = (error: unknown): void =>
       this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
     try {
       const options = { ...this.setup.network, app: this.tab.setup.app ?? '' };
-      const listener = this.network.listen(door, options, (wire) => this.#lobby.onWire(wire), warn);
-      return () => listener.close();
+      return this.network.listen(keys, options, (wire) => this.#admission.onWire(wire), warn);
     } catch (error) {
       warn(error);
-      return () => undefined;
+      return null;
     }
   }
 
+  #stopListening(): void {
+    if (this.#listening === null) return;
+    this.#listening.listener?.close();
+    this.#listening = null;
+    this.#admission.dismissAll();
+    this.#nextTickAt = null;
+  }
+
+  /** A message without a change is the alarm. */
   #onMirror(hasChanged: boolean): undefined {
     if (hasChanged) {
       this.#review();
-      this.#confirmDoubtful();
+      this.#confirmDoubtfulGrants();
     }
-    if (this.#nextTickAt !== null && this.#clock.now() >= this.#nextTickAt - TICK_MS / 10) this.#tick();
-    else if (this.#nextTickAt !== null) this.#setAlarm();
+    if (this.#nextTickAt === null) return;
+    if (this.#clock.now() >= this.#nextTickAt - ALARM_TOLERANCE_MS) this.#tick();
+    else this.#setAlarm();
   }
 
-  /** The mirror may be behind the read that has admitted a guest, so the session asks the node. */
-  #confirmDoubtful(): void {
+  /** The mirror may be behind the read that has admitted a guest, so the session asks the node before it ends. */
+  #confirmDoubtfulGrants(): void {
     const now = this.sharedClock.estimate();
-    for (const session of this.#lobby.sessions.values())
-      if (termsOf(session.grant, (key) => this.items.get(key), now) === null) void session.confirm();
+    for (const session of this.#sessions)
+      if (termsOf(session.grant, this.items, now) === null) void session.confirmGrant();
   }
 
   /** The worker keeps the time, because a browser delays the timers of a hidden page. */
   #setAlarm(): void {
-    this.#nextTickAt ??= this.#clock.now() + TICK_MS;
-    this.#mirror?.watch.ask(Math.max(0, this.#nextTickAt - this.#clock.now()));
+    const now = this.#clock.now();
+    this.#nextTickAt ??= now + TICK_MS;
+    this.#mirror?.watch.ask(Math.max(0, this.#nextTickAt - now));
   }
 
   #tick(): void {
-    const { topics } = this;
     this.#nextTickAt = null;
     this.#ticksWithoutQuorum = this.#hasQuorum ? 0 : this.#ticksWithoutQuorum + 1;
     const patienceMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
-    if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#lobby.dismissAll('no-quorum');
-    this.#lobby.tick();
-    this.#confirmDoubtful();
-    if (this.#doGuestsWait && topics.page !== null) {
-      topics.broadcast(GUESTS_WAIT, null);
-      topics.deliver(topics.page, GUESTS_WAIT, null);
-    }
-    this.#doGuestsWait = false;
-    if (!this.roster.tell() || !this.#lobby.isEmpty) this.#setAlarm();
+    if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#admission.dismissAll('no-quorum');
+    this.#admission.tick();
+    // An invitation expires without a change of its key.
+    this.#confirmDoubtfulGrants();
+    this.calls.tick();
+    const needsTick = this.directory.announce() === 'postponed' || !this.#admission.isEmpty;
+    if (needsTick) this.#setAlarm();
     else this.#ticksWithoutQuorum = 0;
   }
 }

@@ -21,7 +21,7 @@ export const MAX_KNOWN_PAGES = 500;
 /** The most tabs that a page announces: all members, and as many that observe, want to join or have just left. */
 export const MAX_PAGES = 256;
 
-/** A message for another part of the page (`cluster/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
+/** A message for another part of the page (`cluster/topics/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
 const TopicSchema = v.object({
   type: v.literal('topic'),
   topic: v.string(),

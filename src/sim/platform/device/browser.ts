@@ -1,4 +1,4 @@
-import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/extend.ts';
+import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/platform.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
 import type { Span, VirtualTime } from './virtual-time.ts';

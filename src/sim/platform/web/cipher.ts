@@ -3,7 +3,7 @@
  * if it is unchanged, and with the key and the IV that have encrypted it.
  */
 
-import type { WebCrypto } from '../../../cluster/extend.ts';
+import type { WebCrypto } from '../../../cluster/platform.ts';
 import { concatenate } from '../../../core/common/bytes.ts';
 import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
 import type { Thread } from '../device/thread.ts';

@@ -1,4 +1,4 @@
-import type { MeshWeb, PathKind } from '../../../cluster/extend.ts';
+import type { MeshWeb, PathKind } from '../../../cluster/platform.ts';
 import type { SimBrowser } from '../device/browser.ts';
 import type { Thread } from '../device/thread.ts';
 import type { Span, VirtualTime } from '../device/virtual-time.ts';

@@ -29,13 +29,13 @@ export class GuestClient {
   constructor(
     readonly app: App<Guest>,
     readonly stay: Stay,
-    private readonly venue: GuestScenario,
+    private readonly scenario: GuestScenario,
     private readonly isCurious: boolean,
   ) {
     const { cluster: guest, referee } = app;
     const { rights } = stay.pass;
-    const { version, deeds } = venue;
-    const actions = withActions(guest, { version, actions: deeds.actions, timeoutMs: ACTION_TIMEOUT_MS });
+    const { version, effects } = scenario;
+    const actions = withActions(guest, { version, actions: effects.actions, timeoutMs: ACTION_TIMEOUT_MS });
     this.#run = actions.run;
     app.allowedCodes.push('forbidden');
     app.isFinal = ({ code }) => code === 'forbidden' && this.#mayHaveEnded;
@@ -64,7 +64,7 @@ export class GuestClient {
   }
 
   get #mayHaveEnded(): boolean {
-    return this.venue.book.endingsOf(this.stay).length > 0;
+    return this.scenario.invitations.endingsOf(this.stay).length > 0;
   }
 
   /** Starts an action and a read, if the page runs. */
@@ -117,14 +117,14 @@ export class GuestClient {
 
   async act(): Promise<void> {
     const { app, stay } = this;
-    const { deeds } = this.venue;
+    const { effects } = this.scenario;
     const { actions } = stay.pass.rights;
     const name = drawOne(app.referee.time.random, this.#tried(ACTIONS, actions));
     if (name === undefined) return;
-    const deed = deeds.begin(stay, app.uniqueName());
+    const deed = effects.begin(stay, app.uniqueName());
     const running = this.#run(name, deed.id);
     const end = await this.#call(`${name} ${deed.id}`, running, actions.includes(name), ACTION_TIMEOUT_MS);
-    deeds.end(deed, end instanceof ClusterError ? end : { result: end });
+    effects.end(deed, end instanceof ClusterError ? end : { result: end });
     app.referee.note(`guest action ${end instanceof ClusterError ? end.outcome : 'done'}`);
   }
 
@@ -164,12 +164,12 @@ export class GuestClient {
   }
 
   #join(name: string): void {
-    const { app, stay, venue } = this;
+    const { app, stay, scenario } = this;
     const presence = app.cluster.presence(name);
     const isAllowed = stay.pass.rights.presence.includes(name);
     if (isAllowed) this.#views.push({ prefix: `${name}/`, view: presence });
     const set = (): void =>
-      void presence.set(venue.book.beginWrite(name, stay.name)).catch((error: unknown) => {
+      void presence.set(scenario.invitations.beginWrite(name, stay.name)).catch((error: unknown) => {
         if (app.documented(`${stay.name}: join ${name}`, error).code === 'forbidden')
           this.#onForbidden(name, isAllowed);
       });
@@ -180,7 +180,7 @@ export class GuestClient {
   #listen(name: string): Channel<string> {
     const channel = this.app.cluster.channel<string>(name);
     channel.subscribe(({ from, value }) => {
-      const sender = this.venue.book.stays.get(marksIn(value)[0]?.owner ?? '');
+      const sender = this.scenario.invitations.stays.get(marksIn(value)[0]?.owner ?? '');
       if (sender === undefined) this.heard.add(name);
       else
         this.app.referee.check(from === sender.id, 'guestId', `a value of ${sender.name} comes from ${from}`);

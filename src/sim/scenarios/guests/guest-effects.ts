@@ -32,7 +32,7 @@ type Act = (tx: ActionScope<string>, id: string) => Promise<string>;
 /** The actions of a run. It checks what guests have caused in the log. */
 export class GuestEffects {
   readonly actions = { vote: this.#act('vote'), award: this.#act('award'), purge: this.#act('purge') };
-  readonly #deeds = new Map<string, Deed>();
+  readonly #effects = new Map<string, Deed>();
   /** The position of the last call of each stay that has taken effect. */
   readonly #last = new Map<Stay, number>();
   /** The labels of the invitations that the log has deleted. Their `revoke` may resolve at any time from then on. */
@@ -41,11 +41,11 @@ export class GuestEffects {
 
   constructor(
     private readonly referee: Referee,
-    private readonly book: InvitationModel,
+    private readonly invitations: InvitationModel,
   ) {
     referee.oracle.onChange = (change) => this.#onChange(change);
     referee.finalChecks.push(() => {
-      for (const { id, end, effect } of this.#deeds.values())
+      for (const { id, end, effect } of this.#effects.values())
         if (end !== undefined && 'outcome' in end && end.outcome === 'failed')
           referee.check(effect === undefined, 'guestOnce', `${id} has failed, and has taken effect`);
     });
@@ -54,7 +54,7 @@ export class GuestEffects {
   /** The ids of one stay end with rising numbers. `isOrdered`: all its calls come from one tab. */
   begin(stay: Stay, id: string, isOrdered = true): Deed {
     const deed = { id, stay, isOrdered };
-    this.#deeds.set(id, deed);
+    this.#effects.set(id, deed);
     return deed;
   }
 
@@ -85,7 +85,7 @@ export class GuestEffects {
     }
     if (key.startsWith(EFFECTS)) this.#onEffect(JSON.parse(value) as Effect);
     for (const { area, owner } of marksIn(value)) {
-      const stay = this.book.stays.get(owner);
+      const stay = this.invitations.stays.get(owner);
       if (stay === undefined || !PRESENCES.some((name) => name === area)) continue;
       const isAllowed = stay.pass.rights.presence.includes(area) && key.startsWith(`${area}/`);
       this.referee.check(isAllowed, 'presenceRights', `${owner} has set ${key}`);
@@ -93,7 +93,7 @@ export class GuestEffects {
   }
 
   #onEffect(effect: Effect): void {
-    const { referee, book } = this;
+    const { referee, invitations } = this;
     const { id, action, count, caller, label, now } = effect;
     referee.check(
       count === this.#count + 1,
@@ -101,7 +101,7 @@ export class GuestEffects {
       `${id} has counted ${count} after ${this.#count}`,
     );
     this.#count = count;
-    const deed = this.#deeds.get(id);
+    const deed = this.#effects.get(id);
     if (deed === undefined) {
       referee.check(label === null, 'guestId', `${id} of a member has ${label}`);
       return;
@@ -120,7 +120,7 @@ export class GuestEffects {
     referee.check(isOwn, 'guestId', `${id} has run as ${caller} with ${label}`);
     referee.check(now <= (expiresAt ?? now), 'expired', `${id} has run ${now - (expiresAt ?? 0)} ms late`);
     referee.check(!this.#deleted.has(stay.pass.label), 'revoked', `${id} follows its revocation in the log`);
-    for (const { invariant, lastWrite } of book.endingsOf(stay))
+    for (const { invariant, lastWrite } of invitations.endingsOf(stay))
       if (invariant !== 'expired')
         referee.check(lastWrite === null, invariant, `${id} has taken effect after its guest's end`);
     deed.effect = effect;

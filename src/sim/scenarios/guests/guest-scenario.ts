@@ -9,8 +9,8 @@ export const ACTION_TIMEOUT_MS = 15_000;
 /** What the members and the guests of a run share. */
 export interface GuestScenario {
   readonly referee: Referee;
-  readonly book: InvitationModel;
-  readonly deeds: GuestEffects;
+  readonly invitations: InvitationModel;
+  readonly effects: GuestEffects;
   readonly wiretap: Wiretap;
   /** The members' invitation. */
   invitation: string;

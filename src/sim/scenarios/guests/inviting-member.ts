@@ -20,25 +20,25 @@ export class InvitingMember extends Member {
   constructor(
     name: string,
     tab: SimTab,
-    private readonly venue: GuestScenario,
+    private readonly scenario: GuestScenario,
   ) {
-    super(name, tab, venue.referee);
+    super(name, tab, scenario.referee);
   }
 
   open(): Promise<void> {
-    return this.openApp({ ...OPTIONS, invitation: this.venue.invitation }, (app) => this.#start(app));
+    return this.openApp({ ...OPTIONS, invitation: this.scenario.invitation }, (app) => this.#start(app));
   }
 
   #start(app: App<Cluster>): void {
-    const { venue } = this;
+    const { scenario } = this;
     const { name, cluster } = app;
-    venue.invitation = cluster.invitation;
-    venue.book.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
-    disturbPageMessages(app, () => venue.messageDelays());
-    const { version, deeds } = venue;
+    scenario.invitation = cluster.invitation;
+    scenario.invitations.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
+    disturbPageMessages(app, () => scenario.messageDelays());
+    const { version, effects } = scenario;
     const { run } = withActions(cluster, {
       version,
-      actions: deeds.actions,
+      actions: effects.actions,
       timeoutMs: ACTION_TIMEOUT_MS,
       deadlineMs: 600_000,
     });
@@ -47,7 +47,7 @@ export class InvitingMember extends Member {
     const setPresences = (): void => {
       for (const { area, presence } of presences)
         presence
-          .set(venue.book.beginWrite(area, name))
+          .set(scenario.invitations.beginWrite(area, name))
           .catch((error: unknown) => app.documented(name, error));
     };
     setPresences();
@@ -64,7 +64,7 @@ export class InvitingMember extends Member {
   }
 
   async invite(app: App<Cluster>, rights: Rights): Promise<void> {
-    const { book } = this.venue;
+    const { invitations } = this.scenario;
     const label = app.uniqueName();
     const expiresAt = app.chance(0.3) ? app.cluster.now() + this.referee.time.draw(LIFETIME_MS) : null;
     const options = { ...rights, label, expiresAt: expiresAt ?? undefined };
@@ -72,14 +72,14 @@ export class InvitingMember extends Member {
     if (link instanceof ClusterError) return;
     const pass = { link, label, rights, expiresAt, endings: new Map() };
     // No check knows the exact time of the member that serves a guest.
-    if (expiresAt !== null) book.beginEnding(pass, EXPIRED);
-    book.passes.push(pass);
-    book.secrets.add(link.slice(-20));
+    if (expiresAt !== null) invitations.beginEnding(pass, EXPIRED);
+    invitations.passes.push(pass);
+    invitations.secrets.add(link.slice(-20));
   }
 
   /** `whom`: `REVOKED`, or the id of a guest. */
   async revoke(app: App<Cluster>, pass: Pass, whom: string): Promise<void> {
-    const done = this.venue.book.beginEnding(pass, whom);
+    const done = this.scenario.invitations.beginEnding(pass, whom);
     const revoking = app.cluster.revoke(pass.link, whom === REVOKED ? {} : { guest: whom }).then(() => {
       done();
       this.referee.note(whom === REVOKED ? 'invitation revoked' : 'guest removed', `${pass.label} ${whom}`);
@@ -91,17 +91,18 @@ export class InvitingMember extends Member {
 
   /** Ends the invitations that have expired by this member's time. */
   noteExpiries(): void {
-    const { book } = this.venue;
+    const { invitations } = this.scenario;
     const cluster = this.app?.cluster;
     if (cluster?.status.phase !== 'ready') return;
-    for (const pass of book.passes)
-      if (cluster.now() > (pass.expiresAt ?? Infinity) + CLOCK_ERROR_MS) book.beginEnding(pass, EXPIRED)();
+    for (const pass of invitations.passes)
+      if (cluster.now() > (pass.expiresAt ?? Infinity) + CLOCK_ERROR_MS)
+        invitations.beginEnding(pass, EXPIRED)();
   }
 
   #listen(cluster: Cluster, name: string): Channel<string> {
     const channel = cluster.channel<string>(name);
     channel.subscribe(({ from, value }) => {
-      const stay = this.venue.book.stays.get(marksIn(value)[0]?.owner ?? '');
+      const stay = this.scenario.invitations.stays.get(marksIn(value)[0]?.owner ?? '');
       if (stay === undefined) return;
       this.referee.note('guest heard');
       this.referee.check(
@@ -121,15 +122,15 @@ export class InvitingMember extends Member {
       area === 'vault' ? drawOne(time.random, [...NEIGHBOURS, 'vault/probe', undefined]) : undefined;
     const key = neighbour ?? (app.chance(0.2) ? `${area}/probe` : keyIn(area, time.draw([1, 3])));
     this.noteExpiries();
-    const value = this.venue.book.beginWrite(area, app.name);
+    const value = this.scenario.invitations.beginWrite(area, app.name);
     await app.call(`write ${key}`, app.chance(0.1) ? app.cluster.delete(key) : app.cluster.put(key, value));
   }
 
   async #manage(app: App<Cluster>): Promise<void> {
     const { time } = this.referee;
-    const { book } = this.venue;
+    const { invitations } = this.scenario;
     if (app.cluster.status.phase !== 'ready') return;
-    const stays = [...book.stays.values()].slice(-6);
+    const stays = [...invitations.stays.values()].slice(-6);
     const stay = drawOne(time.random, stays);
     if (stay !== undefined && app.chance(0.55))
       return this.revoke(app, stay.pass, app.chance(0.5) ? REVOKED : (stay.id ?? REVOKED));

@@ -1,10 +1,13 @@
-import { Batch } from '../../../actions/executor/batch.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
-import { INVITATIONS } from '../../../cluster/guests/protocol/grants.ts';
+import { invitationKeyOf, INVITATIONS_PREFIX } from '../../../cluster/guests/protocol/grants.ts';
 import { Confirmer } from '../../../cluster/guests/server/session/confirmer.ts';
+import { CallRouter } from '../../../cluster/guests/server/call-router.ts';
+import { ChannelHandler } from '../../../cluster/guests/server/session/channel-handler.ts';
 import { GuestServer } from '../../../cluster/guests/server/guest-server.ts';
-import { GuestSession } from '../../../cluster/guests/server/session/guest-session.ts';
-import type { MessageStream } from '../../../cluster/guests/protocol/message-stream.ts';
+import { GuestSession, type GuestConnection } from '../../../cluster/guests/server/session/guest-session.ts';
+import type { StreamOwner } from '../../../cluster/guests/protocol/message-stream.ts';
+import type { TopicRequest } from '../../../cluster/guests/protocol/messages.ts';
+import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../../cluster/topics/channel-packet.ts';
 import { Permit, type Want } from '../../../cluster/guests/protocol/rights.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
@@ -15,10 +18,45 @@ function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): T
   return patch(Permit.prototype, 'allows', (allows) => (want) => allows(want) || accepts(want, allows));
 }
 
-/** The invitations that an executor has read, by their ids. */
+/** The invitations that an executor has read, by their keys. */
 const lastSeen = new Map<string, ItemView>();
 
-const lineOf = (session: object): MessageStream => Reflect.get(session, 'line') as MessageStream;
+const connectionOf = (session: object): GuestConnection =>
+  Reflect.get(session, 'connection') as GuestConnection;
+const sessionOf = (handler: object): GuestSession<unknown> =>
+  Reflect.get(handler, 'session') as GuestSession<unknown>;
+
+/** Runs `work` while the permit allows everything. */
+function unchecked(permit: Permit, work: () => void): void {
+  permit.allows = () => true;
+  try {
+    work();
+  } finally {
+    Reflect.deleteProperty(permit, 'allows');
+  }
+}
+
+/** The sessions that `believeSenders` has changed. */
+const believing = new WeakSet<object>();
+
+/** The parser drops the sender that a guest names. So this takes it from each later message before the parser does. */
+function believeSenders(session: GuestSession<unknown>): void {
+  if (believing.has(session)) return;
+  believing.add(session);
+  const { grant } = session;
+  const owner = Reflect.get(connectionOf(session).stream, 'owner') as StreamOwner;
+  const onMessage = owner.onMessage.bind(owner);
+  owner.onMessage = (message) => {
+    const { type, body } = message as TopicRequest;
+    if (type === CHANNEL_TOPIC)
+      Reflect.set(session, 'grant', { ...grant, guest: decodePacket(body as EncodedPacket).from });
+    try {
+      onMessage(message);
+    } finally {
+      Reflect.set(session, 'grant', grant);
+    }
+  };
+}
 
 const BUGS: readonly TabMutant[] = [
   {
@@ -61,33 +99,23 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-sends-anywhere',
     bug: 'the member does not check the channel on which a guest sends',
-    patchTabs: patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
-      if (request.type === 'channel') permit.allows = () => true;
-      try {
-        handle(request);
-      } finally {
-        Reflect.deleteProperty(permit, 'allows');
-      }
+    patchTabs: patch(ChannelHandler.prototype, 'fromGuest', (fromGuest, handler) => (value) => {
+      unchecked(sessionOf(handler).permit, () => fromGuest(value));
     }),
   },
   {
     name: 'guest-hears-all',
     bug: 'the member passes all channels on',
-    patchTabs: patch(GuestSession.prototype, 'onChannel', (_, session) => (body) => {
-      if (body[3] !== session.tab) lineOf(session).send({ type: 'topic', topic: 'channel', body });
+    patchTabs: patch(ChannelHandler.prototype, 'toGuest', (toGuest, handler) => (packet) => {
+      unchecked(sessionOf(handler).permit, () => toGuest(packet));
     }),
   },
   {
     name: 'guest-names-sender',
     bug: 'the member believes the sender that a guest names on a channel',
     patchTabs: patch(GuestSession.prototype, 'handle', (handle, session) => (request) => {
-      const { grant } = session;
-      if (request.type === 'channel') Reflect.set(session, 'grant', { ...grant, guest: request.body[1] });
-      try {
-        handle(request);
-      } finally {
-        Reflect.set(session, 'grant', grant);
-      }
+      believeSenders(session);
+      handle(request);
     }),
   },
   {
@@ -102,7 +130,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-opening-per-member',
     bug: 'each member gives the actions of a guest an opening of its own',
-    patchTabs: patch(GuestServer.prototype, 'forward', (forward, { topics }) => (request) => {
+    patchTabs: patch(CallRouter.prototype, 'forward', (forward, { topics }) => (request) => {
       forward({ ...request, opening: `${request.opening}${topics.page}` });
     }),
   },
@@ -110,34 +138,37 @@ const BUGS: readonly TabMutant[] = [
     name: 'guest-send-unconfirmed',
     bug: 'the member sends data without confirming the invitation, and only hangs up when it hears of the revocation',
     patchTabs: patch(GuestSession.prototype, 'send', (_, session) => (message) => {
-      lineOf(session).send(message);
+      connectionOf(session).stream.send(message);
       return session.drained();
     }),
   },
   {
     name: 'executor-trusts-member',
     bug: 'the executor runs the calls that a member has passed on, even after the revocation',
-    patchTabs: patch(Batch.prototype, 'invitationOf', (invitationOf) => (queue, [stored, removal], now) => {
-      const id = queue.grant?.invitation ?? '';
-      if (stored) lastSeen.set(id, stored);
-      return invitationOf(queue, [lastSeen.get(id), removal], now);
+    patchTabs: patch(GuestServer.prototype, 'readGrant', (readGrant) => (grant, source) => {
+      const item = async (key: string): Promise<ItemView | undefined> => {
+        const found = await source.item(key);
+        if (key !== invitationKeyOf(grant.invitation)) return found;
+        if (found !== undefined) lastSeen.set(key, found);
+        return lastSeen.get(key);
+      };
+      return readGrant(grant, { item, range: (range) => source.range(range) });
     }),
   },
   {
     name: 'executor-ignores-expiry',
     bug: 'the executor does not compare the expiry with the time of the action',
-    patchTabs: patch(
-      Batch.prototype,
-      'invitationOf',
-      (invitationOf) => (queue, items) => invitationOf(queue, items, 0),
-    ),
+    patchTabs: patch(GuestServer.prototype, 'readGrant', (readGrant) => async (...given) => {
+      const invitationAt = await readGrant(...given);
+      return () => invitationAt(0);
+    }),
   },
   {
     name: 'guest-removal-unread',
     bug: 'a member does not read whether a guest was removed',
     patchTabs: patch(SharedData.prototype, 'items', (items) => async (...given) => {
       return (await items(...given)).filter(
-        ({ key }) => !key.startsWith(INVITATIONS) || !key.includes('/guest-'),
+        ({ key }) => !key.startsWith(INVITATIONS_PREFIX) || !key.includes('/guest-'),
       );
     }),
   },

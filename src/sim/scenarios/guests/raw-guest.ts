@@ -1,4 +1,4 @@
-import { GUEST_PROTOCOL, IceServers, parseGuestLink, type MemberSearch } from '../../../cluster/extend.ts';
+import { GUEST_PROTOCOL, IceServers, parseGuestLink, type MemberSearch } from '../../../cluster/platform.ts';
 import { SIGNALING_RECONNECT_MS } from '../../../config/node-config.ts';
 import type { SimTab } from '../../platform/tab.ts';
 

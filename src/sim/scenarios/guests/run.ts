@@ -6,7 +6,6 @@ import {
   GUEST_FAULT_KINDS,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
-  TABS_BUSY_MS,
   type CUT_FAULT_KINDS,
   type Fault,
 } from '../../common/schedule.ts';
@@ -16,9 +15,9 @@ import { INJECT_ON_PATHS } from '../tabs/path-faults.ts';
 import type { Person } from '../tabs/person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
-import { drawNetwork, RECOVERY_MS, resultOf } from '../tabs/run.ts';
+import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';
 import type { App } from '../../workload/app.ts';
-import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
+import { Referee } from '../../workload/referee.ts';
 import { RIGHTS } from './areas.ts';
 import { GuestEffects } from './guest-effects.ts';
 import { EXPIRED, InvitationModel } from './invitation-model.ts';
@@ -53,13 +52,13 @@ function ofGuest(event: string): string {
 /** Runs one seed of members and guests: invitations come and go under faults, the faults end, and all must settle. */
 export async function runGuests(options: RunOptions): Promise<RunResult> {
   const run = new GuestRun(options);
-  await run.venue.referee.watch(() => run.play(), options.mutant);
-  return resultOf(options.seed, run.venue.referee, run.hosts, run.faults);
+  await run.scenario.referee.watch(() => run.play(), options.mutant);
+  return run.runner.resultOf(options.seed);
 }
 
 class GuestRun {
-  readonly venue: GuestScenario;
-  readonly faults = new Map<string, number>();
+  readonly scenario: GuestScenario;
+  readonly runner: ScenarioRunner;
   readonly #network: TabNetwork;
   readonly #hosts: InvitingMember[] = [];
   readonly #visitors: Visitor[] = [];
@@ -75,13 +74,22 @@ class GuestRun {
       onReplica: (replica) => referee.oracle.follow(replica),
     });
     const referee = new Referee(this.#network.time, narrate);
-    const book = new InvitationModel(referee);
-    const wiretap = new Wiretap(referee, book);
-    const deeds = new GuestEffects(referee, book);
+    this.runner = new ScenarioRunner(referee, () => this.hosts);
+    const invitations = new InvitationModel(referee);
+    const wiretap = new Wiretap(referee, invitations);
+    const effects = new GuestEffects(referee, invitations);
     const { taps } = this.#network;
     taps.onDial = (guest) => wiretap.listenTo(guest);
-    taps.onGuestKeys = ({ secret }) => book.secrets.add(secret);
-    this.venue = { referee, book, wiretap, deeds, invitation: '', version: 1, messageDelays: () => [0] };
+    taps.onGuestKeys = ({ secret }) => invitations.secrets.add(secret);
+    this.scenario = {
+      referee,
+      invitations,
+      wiretap,
+      effects,
+      invitation: '',
+      version: 1,
+      messageDelays: () => [0],
+    };
     // In some runs, the first browser has a second member.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
       this.#addHost(at < this.#voters ? undefined : this.#hosts[0]?.tab.browser);
@@ -100,44 +108,26 @@ class GuestRun {
   }
 
   async play(): Promise<void> {
-    const { referee, book } = this.venue;
-    const { time } = referee;
-    for (const host of this.hosts) await time.run(host.open());
-    const voters = ({ app }: InvitingMember): number =>
-      app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
-    await this.#expect('the cluster does not form', () =>
-      this.hosts.every((host) => voters(host) === this.#voters),
-    );
+    const { referee, invitations } = this.scenario;
+    await this.runner.form(this.#voters);
     for (const rights of RIGHTS) await this.#asHost((host, app) => host.invite(app, rights));
     // One guest shares its browser with a member, or with another guest.
-    for (let at = 0; at < FIRST_VISITORS && book.passes.length > 0; at += 1)
+    for (let at = 0; at < FIRST_VISITORS && invitations.passes.length > 0; at += 1)
       this.#addVisitor(
         at === 2 ? (this.options.seed % 2 === 0 ? this.#hosts : this.#visitors)[0]?.tab.browser : undefined,
       );
-    void new Intruder(this.#network.openTab(), this.venue).run();
-    for (const fault of this.#schedule) time.after(fault.atMs, () => this.#inject(fault));
-    await this.#advance(
-      Math.max(TABS_BUSY_MS, ...this.#schedule.map(({ atMs, forMs }) => atMs + forMs + 2000)),
-    );
-    referee.isBusy = false;
+    void new Intruder(this.#network.openTab(), this.scenario).run();
+    await this.runner.runFaults(this.#schedule, (fault) => this.#inject(fault));
     await this.#recover();
     if (referee.violation === null) await this.#probe();
     for (const check of referee.finalChecks) check();
   }
 
   async #recover(): Promise<void> {
-    const { referee, book } = this.venue;
-    for (const host of this.hosts) {
-      if (host.app !== null && host.app.cluster.status.phase !== 'stopped') continue;
-      referee.onFault(0);
-      host.reload(0);
-    }
-    await this.#expect('a member does not recover', () =>
-      this.hosts.every(({ app }) => app?.cluster.status.phase === 'ready'),
-    );
-    await this.#advance(AFTERMATH_MS + 2000);
+    const { invitations } = this.scenario;
+    await this.runner.recover();
     // A revocation with an unknown outcome is repeated, so that each guest is either in or out.
-    for (const pass of book.passes)
+    for (const pass of invitations.passes)
       for (const [whom, { lastWrite }] of pass.endings)
         if (lastWrite === null && whom !== EXPIRED)
           await this.#asHost((host, app) => host.revoke(app, pass, whom));
@@ -146,15 +136,15 @@ class GuestRun {
 
   /** The faults have healed. So each guest must be served, or know that it is locked out. */
   async #probe(): Promise<void> {
-    const { referee, book } = this.venue;
+    const { referee, invitations } = this.scenario;
     const clients = this.#clients;
     for (const { heard } of clients) heard.clear();
     for (const host of this.hosts) host.broadcast();
-    await this.#advance(2000);
-    const invited = clients.filter(({ stay }) => book.endingsOf(stay).length === 0);
+    await this.runner.advance(2000);
+    const invited = clients.filter(({ stay }) => invitations.endingsOf(stay).length === 0);
     for (const { app, stay } of clients) {
       const { phase } = app.cluster.status;
-      for (const { invariant, lastWrite } of book.endingsOf(stay))
+      for (const { invariant, lastWrite } of invitations.endingsOf(stay))
         referee.check(lastWrite === null || phase === 'revoked', invariant, `${stay.name} ends as ${phase}`);
     }
     for (const { app } of invited)
@@ -164,33 +154,37 @@ class GuestRun {
         `${app.name} ends as ${app.cluster.status.phase}`,
       );
     await referee.time.run(Promise.all(invited.flatMap((client) => [client.read(), client.act()])));
-    await this.#advance(2000);
+    await this.runner.advance(2000);
     for (const client of invited) client.checkViews();
-    for (const { endings } of book.passes)
+    for (const { endings } of invitations.passes)
       if (typeof endings.get(EXPIRED)?.lastWrite === 'number') referee.note('invitation expired');
   }
 
   async #asHost(work: (host: InvitingMember, app: App<Cluster>) => Promise<void>): Promise<void> {
-    const { time, violation } = this.venue.referee;
+    const { time, violation } = this.scenario.referee;
     const host = drawOne(time.random, this.hosts);
     if (host?.app && violation === null) await time.run(work(host, host.app));
   }
 
   #addHost(browser?: SimBrowser): InvitingMember {
-    const host = new InvitingMember(HOSTS.charAt(this.#hosts.length), this.#network.openTab(browser), this.venue);
+    const host = new InvitingMember(
+      HOSTS.charAt(this.#hosts.length),
+      this.#network.openTab(browser),
+      this.scenario,
+    );
     this.#hosts.push(host);
     return host;
   }
 
   #addVisitor(browser?: SimBrowser): void {
-    const { referee, book } = this.venue;
+    const { referee, invitations } = this.scenario;
     const { length } = this.#visitors;
-    const pass = drawOne(referee.time.random, book.passes);
+    const pass = drawOne(referee.time.random, invitations.passes);
     if (pass === undefined || length === VISITORS.length) return;
     const visitor = new Visitor(
       VISITORS.charAt(length),
       this.#network.openTab(browser),
-      this.venue,
+      this.scenario,
       pass,
       length % 2 === 1,
     );
@@ -199,8 +193,7 @@ class GuestRun {
   }
 
   #inject(fault: Fault): void {
-    const { referee } = this.venue;
-    const { kind, pick, forMs } = fault;
+    const { kind, pick } = fault;
     const stage = this.#stageOf(fault);
     const person = stage.users[Math.floor(pick / 3) % stage.users.length];
     const injects: Partial<Record<Fault['kind'], Inject>> = {
@@ -212,16 +205,12 @@ class GuestRun {
     };
     const inject = injects[kind];
     if (person === undefined || inject === undefined) return;
-    this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
-    referee.note('fault', `${kind} of ${person.name} for ${forMs} ms`);
-    referee.onFault(forMs);
-    const end = inject(person, fault, stage);
-    if (end !== null) referee.time.after(forMs, end);
+    this.runner.strike(fault, person, () => inject(person, fault, stage));
   }
 
   /** A third of the faults hit guests. Members keep their data, because the runs of whole tabs cover its loss. */
   #stageOf({ kind, pick }: Fault): Stage {
-    const stage = { network: this.#network, gathering: this.venue };
+    const stage = { network: this.#network, gathering: this.scenario };
     const arrive = (browser?: SimBrowser): void => this.#addVisitor(browser);
     const isAlone = ({ tab }: Person): boolean =>
       !this.#hosts.some((host) => host.tab.browser === tab.browser);
@@ -240,17 +229,11 @@ class GuestRun {
     // The member keeps its guests, and does not hear of revocations.
     'member-cut': (host) => cut(host, this.hosts),
     'guest-cut': (person, { strength }) =>
-      cut(person, person instanceof InvitingMember ? this.#present : this.hosts.slice(strength < 0.5 ? 0 : 1)),
+      cut(
+        person,
+        person instanceof InvitingMember ? this.#present : this.hosts.slice(strength < 0.5 ? 0 : 1),
+      ),
   };
-
-  async #expect(otherwise: string, holds: () => boolean): Promise<void> {
-    this.venue.referee.check(await this.#advance(RECOVERY_MS, holds), 'works', otherwise);
-  }
-
-  #advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
-    const { referee } = this.venue;
-    return referee.time.advance(forMs, () => referee.violation !== null || isDone());
-  }
 }
 
 function cut({ tab: { browser } }: Person, others: readonly Person[]): () => void {

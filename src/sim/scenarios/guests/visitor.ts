@@ -21,42 +21,42 @@ export class Visitor extends Person<Guest> {
   constructor(
     name: string,
     tab: SimTab,
-    private readonly venue: GuestScenario,
+    private readonly scenario: GuestScenario,
     private pass: Pass,
     private readonly isCurious: boolean,
   ) {
-    super(name, tab, venue.referee);
+    super(name, tab, scenario.referee);
   }
 
   async open(): Promise<void> {
-    const { tab, venue, referee, pass } = this;
+    const { tab, scenario, referee, pass } = this;
     const { page, browser } = tab;
     const stay: Stay = { name: `${this.name}${(this.#openings += 1)}`, pass, id: null };
-    venue.book.stays.set(stay.name, stay);
-    venue.wiretap.stays.set(page, stay);
+    scenario.invitations.stays.set(stay.name, stay);
+    scenario.wiretap.stays.set(page, stay);
     const place = nameOf(browser, stay.name);
     const guest = await tab.openGuest({ ...OPTIONS, invitation: pass.link });
     stay.id = guest.self.id;
-    venue.book.checkId(stay, stay.id, place);
+    scenario.invitations.checkId(stay, stay.id, place);
     const app = new App(stay.name, page, guest, referee);
     this.app = app;
-    this.client = new GuestClient(app, stay, venue, this.isCurious);
+    this.client = new GuestClient(app, stay, scenario, this.isCurious);
     guest.addEventListener('change', () => {
       const { phase, path } = guest.status;
       referee.note(`guest ${phase}`, stay.name);
       if (path !== null) referee.note(`guest path ${path}`);
       if (phase !== 'revoked') return;
-      referee.check(venue.book.endingsOf(stay).length > 0, 'served', `${stay.name} is locked out`);
+      referee.check(scenario.invitations.endingsOf(stay).length > 0, 'served', `${stay.name} is locked out`);
       void this.#returnLater(app);
     });
   }
 
   /** Some guests try their old link again. */
   async #returnLater(app: App<Guest>): Promise<void> {
-    const { referee, venue } = this;
+    const { referee, scenario } = this;
     await app.pause([200, 3000]);
     if (this.app !== app || !referee.isBusy) return;
-    const valid = venue.book.passes.filter(
+    const valid = scenario.invitations.passes.filter(
       ({ endings }) => !endings.has(REVOKED) && (endings.get(EXPIRED)?.lastWrite ?? null) === null,
     );
     if (app.chance(0.75)) this.pass = drawOne(referee.time.random, valid.slice(-4)) ?? this.pass;

@@ -15,7 +15,7 @@ export class Wiretap {
 
   constructor(
     private readonly referee: Referee,
-    private readonly book: InvitationModel,
+    private readonly invitations: InvitationModel,
   ) {}
 
   listenTo(guest: Thread): WireListener {
@@ -23,7 +23,7 @@ export class Wiretap {
     const tails = new Map<Thread, string>();
     return (text, member) => {
       if (stay === undefined) return;
-      // The first character belongs to the line, and not to the message.
+      // The first character belongs to the stream, and not to the message.
       const recent = (tails.get(member) ?? '') + text.slice(1);
       tails.set(member, recent.slice(-OVERLAP_CHARS));
       this.#check(stay, recent);
@@ -34,15 +34,15 @@ export class Wiretap {
   }
 
   #check(stay: Stay, text: string): void {
-    const { referee, book } = this;
-    for (const secret of book.secrets)
+    const { referee, invitations } = this;
+    for (const secret of invitations.secrets)
       if (text.includes(secret) && !stay.pass.link.includes(secret))
         referee.check(false, 'secrets', `${stay.name} has got ${secret}`);
     for (const { area, number, owner } of marksIn(text)) {
       const what = `has got a text of ${area} by ${owner}`;
       const isAllowed = area === 'result' ? owner === stay.id : mayUse(stay.pass.rights, area);
       referee.check(isAllowed, invariantOf(area), `${stay.name} ${what}`);
-      book.checkStillInvited(stay, number, `${what}, which was written after its end`);
+      invitations.checkStillInvited(stay, number, `${what}, which was written after its end`);
     }
   }
 }

@@ -1,6 +1,7 @@
-import { Caller } from '../../../actions/caller/caller.ts';
-import type { Context } from '../../../actions/common/context.ts';
-import { EXECUTOR_KEY, RECEIPTS, TIMERS, type StoredTimer } from '../../../actions/common/protocol.ts';
+import { ActionCaller } from '../../../actions/caller/caller.ts';
+import type { ActionContext } from '../../../actions/common/context.ts';
+import { EXECUTOR_KEY, RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
+import { TIMERS_PREFIX } from '../../../actions/common/stored-state.ts';
 import { Claims } from '../../../cluster/data/calls/claims.ts';
 import { ReadSet } from '../../../cluster/data/transactions/read-set.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
@@ -13,9 +14,9 @@ import { patch, type TabMutant } from './patch.ts';
 const deposed = new WeakSet<Draft>();
 
 function roundedDown(instruction: Instruction): Instruction {
-  if (instruction.op !== 'SET' || instruction.val === null || !instruction.key.startsWith(TIMERS))
+  if (instruction.op !== 'SET' || instruction.val === null || !instruction.key.startsWith(TIMERS_PREFIX))
     return instruction;
-  const timer = JSON.parse(instruction.val) as StoredTimer;
+  const timer = JSON.parse(instruction.val) as { readonly at: number };
   return { ...instruction, val: JSON.stringify({ ...timer, at: timer.at - (timer.at % 100) }) };
 }
 
@@ -26,7 +27,7 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
     bug: 'the executor ignores the receipts, so a call runs again until its caller has seen the result',
     patchTabs: patch(ReadSet.prototype, 'item', (item) => async (key) => {
       const found = await item(key);
-      return key.startsWith(RECEIPTS) ? undefined : found;
+      return key.startsWith(RECEIPTS_PREFIX) ? undefined : found;
     }),
   },
   {
@@ -64,8 +65,8 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   {
     name: 'prediction-outlives-commit',
     bug: 'a tab reads its receipt later than the writes of its actions',
-    patchTabs: patch(Caller.prototype, 'review', (review, caller) => () => {
-      (Reflect.get(caller, 'context') as Context).seam.clock.after(1, review);
+    patchTabs: patch(ActionCaller.prototype, 'review', (review, caller) => () => {
+      (Reflect.get(caller, 'context') as ActionContext).seam.clock.after(1, review);
     }),
   },
   {

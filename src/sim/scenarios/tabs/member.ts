@@ -1,5 +1,6 @@
 import { ClusterError, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
 import { App } from '../../workload/app.ts';
+import { partsOf } from '../../workload/tab-parts.ts';
 import { Person } from './person.ts';
 
 /** A person who opens the cluster as a member. */
@@ -18,6 +19,7 @@ export abstract class Member extends Person<Cluster> {
     // The goodbye of a page also ends its opening.
     if (cluster === null || !page.isAlive) return;
     this.app = new App(name, page, cluster, referee);
+    this.app.ownTimeoutMs = () => partsOf(cluster).data.ownTimeoutMs;
     cluster.addEventListener('change', () => {
       const { phase, role } = cluster.status;
       referee.note(`phase ${phase}`, `${name} ${role}`);

@@ -1,5 +1,3 @@
-import { APP_DEFAULTS } from '../../../config/node-config.ts';
-import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
 import type { RunOptions, RunResult } from '../../invariants/result.ts';
 import {
   APP_FAULT_KINDS,
@@ -7,26 +5,22 @@ import {
   hasActions,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
-  TABS_BUSY_MS,
   type Fault,
 } from '../../common/schedule.ts';
 import { INJECT_ON_APPS } from './app-faults.ts';
 import { INJECT, type Stage } from './nemesis.ts';
 import { INJECT_ON_PATHS } from './path-faults.ts';
-import type { Person } from './person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
-import { TabNetwork, type NetworkOptions } from '../../platform/network.ts';
+import { TabNetwork } from '../../platform/network.ts';
 import { checkClock, timeOfLeader } from '../../workload/clock-client.ts';
 import { updateHotKey } from '../../workload/hot-key.ts';
 import { Ledger } from '../../workload/ledger.ts';
-import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
+import { Referee } from '../../workload/referee.ts';
 import { Tokens } from '../../workload/tokens.ts';
+import { drawNetwork, MEMBER_NAMES, ScenarioRunner } from './scenario-runner.ts';
 import { User, type Gathering } from './user.ts';
 import { VoteChecks } from './vote-checks.ts';
 
-const NAMES = 'ABCDEFGH';
-/** The longest pause before a node restarts, plus an election. */
-export const RECOVERY_MS = 45_000;
 /** A timer fires and commits within this time. */
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
@@ -37,45 +31,12 @@ export async function runTabs(options: RunOptions): Promise<RunResult> {
   const run = new TabRun(options);
   const { referee } = run;
   await referee.watch(() => run.play(), options.mutant);
-  return resultOf(options.seed, referee, run.users, run.faults);
-}
-
-export function resultOf(
-  seed: number,
-  referee: Referee,
-  members: readonly Person[],
-  faults: RunResult['faults'],
-): RunResult {
-  return referee.resultOf({
-    seed,
-    elections: Math.max(...members.map(({ tab }) => tab.worker?.replica?.raft.term ?? 1)) - 1,
-    committed: referee.oracle.latest.revision,
-    faults,
-  });
-}
-
-export function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOptions {
-  const random = createRandom(seed ^ 0x7ab5);
-  const snapshots = {
-    snapshotEntries: nextInteger(random, 60, 300),
-    retainedEntries: nextInteger(random, 10, 40),
-  };
-  return {
-    seed,
-    config: {
-      ...APP_DEFAULTS,
-      servers: Array.from(NAMES.slice(0, voters), (name) => ({ name })),
-      limits: { ...APP_DEFAULTS.limits, ...(!hasBulk && snapshots) },
-    },
-    portMs: [0, nextFraction(random) < 0.5 ? 2 : 30],
-    networkMs: [1, nextInteger(random, 2, 60)],
-    diskMs: [1, nextInteger(random, 2, 30)],
-  };
+  return run.runner.resultOf(options.seed);
 }
 
 class TabRun implements Stage {
   readonly referee: Referee;
-  readonly faults = new Map<string, number>();
+  readonly runner: ScenarioRunner;
   readonly network: TabNetwork;
   readonly #everybody: User[] = [];
   readonly gathering: Gathering;
@@ -102,6 +63,7 @@ class TabRun implements Stage {
       },
     });
     this.referee = new Referee(this.network.time, narrate);
+    this.runner = new ScenarioRunner(this.referee, () => this.users);
     this.#votes = new VoteChecks(this.referee);
     this.network.taps.onPath = (path, former) => {
       if (path === 'server') this.referee.note('circuit opened');
@@ -129,12 +91,12 @@ class TabRun implements Stage {
   }
 
   arrive(browser?: SimBrowser): void {
-    if (this.#everybody.length < NAMES.length) this.#add(browser).reload(0);
+    if (this.#everybody.length < MEMBER_NAMES.length) this.#add(browser).reload(0);
   }
 
   #add(browser: SimBrowser | undefined): User {
     const user = new User(
-      NAMES.charAt(this.#everybody.length),
+      MEMBER_NAMES.charAt(this.#everybody.length),
       this.network.openTab(browser),
       this.gathering,
     );
@@ -144,36 +106,19 @@ class TabRun implements Stage {
 
   async play(): Promise<void> {
     const { referee } = this;
-    const { time, oracle } = referee;
-    for (const user of this.users) await time.run(user.open());
-    const voters = ({ app }: User): number =>
-      app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
-    await this.#expect('the cluster does not form', () =>
-      this.users.every((user) => voters(user) === this.#voters),
-    );
-    const faults = this.#schedule;
+    const { runner } = this;
+    await runner.form(this.#voters);
     const formedAt = Math.max(...this.users.map(({ tab }) => tab.worker?.replica?.raft.log.lastIndex ?? 0));
     if (this.#keepsVoters) this.#votes.floor = { index: formedAt, voters: this.#voters };
-    for (const fault of faults) time.after(fault.atMs, () => this.#inject(fault));
-    await this.#advance(Math.max(TABS_BUSY_MS, ...faults.map(({ atMs, forMs }) => atMs + forMs + 2000)));
-    referee.isBusy = false;
+    await runner.runFaults(this.#schedule, (fault) => this.#inject(fault));
     const isCurrent = ({ actions }: User): boolean =>
       actions === null || actions.version === this.gathering.version;
     // Timers need a tab with the highest version.
-    const updated = this.users.some(isCurrent) ? undefined : this.users[0];
-    for (const user of this.users) {
-      if (user !== updated && user.app !== null && user.app.cluster.status.phase !== 'stopped') continue;
-      referee.onFault(0);
-      user.reload(0);
-    }
-    await this.#expect('a tab does not recover', () =>
-      this.users.every(({ app }) => app?.cluster.status.phase === 'ready'),
-    );
-    await this.#advance(AFTERMATH_MS + 2000);
+    await runner.recover(this.users.some(isCurrent) ? undefined : this.users[0]);
     if (this.gathering.hasActions && referee.violation === null) await this.#probe();
     for (const check of referee.finalChecks) check();
     this.#checkCopies();
-    const { requests } = oracle.latest;
+    const { requests } = referee.oracle.latest;
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
   }
 
@@ -219,18 +164,7 @@ class TabRun implements Stage {
     const user = kind !== 'storage-cleared' ? chosen : this.#keepsVoters ? this.#everybody[1] : undefined;
     if (kind === undefined || user === undefined) return;
     if (user === holder && user.app !== null) user.app.busyUntil = referee.time.now + fault.forMs + 1500;
-    this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1);
-    referee.note('fault', `${kind} of ${user.name} for ${fault.forMs} ms`);
-    referee.onFault(fault.forMs);
-    const end = { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS }[kind](user, fault, this);
-    if (end !== null) referee.time.after(fault.forMs, end);
-  }
-
-  async #expect(otherwise: string, holds: () => boolean): Promise<void> {
-    this.referee.check(await this.#advance(RECOVERY_MS, holds), 'works', otherwise);
-  }
-
-  #advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
-    return this.referee.time.advance(forMs, () => this.referee.violation !== null || isDone());
+    const inject = { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS }[kind];
+    this.runner.strike(fault, user, () => inject(user, fault, this));
   }
 }

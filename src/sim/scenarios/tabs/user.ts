@@ -1,4 +1,5 @@
-import { ActionClient, seamOf, type Deploy } from '../../workload/action-client.ts';
+import { ActionClient, type Deploy } from '../../workload/action-client.ts';
+import { partsOf } from '../../workload/tab-parts.ts';
 import { readClock } from '../../workload/clock-client.ts';
 import type { App } from '../../workload/app.ts';
 import { BankClient, type Tally } from '../../workload/bank-client.ts';
@@ -72,7 +73,7 @@ export function disturbPageMessages(
   { cluster, page }: App<Cluster>,
   delaysOf: () => readonly number[],
 ): void {
-  const { topics } = seamOf(cluster);
+  const { topics } = partsOf(cluster);
   const transmit = topics.transmit.bind(topics);
   topics.transmit = (to, message) => {
     for (const delayMs of delaysOf())

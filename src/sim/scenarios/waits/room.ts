@@ -4,7 +4,7 @@ import type { Replica } from '../../../node/replica/replica.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { Span } from '../../platform/device/virtual-time.ts';
-import { drawNetwork } from '../tabs/run.ts';
+import { drawNetwork } from '../tabs/scenario-runner.ts';
 import { Referee } from '../../workload/referee.ts';
 import type { Role } from './limits.ts';
 import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { SEAM, type Seam } from '../../../../src/cluster/extend.ts';
+import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const HOUR = 3_600_000;
@@ -86,7 +86,7 @@ describe('now()', () => {
       async (tabs) => {
         const [, { tab, cluster }] = await tabs.openThree();
         await tabs.sleep(10_000);
-        const transmit = vi.spyOn((Reflect.get(cluster, SEAM) as Seam<string>).topics, 'transmit');
+        const transmit = vi.spyOn(partsOf(cluster).topics, 'transmit');
         await tabs.sleep(60_000);
         expect(transmit).toHaveBeenCalledTimes(3);
         await cluster.close();
@@ -200,7 +200,7 @@ describe('now()', () => {
   ])('in a new browser %s, and so does `ready`', (_, lostMs, aheadMs) =>
     inTabs(async (tabs) => {
       const a = await tabs.open();
-      const { topics } = Reflect.get(a.cluster, SEAM) as Seam<string>;
+      const { topics } = partsOf(a.cluster);
       const transmit = topics.transmit.bind(topics);
       topics.transmit = () => undefined;
       void tabs.sleep(lostMs).then(() => (topics.transmit = transmit));
@@ -268,7 +268,7 @@ it.each([0, 60, 120, 180])(
     inTabs(async (tabs) => {
       const all = await openApart(tabs);
       const { tab, cluster } = all[1];
-      (Reflect.get(cluster, SEAM) as Seam<unknown>).sharedClock.ask();
+      partsOf(cluster).sharedClock.ask();
       await tabs.sleep(afterMs);
       tab.browser.sleep();
       await tabs.sleep(3000);

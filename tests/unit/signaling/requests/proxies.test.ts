@@ -72,6 +72,13 @@ test.each([
   expect(logged).toEqual([expect.stringMatching(/behind a reverse proxy.* trustProxy/)]);
 });
 
+test('a request that the server rejects causes no warning of a proxy', async () => {
+  const site = await startSite();
+  const stranger = { ...forwardedFor('192.0.2.1'), origin: 'https://stranger.example' };
+  expect(await (await sendJoin(site, ALICE, stranger)).next()).toMatchObject({ type: 'refused' });
+  expect(logged.filter((line) => line.includes('proxy'))).toEqual([]);
+});
+
 test.each([[true], [0], [1.5], ['1'], ['proxy.example'], ['0.0.0.0/0'], [[]], [[1]]])(
   'trustProxy rejects %j',
   (trustProxy) => {

@@ -147,6 +147,15 @@ describe('the compressor', () => {
     expect(rare.read).toHaveBeenCalledTimes(2);
   });
 
+  test('keeps no copy that exceeds its memory by one byte', async () => {
+    const copy = await new Compressor().copyFor(request, fileNamed('a.js'));
+    const compressor = new Compressor((copy?.content.length ?? 0) + 1024 - 1);
+    const file = fileNamed('a.js');
+    await compressor.copyFor(request, file);
+    await compressor.copyFor(request, file);
+    expect(file.read).toHaveBeenCalledTimes(2);
+  });
+
   test('tries again after a file could not be read', async () => {
     const compressor = new Compressor();
     const file = fileNamed('a.js');

@@ -1,5 +1,5 @@
 import type { ItemView } from '../../../../node/contract/item-view.ts';
-import { keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
+import { byKey, keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
 
 interface ConfirmerDeps {
   /** Reads this tab's copy. */
@@ -26,17 +26,16 @@ export class Confirmer {
     });
   }
 
+  /** A grant that comes during a read waits for the next one, because its data may be newer than that read. */
   async #read(): Promise<void> {
     this.#isReading = true;
     while (this.#waiting.length > 0) {
       const waiting = this.#waiting.splice(0);
       const keys = new Set(waiting.flatMap(({ grant }) => keysOfGrant(grant)));
-      const items = new Map(
-        (await this.deps.read([...keys]).catch(() => [])).map((item) => [item.key, item]),
-      );
+      // Without items, no grant holds.
+      const items = byKey(await this.deps.read([...keys]).catch(() => []));
       const now = this.deps.now();
-      for (const { grant, resolve } of waiting)
-        resolve(termsOf(grant, (key) => items.get(key), now) !== null);
+      for (const { grant, resolve } of waiting) resolve(termsOf(grant, items, now) !== null);
     }
     this.#isReading = false;
   }

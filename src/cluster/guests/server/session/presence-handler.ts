@@ -1,69 +1,72 @@
-import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { sleep } from '../../../../base/clock.ts';
 import { checkValue } from '../../../../base/text-checks.ts';
+import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { PENDING_OWNER } from '../../../data/writes/instructions.ts';
-import { keysOfGrant } from '../../protocol/grants.ts';
-import { MAX_PRESENCE_BYTES, type RequestOf } from '../../protocol/messages.ts';
-import type { SessionContext } from './session-context.ts';
+import { invitationKeyOf, removalKeyOf } from '../../protocol/grants.ts';
+import { MAX_PRESENCE_BYTES, type PresenceRequest } from '../../protocol/messages.ts';
+import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 const RETRY_MS = 1000;
 /** A guest whose socket was cut has this long to write its entries again. */
 const RETURN_MS = 3000;
 
-/** The entries of one guest in presences. They are ephemeral keys of its member, so they also go when that crashes. */
+/** Resolves with the revision of a write. Null: the write has failed, or its outcome is unknown. */
+type LastWrite = Promise<number | null>;
+
+/** Stores one guest's entries in presences. They are ephemeral keys of its member, so they also go when that crashes. */
 export class PresenceHandler<V> {
-  /** For each key, the revision of the last write. It resolves with null if that write's outcome is unknown. */
-  readonly #written = new Map<string, Promise<number | null>>();
+  /** By key. Each of these keys is deleted when the session ends. */
+  readonly #lastWrites = new Map<string, LastWrite>();
 
-  constructor(private readonly served: SessionContext<V>) {}
+  constructor(private readonly session: SessionContext<V>) {}
 
-  set({ id, name, text }: RequestOf<'presence'>): void {
-    const { served } = this;
+  handle({ id, name, text }: PresenceRequest): void {
+    const { session } = this;
+    session.charge(REQUEST_COST.presence);
     if (checkValue(text, MAX_PRESENCE_BYTES) !== null) throw new Error('The guest may not store this.');
-    if (!served.check(id, [{ presence: name }])) return;
-    const key = `${name}/${served.tab}`;
-    served.inTurn(async () => {
-      if (text !== null && !this.#isReadable(key, text)) {
-        await served.send({
-          type: 'failed',
-          id,
-          code: 'invalid',
-          message: 'The member’s codec or schema rejects this value.',
-        });
-        return;
-      }
-      const [invitation, removal] = keysOfGrant(served.grant);
-      const instructions: Instruction[] = [
-        { op: 'ASSERT_VERSION', key: invitation, version: 1 },
-        { op: 'ASSERT_VERSION', key: removal, version: 0 },
-        text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER },
-      ];
-      const commit = served.data.withOwnTimeout((timeoutMs) =>
-        served.data.commit(instructions, timeoutMs, 'first'),
-      );
-      this.#written.set(
-        key,
-        commit.then(
-          ({ applied, revision }) => (applied ? revision : null),
-          () => null,
-        ),
-      );
-      await served.send({ type: 'result', id, items: [], revision: (await commit).revision });
-    });
+    if (!session.authorize(id, [{ presence: name }])) return;
+    // The member names the key, so a guest can write only its own entry.
+    session.enqueue(() => this.#write(id, `${name}/${session.tab}`, text));
   }
 
+  /** `wasCut`: a socket to the server has ended the session, so the guest may be back soon. */
   close(wasCut: boolean): void {
     const removeAll = (): void => {
-      for (const [key, written] of this.#written) void this.#remove(key, written);
+      for (const [key, lastWrite] of this.#lastWrites) void this.#remove(key, lastWrite);
     };
-    if (wasCut) this.served.data.deps.platform.clock.after(RETURN_MS, removeAll);
+    if (wasCut) this.session.member.data.deps.platform.clock.after(RETURN_MS, removeAll);
     else removeAll();
   }
 
+  async #write(id: number, key: string, text: string | null): Promise<void> {
+    const { session } = this;
+    const { grant, member } = session;
+    if (text !== null && !this.#isDecodable(key, text)) {
+      const message = 'The member’s codec or schema rejects this value.';
+      await session.send({ type: 'failed', id, code: 'invalid', message });
+      return;
+    }
+    const instructions: Instruction[] = [
+      // No write of a guest takes effect after its revocation.
+      { op: 'ASSERT_VERSION', key: invitationKeyOf(grant.invitation), version: 1 },
+      { op: 'ASSERT_VERSION', key: removalKeyOf(grant), version: 0 },
+      text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER },
+    ];
+    const { data } = member;
+    const commit = data.withOwnTimeout((timeoutMs) => data.commit(instructions, timeoutMs, 'first'));
+    const lastWrite = commit.then(
+      ({ applied, revision }) => (applied ? revision : null),
+      () => null,
+    );
+    this.#lastWrites.set(key, lastWrite);
+    const { revision } = await commit;
+    await session.send({ type: 'result', id, items: [], revision });
+  }
+
   /** A value that does not decode would put an error into everybody's view. */
-  #isReadable(key: string, text: string): boolean {
+  #isDecodable(key: string, text: string): boolean {
     try {
-      this.served.data.decode(key, text);
+      this.session.member.data.decode(key, text);
       return true;
     } catch {
       return false;
@@ -71,9 +74,9 @@ export class PresenceHandler<V> {
   }
 
   /** The guest may have moved, and written the key through another member. That entry stays. */
-  async #remove(key: string, written: Promise<number | null>): Promise<void> {
-    const { data } = this.served;
-    const revision = await written;
+  async #remove(key: string, lastWrite: LastWrite): Promise<void> {
+    const { data } = this.session.member;
+    const revision = await lastWrite;
     const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
     while (data.failure === null) {
       try {

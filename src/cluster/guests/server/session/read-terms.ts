@@ -1,6 +1,13 @@
-import type { InvitationTerms, ReadOptions } from '../../../api/types.ts';
-import { timeoutOf } from '../../../data/calls/call-options.ts';
-import { hasExpired, invitationIn, keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
+import type { InvitationTerms } from '../../../api/types.ts';
+import {
+  byKey,
+  hasExpired,
+  invitationIn,
+  invitationKeyOf,
+  keysOfGrant,
+  termsOf,
+  type Grant,
+} from '../../protocol/grants.ts';
 import type { ServingMember } from './serving-member.ts';
 
 /**
@@ -10,15 +17,13 @@ import type { ServingMember } from './serving-member.ts';
 export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,
   grant: Grant,
-  options?: ReadOptions,
+  timeoutMs: number,
 ): Promise<InvitationTerms | null> {
-  const keys = keysOfGrant(grant);
-  const items = await data.items(keys, options, 'apart');
-  const read = (key: string): (typeof items)[number] | undefined => items.find((item) => item.key === key);
-  const [key] = keys;
-  const stored = read(key);
+  const items = byKey(await data.items(keysOfGrant(grant), { timeoutMs }, 'apart'));
   const now = sharedClock.estimate();
-  if (stored && hasExpired(invitationIn(stored).terms, now))
-    await data.commit([{ op: 'DELETE_PREFIX', key }], timeoutOf(options, data.deps.config), 'first');
-  return termsOf(grant, read, now);
+  const key = invitationKeyOf(grant.invitation);
+  const stored = items.get(key);
+  if (stored !== undefined && hasExpired(invitationIn(stored).terms, now))
+    await data.commit([{ op: 'DELETE_PREFIX', key }], timeoutMs, 'first');
+  return termsOf(grant, items, now);
 }

@@ -1,23 +1,42 @@
-import type { SharedData } from '../../../data/writes/shared-data.ts';
 import type { Grant } from '../../protocol/grants.ts';
 import type { MemberMessage } from '../../protocol/messages.ts';
 import type { Permit, Want } from '../../protocol/rights.ts';
+import type { ServingMember } from './serving-member.ts';
 
-/** A guest's session, as its reads, watches and presences see it. */
+/**
+ * What a request costs beyond its text. The unit is a character of the guest's input budget (`guest-admission.ts`), so a guest
+ * whose requests are expensive can send fewer.
+ */
+export const REQUEST_COST = {
+  keyRead: 512,
+  rangeRead: 8192,
+  watch: 8192,
+  presence: 8192,
+  callRequest: 512,
+  newCall: 4096,
+} as const;
+
+/** A guest's session, as the handlers of its requests see it. A handler that throws ends the session. */
 export interface SessionContext<V> {
-  readonly data: SharedData<V>;
+  readonly member: ServingMember<V>;
   readonly grant: Grant;
+  /** As `tabOf` names it. */
   readonly tab: string;
   readonly permit: Permit;
-  /** False: the guest has got `forbidden` for the request with this id. */
-  check(id: number, wants: readonly Want[]): boolean;
-  /** Sends the message if the grant still holds. Resolves once nothing waits to be sent. */
+  /** Later requests wait until the guest's budget has paid this. */
+  charge(cost: number): void;
+  /** Checks the rights for a request. False: the guest gets `forbidden` for the request with this id. */
+  authorize(id: number, wants: readonly Want[]): boolean;
+  /** Sends the message if the grant still holds. All stored data goes this way. Resolves once nothing waits to be sent. */
   send(message: MemberMessage): Promise<void>;
+  /** Sends a message that holds no stored data. It is dropped if the guest is far behind. */
+  sendLossy(message: MemberMessage): void;
+  /** Resolves once nothing waits to be sent. */
   drained(): Promise<void>;
   /**
    * Runs a task when it is the guest's turn. Few run at once, and each ends with its response. That bounds what a guest can
    * make its member hold. A task that fails ends the session.
    */
-  inTurn(task: () => Promise<void>): void;
+  enqueue(task: () => Promise<void>): void;
   end(): void;
 }

@@ -1,97 +1,135 @@
 import type { WatchMessage, WatchScope } from '../../../../node/contract/contract.ts';
+import type { KeyScope } from '../../../../node/contract/key-scope.ts';
 import type { Watch } from '../../../data/reads/watch.ts';
-import { MAX_WATCHES, type RequestOf } from '../../protocol/messages.ts';
-import type { SessionContext } from './session-context.ts';
+import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol/messages.ts';
+import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 /** The node keeps the changes of a watch for so many ticks while its guest does not ask for more. */
 const PATIENCE_TICKS = 5;
 
-interface Feed {
-  /** Where the watch would start again. */
+/** `waiting`: the guest waits for a message. `holding`: it has had one for some ticks, and has not asked for more. */
+type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; ticks: number };
+
+interface GuestWatch {
+  readonly id: number;
+  /** Where the watch would start again. Its `from` is after all that the guest has got. */
   scope: WatchScope;
-  /** Null: it waits for its turn, or the guest was too slow. */
-  watch: Watch<WatchMessage> | null;
-  /** For how many ticks the guest has had a message without asking for more. Null: it waits for one. */
-  idleTicks: number | null;
+  /** Null: the watch waits for its turn, or the guest was too slow. */
+  source: Watch<WatchMessage> | null;
+  reader: ReaderState;
 }
 
-/** The watches of one guest. Each has one message on its way, as between a page and its node. */
+/** Serves one guest's watches and views. Each has one message on its way, as between a page and its node. */
 export class WatchHandler<V> {
-  readonly #feeds = new Map<number, Feed>();
+  readonly #watches = new Map<number, GuestWatch>();
 
-  constructor(private readonly served: SessionContext<V>) {}
+  constructor(private readonly session: SessionContext<V>) {}
 
-  open({ id, scope, from, also }: RequestOf<'watch'>): void {
-    const hasAlso = [...this.#feeds.values()].some((feed) => feed.scope.also);
-    if (this.#feeds.has(id) || this.#feeds.size >= MAX_WATCHES || (also && hasAlso))
+  open({ id, scope, from, also }: WatchRequest): void {
+    const { session } = this;
+    session.charge(REQUEST_COST.watch);
+    if (this.#watches.has(id) || this.#watches.size >= MAX_WATCHES)
       throw new Error('The guest has too many watches.');
-    if (!this.served.check(id, [scope, ...(also ?? [])])) return;
-    const whole = { ...scope, ...(from !== undefined && { from }), ...(also && { also }) };
-    const feed = { scope: whole, watch: null, idleTicks: null };
-    this.#feeds.set(id, feed);
-    this.#start(id, feed);
+    if (also !== undefined && [...this.#watches.values()].some((watch) => watch.scope.also !== undefined))
+      throw new Error('Only one watch of a guest may have further scopes.');
+    if (!session.authorize(id, [scope, ...(also ?? [])])) return;
+    const watch: GuestWatch = {
+      id,
+      scope: { ...scope, ...(from !== undefined && { from }), ...(also !== undefined && { also }) },
+      source: null,
+      reader: { state: 'waiting' },
+    };
+    this.#watches.set(id, watch);
+    this.#start(watch);
   }
 
-  feed({ id, response }: RequestOf<'feed'>): void {
-    const feed = this.#feeds.get(id);
-    if (feed === undefined) return;
-    if (response === 'more') {
-      if (feed.idleTicks === null) throw new Error('The guest has asked for more already.');
-      feed.idleTicks = null;
-      if (feed.watch === null) this.#start(id, feed);
-      else this.#pass(id, feed, feed.watch).catch(() => this.served.end());
-    } else if (response === 'now') {
-      feed.watch?.ask();
-    } else if (response !== 'end' && feed.scope.also && this.served.check(id, response)) {
-      feed.scope = { ...feed.scope, also: response };
-      feed.watch?.watchAlso(response);
-    } else {
-      this.#feeds.delete(id);
-      void feed.watch?.return();
-    }
+  feed({ id, response }: FeedRequest): void {
+    if (typeof response !== 'string') this.session.charge(REQUEST_COST.watch);
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return;
+    if (response === 'more') this.#sendMore(watch);
+    else if (response === 'now') watch.source?.ask();
+    else if (response === 'end') this.#end(watch);
+    else this.#replaceFurtherScopes(watch, response);
   }
 
   /** A guest that does not read must not make the node keep changes. Its watch starts again when it asks for more. */
   tick(): void {
-    for (const feed of this.#feeds.values()) {
-      if (feed.idleTicks === null || (feed.idleTicks += 1) <= PATIENCE_TICKS) continue;
-      void feed.watch?.return();
-      feed.watch = null;
+    for (const watch of this.#watches.values()) {
+      const { reader } = watch;
+      if (reader.state === 'waiting') continue;
+      reader.ticks += 1;
+      if (reader.ticks <= PATIENCE_TICKS) continue;
+      void watch.source?.return();
+      watch.source = null;
     }
   }
 
   close(): void {
-    for (const { watch } of this.#feeds.values()) void watch?.return();
-    this.#feeds.clear();
+    for (const watch of this.#watches.values()) this.#end(watch);
+  }
+
+  #sendMore(watch: GuestWatch): void {
+    if (watch.reader.state === 'waiting') throw new Error('The guest has asked for more already.');
+    watch.reader = { state: 'waiting' };
+    if (watch.source === null) this.#start(watch);
+    else this.#sendNext(watch, watch.source).catch(() => this.session.end());
+  }
+
+  /** A watch that began without further scopes cannot get any. */
+  #replaceFurtherScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
+    if (watch.scope.also === undefined || !this.session.authorize(watch.id, also)) {
+      this.#end(watch);
+      return;
+    }
+    watch.scope = { ...watch.scope, also };
+    watch.source?.watchAlso(also);
+  }
+
+  #end(watch: GuestWatch): void {
+    this.#watches.delete(watch.id);
+    void watch.source?.return();
+  }
+
+  #isOpen(watch: GuestWatch): boolean {
+    return this.#watches.get(watch.id) === watch;
   }
 
   /** The first message may have a whole state, so it waits for its turn. */
-  #start(id: number, feed: Feed): void {
-    this.served.inTurn(async () => {
-      if (this.#feeds.get(id) !== feed) return;
-      feed.watch = this.served.data.open(feed.scope, function* (message) {
+  #start(watch: GuestWatch): void {
+    const { session } = this;
+    session.enqueue(async () => {
+      if (!this.#isOpen(watch)) return;
+      const source = session.member.data.open(watch.scope, function* (message) {
         yield message;
       });
+      watch.source = source;
       // A watch that continues would otherwise hold the turn until a key changes.
-      if (feed.scope.from !== undefined) feed.watch.ask();
-      await this.#pass(id, feed, feed.watch);
+      if (watch.scope.from !== undefined) source.ask();
+      await this.#sendNext(watch, source);
     });
   }
 
-  async #pass(id: number, feed: Feed, watch: Watch<WatchMessage>): Promise<void> {
-    await this.served.drained();
-    const { value: message } = await watch.next();
-    if (message === undefined || this.#feeds.get(id) !== feed) return;
-    feed.scope = { ...feed.scope, from: Math.max(message.revision + 1, feed.scope.from ?? 0) };
-    feed.idleTicks = 0;
-    await this.served.send({ type: 'watch', id, message: this.#filtered(message) });
+  async #sendNext(watch: GuestWatch, source: Watch<WatchMessage>): Promise<void> {
+    const { session } = this;
+    await session.drained();
+    const { value: message } = await source.next();
+    if (message === undefined || !this.#isOpen(watch)) return;
+    watch.scope = { ...watch.scope, from: Math.max(message.revision + 1, watch.scope.from ?? 0) };
+    watch.reader = { state: 'holding', ticks: 0 };
+    await session.send({ type: 'watch', id: watch.id, message: this.#withoutForbiddenKeys(message) });
   }
 
-  #filtered(message: WatchMessage): WatchMessage {
-    const isAllowed = ({ key }: { readonly key: string }): boolean => this.served.permit.allows({ key });
-    const also = message.also && { also: { ...message.also, items: message.also.items.filter(isAllowed) } };
-    return message.type === 'state'
-      ? { ...message, ...also, items: message.items.filter(isAllowed) }
-      : { ...message, ...also, changes: message.changes.filter(isAllowed) };
+  /** An allowed scope can cover forbidden keys: those further below the name of a presence. */
+  #withoutForbiddenKeys(message: WatchMessage): WatchMessage {
+    const isAllowed = ({ key }: { readonly key: string }): boolean => this.session.permit.allows({ key });
+    const filtered: WatchMessage =
+      message.type === 'state'
+        ? { ...message, items: message.items.filter(isAllowed) }
+        : { ...message, changes: message.changes.filter(isAllowed) };
+    const { also } = message;
+    return also === undefined
+      ? filtered
+      : { ...filtered, also: { ...also, items: also.items.filter(isAllowed) } };
   }
 }

@@ -8,7 +8,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
   const clock = tabs.openTab().page;
   const start = clock.now();
   const dials: { rank: number; second: number }[] = [];
-  const hosts = ranks.map((rank) => ({ id: String(rank), isLocal: false }));
+  const members = ranks.map((rank) => ({ id: String(rank), isLocal: false }));
   const unused = [...ranks];
   const open = ({ id }: { id: string }) => {
     const wire = {
@@ -24,13 +24,13 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
     clock,
     hello: { type: 'hello', version: 1, token: '', secret: '', tab: '' },
     random: () => unused.shift() ?? 0,
-    search: () => ({ hosts, signaling: 'connected', dial: open, close: () => undefined }),
+    search: () => ({ members, signaling: 'connected', dial: open, close: () => undefined }),
     onWelcome: () => Promise.resolve(),
     onMessage: () => undefined,
     onRevoked: () => undefined,
     onChange: () => undefined,
   });
-  return { dialer, dials, hosts };
+  return { dialer, dials, members };
 }
 
 it(
@@ -57,9 +57,9 @@ it(
 it(
   'a guest prefers a member in its browser that the server has listed first',
   inTabs(async (tabs) => {
-    const { dialer, dials, hosts } = dial(tabs, [0.2, 0.5, 0.7], () => 500);
+    const { dialer, dials, members } = dial(tabs, [0.2, 0.5, 0.7], () => 500);
     await tabs.sleep(100);
-    hosts[2] = { id: '0.7', isLocal: true };
+    members[2] = { id: '0.7', isLocal: true };
     await tabs.sleep(1300);
     dialer.close();
     expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.7, 0.5]);

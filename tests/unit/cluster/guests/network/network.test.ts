@@ -18,7 +18,7 @@ import {
   type Wire,
 } from '../../../../../src/cluster/guests/network/network.ts';
 import { initiate } from '../../../../../src/cluster/guests/network/noise.ts';
-import { Payload } from '../../../../../src/cluster/guests/network/secure-wire.ts';
+import { PayloadType } from '../../../../../src/cluster/guests/network/secure-wire.ts';
 import { IceServers } from '../../../../../src/cluster/net/ice-servers.ts';
 import { joinRoom, startSite } from '../../../../support/signaling-site.ts';
 
@@ -65,7 +65,7 @@ const until = <T>(read: () => T) => expect.poll(read, { interval: 5, timeout: 20
 async function start(server: SignalingOptions | null = {}, own: Partial<GuestNetworkOptions> = {}) {
   vi.stubGlobal('navigator', server === null ? { locks } : {});
   const site = await startSite(server ?? {});
-  const door = await network.createGuestKeys();
+  const guestKeys = await network.createGuestKeys();
   const options: GuestNetworkOptions = {
     app: 'test',
     signalingUrl: server && `ws://127.0.0.1:${site.port}/signaling`,
@@ -73,15 +73,23 @@ async function start(server: SignalingOptions | null = {}, own: Partial<GuestNet
     iceServers: new IceServers(null, null, () => undefined),
   };
   const served: End[] = [];
-  const listener = network.listen(door, { ...options, ...own }, (wire) => void served.push(new End(wire)));
+  const listener = network.listen(
+    guestKeys,
+    { ...options, ...own },
+    (wire) => void served.push(new End(wire)),
+  );
   onTestFinished(() => listener.close());
 
-  async function dial(more: Partial<GuestNetworkOptions> = {}, address = door.address) {
+  async function dial(more: Partial<GuestNetworkOptions> = {}, address = guestKeys.address) {
     let hosts = 0;
-    const search = network.search(address, { ...options, ...more }, () => void (hosts = search.hosts.length));
+    const search = network.search(
+      address,
+      { ...options, ...more },
+      () => void (hosts = search.members.length),
+    );
     onTestFinished(() => search.close());
     await until(() => hosts).toBe(1);
-    const [host = { id: '', isLocal: false }] = search.hosts;
+    const [host = { id: '', isLocal: false }] = search.members;
     return { search, host, guest: new End(search.dial(host)) };
   }
   async function connect(more: Partial<GuestNetworkOptions> = {}) {
@@ -94,10 +102,10 @@ async function start(server: SignalingOptions | null = {}, own: Partial<GuestNet
     member.texts.length = 0;
     return { ...dialled, member };
   }
-  return { site, door, served, listener, dial, connect };
+  return { site, guestKeys, served, listener, dial, connect };
 }
 
-test('a door has an address of the agreed length, and a digest is the start of SHA-256', async () => {
+test('a pair of guest keys has an address of the agreed length, and a digest is the start of SHA-256', async () => {
   expect((await network.createGuestKeys()).address).toMatch(new RegExp(`^[\\w-]{${ADDRESS_LENGTH}}$`));
   expect(await network.digest('abc')).toBe('ungWv48Bz-pBQUDeXa4iIw');
 });
@@ -139,13 +147,13 @@ describe.each([
     const { guest, member, search } = await connect();
     member.wire.send('last');
     listener.close();
-    await until(() => [guest.closes, search.hosts]).toEqual([1, []]);
+    await until(() => [guest.closes, search.members]).toEqual([1, []]);
     expect(guest.texts).toEqual(['last']);
   });
 
   test('fails its handshake with another app or another key', async () => {
-    const { dial, door, served } = await start(server);
-    const otherKey = door.address.slice(0, 22) + (await network.createGuestKeys()).address.slice(22);
+    const { dial, guestKeys, served } = await start(server);
+    const otherKey = guestKeys.address.slice(0, 22) + (await network.createGuestKeys()).address.slice(22);
     for (const { guest } of [await dial({ app: 'other' }), await dial({}, otherKey)])
       await until(() => guest.closes).toBe(1);
     expect(served).toEqual([]);
@@ -178,7 +186,7 @@ test('both ends close a wire when the server goes', async () => {
   const { site, connect } = await start();
   const { guest, member, search } = await connect();
   await site.close();
-  await until(() => [guest.closes, member.closes, search.hosts]).toEqual([1, 1, []]);
+  await until(() => [guest.closes, member.closes, search.members]).toEqual([1, 1, []]);
   expect(search.signaling).not.toBe('connected');
 });
 
@@ -211,17 +219,17 @@ describe('a guest that breaks the rules', () => {
   let count = 0;
 
   /** Joins without the library, and does a valid handshake. */
-  async function shakeHands({ site, door }: Awaited<ReturnType<typeof start>>, host: string) {
-    const peer = await joinRoom(site, `guest-0123456789-${count++}`, { room: roomOf(door.address) });
+  async function shakeHands({ site, guestKeys }: Awaited<ReturnType<typeof start>>, host: string) {
+    const peer = await joinRoom(site, `guest-0123456789-${count++}`, { room: roomOf(guestKeys.address) });
     const send = (type: number, body: Uint8Array): void => peer.sendFrame(host, latin1([type, 0], body));
     const { sending } = await initiate(
       crypto.subtle,
       prologueOf('test'),
-      publicKeyOf(door.address),
+      publicKeyOf(guestKeys.address),
       await createKeyPair(crypto),
       Uint8Array.of(3),
       async (message) => {
-        send(Payload.open, message);
+        send(PayloadType.open, message);
         return new Uint8Array(Buffer.from((await peer.nextOf('frame')).payload.slice(2), 'latin1'));
       },
     );
@@ -239,7 +247,7 @@ describe('a guest that breaks the rules', () => {
     const { send, seal } = await shakeHands(world, (await world.connect()).host.id);
     const hello = await seal('thello');
     for (const body of [hello, record === null ? hello : await seal(record), await seal('tafter')])
-      send(Payload.more, body);
+      send(PayloadType.more, body);
     await until(() => world.served[1]).toMatchObject({ texts: ['hello'], closes: 1 });
   });
 
@@ -249,7 +257,7 @@ describe('a guest that breaks the rules', () => {
     const oldest = await world.connect();
     const younger = await world.connect();
     await admitted.member.wire.admit();
-    const nameOf = (peer: string): string => `tabraft/${roomOf(world.door.address)}/${peer}`;
+    const nameOf = (peer: string): string => `tabraft/${roomOf(world.guestKeys.address)}/${peer}`;
     const channel = new BroadcastChannel(nameOf(admitted.host.id));
     onTestFinished(() => channel.close());
     // A member cannot tell a repeated opening from a new one.
@@ -258,7 +266,7 @@ describe('a guest that breaks the rules', () => {
         initiate(
           crypto.subtle,
           prologueOf('test'),
-          publicKeyOf(world.door.address),
+          publicKeyOf(world.guestKeys.address),
           keys,
           new Uint8Array(),
           (message) => new Promise(() => resolve(message)),
@@ -267,7 +275,7 @@ describe('a guest that breaks the rules', () => {
     });
     for (let at = 1; at < MAX_STRANGERS; at += 1) {
       held.set(nameOf(`guest-${at}`), new Promise(() => undefined));
-      channel.postMessage([`guest-${at}`, Uint8Array.of(Payload.open, 0, ...opening)]);
+      channel.postMessage([`guest-${at}`, Uint8Array.of(PayloadType.open, 0, ...opening)]);
     }
     await until(() => world.served.length).toBe(MAX_STRANGERS + 2);
     expect([admitted, oldest, younger].map(({ member }) => member.closes)).toEqual([0, 1, 0]);
@@ -292,7 +300,7 @@ describe('a guest that breaks the rules', () => {
         else {
           const record = each.record.join('');
           if (record.startsWith('t')) texts.push(record.slice(1));
-          send(Payload.more, await seal(record));
+          send(PayloadType.more, await seal(record));
         }
       }
       peer.socket.close();

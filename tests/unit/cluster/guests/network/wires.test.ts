@@ -21,14 +21,14 @@ function heard(wire: Wire): string[] {
 async function dial(tabs: SimTabs, { isLocal = false, relay = true } = {}) {
   const member = tabs.openTab();
   const guest = tabs.openTab(isLocal ? member.browser : undefined);
-  const door = await member.guestNetwork.createGuestKeys();
+  const guestKeys = await member.guestNetwork.createGuestKeys();
   const accepted: { wire: Wire; events: string[] }[] = [];
-  member.guestNetwork.listen(door, { ...OPTIONS, relay }, (wire) =>
+  member.guestNetwork.listen(guestKeys, { ...OPTIONS, relay }, (wire) =>
     accepted.push({ wire, events: heard(wire) }),
   );
-  const search = guest.guestNetwork.search(door.address, OPTIONS, () => undefined);
-  await tabs.until(() => search.hosts.length > 0);
-  const [host] = search.hosts;
+  const search = guest.guestNetwork.search(guestKeys.address, OPTIONS, () => undefined);
+  await tabs.until(() => search.members.length > 0);
+  const [host] = search.members;
   assert(host);
   const wire = search.dial(host);
   const events = heard(wire);
@@ -73,7 +73,7 @@ describe('the network of guests, in simulated browsers', () => {
       crashed.member.close();
       reloaded.member.closeWithGoodbye();
       await tabs.sleep(10_000);
-      expect([crashed.events, reloaded.events, crashed.search.hosts]).toEqual([[], ['(closed)'], []]);
+      expect([crashed.events, reloaded.events, crashed.search.members]).toEqual([[], ['(closed)'], []]);
     }),
   );
 
@@ -85,7 +85,7 @@ describe('the network of guests, in simulated browsers', () => {
       await tabs.sleep(1000);
       tabs.links.paths.isServerDown = true;
       await tabs.sleep(1000);
-      expect(all.map(({ wire, events, search }) => [wire.path, events, search.hosts.length])).toEqual([
+      expect(all.map(({ wire, events, search }) => [wire.path, events, search.members.length])).toEqual([
         ['server', ['(closed)'], 0],
         ['direct', [], 0],
         ['local', [], 1],
@@ -102,6 +102,21 @@ describe('the network of guests, in simulated browsers', () => {
       tabs.links.paths.blockDirect(blocked.guest.browser);
       expect(await Promise.all([open.far.wire.admit(), blocked.far.wire.admit()])).toEqual([true, false]);
     }),
+  );
+
+  test.each(['server', 'direct'])('a wire over the path %s carries more than may wait at once', (path) =>
+    inTabs(async (tabs) => {
+      const { guest, wire, far } = await connect(tabs);
+      if (path === 'server') tabs.links.paths.blockDirect(guest.browser);
+      await far.wire.admit();
+      await tabs.sleep(1000);
+      for (let count = 0; count < 250; count += 1) {
+        wire.send('x'.repeat(MAX_WIRE_CHARS));
+        await tabs.sleep(20);
+      }
+      await tabs.sleep(1000);
+      expect([wire.path, far.events.length, far.events.includes('(closed)')]).toEqual([path, 251, false]);
+    })(),
   );
 
   test(

@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
 import { Budget } from '../../../../../src/base/budget.ts';
-import { MessageStream, type LineLimits } from '../../../../../src/cluster/guests/protocol/message-stream.ts';
+import {
+  MessageStream,
+  type StreamLimits,
+} from '../../../../../src/cluster/guests/protocol/message-stream.ts';
 import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/cluster/guests/network/network.ts';
 
-/** A line whose peer is the test. Time passes only by `pass`. */
-function open(limitsOf?: (clock: { now(): number }) => LineLimits) {
+/** A stream whose peer is the test. Time passes only by `pass`. */
+function open(limitsOf?: (clock: { now(): number }) => StreamLimits) {
   const state = {
     now: 0,
     ends: 0,
@@ -35,22 +38,22 @@ function open(limitsOf?: (clock: { now(): number }) => LineLimits) {
     state.now += ms;
     for (const [callback, at] of [...timers]) if (at <= state.now && timers.delete(callback)) callback();
   };
-  return { line: new MessageStream(wire, clock, owner, limitsOf?.(clock)), wire, state, timers, pass };
+  return { stream: new MessageStream(wire, clock, owner, limitsOf?.(clock)), wire, state, timers, pass };
 }
 
 it('a message travels in parts that are whole Unicode, and waits for credit', async () => {
   const sender = open();
   const receiver = open();
   const message = `x${'😀'.repeat(50_000)}a${'😀'.repeat(50_000)}`;
-  sender.line.send(message);
+  sender.stream.send(message);
   let isDrained = false;
-  const drained = sender.line.drained().then(() => (isDrained = true));
+  const drained = sender.stream.drained().then(() => (isDrained = true));
   await Promise.resolve();
-  expect([isDrained, sender.state.sent.join('').length < 45_000, sender.line.queuedChars > 150_000]).toEqual([
-    false,
-    true,
-    true,
-  ]);
+  expect([
+    isDrained,
+    sender.state.sent.join('').length < 45_000,
+    sender.stream.queuedChars > 150_000,
+  ]).toEqual([false, true, true]);
   while (sender.state.sent.length > 0) {
     for (const text of sender.state.sent.splice(0)) {
       expect(text.length <= MAX_WIRE_CHARS && !/\p{Surrogate}/u.test(text)).toBe(true);
@@ -59,12 +62,12 @@ it('a message travels in parts that are whole Unicode, and waits for credit', as
     for (const text of receiver.state.sent.splice(0)) sender.wire.onText(text);
   }
   await drained;
-  expect([receiver.state.received, sender.line.queuedChars, isDrained]).toEqual([[message], 0, true]);
+  expect([receiver.state.received, sender.stream.queuedChars, isDrained]).toEqual([[message], 0, true]);
 });
 
 it('a silent peer is pinged from the third tick, and lost with the seventh', () => {
-  const { line, wire, state } = open();
-  const tick = (count: number) => Array.from({ length: count }, () => line.tick());
+  const { stream, wire, state } = open();
+  const tick = (count: number) => Array.from({ length: count }, () => stream.tick());
   tick(2);
   expect(state.sent).toEqual([]);
   tick(4);
@@ -73,13 +76,13 @@ it('a silent peer is pinged from the third tick, and lost with the seventh', () 
   tick(6);
   expect(state.ends).toBe(0);
   tick(2);
-  line.send(1);
+  stream.send(1);
   wire.onText('.1');
   expect([state.ends, state.sent.join(' '), state.received]).toEqual([1, 'p p p p closed', []]);
 });
 
 it('messages and their acks wait for a busy owner, and for the budgets', () => {
-  const { line, wire, state, pass, timers } = open((clock) => ({
+  const { stream, wire, state, pass, timers } = open((clock) => ({
     messageChars: 4,
     input: new Budget(clock, 66, 66),
     output: new Budget(clock, 66, 1),
@@ -88,20 +91,20 @@ it('messages and their acks wait for a busy owner, and for the budgets', () => {
   for (const text of ['.1', '.2', '.3', '?']) wire.onText(text);
   expect(state.received).toEqual([]);
   state.isBusy = false;
-  line.resume();
+  stream.resume();
   expect([state.received, state.sent]).toEqual([[1, 2], []]);
   pass(1000);
   pass(1000);
   expect([state.received, state.sent.splice(0)]).toEqual([[1, 2, 3], ['!']]);
-  line.send(1);
-  line.send(2);
+  stream.send(1);
+  stream.send(2);
   pass(1000);
-  line.send(3);
-  line.close('bye');
+  stream.send(3);
+  stream.close('bye');
   expect([state.sent, timers.size, state.ends]).toEqual([['.1', '.2', 'closed'], 0, 0]);
 });
 
-it('a message that does not parse ends the line, and is reported only if the peer is trusted', () => {
+it('a message that does not parse ends the stream, and is reported only if the peer is trusted', () => {
   const limited = open((clock) => ({
     messageChars: 4,
     input: new Budget(clock, 1e6),

@@ -1,10 +1,11 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as v from 'valibot';
-import { withActions } from '../../../../../src/actions/index.ts';
+import { withActions, type ActionMap } from '../../../../../src/actions/index.ts';
 import { GUEST_KEYS_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
-import { inTabs } from '../../../../support/sim-tabs.ts';
+import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 const actions = {
   add,
@@ -39,7 +40,10 @@ describe('an action of a guest', () => {
       await expect(run('refuse')).rejects.toMatchObject({ message: 'Too low.', code: 'low' });
       await expect(run('get', 7 as never)).rejects.toThrow('Argument 1 of "get"');
       for (const name of ['get', 'put', 'remove'] as const)
-        await expect(run(name, GUEST_KEYS_KEY)).rejects.toMatchObject({ code: 'invalid', message: hidden(name) });
+        await expect(run(name, GUEST_KEYS_KEY)).rejects.toMatchObject({
+          code: 'invalid',
+          message: hidden(name),
+        });
       await expect(run('list', GUESTS)).rejects.toMatchObject({ code: 'invalid' });
       expect(await run('list', '')).toMatchObject([{ key: 'secret' }]);
     }),
@@ -146,3 +150,61 @@ it(
     await expect(run('add', 'n')).rejects.toMatchObject({ code: 'too-large' });
   }),
 );
+
+describe('a guest’s call', () => {
+  /** The guest is served by the last of three members. The first one executes. */
+  async function meet(tabs: SimTabs, actions: ActionMap<unknown>, servingHasActions: boolean) {
+    const members = await tabs.openThree();
+    const app = { version: 1, actions };
+    const [first] = members
+      .slice(0, servingHasActions ? 3 : 2)
+      .map(({ cluster }) => withActions(cluster, app));
+    const [executor, other, serving] = members;
+    await first?.run('who');
+    const link = await executor.cluster.invite({ actions: Object.keys(actions) });
+    const visitor = await visitWith(tabs, link, app, tabs.openTab(serving.tab.browser));
+    await tabs.sleep(12_000);
+    expect(visitor.guest.status.path).toBe('local');
+    return { ...visitor, executor, other, serving };
+  }
+
+  it.each([
+    { hasActions: true, pages: 1 },
+    { hasActions: false, pages: 2 },
+  ])('goes to $pages pages if its member has actions: $hasActions, and runs once', ({ hasActions, pages }) =>
+    inTabs(async (tabs) => {
+      const who = vi.fn();
+      const { run, serving } = await meet(tabs, { who }, hasActions);
+      const transmit = vi.spyOn(partsOf(serving.cluster).topics, 'transmit');
+      who.mockClear();
+      await run('who');
+      await tabs.sleep(3000);
+      const receivers = transmit.mock.calls
+        .filter(([, { topic }]) => topic === 'actions')
+        .map(([page]) => page);
+      expect(new Set(receivers).size).toBe(pages);
+      expect(who).toHaveBeenCalledOnce();
+    })(),
+  );
+
+  it(
+    'that has blocked the executor does not reach the next one, although that has heard it',
+    inTabs(async (tabs) => {
+      const block = vi.fn(() => {
+        // The page responds to nothing from now on, and its node goes on.
+        partsOf(executor.cluster).topics.receive = () => undefined;
+        return new Promise(() => undefined);
+      });
+      const { run, executor, other } = await meet(tabs, { who: () => undefined, block }, false);
+      withActions(executor.cluster, {
+        version: 1,
+        actions: { who: () => undefined, block },
+        deadlineMs: 600_000,
+      });
+      await expect(run('block')).rejects.toMatchObject({ code: 'timed-out', outcome: 'unknown' });
+      await tabs.sleep(1000);
+      expect(other.cluster.status.phase).toBe('ready');
+      expect(block).toHaveBeenCalledOnce();
+    }),
+  );
+});

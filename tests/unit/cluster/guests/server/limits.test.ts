@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RECEIPTS } from '../../../../../src/cluster/seam/action-protocol.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/cluster/seam/action-protocol.ts';
 import { GUEST_KEYS_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
 import { add, openWith } from '../../../../support/sim-actions.ts';
 import { rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
@@ -33,11 +33,11 @@ describe('a modified guest', () => {
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       await cluster.put('people/notes/1', 'hidden');
-      const { line, received } = await rawGuest(tabs, link);
+      const { stream, received } = await rawGuest(tabs, link);
       const reads = [
         'secret',
         GUEST_KEYS_KEY,
-        `${RECEIPTS}other`,
+        `${RECEIPTS_PREFIX}other`,
         'people/notes/1',
         `public/${'x'.repeat(3000)}`,
         range('', 'public0'),
@@ -54,11 +54,11 @@ describe('a modified guest', () => {
         watch(0, { also: [{ key: 'secret' }] }),
         { type: 'presence', name: 'staff', text: '1' },
       ];
-      for (const [id, request] of requests.entries()) line.send({ ...request, id });
-      line.send(watch(100, { also: [] }));
-      line.send({ type: 'presence', id: 101, name: 'people', text: 'no JSON' });
+      for (const [id, request] of requests.entries()) stream.send({ ...request, id });
+      stream.send(watch(100, { also: [] }));
+      stream.send({ type: 'presence', id: 101, name: 'people', text: 'no JSON' });
       await tabs.sleep(1000);
-      line.send({ type: 'feed', id: 100, response: [{ prefix: '' }] });
+      stream.send({ type: 'feed', id: 100, response: [{ prefix: '' }] });
       await tabs.sleep(1000);
       const failures = received.flatMap((each) =>
         each.type === 'failed' ? [`${each.id} ${each.code}`] : [],
@@ -95,20 +95,20 @@ describe('a modified guest', () => {
         [{ type: 'startAnew' }],
       ];
       for (const script of [times(100, watch), ...scripts]) {
-        const { line } = await rawGuest(tabs, link);
-        for (const request of script) line.send(request);
+        const { stream } = await rawGuest(tabs, link);
+        for (const request of script) stream.send(request);
         await tabs.sleep(2000);
-        expect(line.isClosed, JSON.stringify(script).slice(0, 200)).toBe(scripts.includes(script as never));
+        expect(stream.isClosed, JSON.stringify(script).slice(0, 200)).toBe(scripts.includes(script as never));
       }
       for (const texts of [
         ['!'],
         times(30, () => 'p'),
         times(300, () => `.${JSON.stringify({ type: 'clock', body: [1, 1], pad: 'x'.repeat(9000) })}`),
       ]) {
-        const { line, wire } = await rawGuest(tabs, link);
+        const { stream, wire } = await rawGuest(tabs, link);
         for (const text of texts) wire.send(text);
         await tabs.sleep(500);
-        expect(line.isClosed).toBe(true);
+        expect(stream.isClosed).toBe(true);
       }
       expect(await valueOf('n')).toBeUndefined();
     }),
@@ -125,9 +125,9 @@ describe('a modified guest', () => {
         expect((await rawGuest(tabs, link, hello)).received).toEqual([]);
       const idle = await rawGuest(tabs, link, null);
       await tabs.sleep(25_000);
-      expect(idle.line.isClosed).toBe(false);
+      expect(idle.stream.isClosed).toBe(false);
       await tabs.sleep(10_000);
-      expect([idle.line.isClosed, idle.received]).toEqual([true, []]);
+      expect([idle.stream.isClosed, idle.received]).toEqual([true, []]);
     }),
   );
 
@@ -148,8 +148,8 @@ describe('a modified guest', () => {
       const { link, cluster } = await room(tabs);
       const senders: string[] = [];
       cluster.channel('chat').subscribe(({ from, tab }) => senders.push(`${from} ${tab.split('.')[0]}`));
-      const { line } = await rawGuest(tabs, link);
-      line.send({ type: 'channel', body: ['chat', cluster.self.id, '1', 'page'] });
+      const { stream } = await rawGuest(tabs, link);
+      stream.send({ type: 'channel', body: ['chat', cluster.self.id, '1', 'page'] });
       await tabs.until(() => senders.length > 0);
       const id = (await cluster.invitations())[0]?.guests[0]?.id;
       expect(senders).toEqual([`${id} ${id}`]);
@@ -168,9 +168,9 @@ describe('a modified guest', () => {
       let heard = 0;
       cluster.channel('chat').subscribe(() => (heard += 1));
       for (let id = 1; id <= 1000; id += 1) {
-        reader.line.send({ type: 'read', id, of: range('public/', 'public0'), isLocal: true });
-        caller.line.send(calls(id, [id, 'add']));
-        talker.line.send({ type: 'channel', body: ['chat', '', '1'] });
+        reader.stream.send({ type: 'read', id, of: range('public/', 'public0'), isLocal: true });
+        caller.stream.send(calls(id, [id, 'add']));
+        talker.stream.send({ type: 'channel', body: ['chat', '', '1'] });
       }
       const start = tabs.time.now;
       await honest.run('add', 'own');
@@ -183,7 +183,7 @@ describe('a modified guest', () => {
       expect(heard).toBeGreaterThanOrEqual(200);
       expect(heard).toBeLessThan(250);
       await tabs.until(() => results() === 1000);
-      expect([reader, caller, talker].map(({ line }) => line.isClosed)).toEqual([false, false, false]);
+      expect([reader, caller, talker].map(({ stream }) => stream.isClosed)).toEqual([false, false, false]);
     }),
   );
 
@@ -192,10 +192,10 @@ describe('a modified guest', () => {
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       for (let count = 0; count < 20; count += 1) await cluster.put(`public/${count}`, 'x'.repeat(50_000));
-      const { line, wire } = await rawGuest(tabs, link);
+      const { stream, wire } = await rawGuest(tabs, link);
       let chars = 0;
       wire.onText = (text) => (text === 'p' ? wire.send('q') : (chars += text.length));
-      for (const request of times(100, watch)) line.send(request);
+      for (const request of times(100, watch)) stream.send(request);
       const { guest } = await visit(tabs, link);
       expect(await guest.entries({ prefix: 'public/' })).toHaveLength(20);
       await tabs.sleep(10_000);
@@ -219,7 +219,7 @@ describe('a member', () => {
       await tabs.until(() => late.guest.status.message?.includes('as many guests as they can') === true);
       await (await visit(tabs, await cluster.invite({}))).guest.ready();
       await tabs.sleep(100);
-      expect(crowd.filter(({ line }) => line.isClosed)).toHaveLength(1);
+      expect(crowd.filter(({ stream }) => stream.isClosed)).toHaveLength(1);
     }),
   );
 
@@ -243,10 +243,10 @@ describe('a member', () => {
     'sends its guests away when its node restarts, because the next copy may be older',
     inTabs(async (tabs) => {
       const { link, tab } = await room(tabs);
-      const { line } = await rawGuest(tabs, link);
+      const { stream } = await rawGuest(tabs, link);
       tab.worker?.crash();
       await tabs.sleep(500);
-      expect(line.isClosed).toBe(true);
+      expect(stream.isClosed).toBe(true);
     }),
   );
 

@@ -1,0 +1,26 @@
+import type { Invocation, Write } from '../../cluster/addon.ts';
+
+/** A call of this tab, from `run` until its receipt is in the tab's copy or it has failed. */
+export interface PendingCall {
+  /** It does not change once the call is sent. */
+  number: number;
+  readonly invocation: Invocation;
+  /** The cluster's time when the app has made the call. */
+  readonly calledAt: number;
+  /** A recent revision when the call was first sent. It never changes then. Null: no executor can have the call. */
+  since: number | null;
+  /** How many executors have got the call. */
+  executors: number;
+  /** Null: the call has not been predicted yet. */
+  prediction: Prediction | null;
+  readonly resolve: (value: unknown) => void;
+  readonly reject: (error: unknown) => void;
+  readonly cancelTimeout: () => void;
+}
+
+/** The writes that a call will probably make. */
+export interface Prediction {
+  readonly writes: readonly Write[];
+  /** The generation of the views' data on which it was made. `final`: the call is not predicted again. */
+  readonly basis: number | 'final';
+}

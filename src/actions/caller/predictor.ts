@@ -1,0 +1,105 @@
+import {
+  boundsOfPrefix,
+  contains,
+  covers,
+  inRangeOrder,
+  isWithin,
+  scopeId,
+  type KeyRange,
+  type KeyScope,
+  type Mirror,
+  type Source,
+  type Write,
+} from '../../cluster/addon.ts';
+import type { RunFacts } from '../common/action-scope.ts';
+import type { ActionContext } from '../common/context.ts';
+import { invoke } from '../common/invoke.ts';
+import type { PendingCall } from './pending-call.ts';
+
+/** The mirror keeps this many of the scopes that predictions have read outside the views. */
+const MAX_READ_SCOPES = 256;
+/** A member watches at most 128 scopes for a guest's actions, and the guest's views need some of them. */
+const MAX_GUEST_READ_SCOPES = 60;
+
+/** Runs this tab's pending calls on its mirror, to learn what they will probably write. Nothing of that is stored. */
+export class Predictor {
+  /** The scopes that predictions have read outside the views, by `scopeId`. The mirror should have them. */
+  readonly readScopes = new Map<string, KeyScope>();
+
+  constructor(
+    private readonly context: ActionContext,
+    private readonly onReadScopes: () => void,
+  ) {}
+
+  /** Renews the call's prediction. `earlier` has the predicted writes of the calls before it. */
+  async predict(call: PendingCall, earlier: Map<string, Write>, basis: number): Promise<void> {
+    const { seam, mirror } = this.context;
+    const facts = this.#factsOf(call);
+    if (facts === null) return;
+    const missing: KeyScope[] = [];
+    const source = seam.layer(sourceOf(mirror, missing), earlier);
+    const result = await invoke(this.context, call.invocation, facts, { source, limitMs: 0 });
+
+    if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
+      // The action reads what the guest may not, so its writes cannot be known.
+      call.prediction = { writes: [], basis };
+      return;
+    }
+    if (result.kind === 'late') {
+      // An action that waits for anything but its reads would hold up the views.
+      call.prediction = { writes: [], basis: 'final' };
+    } else if (missing.length > 0) {
+      // The call keeps its last prediction until the mirror has the keys.
+      call.prediction = { writes: call.prediction?.writes ?? [], basis };
+    } else {
+      call.prediction = { writes: result.kind === 'returned' ? result.writes : [], basis };
+    }
+    if (missing.length === 0) return;
+
+    const maxScopes = seam.kind === 'guest' ? MAX_GUEST_READ_SCOPES : MAX_READ_SCOPES;
+    if (this.readScopes.size + missing.length <= maxScopes) {
+      for (const scope of missing) this.readScopes.set(scopeId(scope), scope);
+    } else {
+      // A call that reads more than the mirror may keep would add scopes for ever.
+      this.readScopes.clear();
+      call.prediction = { writes: call.prediction.writes, basis: 'final' };
+    }
+    this.onReadScopes();
+  }
+
+  /** Null: this tab is a guest that does not know its invitation yet. */
+  #factsOf(call: PendingCall): RunFacts | null {
+    const { seam, cluster } = this.context;
+    const invitation = seam.kind === 'guest' ? seam.invitation() : null;
+    if (seam.kind === 'guest' && invitation === null) return null;
+    return { caller: cluster.self.id, invitation, now: call.calledAt, timer: null, isPrediction: true };
+  }
+}
+
+/** Reads the mirror. Each read that the mirror does not cover adds its scope to `missing`. */
+function sourceOf(mirror: Mirror, missing: KeyScope[]): Source {
+  return {
+    item(key) {
+      if (!mirror.scopes.some((scope) => covers(scope, key))) missing.push({ key });
+      return Promise.resolve(mirror.items.get(key));
+    },
+    range(range) {
+      const prefix = prefixAround(range);
+      if (!mirror.scopes.some((scope) => contains(scope, { prefix }))) missing.push({ prefix });
+      const items = [...mirror.items.values()].filter(({ key }) => isWithin(range, key));
+      return Promise.resolve(inRangeOrder(items, range));
+    },
+  };
+}
+
+/** The longest prefix that all keys of the range have. */
+function prefixAround({ from, to }: KeyRange): string {
+  const coversRange = (prefix: string): boolean => {
+    const end = boundsOfPrefix(prefix).to;
+    return end === null || (to !== null && to <= end);
+  };
+  let prefix = from;
+  // The empty prefix has no end, so this stops there at the latest.
+  while (!coversRange(prefix)) prefix = prefix.slice(0, -1);
+  return prefix;
+}

@@ -1,0 +1,22 @@
+/**
+ * What an add-on imports from the library, besides the public types. `seam/seam.ts` has the interface. The values here are
+ * small and pure, because the add-on's bundle gets a copy of each. The package does not export this module.
+ */
+
+export { SEAM } from './seam/seam.ts';
+export type { CallerInvitation, GuestSeam, InvitationAt, MemberSeam, Seam, ViewParts } from './seam/seam.ts';
+export * from './seam/action-protocol.ts';
+
+export { sleep } from '../base/clock.ts';
+export { checkNames } from '../config/option-names.ts';
+export { ClusterError } from './api/cluster-error.ts';
+
+// Keys
+export type { Instruction } from '../core/kv/instruction.ts';
+export { boundsOfPrefix, isWithin, type KeyRange } from '../core/kv/range.ts';
+export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
+export type { ItemView } from '../node/contract/item-view.ts';
+export { contains, covers, scopeId, type KeyScope } from '../node/contract/key-scope.ts';
+export type { Claim } from './data/calls/claims.ts';
+export type { Mirror } from './data/reads/mirror.ts';
+export { inRangeOrder, type Layer, type Source, type Write } from './data/transactions/layer.ts';

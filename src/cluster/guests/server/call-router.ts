@@ -1,0 +1,69 @@
+import {
+  GUEST_RESPONSE_TOPIC,
+  GUESTS_WAIT_TOPIC,
+  REQUEST_TOPIC,
+  RESPONSE_TOPIC,
+  type CallRequest,
+  type ExecutorResponse,
+} from '../../seam/action-protocol.ts';
+import type { Topics } from '../../topics/topics.ts';
+import type { GuestSession } from './session/guest-session.ts';
+
+/**
+ * `unknown`: this tab has not called `withActions`, and only that add-on can tell who executes. A request then goes to all pages.
+ * Each of them queues it, and only the executor runs it.
+ */
+type Executor = { readonly kind: 'unknown' } | { readonly kind: 'named'; page(): string | null };
+
+/** Carries the requests of this member's guests to the executor of actions, and its responses back. */
+export class CallRouter<V> {
+  #executor: Executor = { kind: 'unknown' };
+  /** A guest has asked for a response since the last tick. */
+  #doGuestsWait = false;
+
+  constructor(
+    readonly topics: Topics,
+    /** By the name of their tab, which is the opening of their calls. */
+    private readonly sessions: ReadonlyMap<string, GuestSession<V>>,
+  ) {
+    topics.on(GUEST_RESPONSE_TOPIC, (response: ExecutorResponse) => this.#onResponse(response));
+    topics.greetingListeners.add((page) => this.#onGreeted(page));
+  }
+
+  /** `page` returns null while no page executes. */
+  routeTo(page: () => string | null): void {
+    this.#executor = { kind: 'named', page };
+  }
+
+  forward(request: CallRequest): void {
+    if (request.wantsResponse) this.#doGuestsWait = true;
+    if (this.#executor.kind === 'unknown') {
+      this.topics.broadcast(REQUEST_TOPIC, request);
+      return;
+    }
+    const page = this.#executor.page();
+    if (page !== null) this.topics.deliver(page, REQUEST_TOPIC, request);
+  }
+
+  /** A guest cannot replace an executor that is gone. So the members must know that someone waits for it. */
+  tick(): void {
+    const { topics } = this;
+    if (this.#doGuestsWait && topics.page !== null) {
+      topics.broadcast(GUESTS_WAIT_TOPIC, null);
+      topics.deliver(topics.page, GUESTS_WAIT_TOPIC, null);
+    }
+    this.#doGuestsWait = false;
+  }
+
+  /** A guest does not judge the executor, so it needs only the responses that have an error. */
+  #onResponse(response: ExecutorResponse): void {
+    if (response.error === undefined) return;
+    void this.sessions.get(response.opening)?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
+  }
+
+  /** What was sent to that page just before may be lost. */
+  #onGreeted(page: string): void {
+    const mayExecute = this.#executor.kind === 'unknown' || this.#executor.page() === page;
+    if (mayExecute) for (const session of this.sessions.values()) session.calls.resend();
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Parses what a guest sends (`protocol/messages.ts`). A message that no correct guest sends throws. Tuples become objects here,
+ * and fields that the member sets itself are dropped.
+ */
+
+import * as v from 'valibot';
+import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
+import { MAX_FURTHER_SCOPES, type Hello } from '../../protocol/messages.ts';
+
+const Id = v.pipe(v.string(), v.regex(/^[\w-]{16,32}$/));
+const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const Scope = v.union([v.strictObject({ key: v.string() }), v.strictObject({ prefix: v.string() })]);
+const FurtherScopes = v.pipe(v.array(Scope), v.maxLength(MAX_FURTHER_SCOPES));
+const Range = v.object({
+  from: v.string(),
+  to: v.nullable(v.string()),
+  limit: v.pipe(Count, v.minValue(1)),
+  isReversed: v.boolean(),
+});
+
+/** An `EncodedPacket`. What the guest says of its id and its tab is ignored. */
+const ChannelValue = v.pipe(
+  v.tuple([v.string(), v.string(), v.string(), v.optional(v.string()), v.optional(v.number(), 0)]),
+  v.transform(([channel, , json, , count]) => ({ channel, json, count })),
+);
+
+/** The guest's monotonic time and its date. The member only returns them. */
+const ClockQuestion = v.pipe(
+  v.tuple([v.number(), v.number()]),
+  v.transform(([askedAt, askedOn]) => ({ askedAt, askedOn })),
+);
+
+const Call = v.pipe(
+  v.tuple([Count, v.tuple([v.string(), v.string()])]),
+  v.transform((call) => decodeCall(call)),
+);
+
+/** A `CallRequest`, without the fields that say who calls. */
+const Calls = v.object({
+  version: Count,
+  first: Count,
+  since: Count,
+  calls: v.pipe(v.array(Call), v.maxLength(MAX_GUEST_CALLS)),
+  wantsResponse: v.boolean(),
+});
+
+const HelloSchema = v.object({ type: v.literal('hello'), version: Count, token: Id, secret: Id, tab: Id });
+
+const RequestSchema = v.variant('type', [
+  v.object({ type: v.literal('read'), id: Count, of: v.union([v.string(), Range]), isLocal: v.boolean() }),
+  v.object({
+    type: v.literal('watch'),
+    id: Count,
+    scope: Scope,
+    from: v.optional(Count),
+    also: v.optional(FurtherScopes),
+  }),
+  v.object({
+    type: v.literal('feed'),
+    id: Count,
+    response: v.union([v.picklist(['more', 'now', 'end']), FurtherScopes]),
+  }),
+  v.object({ type: v.literal('presence'), id: Count, name: v.string(), text: v.nullable(v.string()) }),
+  v.object({ type: v.literal('channel'), body: ChannelValue }),
+  v.object({ type: v.literal('clock'), body: ClockQuestion }),
+  v.object({ type: v.literal('actions'), body: Calls }),
+]);
+
+export type ParsedRequest = v.InferOutput<typeof RequestSchema>;
+export type GuestChannelValue = v.InferOutput<typeof ChannelValue>;
+export type GuestCalls = v.InferOutput<typeof Calls>;
+
+/** This is read before the rest of a `hello`, which another version may have changed. */
+export function hasVersion(message: unknown, version: number): boolean {
+  return v.is(v.object({ version: v.literal(version) }), message);
+}
+
+export function parseHello(message: unknown): Hello {
+  return v.parse(HelloSchema, message);
+}
+
+/** For each message after the `hello`. */
+export function parseRequest(message: unknown): ParsedRequest {
+  return v.parse(RequestSchema, message);
+}

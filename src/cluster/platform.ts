@@ -1,0 +1,48 @@
+/**
+ * What another platform imports from the library: the simulator and the test kits (docs/decisions/0046). They replace the
+ * browser, and watch or disturb a tab. The package does not export this module.
+ */
+
+// What a platform provides
+export { RELOAD } from './supervisor/platform.ts';
+export type {
+  Catalog,
+  CatalogEntry,
+  HintStorage,
+  NodeWorker,
+  PageEvent,
+  PageMesh,
+  Platform,
+  WorkerFailure,
+} from './supervisor/platform.ts';
+export type { MeshWeb } from './mesh/paths/mesh-web.ts';
+export type { WebCrypto } from './net/web.ts';
+
+// The library's parts from which a platform builds that
+export { watchWorker } from './browser/node-worker.ts';
+export { guestNetworkOf } from './guests/network/guest-network.ts';
+export type { GuestKeys, GuestNetwork, MemberSearch, Wire } from './guests/network/network.ts';
+export { Mesh, type MeshHandlers } from './mesh/mesh.ts';
+export { IceServers } from './net/ice-servers.ts';
+export type { PathKind } from './net/path.ts';
+export { deriveKeys } from './net/secret.ts';
+
+// Where it attaches to a tab
+export type { AppSetup } from './app/app-cluster.ts';
+export type { MemberParts } from './app/member-seam.ts';
+export { originalName } from './data/locks/lock-arguments.ts';
+export type { GuestData } from './guests/client/guest-data.ts';
+export type { TopicMessage } from './mesh/messages/messages.ts';
+export { TEST_HOOK, type TestHook } from './open/test-hook.ts';
+export { TAB_PARTS } from './seam/common-seam.ts';
+export type { Topics } from './topics/topics.ts';
+
+// A page without a mesh, for the simulation of locks and watches on bare nodes
+export { TEXT } from './api/codec.ts';
+export { SharedData } from './data/writes/shared-data.ts';
+export { OperationCalls } from './supervisor/operation-calls.ts';
+
+// A guest that ignores the rules
+export { parseGuestLink } from './api/guest-link.ts';
+export { MessageStream } from './guests/protocol/message-stream.ts';
+export { GUEST_PROTOCOL, type MemberMessage } from './guests/protocol/messages.ts';

@@ -1,0 +1,55 @@
+import type { DeviceClock } from '../../base/clock.ts';
+import { checkValue } from '../../base/text-checks.ts';
+import { toJson } from '../api/to-json.ts';
+import { createEntryDecoder, liveScopeOf } from '../data/reads/live.ts';
+import { Mirror } from '../data/reads/mirror.ts';
+import type { ReadableData } from '../data/reads/readable-data.ts';
+import { createViewStore } from '../data/reads/view-store.ts';
+import { Layer } from '../data/transactions/layer.ts';
+import { openScope } from '../data/transactions/transaction-scope.ts';
+import type { SharedClock } from '../topics/shared-clock.ts';
+import type { PeerTopics } from '../topics/topics.ts';
+import type { CommonSeam } from './seam.ts';
+
+/** The objects behind a seam. Only the test kits and the simulator reach them, under the property `TAB_PARTS`. */
+export interface TabParts<Data, Topics = PeerTopics> {
+  readonly data: Data;
+  readonly topics: Topics;
+  readonly sharedClock: SharedClock;
+}
+
+export const TAB_PARTS: unique symbol = Symbol.for('tabraft/tab-parts/1');
+
+export function createCommonSeam(
+  { data, topics, sharedClock }: TabParts<ReadableData<unknown>>,
+  clock: DeviceClock,
+): CommonSeam {
+  const { limits } = data.deps.config;
+  return {
+    clock,
+    clusterTime: () => sharedClock.estimate(),
+    failure: () => data.failure,
+    beginWait: () => data.waits.begin('executor'),
+
+    page: () => topics.page,
+    send: (page, topic, body) => topics.deliver(page, topic, body),
+    listen: (topic, listener) => topics.on(topic, listener),
+
+    read: (of, options) => data.items(of, options),
+    mirror: (scope, listener) => new Mirror(data, scope, listener),
+    // The empty prefix overlaps every view.
+    untilShown: (revision) => data.untilShown([''], revision),
+    createView: (scope) => ({
+      scope: liveScopeOf(data, scope),
+      decode: createEntryDecoder(data),
+      ...createViewStore(clock),
+    }),
+
+    layer: (below, writes) => new Layer(below, writes),
+    openScope: (source) => openScope(data, source),
+    maxChanges: limits.transactionInstructions,
+    toJson,
+    checkText: (text, maxBytes = limits.valueBytes) =>
+      typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a text',
+  };
+}

@@ -1,0 +1,119 @@
+/**
+ * The seam: all that an open cluster or guest offers to an add-on such as `tabraft/actions`. An add-on is a separate bundle.
+ * It gets these functions from the library at run time, so that an app ships no second copy of their code.
+ */
+
+import type { DeviceClock } from '../../base/clock.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
+import type { KeyRange } from '../../core/kv/range.ts';
+import type { WatchScope } from '../../node/contract/contract.ts';
+import type { ItemView } from '../../node/contract/item-view.ts';
+import type { KeyScope } from '../../node/contract/key-scope.ts';
+import type { ClusterError } from '../api/cluster-error.ts';
+import type { LiveScope, ReadOptions, Snapshot, TransactionResult } from '../api/types.ts';
+import type { Claim } from '../data/calls/claims.ts';
+import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
+import type { ViewStore } from '../data/reads/view-store.ts';
+import type { Layer, Source, Write } from '../data/transactions/layer.ts';
+import type { ReadCopy, ReadSet } from '../data/transactions/read-set.ts';
+import type { OpenScope } from '../data/transactions/transaction-scope.ts';
+
+/**
+ * The property of a cluster or a guest that holds its seam. Raise the number when an interface below changes, so that an
+ * add-on of another release finds no seam.
+ */
+export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
+
+export type Seam = MemberSeam | GuestSeam;
+
+/** What members and guests both offer. */
+export interface CommonSeam {
+  readonly clock: DeviceClock;
+  /** The best guess of the cluster's time. 0: it is not known yet. */
+  clusterTime(): number;
+  /** Why all calls fail from now on. Null: they are served, or wait. */
+  failure(): ClusterError | null;
+  /** Lets the status explain a call that waits long for the executor. Call the result when the wait has ended. */
+  beginWait(): () => void;
+
+  /** The id of this page. Null: it has no connections now. */
+  page(): string | null;
+  /** The message may be lost. `page` may be this one. A guest's messages all go to its member. */
+  send(page: string, topic: string, body: unknown): void;
+  /** A topic has one listener. */
+  listen(topic: string, listener: (body: never, page: string) => void): void;
+
+  /** Reads keys at one revision, including reserved ones. It does not decode them. */
+  read(of: readonly string[] | KeyRange, options: ReadOptions): Promise<readonly ItemView[]>;
+  /** Starts to keep a copy of some keys in the page. */
+  mirror(scope: WatchScope, listener: MirrorListener): Mirror;
+  /** Resolves once all views of this tab show the revision. */
+  untilShown(revision: number): Promise<void>;
+  /** The parts of a live view. Throws for an invalid scope. */
+  createView(scope: LiveScope): ViewParts;
+
+  /** Puts uncommitted writes on top of a source. */
+  layer(below: Source, writes?: Map<string, Write>): Layer;
+  /** A `tx` with the app's codec and schemas, as `runTransaction` has it. */
+  openScope(source: Source): OpenScope<unknown>;
+  /** The most changes of one transaction. */
+  readonly maxChanges: number;
+  /** Throws for a value that JSON would change. */
+  toJson(value: unknown): string;
+  /** Why a text cannot be stored. Null: it can. The default limit is that of a value. */
+  checkText(text: unknown, maxBytes?: number): string | null;
+}
+
+export interface ViewParts extends ViewStore<unknown> {
+  readonly scope: KeyScope;
+  decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
+}
+
+/** A member can also write, and so can execute actions. */
+export interface MemberSeam extends CommonSeam {
+  readonly kind: 'member';
+  createId(): string;
+  /** The listener is called after a change of the status or the connections. Returns a function that removes it. */
+  onStatus(listener: () => void): () => void;
+  /** The listener is called when a page has greeted over a new path. What was sent to it just before may be lost. */
+  onGreeted(listener: (page: string) => void): void;
+  /** Whether this tab is connected to the page, and hears its node. */
+  isReachable(page: string): boolean;
+  /** A page that is silent for longer is blocked. By then, a node that has crashed counts as unreachable. */
+  patienceMs(): number;
+
+  /** Reads for a transaction, and collects its conditions. */
+  readSet(read: ReadCopy, inFlight: Map<string, Write>): ReadSet;
+  /** `first`: the commit does not wait for the claims of transactions. */
+  commit(instructions: readonly Instruction[], place: 'first' | 'last'): Promise<TransactionResult>;
+  /** For a transaction that has lost a conflict. */
+  takeClaim(): Claim;
+  /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
+  supply(page: string): void;
+
+  /** Reads the `grant` of a guest's request from a source. A transaction that has read it fails after a revocation. */
+  readGrant(grant: unknown, source: Source): Promise<InvitationAt>;
+  /** From now on, the requests of this member's guests go to the page that `executor` names. Before, they go to all. */
+  routeGuestCalls(executor: () => string | null): void;
+}
+
+/** The invitation with which a guest came, as an action sees it. */
+export interface CallerInvitation {
+  readonly id: string;
+  readonly label: string | null;
+}
+
+/** A guest's invitation at a time of the cluster. Null: the guest is not invited then. */
+export type InvitationAt = (now: number) => CallerInvitation | null;
+
+export interface GuestSeam extends CommonSeam {
+  readonly kind: 'guest';
+  /** The member gives all of this tab's calls this opening. */
+  readonly opening: string;
+  /** Null: no member has told the guest its rights yet. */
+  invitation(): CallerInvitation | null;
+  /** Why the guest may not do this. Null: it may, or does not know its rights yet. */
+  refusal(want: KeyScope | { readonly action: string }): ClusterError | null;
+  /** The listener is called whenever another member starts to serve this guest. */
+  onWelcome(listener: () => void): void;
+}

@@ -1,0 +1,66 @@
+import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
+import { MAX_SNAPSHOT_BYTES } from '../../core/raft/log-entry.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import { COPY_CHUNK_BYTES, tell, type MessageOf } from '../supervisor/departure-messages.ts';
+import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
+
+/** The first chunk of a large state takes a while to copy. */
+const PART_MS = 30_000;
+
+/** Carries a tab's state to the tab that founds the successor. The founder asks for one chunk at a time. */
+export class CopyTransfer {
+  /** The chunk that has arrived since the last request. */
+  #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
+  /** The copy that another tab is fetching. */
+  #offered: { readonly page: string; readonly state: BootstrapState | null } | null = null;
+
+  constructor(private readonly deps: SurvivorDeps) {}
+
+  onChange(): void {
+    const offered = this.#offered;
+    if (offered !== null && !this.deps.mesh.connectedPages().includes(offered.page)) this.#offered = null;
+  }
+
+  onMessage(page: string, message: MessageOf<'copy-request' | 'copy-part'>): void {
+    if (message.type === 'copy-request') void this.#offer(page, message.offset);
+    else this.#part = { page, message };
+  }
+
+  /** Null: the page has left. */
+  async fetch(page: string): Promise<BootstrapState | null> {
+    let part = await this.#request(page, 0);
+    if (part === null) return null;
+    const { index, term, timeMs, bytes } = part;
+    const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
+    for (let offset = 0; part !== null; part = await this.#request(page, offset)) {
+      const chunk = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;
+      if (chunk?.length !== Math.min(COPY_CHUNK_BYTES, bytes - offset))
+        throw new Error('The tab with the newest data could not send it. Try again.');
+      data.set(chunk, offset);
+      offset += chunk.length;
+      if (offset === bytes) return { index, term, timeMs, data, registers: [] };
+    }
+    return null;
+  }
+
+  async #request(page: string, offset: number): Promise<MessageOf<'copy-part'> | null> {
+    const { mesh } = this.deps;
+    const take = (): MessageOf<'copy-part'> | null =>
+      this.#part?.page === page && this.#part.message.offset === offset ? this.#part.message : null;
+    const hasLeft = (): boolean => !mesh.connectedPages().includes(page);
+    this.#part = null;
+    tell(mesh, page, { type: 'copy-request', offset });
+    await waitWhileRunning(this.deps.run, PART_MS, () => take() !== null || hasLeft());
+    if (hasLeft()) return null;
+    return take() ?? Promise.reject(new Error(NO_RESPONSE));
+  }
+
+  async #offer(page: string, offset: number): Promise<void> {
+    if (offset === 0) this.#offered = { page, state: await this.deps.run.bootstrapState() };
+    const state = this.#offered?.page === page ? this.#offered.state : null;
+    const { index = 0, term = 0, timeMs = 0, data = new Uint8Array() } = state ?? {};
+    const text = toBase64Url(data.subarray(offset, offset + COPY_CHUNK_BYTES));
+    tell(this.deps.mesh, page, { type: 'copy-part', index, term, timeMs, bytes: data.length, offset, text });
+    if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered = null;
+  }
+}

@@ -1,0 +1,156 @@
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import { invalid } from '../api/cluster-error.ts';
+import { tell, type MessageOf } from '../supervisor/departure-messages.ts';
+import { whyNotStartAnew } from '../supervisor/phase.ts';
+import { compareLogs, logEndOf, type LogEnd } from '../supervisor/votes.ts';
+import type { CopyTransfer } from './copy-transfer.ts';
+import type { Successor } from './lineage.ts';
+import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
+
+/** The majority must have been missing for this long, because this tab or a voter may only be reloading. */
+const MISSING_MS = 5000;
+/** How long to wait, at most, for connections that are being set up and for stand-ins. */
+const SEARCH_MS = 20_000;
+const SEARCH_POLL_MS = 250;
+/** A join must not miss a copy of its browser, so it waits longer for them. */
+const OWN_COPIES_MS = 120_000;
+/** A tab that does not respond to a survey within this time is left out. */
+const SURVEY_MS = 3000;
+/** How long to wait for the successor that another tab is founding, before asking again. */
+const FOUNDER_MS = 20_000;
+
+type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
+
+/**
+ * Lets the remaining tabs of a cluster agree on one successor, which starts with the newest copy (docs/decisions/0030).
+ */
+export class FounderElection {
+  /** When this tab last reached a majority, or else when it started. */
+  #majorityAt: number;
+  #stage: 'idle' | 'asking' | 'founding' = 'idle';
+  /** Another tab may be founding the successor until this time. */
+  #foundingElsewhereUntil = 0;
+  readonly #responses = new Map<string, MessageOf<'survivor'>>();
+
+  constructor(
+    private readonly deps: SurvivorDeps,
+    private readonly transfer: CopyTransfer,
+  ) {
+    this.#majorityAt = this.#now;
+  }
+
+  get #now(): number {
+    return this.deps.clock.now();
+  }
+
+  onChange(): void {
+    const { status } = this.deps.run;
+    if (status !== null && whyNotStartAnew(status) !== null) this.#majorityAt = Number.POSITIVE_INFINITY;
+    else this.#majorityAt = Math.min(this.#majorityAt, this.#now);
+  }
+
+  onMessage(page: string, message: MessageOf<'survey' | 'survivor'>): void {
+    if (message.type === 'survey') void this.#respond(page);
+    else this.#responses.set(page, message);
+  }
+
+  /**
+   * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one.
+   * Null: there is no copy. Throws if the cluster turns out to be alive. `isSearching`: a closed copy has not been
+   * heard yet.
+   */
+  async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
+    const { run, mesh } = this.deps;
+    const found = (): Successor | null => (mayJoin ? run.lineage.successor : null);
+    const wait = (timeoutMs: number): Promise<void> =>
+      this.#waitAsSurvivor(timeoutMs, () => found() !== null);
+    const isOpen = (): boolean =>
+      this.#now - this.#majorityAt < MISSING_MS ||
+      run.signaling.state === 'connecting' ||
+      mesh.peers().some(({ state }) => state === 'connecting') ||
+      isSearching();
+    const searchEndsAt = this.#now + SEARCH_MS;
+    while (found() === null && this.#now < searchEndsAt && isOpen()) await wait(SEARCH_POLL_MS);
+    for (;;) {
+      await wait(mayJoin ? this.#foundingElsewhereUntil - this.#now : 0);
+      if (found() !== null) return found();
+      if (mayJoin && this.#now < this.#foundingElsewhereUntil) continue;
+      const state = await this.#tryToFound(mayJoin);
+      await wait(0);
+      if (state !== 'later' && found() === null) return state;
+    }
+  }
+
+  /** This tab does not found the successor, or no longer does. */
+  giveUp(): void {
+    this.#stage = 'idle';
+  }
+
+  /** The newest copy of this browser. Null: no log of this browser is newer than `end`. */
+  async ownCopyAfter(end: LogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
+    const { run, mesh } = this.deps;
+    const deadline = this.#now + OWN_COPIES_MS;
+    while (isSearching()) {
+      if (this.#now > deadline)
+        throw new Error('The closed tabs of this browser could not be read. Try again.');
+      await waitWhileRunning(run, SEARCH_POLL_MS);
+    }
+    const stored = run.status?.voting?.siblings?.stored ?? [];
+    const siblings = mesh.peers().filter(({ memberId }) => stored.some((id) => id === memberId));
+    const responses = await this.#survey(siblings.map(({ page }) => page));
+    const ends = [logEndOf(run.status), ...responses.map(([, response]) => response)];
+    if (ends.every((each) => compareLogs(each, end) <= 0)) return null;
+    const state = await this.#newestCopy(responses);
+    if (state === null || state === 'later') throw new Error(NO_RESPONSE);
+    return state;
+  }
+
+  /** Waits for the condition. Throws as soon as the node ends, or this tab must not start anew. */
+  async #waitAsSurvivor(timeoutMs: number, holds: () => boolean): Promise<void> {
+    const { run } = this.deps;
+    await waitWhileRunning(run, timeoutMs, () => whyNotStartAnew(run.status) !== null || holds());
+    const rejection = whyNotStartAnew(run.status);
+    if (rejection !== null) throw invalid(rejection);
+  }
+
+  /** `later`: another tab goes first, or the tab with the newest copy has left. */
+  async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
+    this.#stage = 'asking';
+    const responses = await this.#survey(this.deps.mesh.connectedPages());
+    if (responses.some(([, { hasQuorum }]) => hasQuorum))
+      throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
+    if (responses.some(([, { isAhead }]) => isAhead)) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
+    this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
+    return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
+  }
+
+  async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
+    const { run, mesh } = this.deps;
+    this.#responses.clear();
+    const asked = pages.filter((page) => tell(mesh, page, { type: 'survey' }));
+    await run.refresh();
+    const isDone = (page: string): boolean =>
+      this.#responses.has(page) || !mesh.connectedPages().includes(page);
+    await waitWhileRunning(run, SURVEY_MS, () => asked.every(isDone));
+    return [...this.#responses];
+  }
+
+  /** `later`: the tab with the newest copy has left. */
+  async #newestCopy(responses: readonly SurvivorResponse[]): Promise<BootstrapState | null | 'later'> {
+    const { run } = this.deps;
+    const [newest] = responses.toSorted(([, one], [, other]) => compareLogs(other, one));
+    if (newest === undefined || compareLogs(newest[1], logEndOf(run.status)) <= 0)
+      return run.bootstrapState();
+    return (await this.transfer.fetch(newest[0])) ?? 'later';
+  }
+
+  /** Of two tabs that ask at the same time, the one with the lower page id goes first. */
+  async #respond(page: string): Promise<void> {
+    const { run, mesh } = this.deps;
+    const isAhead = this.#stage === 'founding' || (this.#stage === 'asking' && mesh.self < page);
+    if (!isAhead) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
+    await run.refresh();
+    const hasQuorum = run.status?.hasQuorum ?? false;
+    tell(mesh, page, { type: 'survivor', ...logEndOf(run.status), hasQuorum, isAhead });
+  }
+}

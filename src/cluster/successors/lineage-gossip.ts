@@ -1,0 +1,59 @@
+import { tell, tellAll, type MessageOf } from '../supervisor/departure-messages.ts';
+import type { SurvivorDeps } from './surviving-run.ts';
+
+/** A message that returns to a tab within this time is an echo. */
+const ECHO_MS = 10_000;
+
+/** Spreads the news of a successor or a fork among the tabs of a cluster (docs/decisions/0030). */
+export class LineageGossip {
+  /** What this tab last announced about a fork. */
+  #toldFork: boolean | null = null;
+  /** When this tab forwarded each recent message. */
+  readonly #passedOn = new Map<string, number>();
+
+  constructor(private readonly deps: SurvivorDeps) {}
+
+  onGreeted(page: string): void {
+    const { successor } = this.deps.run.lineage;
+    if (successor !== null) tell(this.deps.mesh, page, { type: 'successor', ...successor, isLive: false });
+  }
+
+  onMessage(message: MessageOf<'successor' | 'fork'>): void {
+    if (message.type === 'successor') this.#onSuccessor(message);
+    else this.setForked(!message.isOver, message.twin);
+  }
+
+  /**
+   * Records that another cluster with the same history has a quorum, or no longer has. Other tabs are told of a change.
+   */
+  setForked(isForked: boolean, twin: string | null = null): void {
+    const { run } = this.deps;
+    const isNews = isForked !== this.#toldFork || (twin !== null && twin !== run.lineage.fork?.secret);
+    this.#toldFork = isForked;
+    run.lineage.setForked(isForked);
+    if (twin !== null) run.lineage.setTwin(twin);
+    if (isNews) this.#passOn({ type: 'fork', isOver: !isForked, twin });
+  }
+
+  /** A successor that has a quorum now replaces one that other tabs have only reported. */
+  #onSuccessor({ secret, base, isLive }: MessageOf<'successor'>): void {
+    const { run } = this.deps;
+    const { successor, fork } = run.lineage;
+    if (secret === fork?.secret) {
+      if (isLive) run.lineage.setForked(true);
+    } else if (successor === null || (isLive && secret !== successor.secret)) {
+      run.lineage.setSuccessor({ secret, base });
+      this.#passOn({ type: 'successor', secret, base, isLive: false });
+    }
+  }
+
+  /** Two messages that replace each other would circle among the tabs for ever, so a tab forwards no echo. */
+  #passOn(message: MessageOf<'successor' | 'fork'>): void {
+    const now = this.deps.clock.now();
+    for (const [text, at] of this.#passedOn) if (now - at > ECHO_MS) this.#passedOn.delete(text);
+    const text = JSON.stringify(message);
+    if (this.#passedOn.has(text)) return;
+    this.#passedOn.set(text, now);
+    tellAll(this.deps.mesh, message);
+  }
+}

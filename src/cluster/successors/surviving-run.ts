@@ -1,0 +1,32 @@
+import type { Clock } from '../../base/clock.ts';
+import { ClusterError } from '../api/cluster-error.ts';
+import type { NodeHandle } from '../supervisor/node-handle.ts';
+import type { PageMesh } from '../supervisor/platform.ts';
+import type { Lineage } from './lineage.ts';
+
+export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
+
+/** One run of a member, as the code that starts its cluster anew sees it. */
+export interface SurvivingRun extends Pick<
+  NodeHandle,
+  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState'
+> {
+  readonly lineage: Lineage;
+  until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
+}
+
+export interface SurvivorDeps {
+  readonly clock: Clock;
+  readonly mesh: PageMesh;
+  readonly run: SurvivingRun;
+}
+
+/** Waits for the condition. Throws as soon as the node ends. */
+export async function waitWhileRunning(
+  run: SurvivingRun,
+  timeoutMs: number,
+  holds = (): boolean => false,
+): Promise<void> {
+  if (timeoutMs > 0) await run.until(() => !run.isRunning || holds(), timeoutMs);
+  if (!run.isRunning) throw new ClusterError('not-running', 'failed', 'This tab’s node has ended.');
+}

@@ -1,0 +1,32 @@
+/** The topic of the values of all channels. */
+export const CHANNEL_TOPIC = 'channel';
+
+/** One value of a channel, on its way between pages. */
+export interface ChannelPacket {
+  readonly channel: string;
+  /** The sender's `self.id`. */
+  readonly from: string;
+  /** The value as JSON. */
+  readonly json: string;
+  /** The sender's tab. */
+  readonly tab: string;
+  /** How many values that tab has sent on all channels, with this one. */
+  readonly count: number;
+}
+
+/** A packet as a message has it. Only the functions below read or write its positions. */
+export type EncodedPacket = readonly [
+  channel: string,
+  from: string,
+  json: string,
+  tab: string,
+  count: number,
+];
+
+export function encodePacket({ channel, from, json, tab, count }: ChannelPacket): EncodedPacket {
+  return [channel, from, json, tab, count];
+}
+
+export function decodePacket([channel, from, json, tab, count]: EncodedPacket): ChannelPacket {
+  return { channel, from, json, tab, count };
+}

@@ -1,0 +1,42 @@
+import type { StoredRegisters } from '../../core/abd/register.ts';
+import type { RegisterRules } from '../../core/abd/rules.ts';
+import type { Rules } from '../../core/raft/rules.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { InnerMachine, SessionMachine } from '../../core/session/machine.ts';
+import type { LockRules } from '../../runtime/calls/held-locks.ts';
+import type { Disk } from '../../runtime/driver/disk.ts';
+import type { StoredChunks } from '../../storage/common/chunks.ts';
+import type { Storage } from '../../storage/common/storage.ts';
+import type { LogFiles } from '../../storage/wal/log.ts';
+import type { AssembledParts } from './assembled-parts.ts';
+import type { TabAlgorithm } from './schedule.ts';
+
+/**
+ * A bug, as the smallest change that causes it. Many occurred in real implementations. Only the simulator uses mutants,
+ * including the one in the lab's page. No real node contains them.
+ */
+export interface Mutant {
+  readonly name: string;
+  /** The bug, and where it was found. */
+  readonly bug: string;
+  readonly lockRules?: LockRules;
+  /** Changes the parts of a node before it runs. */
+  readonly assembled?: (parts: AssembledParts) => void;
+  /** Changes the code of whole tabs. Returns the function that changes it back. */
+  readonly patchTabs?: () => () => void;
+  /** The runs in which the simulator looks for a bug of whole tabs. Absent: `tabs`. */
+  readonly runs?: TabAlgorithm;
+  readonly rules?: (raft: () => Raft) => Partial<Rules>;
+  readonly prepare?: (raft: Raft) => void;
+  readonly storage?: (storage: Storage) => Storage;
+  readonly disk?: (disk: Disk) => void;
+  /** Changes what the two files of a log do. Some runs have such logs. */
+  readonly files?: (files: LogFiles) => LogFiles;
+  readonly machine?: (inner: InnerMachine) => SessionMachine;
+  /** Changes what a node knows of the chunks of its snapshots. Only some runs have chunks. */
+  readonly pieces?: () => StoredChunks;
+  /** Rules of the registers. The simulator looks for such a bug in runs that use registers. */
+  readonly registerRules?: Partial<RegisterRules>;
+  /** Changes what a restarted replica finds in its storage. */
+  readonly storedRegisters?: (stored: StoredRegisters) => StoredRegisters;
+}

@@ -1,0 +1,606 @@
+/** Bugs in Raft, in the registers, in sessions and in storage. */
+
+import { RULES, type Vote } from '../../core/raft/rules.ts';
+import { hearsQuorum } from '../../core/raft/replication.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { Reader, Writer } from '../../core/common/bytes.ts';
+import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
+import { crc32 } from '../../core/raft/checksum.ts';
+import { SessionMachine } from '../../core/session/machine.ts';
+import type { Restoring } from '../../core/session/restoring.ts';
+import type { Entry } from '../../core/raft/log-entry.ts';
+import { majorityOf } from '../../core/abd/epochs.ts';
+import { REGISTER_RULES } from '../../core/abd/rules.ts';
+import type { Disk } from '../../runtime/driver/disk.ts';
+import { StoredChunks, type StoredChunk } from '../../storage/common/chunks.ts';
+import type { Storage } from '../../storage/common/storage.ts';
+import type { LogFile } from '../../storage/wal/file.ts';
+import type { LogFiles } from '../../storage/wal/log.ts';
+import type { Mutant } from '../common/mutant.ts';
+
+const isGranted = ({ granted }: Vote): boolean => granted;
+
+/** Restores the entries after a conflict as soon as the conflicting entry is overwritten. They take its term. */
+function keepTail(raft: Raft): void {
+  const { log } = raft;
+  const truncateFrom = log.truncateFrom.bind(log);
+  const append = log.append.bind(log);
+  let tail: Entry[] = [];
+  log.truncateFrom = (index) => {
+    tail = log.range(index + 1, log.lastIndex);
+    truncateFrom(index);
+  };
+  log.append = (entry) => {
+    append(entry);
+    for (const old of tail.splice(0))
+      if (old.index === log.lastIndex + 1) append({ ...old, term: entry.term });
+  };
+}
+
+/** Reports a write as durable once the term is, and writes the vote later. */
+function splitVote(storage: Storage): Storage {
+  return {
+    load: () => storage.load(),
+    loadRegisters: () => storage.loadRegisters(),
+    close: () => storage.close(),
+    write: async (batch) => {
+      const { hardState } = batch;
+      if (hardState === null) return storage.write(batch);
+      await storage.write({ ...batch, hardState: { ...hardState, votedFor: null } });
+      const nothing = { snapshot: null, compactTo: null, truncateFrom: null, entries: [] };
+      // The next batch waits for this write, like for any other. Nothing else does.
+      void storage.write({ ...nothing, hardState }).catch(() => undefined);
+    },
+  };
+}
+
+/** A broken group commit. When a write completes, it also reports the writes that arrived meanwhile as durable. */
+function reportWaiting(disk: Disk): void {
+  const write = disk.write.bind(disk);
+  let waiting: (() => void)[] = [];
+  disk.write = (batch, onDurable) => {
+    waiting.push(onDurable);
+    write(batch, () => {
+      const told = waiting;
+      waiting = [];
+      for (const tell of told) tell();
+    });
+  };
+}
+
+/** Gives snapshots the server's current term. */
+function stampWithOwnTerm(raft: Raft): void {
+  let inFlight = raft.snapshots.inFlight;
+  Object.defineProperty(raft.snapshots, 'inFlight', {
+    get: () => inFlight,
+    set: (value: typeof inFlight) => {
+      inFlight = value && { ...value, term: raft.term };
+    },
+  });
+}
+
+/** Confirms an observer's reads by its own commit index, without a request to its parent. */
+function readAsObserver(raft: Raft): void {
+  const { reads } = raft;
+  let { inFlight } = reads;
+  Object.defineProperty(reads, 'inFlight', {
+    get: () => inFlight,
+    set: (batch: typeof inFlight) => {
+      const isOwn = batch !== null && raft.observers.parent !== null;
+      inFlight = isOwn ? null : batch;
+      if (isOwn) reads.confirmed.push({ readIndex: raft.commitIndex, requests: batch.requests });
+    },
+  });
+}
+
+/** Once the new log has its head, the old one is not emptied. */
+function keepReplacedLog(files: LogFiles): LogFiles {
+  let hasNewHead = false;
+  const kept = (file: LogFile): LogFile => ({
+    read: (buffer, options) => file.read(buffer, options),
+    write: (buffer, options) => {
+      hasNewHead = options?.at === 0;
+      return file.write(buffer, options);
+    },
+    truncate: (size) => {
+      if (!hasNewHead) file.truncate(size);
+    },
+    getSize: () => file.getSize(),
+    flush: () => file.flush(),
+    close: () => file.close(),
+  });
+  return [kept(files[0]), kept(files[1])];
+}
+
+class AppliesAcrossGaps extends SessionMachine {
+  protected override isEarly(): boolean {
+    return false;
+  }
+
+  protected override isOvertaken(): boolean {
+    return false;
+  }
+}
+
+class AppliesLateCommands extends SessionMachine {
+  protected override isOvertaken(): boolean {
+    return false;
+  }
+}
+
+class ForgetfulSessions extends SessionMachine {
+  protected override recall(): undefined {
+    return undefined;
+  }
+}
+
+class SessionsWithoutSnapshot extends SessionMachine {
+  protected override writeSessions(writer: Writer): void {
+    writer.integer(0);
+  }
+
+  protected override readSessions(reader: Reader): () => void {
+    reader.integer();
+    return () => undefined;
+  }
+}
+
+class PartlyRestored extends SessionMachine {
+  override restoring(): Restoring {
+    const restoring = super.restoring();
+    const finish = (): void => {
+      const { newest } = this;
+      restoring.finish();
+      this.newest = newest;
+    };
+    return { add: (chunk) => restoring.add(chunk), finish };
+  }
+}
+
+class ForgetfulOfVersion extends SessionMachine {
+  override restoring(): Restoring {
+    const restoring = super.restoring();
+    const finish = (): void => {
+      restoring.finish();
+      this.at.clusterVersion = FIRST_CLUSTER_VERSION;
+    };
+    return { add: (chunk) => restoring.add(chunk), finish };
+  }
+}
+
+/** Encodes each chunk from the state of that moment. */
+class ChangesInFlight extends SessionMachine {
+  override *capture(chunkBytes: number): ReturnType<SessionMachine['capture']> {
+    for (let at = 0; ; at += 1) {
+      const chunk = [...super.capture(chunkBytes)][at];
+      if (chunk === undefined) return;
+      yield chunk;
+    }
+  }
+}
+
+/** Gives the chunks of each snapshot the same keys. */
+class ReusedKeys extends StoredChunks {
+  #newest = 0;
+
+  override newId(): number {
+    this.#newest += 1;
+    return this.#newest;
+  }
+
+  override replaced(...snapshot: Parameters<StoredChunks['replaced']>): void {
+    super.replaced(...snapshot);
+    this.#newest = 0;
+  }
+}
+
+/** Removes all chunks of the former snapshot, including those that the new one shares. */
+class RemovesShared extends StoredChunks {
+  readonly #shared = new Set<number>();
+
+  override withDigest(digest: string): StoredChunk | null {
+    const found = super.withDigest(digest);
+    if (found !== null) this.#shared.add(found.id);
+    return found;
+  }
+
+  override obsolete(...snapshot: Parameters<StoredChunks['obsolete']>): number[] {
+    const removed = [...super.obsolete(...snapshot), ...this.#shared];
+    this.#shared.clear();
+    return removed;
+  }
+}
+
+/** Reports a chunk as durable too early. */
+function stageLater(storage: Storage): Storage {
+  const { staging } = storage;
+  if (staging === undefined) return storage;
+  return {
+    load: () => storage.load(),
+    loadRegisters: () => storage.loadRegisters(),
+    close: () => storage.close(),
+    write: (batch) => storage.write(batch),
+    staging: {
+      read: (...range) => staging.read(...range),
+      stage: async (index, offset, chunk, isNeeded) => {
+        void staging.stage(index, offset, chunk, isNeeded);
+        return Promise.resolve(crc32(chunk));
+      },
+    },
+  };
+}
+
+export const NODE_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'commit-older-term',
+    bug: 'commits an entry of an older term by counting replicas (Figure 8; PySyncObj)',
+    rules: () => ({ mayCommit: (reached, _term, commitIndex) => reached > commitIndex }),
+  },
+  {
+    name: 'vote-before-durable',
+    bug: 'answers a vote before it is durable (raft.tla PR)',
+    rules: () => ({
+      durableBefore: (message) =>
+        message.type === 'voteResponse' ? 'nothing' : RULES.durableBefore(message),
+    }),
+  },
+  {
+    name: 'term-and-vote-apart',
+    bug: 'persists term and vote in two separate writes (hashicorp/raft)',
+    storage: splitVote,
+  },
+  {
+    name: 'forgets-vote',
+    bug: 'forgets an earlier vote of the same term (akka-raft)',
+    rules: (raft) => ({ hasVoteToGive: (votedFor) => votedFor !== raft().id }),
+  },
+  {
+    name: 'counts-stale-vote',
+    bug: 'counts a vote reply of a stale term (little-raft)',
+    rules: () => ({ countsVote: () => true }),
+  },
+  {
+    name: 'counts-vote-twice',
+    bug: 'counts a duplicated vote twice',
+    rules: (raft) => ({
+      recordVote: (votes, vote) => [...votes, vote],
+      isElected: (configuration, votes) =>
+        RULES.electorates(configuration).every(
+          (ids) =>
+            votes.filter((vote) => isGranted(vote) && ids.includes(vote.voter)).length > ids.length / 2,
+        ) && raft().role !== 'leader',
+    }),
+  },
+  {
+    name: 'leader-votes-again',
+    bug: 'a leader grants a vote in its own term (daos-stack/raft)',
+    rules: (raft) => ({
+      hasVoteToGive: (votedFor, candidate) =>
+        raft().role === 'leader' || RULES.hasVoteToGive(votedFor, candidate),
+      // A rival of the same term lacks the leader's no-op, so §5.4.1 alone would hide the bug.
+      isUpToDate: (candidate, own) => raft().role === 'leader' || RULES.isUpToDate(candidate, own),
+    }),
+  },
+  {
+    name: 'length-before-term',
+    bug: 'compares log length before last term in the up-to-date check (openraft)',
+    rules: () => ({
+      isUpToDate: (candidate, own) =>
+        candidate.lastIndex > own.lastIndex ||
+        (candidate.lastIndex === own.lastIndex && candidate.lastTerm >= own.lastTerm),
+    }),
+  },
+  {
+    name: 'keeps-tail',
+    bug: 'overwrites a conflicting entry but keeps the tail behind it (mofa)',
+    prepare: keepTail,
+  },
+  {
+    name: 'commit-index-assigned',
+    bug: 'assigns the commit index instead of taking the maximum (PySyncObj)',
+    rules: () => ({ commitIndexAfterAppend: (_own, leader, matched) => Math.min(leader, matched) }),
+  },
+  {
+    name: 'next-below-match',
+    bug: 'lets next index fall to or below match index (PySyncObj)',
+    rules: () => ({
+      nextIndexAfterRejection: (_match, rejected, agreement) =>
+        Math.max(1, Math.min(rejected, agreement + 1)),
+    }),
+  },
+  {
+    name: 'ack-before-durable',
+    bug: 'a follower acknowledges entries before they are durable (yugabyte)',
+    rules: () => ({ durableBefore: () => 'term' }),
+  },
+  {
+    name: 'own-write-not-awaited',
+    bug: 'a leader counts itself before its own write is durable (etcd)',
+    rules: () => ({ ownMatchIndex: (_durable, last) => last }),
+  },
+  {
+    name: 'offers-before-durable',
+    bug: 'a leader offers entries that it has sent, but does not store yet',
+    rules: () => ({ offeredIndex: (_durable, last) => last }),
+  },
+  {
+    name: 'offer-without-own-write',
+    bug: 'a follower commits an offer before its own write is durable',
+    rules: () => ({ storedByBoth: (offered, _durable, last) => Math.min(offered, last) }),
+  },
+  {
+    name: 'offers-to-anybody',
+    bug: 'a leader makes an offer to a learner, or to one of five voters',
+    rules: () => ({ isQuorumOfTwo: () => true }),
+  },
+  {
+    name: 'read-ignores-offers',
+    bug: 'a read index leaves out what a follower has committed by an offer',
+    rules: () => ({ readIndex: (commitIndex) => commitIndex }),
+  },
+  {
+    name: 'reports-waiting-writes',
+    bug: 'group commit: what waits for the write under way is reported as durable with it',
+    disk: reportWaiting,
+  },
+  {
+    name: 'early-read-index',
+    bug: 'serves ReadIndex before an entry of the current term is committed (etcd)',
+    rules: () => ({ mayServeReads: () => true }),
+  },
+  {
+    name: 'read-without-quorum',
+    bug: 'serves a linearizable read without a quorum round (d-engine)',
+    rules: () => ({ isReadConfirmed: () => true }),
+  },
+  {
+    name: 'lease-read',
+    bug: 'serves a lease read after a pause (etcd)',
+    rules: (raft) => ({
+      isReadConfirmed: () => {
+        const { leadership } = raft();
+        return leadership !== null && hearsQuorum(raft(), leadership);
+      },
+    }),
+  },
+  {
+    name: 'change-before-own-commit',
+    bug: 'starts a configuration change before an entry of its term is committed (erratum of 2015)',
+    rules: () => ({
+      mayChangeConfiguration: (_committed, _term, index, commitIndex) => index <= commitIndex,
+    }),
+  },
+  {
+    name: 'half-a-joint-quorum',
+    bug: 'counts only one half of a joint quorum (openraft)',
+    rules: () => ({ electorates: (configuration) => RULES.electorates(configuration).slice(0, 1) }),
+  },
+  {
+    name: 'pre-vote-deadlock',
+    bug: 'pre-vote and check-quorum deadlock: an older leader is never told of the newer term (etcd)',
+    rules: () => ({ tellsOlderLeader: () => false }),
+  },
+  {
+    name: 'raises-terms',
+    bug: 'a removed or one-way-cut node raises terms for ever (hashicorp)',
+    rules: () => ({ asksBeforeCampaign: () => false, hasRecentLeader: () => false }),
+  },
+  {
+    name: 'removed-leader-leads',
+    bug: 'a removed leader keeps sending heartbeats (etcd)',
+    rules: () => ({ leavesWhenRemoved: () => false }),
+  },
+  {
+    name: 'applies-twice',
+    bug: 'a retried request is applied twice (dissertation §6.3)',
+    machine: (inner) => new ForgetfulSessions(inner),
+  },
+  {
+    name: 'retry-is-overtaken',
+    bug: 'a command takes effect before an earlier one of its node that was lost or delayed',
+    machine: (inner) => new AppliesAcrossGaps(inner),
+  },
+  {
+    name: 'unknown-comes-late',
+    bug: 'a command that timed out takes effect after a later one of its node',
+    machine: (inner) => new AppliesLateCommands(inner),
+  },
+  {
+    name: 'sessions-not-in-snapshot',
+    bug: 'sessions are missing from the snapshot (dissertation §6.3)',
+    machine: (inner) => new SessionsWithoutSnapshot(inner),
+  },
+  {
+    name: 'keeps-old-field',
+    bug: 'a state machine that is restored from a snapshot keeps a part of its old state',
+    machine: (inner) => new PartlyRestored(inner),
+  },
+  {
+    name: 'snapshot-of-own-term',
+    bug: 'a snapshot has the term of the server, not of its last entry',
+    prepare: stampWithOwnTerm,
+  },
+  {
+    name: 'keeps-replaced-log',
+    bug: 'a log in private files leaves the old file as it was when it is rewritten',
+    files: keepReplacedLog,
+  },
+  {
+    name: 'changes-under-way',
+    bug: 'a snapshot shows changes that came while its pieces were taken',
+    machine: (inner) => new ChangesInFlight(inner),
+  },
+  {
+    name: 'piece-of-another-snapshot',
+    bug: 'a new snapshot overwrites the pieces of the one that still counts',
+    pieces: () => new ReusedKeys(),
+  },
+  {
+    name: 'loses-piece',
+    bug: 'a piece that two snapshots have goes with the older one',
+    pieces: () => new RemovesShared(),
+  },
+  {
+    name: 'piece-not-awaited',
+    bug: 'a write names pieces of a snapshot that are not durable yet',
+    storage: stageLater,
+  },
+  {
+    name: 'timeout-is-failure',
+    bug: 'a timeout is reported as a definite failure (hashicorp)',
+    rules: () => ({ isCertainlyUndone: () => true }),
+  },
+  {
+    name: 'refused-is-failed',
+    bug: 'a command that a leader refuses is reported as failed, and a copy of it is done later',
+    rules: () => ({ staysPossible: () => false }),
+  },
+  {
+    name: 'own-log-time',
+    bug: 'a server that leads again goes on with its own log time, so sessions end too early',
+    rules: () => ({ logTimeOfLeader: (own, newestInLog) => Math.max(own, newestInLog) }),
+  },
+  {
+    name: 'two-changes-at-once',
+    bug: 'a configuration follows on one that is not committed yet (dissertation §4.1)',
+    rules: () => ({ mayChangeConfiguration: (termAtCommitIndex, term) => termAtCommitIndex === term }),
+  },
+  {
+    name: 'read-joins-round',
+    bug: 'a read is confirmed by answers from before it came (dissertation §6.4)',
+    rules: () => ({
+      readsThatWait: ({ confirmedRound, readRound, roundReads, waitingReads }) =>
+        confirmedRound < readRound ? roundReads : waitingReads,
+    }),
+  },
+  {
+    name: 'question-confirms-all',
+    bug: 'a server that asks for a read confirms reads of others, which came after it had asked',
+    rules: () => ({
+      readsConfirmedByQuestion: ({ waitingReads, roundReads }) => [
+        ...waitingReads.keys(),
+        ...roundReads.keys(),
+      ],
+    }),
+  },
+  {
+    name: 'read-counts-learners',
+    bug: 'learners confirm that a leader still leads',
+    rules: () => ({
+      isReadConfirmed: ({ members }, has) =>
+        members.filter(({ id }) => has(id)).length * 2 >
+        members.filter(({ kind }) => kind === 'voter').length,
+    }),
+  },
+  {
+    name: 'observer-gets-uncommitted',
+    bug: 'a parent sends its observers entries that are not committed',
+    rules: () => ({ lastForObserver: (lastIndex) => lastIndex }),
+  },
+  {
+    name: 'observer-reads-alone',
+    bug: 'an observer answers a linearizable read without a question to its parent',
+    prepare: readAsObserver,
+  },
+  {
+    name: 'level-too-early',
+    bug: 'a leader raises the level as soon as one member reads it',
+    rules: () => ({ commonVersion: (read) => Math.max(...read) }),
+  },
+  {
+    name: 'forgets-level',
+    bug: 'a node that starts from a snapshot has forgotten the cluster’s level',
+    machine: (inner) => new ForgetfulOfVersion(inner),
+  },
+  {
+    name: 'abd-no-write-back',
+    bug: 'a read does not write back what a minority holds',
+    registerRules: { writesBack: () => false },
+  },
+  {
+    name: 'abd-volatile-replica',
+    bug: 'a replica acknowledges before it is durable',
+    registerRules: { awaits: () => 0 },
+  },
+  {
+    name: 'abd-no-query-phase',
+    bug: 'a write picks its tag without asking (the Python system: a counter of its own)',
+    registerRules: {
+      nextTag: (_, writer, operation) => ({ counter: operation % 1000, writer, operation }),
+    },
+  },
+  {
+    name: 'abd-no-tie-break',
+    bug: 'two writers that pick the same counter are not told apart (the Python system)',
+    registerRules: { supersedes: (stored, held) => stored.counter > held.counter },
+  },
+  {
+    name: 'abd-one-reply',
+    bug: 'the first reply is enough',
+    registerRules: { quorum: () => 1 },
+  },
+  {
+    name: 'abd-counts-copies',
+    bug: 'a reply that comes twice counts as two',
+    registerRules: { nameOfResponse: (from, responses) => `${from} ${responses}` },
+  },
+  {
+    name: 'abd-overwrites',
+    bug: 'a replica takes whatever it is sent, later or earlier',
+    registerRules: { supersedes: () => true },
+  },
+  {
+    name: 'abd-any-epoch',
+    bug: 'a replica answers in epochs that have ended, or for which it is not ready',
+    registerRules: { serves: () => true },
+  },
+  {
+    name: 'abd-unsealed-transfer',
+    bug: 'a replica goes on storing in an epoch that it has handed over',
+    registerRules: { sealedOnTransfer: (sealed) => sealed },
+  },
+  {
+    name: 'abd-early-handover',
+    bug: 'a replica hands over before its seal on the old epoch is durable',
+    registerRules: {
+      awaits: (sequence, type) => (type === 'registerTransferResponse' ? 0 : sequence),
+    },
+  },
+  {
+    name: 'abd-transfer-from-one',
+    bug: 'a new replica takes over from one of the old ones, not from a majority',
+    registerRules: { transferQuorum: () => 1 },
+  },
+  {
+    name: 'abd-majority-hands-over',
+    bug: 'a majority of the old replicas must hand over, so neither of two can go on without the other',
+    registerRules: { transferQuorum: majorityOf },
+  },
+  {
+    name: 'abd-no-transfer',
+    bug: 'a new replica takes over nothing',
+    registerRules: { transferQuorum: () => 0 },
+  },
+  {
+    name: 'abd-new-tag',
+    bug: 'a write that goes on in a new epoch gets another tag, and is seen twice',
+    registerRules: { carriedOver: () => null },
+  },
+  {
+    name: 'abd-timeout-is-failure',
+    bug: 'a write that may have been stored is reported as failed',
+    registerRules: { isUncertain: () => false },
+  },
+  {
+    name: 'abd-amnesia',
+    bug: 'a replica that restarts goes on as if it had never held anything',
+    storedRegisters: ({ state }) => ({ state, registers: [] }),
+  },
+  {
+    name: 'abd-reused-tags',
+    bug: 'a writer that restarts uses a tag again: neither operation nor incarnation is part of it',
+    registerRules: {
+      nextTag: (known, writer) => ({ ...REGISTER_RULES.nextTag(known, writer, 0), operation: 0 }),
+    },
+  },
+];

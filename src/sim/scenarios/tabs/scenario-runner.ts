@@ -1,0 +1,105 @@
+import { APP_DEFAULTS } from '../../../config/node-config.ts';
+import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
+import { TABS_BUSY_MS, type Fault } from '../../common/schedule.ts';
+import type { RunResult } from '../../invariants/result.ts';
+import type { NetworkOptions } from '../../platform/network.ts';
+import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
+import type { Member } from './member.ts';
+import type { Person } from './person.ts';
+
+export const MEMBER_NAMES = 'ABCDEFGH';
+/** The longest pause before a node restarts, plus an election. */
+const RECOVERY_MS = 45_000;
+/** The clients go on for this long after the last fault has ended. */
+const AFTER_FAULTS_MS = 2000;
+
+/** The course of a run of whole tabs, with or without guests: the cluster forms, faults strike, and the members recover. */
+export class ScenarioRunner {
+  /** How often each kind has struck. */
+  readonly #faults = new Map<string, number>();
+
+  constructor(
+    private readonly referee: Referee,
+    /** The members that have not quit. */
+    private readonly members: () => readonly Member[],
+  ) {}
+
+  async form(voters: number): Promise<void> {
+    for (const member of this.members()) await this.referee.time.run(member.open());
+    const votersOf = ({ app }: Member): number =>
+      app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
+    await this.#expect('the cluster does not form', () =>
+      this.members().every((member) => votersOf(member) === voters),
+    );
+  }
+
+  /** Lets the clients work until all faults have ended. `inject` chooses whom a fault hits, and calls `strike`. */
+  async runFaults(schedule: readonly Fault[], inject: (fault: Fault) => void): Promise<void> {
+    for (const fault of schedule) this.referee.time.after(fault.atMs, () => inject(fault));
+    const ends = schedule.map(({ atMs, forMs }) => atMs + forMs + AFTER_FAULTS_MS);
+    await this.advance(Math.max(TABS_BUSY_MS, ...ends));
+    this.referee.isBusy = false;
+  }
+
+  /** `begin` returns the function that ends the fault. Null: it ends by itself. */
+  strike({ kind, forMs }: Fault, victim: Person, begin: () => (() => void) | null): void {
+    const { referee } = this;
+    this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
+    referee.note('fault', `${kind} of ${victim.name} for ${forMs} ms`);
+    referee.onFault(forMs);
+    const end = begin();
+    if (end !== null) referee.time.after(forMs, end);
+  }
+
+  /** Reloads the tabs that have stopped, and `alsoReloaded`. Then all members must become ready. */
+  async recover(alsoReloaded?: Member): Promise<void> {
+    for (const member of this.members()) {
+      const isRunning = member.app !== null && member.app.cluster.status.phase !== 'stopped';
+      if (isRunning && member !== alsoReloaded) continue;
+      this.referee.onFault(0);
+      member.reload(0);
+    }
+    await this.#expect('a tab does not recover', () =>
+      this.members().every(({ app }) => app?.cluster.status.phase === 'ready'),
+    );
+    await this.advance(AFTERMATH_MS + AFTER_FAULTS_MS);
+  }
+
+  /** Returns early once `isDone` holds, or an invariant is broken. */
+  advance(forMs: number, isDone = (): boolean => false): Promise<boolean> {
+    return this.referee.time.advance(forMs, () => this.referee.violation !== null || isDone());
+  }
+
+  resultOf(seed: number): RunResult {
+    const terms = this.members().map(({ tab }) => tab.worker?.replica?.raft.term ?? 1);
+    return this.referee.resultOf({
+      seed,
+      elections: Math.max(...terms) - 1,
+      committed: this.referee.oracle.latest.revision,
+      faults: this.#faults,
+    });
+  }
+
+  async #expect(otherwise: string, holds: () => boolean): Promise<void> {
+    this.referee.check(await this.advance(RECOVERY_MS, holds), 'works', otherwise);
+  }
+}
+
+export function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOptions {
+  const random = createRandom(seed ^ 0x7ab5);
+  const snapshots = {
+    snapshotEntries: nextInteger(random, 60, 300),
+    retainedEntries: nextInteger(random, 10, 40),
+  };
+  return {
+    seed,
+    config: {
+      ...APP_DEFAULTS,
+      servers: Array.from(MEMBER_NAMES.slice(0, voters), (name) => ({ name })),
+      limits: { ...APP_DEFAULTS.limits, ...(!hasBulk && snapshots) },
+    },
+    portMs: [0, nextFraction(random) < 0.5 ? 2 : 30],
+    networkMs: [1, nextInteger(random, 2, 60)],
+    diskMs: [1, nextInteger(random, 2, 30)],
+  };
+}
