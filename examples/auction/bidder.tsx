@@ -1,30 +1,42 @@
-import { useEffect, useState, type SyntheticEvent } from 'react';
-import { auction } from './auction.ts';
+import { useState, type ChangeEvent, type SyntheticEvent } from 'react';
+import { auction, useSale } from './auction.ts';
 import { Stage } from './stage.tsx';
 
+/** The page of a guest who may bid. */
 export function Bidder() {
-  const [typed, setName] = useState(sessionStorage.getItem('name') ?? '');
-  useEffect(() => sessionStorage.setItem('name', typed), [typed]);
-  const name = typed.trim() || 'Anonymous';
-  auction.usePresence('people', name);
-  const lot = auction.useKey('sale').value?.winners.length ?? 0;
+  const [typedName, setTypedName] = useState(sessionStorage.getItem('name') ?? '');
+  const name = typedName.trim() || 'Anonymous';
+  const lot = useSale().winners.length;
   const bid = auction.useAction('bid');
-  const submit = (event: SyntheticEvent<HTMLFormElement>) => {
+
+  // The hosts see this name in their list of guests.
+  auction.usePresence('people', name);
+
+  function changeName(event: ChangeEvent<HTMLInputElement>) {
+    setTypedName(event.target.value);
+    sessionStorage.setItem('name', event.target.value);
+  }
+
+  function submitBid(event: SyntheticEvent<HTMLFormElement>) {
     event.preventDefault();
-    void bid.run({ lot, name, price: Number(new FormData(event.currentTarget).get('price')) });
-  };
+    const price = Number(new FormData(event.currentTarget).get('price'));
+    // The hook keeps the result or the error, so nothing is awaited here.
+    void bid.run({ lot, name, price });
+  }
+
+  const answer = bid.error?.message ?? bid.result;
   return (
     <Stage className="bidder">
-      <form onSubmit={submit}>
+      <form onSubmit={submitBid}>
         <label>
-          Your name <input value={typed} maxLength={20} onChange={({ target }) => setName(target.value)} />
+          Your name <input value={typedName} maxLength={20} onChange={changeName} />
         </label>
         <label>
           Your bid in $ <input name="price" type="number" min={1} max={999_999} required />
         </label>
         <button className="main">Seal the bid</button>
       </form>
-      <p role="status">{bid.pending ? 'Bidding…' : (bid.error?.message ?? bid.result)}</p>
+      <p role="status">{bid.pending ? 'Bidding…' : answer}</p>
     </Stage>
   );
 }

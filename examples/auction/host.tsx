@@ -1,45 +1,39 @@
-import { useActionState, useEffect, useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { Invitation } from 'tabraft';
-import { auction, FIRST, LOTS } from './auction.ts';
-import { GuestLink, Link } from './links.tsx';
+import { auction, useSale } from './auction.ts';
+import { CopyableLink, GuestLink } from './links.tsx';
+import { LOTS } from './rules.ts';
 import { Stage } from './stage.tsx';
+import { useTask } from './use-task.ts';
 
 /** The page of the host and the co-host. Both are members, so they may read and do everything. */
 export default function Host() {
   const room = auction.useCluster();
-  const { winners, endsAt } = auction.useKey('sale').value ?? FIRST;
-  const sealed = auction.useEntries('sealed/').entries.toSorted((a, b) => b.value.at - a.value.at);
+  const { winners, endsAt } = useSale();
   const open = auction.useAction('open');
-  const [invitations, setInvitations] = useState<Invitation[]>([]);
-  const second = auction.useNow();
-  useEffect(() => {
-    room.invitations({ consistency: 'local' }).then(setInvitations, () => setInvitations([]));
-  }, [room, second]);
+  const invitations = useInvitations();
+
+  function openLot() {
+    void open.run();
+  }
+
   return (
     <>
       <Stage>
-        <button className="main" aria-disabled={endsAt !== null} onClick={() => void open.run()}>
+        <button className="main" aria-disabled={endsAt !== null} onClick={openLot}>
           Open lot {winners.length + 1}
         </button>
         <p role="status">{open.error?.message}</p>
       </Stage>
       <aside>
         <h2>Connected guests</h2>
-        <ol aria-label="Guests">
-          {invitations.map((of) => of.guests.map(({ id }) => <Guest key={id} id={id} of={of} />))}
-        </ol>
+        <GuestList invitations={invitations} />
         <h2>Sealed bids: only hosts see them</h2>
-        <ol aria-label="Bids" tabIndex={0}>
-          {sealed.map(({ key, value }) => (
-            <li key={key} data-icon={LOTS[value.lot]?.icon}>
-              <bdi>{value.name}</bdi> <b>${value.price}</b>
-            </li>
-          ))}
-        </ol>
-        <GuestLink label="Bidders" all={invitations} />
-        <GuestLink label="Projector" all={invitations} />
+        <SealedBids />
+        <GuestLink label="Bidders" invitations={invitations} />
+        <GuestLink label="Projector" invitations={invitations} />
         <h2>Co-host: all rights, for ever</h2>
-        <Link label="Co-host" fragment={room.invitation} />
+        <CopyableLink label="Co-host" fragment={room.invitation} />
         <small>
           Bookmark this page to see the results later. <a href=".">Start a new auction</a>
         </small>
@@ -48,19 +42,67 @@ export default function Host() {
   );
 }
 
-function Guest({ id, of }: { id: string; of: Invitation }) {
+/** Invitations have no live view, so this reads them from the tab's own copy each second. */
+function useInvitations(): Invitation[] {
   const room = auction.useCluster();
-  const { run } = auction.useActions();
-  const name = auction.usePresence('people').entries.find(({ key }) => key.startsWith(`people/${id}`))?.value;
-  const remove = () => room.revoke(of.id, { guest: id }).then(() => run('strike', id));
-  const [error, throwOut] = useActionState(() => remove().then(() => '', String), '');
+  const second = auction.useNow();
+  const [invitations, setInvitations] = useState<Invitation[]>([]);
+
+  useEffect(() => {
+    room
+      .invitations({ consistency: 'local' })
+      .then(setInvitations)
+      .catch(() => setInvitations([]));
+  }, [room, second]);
+
+  return invitations;
+}
+
+function SealedBids() {
+  const { entries } = auction.useEntries('sealed/');
+  const newestFirst = entries.toSorted((a, b) => b.value.at - a.value.at);
+  return (
+    <ol aria-label="Bids" tabIndex={0}>
+      {newestFirst.map(({ key, value: bid }) => (
+        <li key={key} data-icon={LOTS[bid.lot]?.icon}>
+          <bdi>{bid.name}</bdi> <b>${bid.price}</b>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function GuestList({ invitations }: { invitations: Invitation[] }) {
+  return (
+    <ol aria-label="Guests">
+      {invitations.map((invitation) =>
+        invitation.guests.map(({ id }) => <GuestRow key={id} id={id} invitation={invitation} />),
+      )}
+    </ol>
+  );
+}
+
+function GuestRow({ id, invitation }: { id: string; invitation: Invitation }) {
+  const room = auction.useCluster();
+  const actions = auction.useActions();
+  const people = auction.usePresence('people');
+  // The key of a guest's entry starts with its id. The projector has no entry.
+  const entry = people.entries.find(({ key }) => key.startsWith(`people/${id}`));
+  const name = entry?.value ?? invitation.label;
+
+  const throwOut = useTask(async () => {
+    // After the revocation the guest cannot bid again, so the bid that is struck is its last.
+    await room.revoke(invitation.id, { guest: id });
+    await actions.run('strike', id);
+  });
+
   return (
     <li>
-      <bdi>{name ?? of.label}</bdi>
-      <form action={throwOut}>
-        <button aria-label={`Throw out ${name ?? of.label}`}>Throw out</button>
+      <bdi>{name}</bdi>
+      <form action={throwOut.submit}>
+        <button aria-label={`Throw out ${name}`}>Throw out</button>
       </form>
-      {error && <p role="alert">{error}</p>}
+      {throwOut.error && <p role="alert">{throwOut.error}</p>}
     </li>
   );
 }

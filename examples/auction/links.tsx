@@ -1,41 +1,70 @@
 import { generate } from 'lean-qr';
 import { toSvgDataURL } from 'lean-qr/extras/svg';
-import { useActionState, useState } from 'react';
+import { useState, type FocusEvent } from 'react';
 import type { Invitation } from 'tabraft';
-import { auction, RIGHTS } from './auction.ts';
+import { auction } from './auction.ts';
+import { RIGHTS } from './rules.ts';
+import { useTask } from './use-task.ts';
 
-const urlOf = (fragment: string) => new URL(fragment, location.href).href;
+interface GuestLinkProps {
+  label: keyof typeof RIGHTS;
+  invitations: Invitation[];
+}
 
-export function GuestLink({ label, all }: { label: keyof typeof RIGHTS; all: Invitation[] }) {
+/** The link for one kind of guest, with its QR code. */
+export function GuestLink({ label, invitations }: GuestLinkProps) {
   const room = auction.useCluster();
-  const link = all.findLast((each) => each.label === label)?.link;
-  const replace = async () => {
-    for (const each of await room.invitations()) if (each.label === label) await room.revoke(each.id);
+  const link = invitations.findLast((invitation) => invitation.label === label)?.link;
+
+  const replace = useTask(async () => {
+    for (const invitation of await room.invitations()) {
+      if (invitation.label === label) await room.revoke(invitation.id);
+    }
     await room.invite({ ...RIGHTS[label], label });
-  };
-  const [error, submit, isBusy] = useActionState(() => replace().then(() => '', String), '');
+  });
+
   return (
     <section className="invitation" aria-label={label}>
       <h2>{label}</h2>
-      {link && <img alt="QR code" src={toSvgDataURL(generate(urlOf(link)), { off: 'white' })} />}
-      {link && <Link key={link} label={label} fragment={link} />}
-      <form action={submit}>
-        <button aria-disabled={isBusy}>{link ? 'Replace the link' : 'Create a link'}</button>
+      {link && <img alt="QR code" src={qrCodeOf(link)} />}
+      {link && <CopyableLink key={link} label={label} fragment={link} />}
+      <form action={replace.submit}>
+        <button aria-disabled={replace.isBusy}>{link ? 'Replace the link' : 'Create a link'}</button>
         {link && <small>Its guests will need the new one.</small>}
       </form>
-      {error && <p role="alert">{error}</p>}
+      {replace.error && <p role="alert">{replace.error}</p>}
     </section>
   );
 }
 
-export function Link({ label, fragment }: { label: string; fragment: string }) {
+export function CopyableLink({ label, fragment }: { label: string; fragment: string }) {
   const url = urlOf(fragment);
   const [isCopied, setCopied] = useState(false);
-  const copy = () => void navigator.clipboard.writeText(url).then(() => setCopied(true));
+
+  async function copy() {
+    await navigator.clipboard.writeText(url);
+    setCopied(true);
+  }
+
   return (
     <p className="link">
-      <input aria-label={`${label} link`} readOnly value={url} onFocus={({ target }) => target.select()} />
-      <button onClick={copy} onBlur={() => setCopied(false)} children={isCopied ? 'Copied' : 'Copy'} />
+      <input aria-label={`${label} link`} readOnly value={url} onFocus={selectAll} />
+      <button onClick={() => void copy()} onBlur={() => setCopied(false)}>
+        {isCopied ? 'Copied' : 'Copy'}
+      </button>
     </p>
   );
+}
+
+/** The library gives only the fragment of a link, which follows this page's address. */
+function urlOf(fragment: string): string {
+  return new URL(fragment, location.href).href;
+}
+
+function qrCodeOf(fragment: string): string {
+  return toSvgDataURL(generate(urlOf(fragment)), { off: 'white' });
+}
+
+function selectAll(event: FocusEvent<HTMLInputElement>) {
+  event.target.select();
 }

@@ -1,20 +1,34 @@
 // @vitest-environment jsdom
 import { fireEvent, render, renderHook } from '@testing-library/react';
+import type { PropsWithChildren } from 'react';
 import { openGuest } from 'tabraft/guest';
 import { createTestNetwork } from 'tabraft/testing';
 import { expect, test } from 'vitest';
-import { auction, RIGHTS } from './auction.ts';
+import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
+import { RIGHTS } from './rules.ts';
 
 test('a bid is sealed until the clock closes the lot, which not even the host can do', async () => {
   const network = createTestNetwork({ seed: 1, latencyMs: 100 });
   const options = { app: 'auction', signaling: '/signaling', codec: 'json' } as const;
+
+  // The host has no page here. It only calls actions.
   const [{ cluster }] = await network.openTabs(1, options);
-  const wrapper = (props: object) => <auction.ClusterProvider cluster={cluster} {...props} />;
+  const wrapper = ({ children }: PropsWithChildren) => (
+    <auction.ClusterProvider cluster={cluster}>{children}</auction.ClusterProvider>
+  );
   const host = renderHook(auction.useActions, { wrapper }).result.current;
+
+  // Bob follows a bidder's link, on another device.
+  const invitation = await cluster.invite(RIGHTS.Bidders);
   network.openTab().makeCurrent();
-  const guest = await openGuest({ ...options, invitation: await cluster.invite(RIGHTS.Bidders) });
-  const bob = render(<auction.ClusterProvider cluster={guest} children={<Bidder />} />);
+  const guest = await openGuest({ ...options, invitation });
+  const bob = render(
+    <auction.ClusterProvider cluster={guest}>
+      <Bidder />
+    </auction.ClusterProvider>,
+  );
+
   await host.run('open');
   fireEvent.change(bob.getByLabelText('Your name'), { target: { value: '<i>Bob</i>' } });
   fireEvent.change(bob.getByLabelText('Your bid in $'), { target: { value: '60' } });

@@ -1,50 +1,54 @@
-import { useState, type ComponentProps } from 'react';
-import { auction, COUNTDOWN_MS, FIRST, LOTS, REACTIONS } from './auction.ts';
+import type { ReactNode } from 'react';
+import { auction, useSale } from './auction.ts';
+import { Reactions } from './reactions.tsx';
+import { COUNTDOWN_MS, LOTS, type Bid } from './rules.ts';
+
+interface StageProps {
+  className?: string;
+  /** The controls of a host or a bidder. They go once the auction is over. */
+  children?: ReactNode;
+}
 
 /** What everybody sees. The projector shows nothing else. */
-export function Stage({ className, children }: ComponentProps<'div'>) {
+export function Stage({ className, children }: StageProps) {
   const { message } = auction.useStatus();
-  const { winners, bids, endsAt } = auction.useKey('sale').value ?? FIRST;
+  const { winners, bids, endsAt } = useSale();
+  // The countdown follows the cluster's clock, so it ends at the same moment on every device.
   const leftMs = auction.useCountdown(endsAt, 100);
-  const lot = LOTS[winners.length];
+  const lot = LOTS.at(winners.length);
+
   return (
     <div className={className}>
-      <section className="stage" data-over={!lot}>
+      <section className="stage" data-over={lot === undefined}>
         <p role="alert">{message}</p>
         <figure aria-hidden>{lot?.icon ?? '⚖'}</figure>
         <h2>{lot?.title ?? 'The auction is over'}</h2>
-        <strong>{`${bids} sealed ${bids === 1 ? 'bid' : 'bids'}`}</strong>
+        <strong>{bids === 1 ? '1 sealed bid' : `${bids} sealed bids`}</strong>
         <progress aria-hidden max={COUNTDOWN_MS} value={leftMs ?? 0} />
         <span role="timer">{leftMs === null ? 'Not open yet' : `${(leftMs / 1000).toFixed(1)} s`}</span>
         {lot && children}
         <Reactions />
       </section>
-      <ol aria-label="Lots" aria-live="polite">
-        {LOTS.map(({ icon, title }, at) => (
-          <li key={title} aria-current={at === winners.length} data-icon={icon}>
-            {title} {at === winners.length && endsAt !== null && <b>Open</b>}
-            {winners[at] && <b>{`Sold to ${winners[at].name} for $${winners[at].price}`}</b>}
-            {winners[at] === null && <b>No bids</b>}
-          </li>
-        ))}
-      </ol>
+      <LotList />
     </div>
   );
 }
 
-function Reactions() {
-  const [shown, setShown] = useState<{ id: number; icon: string }[]>([]);
-  const show = (icon: string) =>
-    setShown((all) => [...all.slice(-20), { id: (all.at(-1)?.id ?? 0) + 1, icon }]);
-  const send = auction.useChannel('reactions', ({ value }) => show(value));
+function LotList() {
+  const { winners, endsAt } = useSale();
+  const current = winners.length;
   return (
-    <nav aria-label="React">
-      {REACTIONS.map((icon) => (
-        <button key={icon} onClick={() => send(icon) && show(icon)} children={icon} />
+    <ol aria-label="Lots" aria-live="polite">
+      {LOTS.map(({ icon, title }, index) => (
+        <li key={title} aria-current={index === current} data-icon={icon}>
+          {title} {index < current && <b>{resultOf(winners[index])}</b>}
+          {index === current && endsAt !== null && <b>Open</b>}
+        </li>
       ))}
-      {shown.map(({ id, icon }) => (
-        <i key={id} aria-hidden style={{ left: `${5 + ((id * 37) % 85)}%` }} children={icon} />
-      ))}
-    </nav>
+    </ol>
   );
+}
+
+function resultOf(winner?: Bid | null): string {
+  return winner ? `Sold to ${winner.name} for $${winner.price}` : 'No bids';
 }

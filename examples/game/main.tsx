@@ -1,52 +1,65 @@
-import { StrictMode, useEffect, useState } from 'react';
+import { StrictMode, useEffect, useState, type ChangeEvent } from 'react';
 import { createRoot } from 'react-dom/client';
-import { deleteCluster, listClusters, type KnownCluster } from 'tabraft';
-import { ClusterProvider, OPTIONS } from './game.ts';
+import { ClusterProvider } from './game.ts';
+import { RoomList } from './room-list.tsx';
 import { Room } from './room.tsx';
 
-function Lobby() {
-  const [rooms, setRooms] = useState<KnownCluster[]>([]);
-  const list = () => listClusters(OPTIONS).then(setRooms);
-  useEffect(() => void list(), []);
-  return (
-    <>
-      <button onClick={() => (location.hash = 'new')}>New room</button>
-      {rooms.map(({ invitation, openedAt }) => (
-        <nav key={invitation}>
-          <a href={invitation}>Room of {new Date(openedAt).toLocaleString()}</a>
-          <button onClick={() => void deleteCluster({ ...OPTIONS, invitation }).then(list)}>Delete</button>
-        </nav>
-      ))}
-    </>
-  );
+/** The fragment of the address says where we are: in the list of rooms, in a `#new` room, or in the room of a link. */
+function useFragment(): string {
+  const [fragment, setFragment] = useState(location.hash);
+  useEffect(() => {
+    const update = () => setFragment(location.hash);
+    addEventListener('hashchange', update);
+    return () => removeEventListener('hashchange', update);
+  }, []);
+  return fragment;
 }
 
-function App() {
-  const [invitation, setInvitation] = useState(location.hash);
-  const [name, setName] = useState(localStorage.getItem('name') ?? `Guest ${Math.ceil(Math.random() * 99)}`);
-  useEffect(() => localStorage.setItem('name', name), [name]);
-  useEffect(() => void (window.onhashchange = () => setInvitation(location.hash)), []);
-  const failed = (error: Error) => (
+function storedName(): string {
+  return localStorage.getItem('name') ?? `Player ${Math.ceil(Math.random() * 99)}`;
+}
+
+function showError(error: Error) {
+  return (
     <p role="alert">
       {error.message} <a href="#">To the lobby</a>
     </p>
   );
+}
+
+/** The new room's link takes the place of `#new`, so that a reload returns to the same room. */
+function showLinkInAddress(invitation: string) {
+  location.replace(invitation);
+}
+
+function App() {
+  const fragment = useFragment();
+  const [name, setName] = useState(storedName);
+
+  useEffect(() => {
+    localStorage.setItem('name', name);
+  }, [name]);
+
+  function changeName(event: ChangeEvent<HTMLInputElement>) {
+    setName(event.target.value);
+  }
+
   return (
     <>
       <label>
-        Your name <input value={name} maxLength={20} onChange={({ target }) => setName(target.value)} />
+        Your name <input value={name} maxLength={20} onChange={changeName} />
       </label>
-      {invitation === '' ? (
-        <Lobby />
+      {fragment === '' ? (
+        <RoomList />
       ) : (
         <ClusterProvider
-          options={{ invitation }}
-          create={invitation === '#new'}
-          onCreate={(created) => location.replace(created)}
+          options={{ invitation: fragment }}
+          create={fragment === '#new'}
+          onCreate={showLinkInAddress}
           fallback="Opening…"
-          errorFallback={failed}
+          errorFallback={showError}
         >
-          <Room name={name || 'Guest'} />
+          <Room name={name || 'Player'} />
         </ClusterProvider>
       )}
     </>

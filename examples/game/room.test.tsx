@@ -6,9 +6,14 @@ import { test } from 'vitest';
 import { ClusterProvider } from './game.ts';
 import { Room } from './room.tsx';
 
+/** Renders the page of one simulated tab, and returns the queries for it. */
 function show({ cluster }: ClusterTab<Json>, name: string) {
-  const room = <ClusterProvider cluster={cluster} children={<Room name={name} />} />;
-  return within(render(room).container);
+  const { container } = render(
+    <ClusterProvider cluster={cluster}>
+      <Room name={name} />
+    </ClusterProvider>,
+  );
+  return within(container);
 }
 
 test('a spectator takes over from a player whose tab has crashed, and an unused turn passes', async () => {

@@ -1,12 +1,15 @@
+import type { FocusEvent } from 'react';
+import { cellsOfColumn, COLUMNS, EMPTY, winningCells } from './board.ts';
 import {
   NEW_GAME,
+  otherSide,
   useAction,
   useCluster,
   useCountdown,
   usePredictedKey,
   usePresence,
   useStatus,
-  winningCells,
+  type Game,
 } from './game.ts';
 
 const COLOURS = ['Red', 'Yellow'];
@@ -14,25 +17,43 @@ const COLOURS = ['Red', 'Yellow'];
 export function Room({ name }: { name: string }) {
   const room = useCluster();
   const { message, hasQuorum } = useStatus();
+  // Each open tab has an entry with its name. The entry goes when the tab does.
   const { entries: people, key: me } = usePresence('people', name);
+  // This also shows our own move, before the other tabs have confirmed it.
   const { value: game = NEW_GAME, pending } = usePredictedKey('game');
   const leftMs = useCountdown(game.endsAt);
   const sit = useAction('sit');
   const drop = useAction('drop');
   const playAgain = useAction('playAgain');
-  const problem = sit.error ?? drop.error ?? playAgain.error;
-  const nameOf = (key?: string) => people.find((person) => person.key === key)?.value;
-  const leave = () =>
-    void room
-      .leave()
-      .catch(() => undefined)
-      .then(() => (location.hash = ''));
 
-  const won = winningCells(game.cells);
-  const result =
-    won.length > 0 ? `${COLOURS[1 - game.turn]} wins!` : game.cells.includes(-1) ? null : 'A draw.';
+  const problem = sit.error ?? drop.error ?? playAgain.error;
+  const result = resultOf(game);
   const isMyTurn = hasQuorum && result === null && game.players[game.turn] === me;
+  const nextMove = isMyTurn ? 'Your turn.' : `${COLOURS[game.turn]} moves next.`;
   const spectators = people.filter(({ key }) => !game.players.includes(key)).map(({ value }) => value);
+
+  /** Undefined: the side is free, or its player has gone. */
+  function nameOfSide(side: number) {
+    return people.find(({ key }) => key === game.players[side])?.value;
+  }
+
+  function takeSide(side: number) {
+    void sit.run(side, me, game.players[side] ?? '');
+  }
+
+  function dropDisc(column: number) {
+    if (isMyTurn) void drop.run(column, me);
+  }
+
+  async function leave() {
+    try {
+      await room.leave();
+    } catch {
+      // The other tabs could not take over. This one has closed all the same, and keeps its copy for them.
+    }
+    location.hash = '';
+  }
+
   return (
     <>
       <nav>
@@ -40,41 +61,64 @@ export function Room({ name }: { name: string }) {
           <button
             key={colour}
             className={colour}
-            disabled={nameOf(game.players[side]) !== undefined}
-            onClick={() => void sit.run(side, me, game.players[side] ?? '')}
+            disabled={nameOfSide(side) !== undefined}
+            onClick={() => takeSide(side)}
           >
-            {nameOf(game.players[side]) ?? `Play ${colour}`}
+            {nameOfSide(side) ?? `Play ${colour}`}
           </button>
         ))}
       </nav>
-      <p role="status">
-        {message ?? result ?? (isMyTurn ? 'Your turn.' : `${COLOURS[game.turn]} moves next.`)}
-      </p>
+      <p role="status">{message ?? result ?? nextMove}</p>
       <p role="timer">{leftMs !== null && `The turn passes in ${leftMs / 1000} s.`}</p>
-      <div className="board" aria-busy={pending}>
-        {[0, 1, 2, 3, 4, 5, 6].map((column) => (
-          <button
-            key={column}
-            aria-label={`Column ${column + 1}`}
-            aria-disabled={!isMyTurn}
-            onClick={() => isMyTurn && void drop.run(column, me)}
-          >
-            {game.cells.map(
-              (cell, at) =>
-                at % 7 === column && <i key={at} className={COLOURS[cell]} data-won={won.includes(at)} />,
-            )}
-          </button>
-        ))}
-      </div>
+      <Board cells={game.cells} isPending={pending} isMyTurn={isMyTurn} onDrop={dropDisc} />
       {problem && <p role="alert">{problem.message}</p>}
       <p>Watching: {spectators.join(', ') || 'nobody'}</p>
       <label>
-        Invitation <input readOnly value={location.href} onFocus={({ target }) => target.select()} />
+        Invitation <input readOnly value={location.href} onFocus={selectAll} />
       </label>
       <nav>
         {result !== null && <button onClick={() => void playAgain.run()}>Play again</button>}
-        <button onClick={leave}>Leave</button>
+        <button onClick={() => void leave()}>Leave</button>
       </nav>
     </>
   );
+}
+
+interface BoardProps {
+  cells: number[];
+  isPending: boolean;
+  isMyTurn: boolean;
+  onDrop: (column: number) => void;
+}
+
+function Board({ cells, isPending, isMyTurn, onDrop }: BoardProps) {
+  const columns = Array.from({ length: COLUMNS }, (_, column) => column);
+  const won = winningCells(cells);
+  return (
+    <div className="board" aria-busy={isPending}>
+      {columns.map((column) => (
+        <button
+          key={column}
+          aria-label={`Column ${column + 1}`}
+          aria-disabled={!isMyTurn}
+          onClick={() => onDrop(column)}
+        >
+          {cellsOfColumn(column).map((index) => (
+            <i key={index} className={COLOURS[cells[index] ?? EMPTY]} data-won={won.includes(index)} />
+          ))}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+/** Null: the game goes on. */
+function resultOf({ cells, turn }: Game): string | null {
+  // The winner has made the last move, so the turn is the other side's.
+  if (winningCells(cells).length > 0) return `${COLOURS[otherSide(turn)]} wins!`;
+  return cells.includes(EMPTY) ? null : 'A draw.';
+}
+
+function selectAll(event: FocusEvent<HTMLInputElement>) {
+  event.target.select();
 }

@@ -1,42 +1,65 @@
 import { openCluster } from 'tabraft';
 import { buy } from './seats.js';
 
-const [guest, tabs, message, invitation, seats] = ['guest', 'cluster', 'message', 'invitation', 'seats'].map(
-  (id) => document.getElementById(id),
-);
-guest.value = localStorage.getItem('guest') ?? `Guest ${Math.ceil(Math.random() * 999)}`;
-guest.addEventListener('change', () => localStorage.setItem('guest', guest.value));
+const SEAT_COUNT = 24;
 
-const cluster = await openCluster({
-  app: 'seats',
-  signaling: './signaling',
-  invitation: location.hash,
-}).catch((error) => {
-  tabs.textContent = error.message;
-  throw error;
-});
-invitation.href = cluster.invitation;
+const buyerField = document.getElementById('buyer');
+const invitationLink = document.getElementById('invitation');
+const clusterLine = document.getElementById('cluster');
+const messageLine = document.getElementById('message');
+const seatList = document.getElementById('seats');
 
-for (let number = 1; number <= 24; number += 1) {
-  const seat = document.createElement('button');
-  seat.id = `seat/${number}`;
-  seat.addEventListener(
-    'click',
-    async () => (message.textContent = await buy(cluster, seat.id, guest.value)),
-  );
-  seats.append(seat);
-}
+buyerField.value = localStorage.getItem('buyer') ?? `Visitor ${Math.ceil(Math.random() * 999)}`;
+buyerField.addEventListener('change', () => localStorage.setItem('buyer', buyerField.value));
+
+const cluster = await open();
+invitationLink.href = cluster.invitation;
+
+for (let number = 1; number <= SEAT_COUNT; number += 1) seatList.append(createSeat(number));
+
 showStatus();
 cluster.addEventListener('change', showStatus);
-cluster.live({ prefix: 'seat/' }).subscribe(({ entries }) => {
-  for (const seat of seats.children) show(seat, entries.find(({ key }) => key === seat.id)?.value ?? null);
-});
 
-function show(seat, name) {
-  seat.textContent = `${seat.id.replace('/', ' ')}\n${name ?? 'free'}`;
-  seat.classList.toggle('sold', name !== null);
+// A live view calls its listener now, and after each change that any tab makes.
+cluster.live({ prefix: 'seat/' }).subscribe(showSeats);
+
+/** Joins the cluster of the link. Without a link, it opens this browser's last cluster, or founds one. */
+async function open() {
+  try {
+    return await openCluster({ app: 'seats', signaling: './signaling', invitation: location.hash });
+  } catch (error) {
+    clusterLine.textContent = error.message;
+    throw error;
+  }
 }
 
+/** The button's id is the seat's key in the cluster. */
+function createSeat(number) {
+  const title = document.createElement('b');
+  title.textContent = `seat ${number}`;
+  const owner = document.createElement('span');
+
+  const button = document.createElement('button');
+  button.id = `seat/${number}`;
+  button.append(title, ' ', owner);
+  button.addEventListener('click', () => buySeat(button.id));
+  return button;
+}
+
+async function buySeat(seat) {
+  messageLine.textContent = await buy(cluster, seat, buyerField.value);
+}
+
+function showSeats({ entries }) {
+  const owners = new Map(entries.map(({ key, value }) => [key, value]));
+  for (const button of seatList.children) {
+    button.querySelector('span').textContent = owners.get(button.id) ?? 'free';
+    button.classList.toggle('sold', owners.has(button.id));
+  }
+}
+
+/** The status has a message only if there is a problem, such as too few open tabs. */
 function showStatus() {
-  tabs.textContent = cluster.status.message ?? `Tabs in this cluster: ${cluster.status.members.length}`;
+  const { message, members } = cluster.status;
+  clusterLine.textContent = message ?? `Tabs in this cluster: ${members.length}`;
 }

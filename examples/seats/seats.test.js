@@ -13,7 +13,7 @@ test('no seat is sold twice, whatever fails', async () => {
   await explore(scenario, { seeds: 20 });
 });
 
-test('a guest who is cut off gets no seat', async () => {
+test('a buyer who is cut off gets no seat', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [ada, bob, cleo] = await network.openTabs(3, { app: 'seats' });
   await network.partition([ada], [bob, cleo]);

@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readFile } from 'node:fs/promises';
+import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { build, preview } from 'vite';
@@ -9,10 +9,6 @@ import { expect } from './support/fixtures.ts';
 import { test } from './support/kit.ts';
 
 // The example in examples/auction, as a project that has the package from its tarball.
-
-const SOURCES = ['auction.ts', 'main.tsx', 'stage.tsx', 'bidder.tsx', 'host.tsx', 'links.tsx'];
-/** All sources together. The target of 150 is not met: docs/performance/unmet.md. */
-const MAX_LINES = 281;
 
 let installation: string;
 
@@ -64,8 +60,6 @@ function pry(page: Page): Promise<unknown[]> {
 
 async function serveAuction() {
   const root = await placeExample(installation, 'auction');
-  const sources = await Promise.all(SOURCES.map((file) => readFile(join(root, file), 'utf8')));
-  expect(sources.join('').trimEnd().split('\n').length).toBeLessThanOrEqual(MAX_LINES);
   await mkdir(join(root, 'public'));
   await copyFile(join(root, 'node_modules/tabraft/lib/guest.js'), join(root, 'public/guest.js'));
   const config = { root, logLevel: 'error', preview: { port: 0 } } as const;

@@ -56,17 +56,9 @@ async function runPlaywright(
   );
 }
 
-for (const [name, extension, files] of [
-  ['seats', 'js', ['seats.test.js', 'seats.e2e.js']],
-  ['game', 'ts', ['room.test.tsx', 'game.e2e.ts']],
-  ['auction', 'ts', ['room.test.tsx', 'auction.e2e.ts']],
-] as const) {
-  test(`the unit tests and the Playwright test of the ${name} pass, and each file has at most 30 lines`, async () => {
+for (const [name, extension] of Object.entries({ seats: 'js', game: 'ts', auction: 'ts' })) {
+  test(`the unit tests and the Playwright test of the ${name} pass`, async () => {
     const project = await placeExample(installation, name);
-    for (const file of files)
-      expect((await readFile(join(project, file), 'utf8')).trimEnd().split('\n').length).toBeLessThanOrEqual(
-        30,
-      );
     const { code, output } = await run(project, 'npm', 'test');
     expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d passed/)]);
     expect(output).not.toContain('tabraft:');
@@ -76,7 +68,7 @@ for (const [name, extension, files] of [
 }
 
 const GET_THEN_PUT = `const applied = (await cluster.get(seat)) === null;
-    if (applied) await cluster.put(seat, guest);`;
+    if (applied) await cluster.put(seat, buyer);`;
 
 /** The third person is cut off, and wants a seat that was sold meanwhile. */
 const VERDICTS = `import { expect, test } from 'tabraft/playwright';

@@ -1,0 +1,33 @@
+import { useEffect, useState } from 'react';
+import { deleteCluster, listClusters, type KnownCluster } from 'tabraft';
+import { OPTIONS } from './game.ts';
+
+/** The rooms that this browser has founded or joined. */
+export function RoomList() {
+  const [rooms, setRooms] = useState<KnownCluster[]>([]);
+
+  useEffect(() => {
+    void listClusters(OPTIONS).then(setRooms);
+  }, []);
+
+  function createRoom() {
+    location.hash = 'new';
+  }
+
+  async function deleteRoom(invitation: string) {
+    await deleteCluster({ ...OPTIONS, invitation });
+    setRooms(await listClusters(OPTIONS));
+  }
+
+  return (
+    <>
+      <button onClick={createRoom}>New room</button>
+      {rooms.map(({ invitation, openedAt }) => (
+        <nav key={invitation}>
+          <a href={invitation}>Room of {new Date(openedAt).toLocaleString()}</a>
+          <button onClick={() => void deleteRoom(invitation)}>Delete</button>
+        </nav>
+      ))}
+    </>
+  );
+}
