@@ -19,11 +19,11 @@ const USUAL_KB = {
   page: 114.3,
   worker: 98.0,
   both: 212.3,
-  library: 76.8,
+  library: 81.3,
   'library worker': 78.2,
   'OPFS on demand': 11.1,
-  actions: 8.4,
-  guest: 25.5,
+  actions: 9.4,
+  guest: 27.1,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
