@@ -32,10 +32,9 @@ export function withActions(cluster: unknown, options: AnyOptions): unknown {
   if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
   const problem = problemOf(options);
   if (problem !== null) throw new TypeError(`withActions: ${problem}`);
-  cluster[INSTALLED] ??= install(cluster, options);
-  const { runtime, actions } = cluster[INSTALLED];
-  runtime.options = options;
-  return actions;
+  const installed = cluster[INSTALLED] ?? install(cluster, options);
+  installed.runtime.options = options;
+  return installed.actions;
 }
 
 function isOpening(cluster: unknown): cluster is Opening {
@@ -52,7 +51,9 @@ function install(cluster: Opening, options: AnyOptions): Installed {
     run: (name, ...args) => runtime.caller.run(name, args),
     live: (scope) => runtime.views.open(scope),
   };
-  return { runtime, actions };
+  const installed = { runtime, actions };
+  cluster[INSTALLED] = installed;
+  return installed;
 }
 
 export type * from './common/types.ts';

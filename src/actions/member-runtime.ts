@@ -20,6 +20,7 @@ import {
   type AnyOptions,
   type MemberContext,
 } from './common/context.ts';
+import type { ExecutorRecord } from './common/stored-state.ts';
 import { ExecutorElection } from './executor/election.ts';
 import { Executor } from './executor/executor.ts';
 import { TimerFailureReporter } from './executor/timer-failures.ts';
@@ -51,11 +52,7 @@ export class MemberRuntime implements MemberContext {
   ) {
     this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
     this.caller = new ActionCaller(this, (change) => this.views.refresh(change));
-    this.#election = new ExecutorElection(this, {
-      // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the executor.
-      onBlocked: () => this.#executor.forgetCalls(),
-      onRejected: (error) => this.caller.fail(error.code, error.message),
-    });
+    this.#election = new ExecutorElection(this, (error) => this.caller.fail(error.code, error.message));
     this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
     this.#stopListening = seam.onStatus(() => {
       this.caller.recentRevision.renew();
@@ -79,7 +76,7 @@ export class MemberRuntime implements MemberContext {
       this.#guestsWaitUntil = seam.clock.now() + GUESTS_WAIT_MS;
     });
     seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse, page) => {
-      if (page === this.#executorPage) this.#election.silentTicks = 0;
+      if (page === this.#executorPage) this.#election.resetSilence();
       this.caller.onResponse(response);
     });
   }
@@ -93,13 +90,19 @@ export class MemberRuntime implements MemberContext {
 
   #onMirrorChange(): Promise<void> {
     const shown = this.views.refresh('mirror-changed');
-    const page = executorOf(this)?.page ?? null;
-    if (page !== this.#executorPage) this.#election.silentTicks = 0;
-    this.#executorPage = page;
+    const executor = executorOf(this);
+    if ((executor?.page ?? null) !== this.#executorPage) this.#onNewExecutor(executor);
     this.caller.review();
     this.#election.review();
     this.#failures.review();
     return shown;
+  }
+
+  #onNewExecutor(executor: ExecutorRecord | null): void {
+    this.#executorPage = executor?.page ?? null;
+    this.#election.resetSilence();
+    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former executor.
+    if (executor?.wasBlocked === true) this.#executor.forgetCalls();
   }
 
   /** Only a tab that waits for the executor asks it, so an idle cluster has no traffic. */
@@ -110,7 +113,7 @@ export class MemberRuntime implements MemberContext {
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     // Until a read has returned, this tab may not have measured how long a response takes.
     const mayJudge = this.cluster.status.hasQuorum && caller.recentRevision.value !== null;
-    election.silentTicks = isWaiting && mayJudge ? election.silentTicks + 1 : 0;
+    election.onTick(isWaiting && mayJudge);
     caller.recentRevision.renew();
     if (isWaiting) caller.ask();
     if (this.#executorPage !== null && isExecutor(this)) election.collectReceipts(this.#executorPage);

@@ -186,9 +186,9 @@ export class ActionCaller {
   }
 
   /** A deleted receipt may have shown that these calls were executed. So no executor runs them, or responds. */
-  #failInDoubt(collected: number): void {
+  #failInDoubt(deletedReceiptsUpTo: number): void {
     if (this.context.mirror.items.has(RECEIPTS_PREFIX + this.#opening)) return;
-    const upTo = this.#lastNumberWhere(({ since }) => since !== null && since < collected);
+    const upTo = this.#lastNumberWhere(({ since }) => since !== null && since < deletedReceiptsUpTo);
     this.fail('session-expired', IN_DOUBT, upTo);
   }
 
@@ -260,7 +260,7 @@ export class ActionCaller {
   }
 
   /**
-   * Removes the calls up to a number. Their promises settle once all views show that, and the revision. Returns whether
+   * Removes the calls up to a number. Their promises settle once all views show that, and the revision of their writes (0: none). Returns whether
    * there were any.
    */
   #settle(upTo: number, revision: number, settle: (call: PendingCall) => void): boolean {

@@ -13,13 +13,16 @@ import {
 } from '../../cluster/addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
 import type { ActionContext } from '../common/context.ts';
-import { invoke } from '../common/invoke.ts';
+import { invoke, type RunResult } from '../common/invoke.ts';
 import type { PendingCall } from './pending-call.ts';
 
 /** The mirror keeps this many of the scopes that predictions have read outside the views. */
 const MAX_READ_SCOPES = 256;
 /** A member watches at most 128 scopes for a guest's actions, and the guest's views need some of them. */
 const MAX_GUEST_READ_SCOPES = 60;
+
+/** Reads of the mirror take no time, so a prediction must end before the next timer. */
+const PREDICTION_MS = 0;
 
 /** Runs this tab's pending calls on its mirror, to learn what they will probably write. Nothing of that is stored. */
 export class Predictor {
@@ -38,33 +41,27 @@ export class Predictor {
     if (facts === null) return;
     const missing: KeyScope[] = [];
     const source = seam.layer(sourceOf(mirror, missing), earlier);
-    const result = await invoke(this.context, call.invocation, facts, { source, limitMs: 0 });
+    const result = await invoke(this.context, call.invocation, facts, { source, limitMs: PREDICTION_MS });
 
     if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
       // The action reads what the guest may not, so its writes cannot be known.
       call.prediction = { writes: [], basis };
       return;
     }
-    if (result.kind === 'late') {
-      // An action that waits for anything but its reads would hold up the views.
-      call.prediction = { writes: [], basis: 'final' };
-    } else if (missing.length > 0) {
-      // The call keeps its last prediction until the mirror has the keys.
-      call.prediction = { writes: call.prediction?.writes ?? [], basis };
-    } else {
-      call.prediction = { writes: result.kind === 'returned' ? result.writes : [], basis };
-    }
-    if (missing.length === 0) return;
+    const fitsMirror = missing.length === 0 || this.#addReadScopes(missing);
+    // An action that waits for anything but its reads would hold up the views. One that reads too much would add scopes for ever.
+    const isFinal = result.kind === 'late' || !fitsMirror;
+    call.prediction = { writes: writesOf(result, call, missing), basis: isFinal ? 'final' : basis };
+  }
 
-    const maxScopes = seam.kind === 'guest' ? MAX_GUEST_READ_SCOPES : MAX_READ_SCOPES;
-    if (this.readScopes.size + missing.length <= maxScopes) {
-      for (const scope of missing) this.readScopes.set(scopeId(scope), scope);
-    } else {
-      // A call that reads more than the mirror may keep would add scopes for ever.
-      this.readScopes.clear();
-      call.prediction = { writes: call.prediction.writes, basis: 'final' };
-    }
+  /** False: they are more than the mirror may keep. */
+  #addReadScopes(scopes: readonly KeyScope[]): boolean {
+    const maxScopes = this.context.seam.kind === 'guest' ? MAX_GUEST_READ_SCOPES : MAX_READ_SCOPES;
+    const fit = this.readScopes.size + scopes.length <= maxScopes;
+    if (fit) for (const scope of scopes) this.readScopes.set(scopeId(scope), scope);
+    else this.readScopes.clear();
     this.onReadScopes();
+    return fit;
   }
 
   /** Null: this tab is a guest that does not know its invitation yet. */
@@ -74,6 +71,13 @@ export class Predictor {
     if (seam.kind === 'guest' && invitation === null) return null;
     return { caller: cluster.self.id, invitation, now: call.calledAt, timer: null, isPrediction: true };
   }
+}
+
+function writesOf(result: RunResult, call: PendingCall, missing: readonly KeyScope[]): readonly Write[] {
+  if (result.kind === 'late') return [];
+  // The call keeps its last prediction until the mirror has the keys.
+  if (missing.length > 0) return call.prediction?.writes ?? [];
+  return result.kind === 'returned' ? result.writes : [];
 }
 
 /** Reads the mirror. Each read that the mirror does not cover adds its scope to `missing`. */

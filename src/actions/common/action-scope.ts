@@ -2,7 +2,7 @@
 
 import { checkNames, RESERVED, type Source, type Write } from '../../cluster/addon.ts';
 import type { ActionContext } from './context.ts';
-import { check } from './errors.ts';
+import { check, invalid } from './errors.ts';
 import { invocationOf } from './invocation.ts';
 import { deletionOf, TIMERS_PREFIX, writeOfTimer } from './stored-state.ts';
 import type { ActionScope, Timer } from './types.ts';
@@ -25,7 +25,8 @@ export function openActionScope(context: ActionContext, source: Source, facts: R
   const scope = seam.openScope(withoutReservedKeys(source));
 
   function put(key: string, value: unknown, options?: unknown): void {
-    if (options !== undefined) check('put', 'expected no options, because an action has no ephemeral keys');
+    if (options !== undefined)
+      throw invalid('put', 'expected no options, because an action has no ephemeral keys');
     scope.tx.put(unreserved(key), value);
   }
 
@@ -33,7 +34,7 @@ export function openActionScope(context: ActionContext, source: Source, facts: R
     check('The timer', checkNames(timer, ['action', 'args', 'at']));
     const { action, args = [], at } = timer;
     if (!Number.isFinite(at) || !Array.isArray(args))
-      check('The timer', 'expected a time in at, and a list in args');
+      throw invalid('The timer', 'expected a time in at, and a list in args');
     const invocation = invocationOf(context, action, args);
     checkTimerId(id);
     // Timers in the past would go before all calls, and could starve them.
@@ -60,7 +61,7 @@ export function openActionScope(context: ActionContext, source: Source, facts: R
 /** A guest may choose the keys that an action uses, and the library's own keys hold the secrets of invitations. */
 function unreserved(key: string): string {
   if (typeof key === 'string' && key.startsWith(RESERVED))
-    check('key', 'expected a key that is not reserved');
+    throw invalid('key', 'expected a key that is not reserved');
   return key;
 }
 

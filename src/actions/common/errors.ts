@@ -7,9 +7,13 @@ export function failed(code: ErrorCode, message: string): ClusterError {
   return new ClusterError(code, 'failed', message);
 }
 
+export function invalid(subject: string, problem: string): ClusterError {
+  return failed('invalid', `${subject}: ${problem}`);
+}
+
 /** Throws `invalid` if there is a problem with the subject. */
 export function check(subject: string, problem: string | null): void {
-  if (problem !== null) throw failed('invalid', `${subject}: ${problem}`);
+  if (problem !== null) throw invalid(subject, problem);
 }
 
 /** An error reaches its caller as its name, its message and its `code`. An action can throw any value. */

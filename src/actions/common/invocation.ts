@@ -3,7 +3,7 @@
 import type { Invocation } from '../../cluster/addon.ts';
 import type { Schema } from '../../cluster/index.ts';
 import type { ActionContext, AnyOptions } from './context.ts';
-import { check, failed, storedError } from './errors.ts';
+import { check, failed, invalid, storedError } from './errors.ts';
 
 export type ActionFunction = AnyOptions['actions'][string];
 
@@ -34,12 +34,13 @@ export async function argumentsOf(
   const schemas = Object.hasOwn(allSchemas, action) ? allSchemas[action] : undefined;
   if (schemas === undefined) return given;
   if (given.length > schemas.length)
-    check(`The arguments of "${action}"`, `expected at most ${schemas.length}`);
+    throw invalid(`The arguments of "${action}"`, `expected at most ${schemas.length}`);
   const outputs: unknown[] = [];
   for (const [at, schema] of schemas.entries()) {
     const result = await schema['~standard'].validate(given[at]);
-    if (result.issues) check(`Argument ${at + 1} of "${action}"`, result.issues[0]?.message ?? 'invalid');
-    else outputs.push(result.value);
+    if (result.issues)
+      throw invalid(`Argument ${at + 1} of "${action}"`, result.issues[0]?.message ?? 'invalid');
+    outputs.push(result.value);
   }
   return outputs;
 }
@@ -50,7 +51,7 @@ export function jsonOf({ seam }: ActionContext, subject: string, value: unknown)
   try {
     json = seam.toJson(value);
   } catch (error) {
-    throw failed('invalid', `${subject}: ${storedError(error).message}`);
+    throw invalid(subject, storedError(error).message);
   }
   check(subject, seam.checkText(json));
   return json;

@@ -3,7 +3,7 @@
 import type { Invocation, Source, StoredError, Write } from '../../cluster/addon.ts';
 import { openActionScope, type OpenActionScope, type RunFacts } from './action-scope.ts';
 import type { ActionContext } from './context.ts';
-import { check, errorForGuest, failed, storedError } from './errors.ts';
+import { errorForGuest, failed, invalid, storedError } from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
 
 /** Only an action that has returned has writes. `late`: it has not ended within its limit, and may still run. */
@@ -67,7 +67,8 @@ async function run(
   const args = await argumentsOf(context, invocation);
   try {
     const value = await body(tx, ...args);
-    if (writes.size > maxChanges) check(`The action "${action}"`, `expected at most ${maxChanges} changes`);
+    if (writes.size > maxChanges)
+      throw invalid(`The action "${action}"`, `expected at most ${maxChanges} changes`);
     return { kind: 'returned', value: copyOfResult(context, action, value), writes: [...writes.values()] };
   } catch (thrown) {
     throw goesToGuest(facts) ? errorForGuest(thrown, action) : thrown;

@@ -82,27 +82,25 @@ export class ActionBatch {
   }
 
   /**
-   * Runs one call of each queue in turn, after the timers that were due when it arrived. `collected` is that of the
-   * `ExecutorRecord`.
+   * Runs one call of each queue in turn, after the timers that were due when it arrived. `deletedReceiptsUpTo` is the highest
+   * revision of a receipt that was deleted.
    */
-  async runCalls(queues: readonly CallerQueue[], collected: number): Promise<void> {
-    const callers = await this.#readCallers(queues, collected);
-    const turns = [...callers.values()];
-    // A caller that was served goes to the end of the list, where this loop finds it again.
-    for (const caller of turns) {
+  async runCalls(queues: readonly CallerQueue[], deletedReceiptsUpTo: number): Promise<void> {
+    const callers = await this.#readCallers(queues, deletedReceiptsUpTo);
+    const waiting = [...callers];
+    for (let caller = waiting.shift(); caller !== undefined; caller = waiting.shift()) {
       const call = caller.queue.next;
       if (call === null) continue;
       if (this.#timers.mayHaveDue(call.arrivedAt)) await this.fireTimers(call.arrivedAt);
       if (this.#isFull) break;
-      const facts = this.#factsOf(caller);
+      const facts = this.#factsIfInvited(caller);
       if (facts === null) continue;
-      this.#noteOutcome(caller, call, facts.now, await this.#run(call.invocation, facts));
-      turns.push(caller);
+      const outcome = await this.#run(call.invocation, facts);
+      this.#noteOutcome(caller, call, facts.now, outcome);
+      waiting.push(caller);
     }
-    for (const queue of this.served.keys()) {
-      const receipt = callers.get(queue)?.receipt;
-      if (receipt !== undefined) this.#write(writeOf(RECEIPTS_PREFIX + queue.header.opening, receipt));
-    }
+    for (const { queue, receipt } of callers)
+      if (this.served.has(queue)) this.#write(writeOf(receiptKeyOf(queue), receipt));
   }
 
   /** Fires the timers up to a time, in order. A timer is deleted even if its action fails, so that it does not fire again. */
@@ -148,34 +146,28 @@ export class ActionBatch {
     return read;
   }
 
-  /** Reads the receipt and the rights of each caller. It leaves out those whose calls must not run now. */
-  async #readCallers(
-    queues: readonly CallerQueue[],
-    collected: number,
-  ): Promise<Map<CallerQueue, BatchCaller>> {
-    const receiptKeyOf = ({ header }: CallerQueue): string => RECEIPTS_PREFIX + header.opening;
-    const [receipts, allRights] = await Promise.all([
-      Promise.all(queues.map((queue) => this.#layer.item(receiptKeyOf(queue)))),
-      Promise.all(queues.map((queue) => this.#readRights(queue))),
-    ]);
-    const callers = new Map<CallerQueue, BatchCaller>();
-    for (const [at, queue] of queues.entries()) {
-      const rights = allRights[at];
-      const receipt = startingReceipt(queue, receipts[at], collected);
-      queue.continueAfter(receiptIn(receipts[at]).last);
-      if (receipt !== null && rights !== undefined) callers.set(queue, { queue, rights, receipt });
-    }
-    return callers;
+  /** Reads the receipt and the rights of each caller. It leaves out those whose receipt forbids a further call now. */
+  async #readCallers(queues: readonly CallerQueue[], deletedReceiptsUpTo: number): Promise<BatchCaller[]> {
+    const read = async (queue: CallerQueue): Promise<BatchCaller[]> => {
+      const [item, rights] = await Promise.all([
+        this.#layer.item(receiptKeyOf(queue)),
+        this.#readRights(queue),
+      ]);
+      queue.continueAfter(receiptIn(item).last);
+      const receipt = startingReceipt(queue, item, deletedReceiptsUpTo);
+      return receipt === null ? [] : [{ queue, rights, receipt }];
+    };
+    return (await Promise.all(queues.map(read))).flat();
   }
 
-  /** The read of a grant becomes a condition of the commit. So no action of a guest takes effect after its revocation. */
+  /** The read of a grant becomes a condition of the commit. So no call of a guest takes effect after its revocation. */
   async #readRights({ header }: CallerQueue): Promise<CallerRights> {
     if (header.grant === undefined) return { kind: 'member' };
     return { kind: 'guest', invitationAt: await this.context.seam.readGrant(header.grant, this.#layer) };
   }
 
   /** Null: the caller is a guest that is not invited any more. */
-  #factsOf({ queue, rights }: BatchCaller): RunFacts | null {
+  #factsIfInvited({ queue, rights }: BatchCaller): RunFacts | null {
     const now = timeOf(this.context);
     const invitation = rights.kind === 'guest' ? rights.invitationAt(now) : null;
     if (rights.kind === 'guest' && invitation === null) return null;
@@ -223,14 +215,18 @@ export class ActionBatch {
   }
 }
 
+function receiptKeyOf({ header }: CallerQueue): string {
+  return RECEIPTS_PREFIX + header.opening;
+}
+
 /** The stored receipt, without the outcomes that the caller has taken. Null: no call of this queue may run now. */
 function startingReceipt(
   { header }: CallerQueue,
   item: ItemView | undefined,
-  collected: number,
+  deletedReceiptsUpTo: number,
 ): BatchCaller['receipt'] | null {
   // A deleted receipt may have shown that the call was executed.
-  if (item === undefined && header.since < collected) return null;
+  if (item === undefined && header.since < deletedReceiptsUpTo) return null;
   const { last, at, outcomes } = receiptIn(item);
   const needed = Object.entries(outcomes).filter(([number]) => Number(number) >= header.first);
   // A caller must take its results before it gets more.

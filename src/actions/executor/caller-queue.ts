@@ -53,4 +53,9 @@ export class CallerQueue {
   continueAfter(number: number): void {
     this.#takenUpTo = number;
   }
+
+  /** Batches have been lost, so any call may have to run again. */
+  rewind(): void {
+    this.#takenUpTo = 0;
+  }
 }

@@ -28,17 +28,10 @@ const MAX_STALE = 100;
 /** `blocked`: the executor's node responds, and its page does not. An action may be the cause. */
 type TakeoverReason = 'blocked' | 'other';
 
-interface ElectionListener {
-  /** This tab is about to replace an executor whose page is blocked. */
-  onBlocked(): void;
-  /** The cluster rejects the takeover, so no call can be executed. */
-  onRejected(error: ClusterError): void;
-}
-
 /** Decides when this tab becomes the executor. It takes over by replacing the `ExecutorRecord`. */
 export class ExecutorElection {
   /** For how many ticks this tab has asked the executor in vain. */
-  silentTicks = 0;
+  #silentTicks = 0;
   #isTakingOver = false;
   /** After a failed takeover, the next one waits until this time. */
   #retryAt = -Infinity;
@@ -46,7 +39,8 @@ export class ExecutorElection {
 
   constructor(
     private readonly context: MemberContext,
-    private readonly listener: ElectionListener,
+    /** The cluster rejects the takeover, so no call can be executed. */
+    private readonly onRejected: (error: ClusterError) => void,
   ) {}
 
   /** Call this after a change of the status or the mirror, and each tick. */
@@ -59,7 +53,17 @@ export class ExecutorElection {
     if (reason !== null) void this.#takeOver(page, reason);
   }
 
-  /** An executor that stays for long takes over from itself, to delete receipts. */
+  /** `isAsking`: this tab waits for the executor, and would notice its response. */
+  onTick(isAsking: boolean): void {
+    this.#silentTicks = isAsking ? this.#silentTicks + 1 : 0;
+  }
+
+  /** The executor has responded, or another page has become the executor. */
+  resetSilence(): void {
+    this.#silentTicks = 0;
+  }
+
+  /** Once `MAX_STALE` receipts are stale, the executor takes over from itself to delete them. */
   collectReceipts(page: string): void {
     if (this.#mayTakeOver && this.#staleReceipts().length === MAX_STALE) void this.#takeOver(page, 'other');
   }
@@ -79,8 +83,8 @@ export class ExecutorElection {
 
     // The leader is preferred, because its commits take one round trip less.
     const isLeader = cluster.status.role === 'leader';
-    if (!seam.isReachable(executor.page)) return isLeader || this.silentTicks > 1 ? 'other' : null;
-    if (this.silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
+    if (!seam.isReachable(executor.page)) return isLeader || this.#silentTicks > 1 ? 'other' : null;
+    if (this.#silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
     return isLeader && seam.clock.now() > this.#tookOverAt + REPLACED_MS ? 'other' : null;
   }
 
@@ -93,13 +97,13 @@ export class ExecutorElection {
 
   async #takeOver(page: string, reason: TakeoverReason): Promise<void> {
     const { seam } = this.context;
-    if (reason === 'blocked') this.listener.onBlocked();
+    const instructions = this.#instructionsOf(page, reason);
     this.#isTakingOver = true;
     try {
-      const { applied } = await seam.commit(this.#instructionsOf(page, reason), 'first');
+      const { applied } = await seam.commit(instructions, 'first');
       if (applied) this.#tookOverAt = seam.clock.now();
     } catch (error) {
-      if (isLasting(error)) this.listener.onRejected(error);
+      if (isLasting(error)) this.onRejected(error);
       this.#retryAt = seam.clock.now() + RETRY_MS;
     }
     this.#isTakingOver = false;
@@ -116,6 +120,7 @@ export class ExecutorElection {
     const stale = this.#staleReceipts();
     const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
     const instructions = [
+      // This fails in a cluster whose version would show reserved keys to apps.
       HIDES_KEYS,
       isUnchanged(EXECUTOR_KEY),
       isUnchanged(VERSION_KEY),

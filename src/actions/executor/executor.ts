@@ -131,7 +131,7 @@ export class Executor {
       this.#claim ??= seam.takeClaim();
       await this.#claim.turn(pipeline.instructions);
     }
-    for (const queue of this.#queues.values()) queue.continueAfter(0);
+    for (const queue of this.#queues.values()) queue.rewind();
     this.#pipeline = { state: 'healthy' };
   }
 
@@ -159,10 +159,10 @@ export class Executor {
         });
     }
 
+    if (!batch.isBroken && batch.writes.size === 0) return;
     if (batch.isBroken) this.#interrupt({ state: 'failed' });
-    else if (batch.writes.size > 0) this.#commit(batch, fence);
-    else return;
-    // The batch may have been full.
+    else this.#commit(batch, fence);
+    // Calls may be left.
     this.#isWoken = true;
   }
 
@@ -175,7 +175,7 @@ export class Executor {
     const onResult = ({ applied }: { readonly applied: boolean }): void => {
       if (applied) this.#releaseClaim();
       else this.#interrupt({ state: 'conflict', instructions });
-      for (const { page } of served.keys()) seam.supply(page);
+      for (const { page } of served.keys()) seam.pushCommitTo(page);
     };
     const onError = (error: unknown): void => {
       this.#interrupt({ state: 'failed' });

@@ -49,7 +49,7 @@ export function createMemberSeam<V>(
     readSet: (read, inFlight) => new ReadSet(read, inFlight),
     commit: (instructions, place) => data.commit(instructions, data.ownTimeoutMs, place),
     takeClaim: () => data.calls.claims.take(),
-    supply(page) {
+    pushCommitTo(page) {
       const member = peerAt(page)?.memberId;
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
     },

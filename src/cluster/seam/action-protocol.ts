@@ -53,7 +53,7 @@ export interface RequestHeader {
   readonly version: number;
   /** The number of the oldest pending call. The executor must not start a call with a lower number. */
   readonly first: number;
-  /** The revision that the caller had when it first sent that call. */
+  /** The revision that the caller had when it first sent that call. 0: it has not sent the call, or has none. */
   readonly since: number;
   readonly wantsResponse: boolean;
 }

@@ -43,7 +43,7 @@ export interface CommonSeam {
   /** A topic has one listener. */
   listen(topic: string, listener: (body: never, page: string) => void): void;
 
-  /** Reads keys at one revision, including reserved ones. It does not decode them. */
+  /** Reads keys at one revision, including reserved ones. It does not decode them. A guest's list must have one key. */
   read(of: readonly string[] | KeyRange, options: ReadOptions): Promise<readonly ItemView[]>;
   /** Starts to keep a copy of some keys in the page. */
   mirror(scope: WatchScope, listener: MirrorListener): Mirror;
@@ -89,7 +89,7 @@ export interface MemberSeam extends CommonSeam {
   /** For a transaction that has lost a conflict. */
   takeClaim(): Claim;
   /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
-  supply(page: string): void;
+  pushCommitTo(page: string): void;
 
   /** Reads the `grant` of a guest's request from a source. A transaction that has read it fails after a revocation. */
   readGrant(grant: unknown, source: Source): Promise<InvitationAt>;

@@ -26,6 +26,15 @@ export interface StepBack {
 /** The asking tab's monotonic time and date. A response adds the time of the other tab. */
 type Message = readonly [askedAt: number, askedOn: number, time?: number];
 
+export interface TimeQuestion {
+  readonly askedAt: number;
+  readonly askedOn: number;
+}
+
+export function timeResponseOf({ askedAt, askedOn }: TimeQuestion, time: number): Message {
+  return [askedAt, askedOn, time];
+}
+
 interface SharedClockDeps {
   readonly clock: DeviceClock;
   readonly topics: PeerTopics;
@@ -156,7 +165,7 @@ export class SharedClock {
     const own = this.estimate();
     const { isSure } = this;
     if (time === undefined) {
-      if (isSure) topics.send(page, CLOCK_TOPIC, [askedAt, askedOn, own]);
+      if (isSure) topics.send(page, CLOCK_TOPIC, timeResponseOf({ askedAt, askedOn }, own));
       return;
     }
     const at = this.#monotonic();

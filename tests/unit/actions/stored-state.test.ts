@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import {
+  deletionOf,
   failuresIn,
   timerIn,
   timeSetBy,
@@ -24,7 +25,7 @@ test.each([
   const write = writeOfTimer('lot', { ...TIMER, invitation });
   expect(write).toEqual({ op: 'SET', key: '\ufffftabraft/actions/timers/lot', val });
   expect(timerIn(itemOf(val))).toEqual({ ...TIMER, invitation });
-  expect([timeSetBy(write), timeSetBy({ ...write, val: null })]).toEqual([5, null]);
+  expect([timeSetBy(write), timeSetBy(deletionOf(write.key))]).toEqual([5, null]);
 });
 
 test('the failures of timers keep their stored form', () => {

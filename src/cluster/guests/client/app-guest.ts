@@ -171,7 +171,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Resolves once the new member has written the guest's presences. */
-  async #onWelcome({ terms, history, time }: Welcome): Promise<void> {
+  #onWelcome({ terms, history, time }: Welcome): Promise<unknown> {
     this.#terms ??= terms;
     // This is late by the message's way. The response to `ask` corrects it.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
@@ -180,7 +180,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener();
     this.#onChange();
-    await Promise.allSettled(writes);
+    return Promise.allSettled(writes);
   }
 
   /** Null: the guest is closed. That may follow its revocation. */

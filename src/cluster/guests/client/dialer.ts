@@ -5,7 +5,7 @@ import type {
   DataMessage,
   Hello,
   MemberMessage,
-  Refusal,
+  RefusalReason,
   TopicDelivery,
   Welcome,
 } from '../protocol/messages.ts';
@@ -14,7 +14,7 @@ import type {
 const STAGGER_MS = 1500;
 const MAX_ATTEMPTS = 3;
 /** An older attempt holds no other one back. It stays open, because its member may only be slow. */
-const HOPE_MS = 7000;
+const ATTEMPT_MS = 7000;
 /** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
 const SLEPT_MS = 7000;
 /** The pause before a member is dialled again doubles with each failure. */
@@ -39,7 +39,7 @@ interface Candidate {
   /** The attempts in a row that have failed. */
   failures: number;
   /** Why it did not serve the guest the last time. Null: it gave no reason. */
-  refusal: Refusal | null;
+  refusal: RefusalReason | null;
 }
 
 interface DialerDeps {
@@ -49,7 +49,7 @@ interface DialerDeps {
   random(): number;
   search(onChange: () => void): MemberSearch;
   /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
-  onWelcome(welcome: Welcome): Promise<void>;
+  onWelcome(welcome: Welcome): Promise<unknown>;
   /** The further messages of that member. */
   onMessage(message: DataMessage | TopicDelivery): void;
   onRevoked(): void;
@@ -57,7 +57,7 @@ interface DialerDeps {
   onChange(): void;
 }
 
-/** Keeps a guest connected to one member. It lets go of that one only once the next has welcomed the guest. */
+/** Keeps a guest connected to one member. It lets go of that one only once the next serves the guest. */
 export class Dialer {
   readonly search: MemberSearch;
   /** When the guest was last served, or has started. */
@@ -68,7 +68,7 @@ export class Dialer {
   #serving: Candidate | null = null;
   /**
    * The stream to the former member, whose messages are ignored. That member deletes the guest's presences when the stream
-   * closes. So it stays open until the new member has written them.
+   * closes. So it stays open until the new member has written them, and has sent all that waits. It may be closed by now.
    */
   #formerStream: MessageStream | null = null;
   #cancelTick: () => void;
@@ -95,12 +95,12 @@ export class Dialer {
   }
 
   /** The reasons that the open members have given for not serving this guest. */
-  get refusals(): Refusal[] {
+  get refusals(): RefusalReason[] {
     return [...this.#candidates.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
   /** A member is being dialled that has not failed before. */
-  get isHopeful(): boolean {
+  get hasFreshAttempt(): boolean {
     return this.#attempts.some(({ failures }) => failures === 0);
   }
 
@@ -121,7 +121,7 @@ export class Dialer {
   get #attempts(): Candidate[] {
     const now = this.deps.clock.now();
     return [...this.#candidates.values()].filter(
-      (each) => each.stream !== null && each !== this.#serving && now - each.changedAt < HOPE_MS,
+      (each) => each.stream !== null && each !== this.#serving && now - each.changedAt < ATTEMPT_MS,
     );
   }
 
@@ -147,7 +147,7 @@ export class Dialer {
   #updateCandidates(): void {
     const { members } = this.search;
     const candidates = this.#candidates;
-    // The server may list a member before this browser does. That member starts anew, and its old stream stays meanwhile.
+    // The server may list a member before this browser does. That member gets a new candidate, and its old stream stays meanwhile.
     for (const { id, isLocal } of members) {
       const known = candidates.get(id);
       if (known === undefined || known.member.isLocal || !isLocal) continue;
@@ -215,10 +215,11 @@ export class Dialer {
     candidate.refusal = null;
     this.#serving = candidate;
     const formerStream = this.#formerStream;
-    void this.deps.onWelcome(welcome).then(() => formerStream?.close());
+    const hasMoved = Promise.all([this.deps.onWelcome(welcome), formerStream?.drained()]);
+    void hasMoved.then(() => formerStream?.close());
   }
 
-  #onLost(candidate: Candidate, refusal: Refusal | null): void {
+  #onLost(candidate: Candidate, refusal: RefusalReason | null): void {
     const hasWorked = candidate === this.#serving && this.deps.clock.now() - candidate.changedAt > STABLE_MS;
     candidate.failures = hasWorked ? 1 : candidate.failures + 1;
     candidate.refusal = refusal;

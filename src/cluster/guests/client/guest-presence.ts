@@ -58,7 +58,7 @@ export class GuestPresence<V> {
     return this.#holding.presence;
   }
 
-  /** The last member removes its entry, so the next one has to own it. */
+  /** The former member removes its entry, so the next one has to own it. */
   async writeAgain(): Promise<void> {
     if (this.#text !== null) await this.#writer.write();
   }

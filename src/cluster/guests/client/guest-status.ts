@@ -1,7 +1,7 @@
 import type { ClusterError } from '../../api/cluster-error.ts';
 import type { GuestStatus } from '../../api/guest-types.ts';
 import { WAIT_MESSAGES, type WaitCause } from '../../status/long-waits.ts';
-import type { Refusal } from '../protocol/messages.ts';
+import type { RefusalReason } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
 
 /** A guest may take this long to find a member. Until then, users need not be told. */
@@ -14,7 +14,7 @@ type PhaseAndMessage = Pick<GuestStatus, 'phase' | 'message'>;
 const JOINING: PhaseAndMessage = { phase: 'joining', message: null };
 
 /** If members give different reasons, the first of this list is shown. */
-const REFUSALS: readonly (PhaseAndMessage & { readonly reason: Refusal })[] = [
+const REFUSALS: readonly (PhaseAndMessage & { readonly reason: RefusalReason })[] = [
   {
     reason: 'no-quorum',
     phase: 'no-quorum',
@@ -42,7 +42,7 @@ interface GuestFacts {
   readonly now: number;
   /** Why the guest has ended. Null: it has not. */
   readonly failure: ClusterError | null;
-  /** What a call has been waiting for for long. */
+  /** Why a call has waited long. Null: none has. */
   readonly awaited: WaitCause | null;
   readonly invitation: GuestStatus['invitation'];
 }
@@ -65,7 +65,7 @@ function phaseOf({ dialer, now, failure, awaited }: GuestFacts): PhaseAndMessage
   if (failure !== null) return { phase: 'revoked', message: REVOKED };
   if (dialer.stream !== null)
     return { phase: 'ready', message: awaited === null ? null : WAIT_MESSAGES[awaited] };
-  if (dialer.isHopeful) return JOINING;
+  if (dialer.hasFreshAttempt) return JOINING;
 
   const { refusals, search } = dialer;
   const refusal = REFUSALS.find(({ reason }) => refusals.includes(reason));

@@ -1,7 +1,7 @@
 import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../topics/channel-packet.ts';
 import type { PeerTopics } from '../../topics/topics.ts';
 import type { MessageStream } from '../protocol/message-stream.ts';
-import type { TopicDelivery, TopicRequest } from '../protocol/messages.ts';
+import type { TopicDelivery } from '../protocol/messages.ts';
 import { DuplicateFilter } from './duplicate-filter.ts';
 
 /** The name by which a guest knows its only peer. */
@@ -42,8 +42,7 @@ export class GuestTopics implements PeerTopics {
 
   broadcast(topic: string, body: unknown): void {
     const stream = this.streamOf();
-    if (stream !== null && stream.queuedChars < MAX_QUEUED_CHARS)
-      stream.send({ type: topic, body } satisfies TopicRequest);
+    if (stream !== null && stream.queuedChars < MAX_QUEUED_CHARS) stream.send({ type: topic, body });
   }
 
   receive({ topic, body }: TopicDelivery): void {

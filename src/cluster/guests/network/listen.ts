@@ -11,8 +11,8 @@ import { WireRouter } from './wire-router.ts';
 /** The least time between two handshakes of one peer. */
 const HANDSHAKE_PAUSE_MS = 1000;
 const HANDSHAKES = { atOnce: 16, perSecond: 200, burst: 500 };
-/** A guest's opening has 49 bytes. The rest is room for later releases. */
-const MAX_OPENING_BYTES = 256;
+/** A guest's first message has 49 bytes. The rest is room for later releases. */
+const MAX_HANDSHAKE_BYTES = 256;
 /** Wires that are not admitted yet. The oldest one makes room for a new one. A full room of guests fits in. */
 export const MAX_STRANGERS = 512;
 /**
@@ -75,16 +75,16 @@ class WireAcceptor {
     const { room, roomKey } = keys;
     this.#handshakes = new JobLimiter(web.clock, HANDSHAKES);
     this.#connections = new JobLimiter(web.clock, CONNECTIONS);
-    const onOpening = (route: WireRoute, message: Bytes): void => this.#onOpening(route, message);
-    this.#router = new WireRouter(web, { room, key: roomKey, prefix: HOST_PREFIX, onOpening }, options);
+    const onHandshake = (route: WireRoute, message: Bytes): void => this.#onHandshake(route, message);
+    this.#router = new WireRouter(web, { room, key: roomKey, prefix: HOST_PREFIX, onHandshake }, options);
   }
 
   close(): void {
     this.#router.close();
   }
 
-  #onOpening(route: WireRoute, message: Bytes): void {
-    if (message.length > MAX_OPENING_BYTES || !this.#mayOpen(route.peer)) {
+  #onHandshake(route: WireRoute, message: Bytes): void {
+    if (message.length > MAX_HANDSHAKE_BYTES || !this.#mayOpen(route.peer)) {
       sendPayload(route, PayloadType.close);
       return;
     }

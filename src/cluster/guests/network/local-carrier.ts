@@ -8,6 +8,7 @@ import type { Bytes } from './noise.ts';
 const LINGER_MS = 1000;
 const MAX_PEERS = 1024;
 
+/** A message is `[sender, content]`. Its content is a payload, or one of these. */
 type Word = 'who' | 'here' | 'bye';
 
 /**

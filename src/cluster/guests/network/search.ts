@@ -62,7 +62,7 @@ class GuestWire extends SecureWire {
     });
   }
 
-  override receive(type: number | undefined, body: Bytes): void {
+  override receive(type: number, body: Bytes): void {
     if (type !== PayloadType.more || this.#onAnswer === null) {
       super.receive(type, body);
       return;

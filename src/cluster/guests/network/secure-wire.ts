@@ -55,6 +55,12 @@ export function sendPayload(
   return carrier.send(peer, concatenate([Uint8Array.of(type, number), body]));
 }
 
+/** Null: the payload is too short. */
+export function decodePayload(payload: Bytes): { type: number; number: number; body: Bytes } | null {
+  const [type, number] = payload;
+  return type === undefined || number === undefined ? null : { type, number, body: payload.subarray(2) };
+}
+
 /**
  * What both ends of a wire have in common. Records are the transport messages of Noise. The wire closes at the first one
  * that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
@@ -117,13 +123,13 @@ export abstract class SecureWire implements Wire {
     this.web.clock.soon(this.fail);
   }
 
-  receive(type: number | undefined, body: Bytes): void {
+  receive(type: number, body: Bytes): void {
     if (type !== PayloadType.more) {
       this.#afterRecords(() => this.#onCarrierEnd());
       return;
     }
     if (!this.#reserve(body.length)) return;
-    // Null: the record is forged, or one before it is missing.
+    // There is none if it is forged, if one before it is missing, or if the wire has closed.
     const record = this.#ciphers.then((ciphers) => ciphers?.receiving.run('decrypt', body)).catch(() => null);
     this.#inOrder(async () => {
       const plain = await record;
@@ -207,8 +213,10 @@ export abstract class SecureWire implements Wire {
 
   /** A goodbye on the data channel may overtake the other end's `moved`. The wire then ends after that record. */
   #flush(): void {
-    if (this.#otherSendsBy === 'carrier') return;
-    if (this.#sendsBy === 'carrier' && !this.#hasDirectEnded) return;
+    // The other end's texts on the carrier come first, and `moved` is its last record there.
+    const hasAllRecords = this.#otherSendsBy === 'direct';
+    const isDirectSettled = this.#sendsBy === 'direct' || this.#hasDirectEnded;
+    if (!hasAllRecords || !isDirectSettled) return;
     for (const text of this.#early.splice(0)) {
       this.#waitingBytes -= text.length + OVERHEAD_BYTES;
       if (text.length > MAX_WIRE_CHARS) this.fail();

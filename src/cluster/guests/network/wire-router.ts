@@ -4,7 +4,7 @@ import type { PayloadCarrier, CarrierHandlers } from './carrier.ts';
 import { LocalCarrier } from './local-carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
 import type { Bytes } from './noise.ts';
-import { PayloadType, type WireRoute, type SecureWire } from './secure-wire.ts';
+import { decodePayload, PayloadType, type WireRoute, type SecureWire } from './secure-wire.ts';
 import { ServerCarrier } from './server-carrier.ts';
 
 interface RouterOptions {
@@ -14,7 +14,7 @@ interface RouterOptions {
   /** The room's key. Only a member has it. */
   readonly key?: string;
   /** Absent: this page is a guest, which accepts no wires. */
-  onOpening?(route: WireRoute, message: Bytes): void;
+  onHandshake?(route: WireRoute, message: Bytes): void;
   /** The list of members or the state of the server has changed. */
   onChange?(): void;
 }
@@ -22,6 +22,7 @@ interface RouterOptions {
 /** One page's carriers and wires in the guests' room of a cluster. It hands each payload to its wire. */
 export class WireRouter {
   readonly local: LocalCarrier;
+  /** Null: the page has no signaling server. */
   readonly server: ServerCarrier | null;
   readonly #wires = new Set<SecureWire>();
   /** The newest wire to each peer. */
@@ -86,11 +87,11 @@ export class WireRouter {
   }
 
   #onPayload(carrier: PayloadCarrier, peer: string, payload: Bytes): void {
-    const [type, number] = payload;
-    if (number === undefined || this.#isClosed) return;
-    const body = payload.subarray(2);
+    const decoded = decodePayload(payload);
+    if (decoded === null || this.#isClosed) return;
+    const { type, number, body } = decoded;
     const wire = this.#routed[carrier.kind].get(peer);
-    if (type === PayloadType.open) this.own.onOpening?.({ carrier, peer, number }, body);
+    if (type === PayloadType.open) this.own.onHandshake?.({ carrier, peer, number }, body);
     else if (wire?.route.number === number) wire.receive(type, body);
   }
 

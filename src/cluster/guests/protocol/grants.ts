@@ -3,6 +3,7 @@
  * guest is a key below it. So a grant that has ended never holds again.
  */
 
+import type { Instruction } from '../../../core/kv/instruction.ts';
 import { GUESTS } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
@@ -26,9 +27,14 @@ export function invitationKeyOf(id: string): string {
   return INVITATIONS_PREFIX + id;
 }
 
+/** The keys of the guests that were removed from an invitation start with this. */
+export function removalPrefixOf(id: string): string {
+  return `${invitationKeyOf(id)}/`;
+}
+
 /** This key exists once the guest has been removed from the invitation. */
 export function removalKeyOf({ invitation, guest }: Grant): string {
-  return `${invitationKeyOf(invitation)}/${guest}`;
+  return removalPrefixOf(invitation) + guest;
 }
 
 /** All keys that `termsOf` reads. */
@@ -49,7 +55,7 @@ export function hasExpired({ expiresAt }: InvitationTerms, now: number): boolean
   return expiresAt !== null && now >= expiresAt;
 }
 
-/** The one check of a grant. Null: the invitation is revoked or has expired, or the guest was removed. */
+/** Checks a grant. Null: the invitation is revoked or has expired, or the guest was removed. */
 export function termsOf(
   grant: Grant,
   items: ReadonlyMap<string, ItemView>,
@@ -59,6 +65,14 @@ export function termsOf(
   if (invitation === undefined || items.has(removalKeyOf(grant))) return null;
   const { terms } = invitationIn(invitation);
   return hasExpired(terms, now) ? null : terms;
+}
+
+/** For a write that the member makes for a guest. They fail after a revocation or a removal. They know nothing of the expiry. */
+export function conditionsOfGrant(grant: Grant): Instruction[] {
+  return [
+    { op: 'ASSERT_VERSION', key: invitationKeyOf(grant.invitation), version: 1 },
+    { op: 'ASSERT_VERSION', key: removalKeyOf(grant), version: 0 },
+  ];
 }
 
 export function byKey(items: readonly ItemView[]): Map<string, ItemView> {

@@ -64,9 +64,9 @@ export interface PresenceRequest {
   readonly text: string | null;
 }
 
-/** What a member would send to another page on a topic: `channel`, `clock` or `actions`. */
+/** What a member would send to another page on that topic. */
 export interface TopicRequest {
-  readonly type: string;
+  readonly type: 'channel' | 'clock' | 'actions';
   readonly body: unknown;
 }
 
@@ -84,12 +84,12 @@ export interface Welcome {
 }
 
 /** Why a member does not serve a guest. Only `revoked` is final. */
-export type Refusal = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version';
+export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version';
 
 /** The last message of a stream. */
 export interface Refused {
   readonly type: 'refused';
-  readonly reason: Refusal;
+  readonly reason: RefusalReason;
 }
 
 /** The response to a read, or to a write of a presence. */

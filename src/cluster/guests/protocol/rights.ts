@@ -33,8 +33,7 @@ export class Permit {
     if ('channel' in want) return rights.channels.includes(want.channel);
     if ('presence' in want) return rights.presence.includes(want.presence);
     if ('range' in want) return this.#allowsRange(want.range);
-    if ('prefix' in want) return this.#allowsPrefix(want.prefix);
-    return this.#allowsKey(want.key);
+    return 'key' in want ? this.#allowsKey(want.key) : this.#allowsPrefix(want.prefix);
   }
 
   /** Null: the guest may do this. The error names only what the guest has asked for. */

@@ -7,7 +7,7 @@ import {
   GUEST_PROTOCOL,
   MAX_REQUEST_CHARS,
   type Hello,
-  type Refusal,
+  type RefusalReason,
   type Welcome,
 } from '../protocol/messages.ts';
 import { GuestSession, hangUp, type AdmittedGuest } from './session/guest-session.ts';
@@ -19,7 +19,7 @@ import type { ServingMember } from './session/serving-member.ts';
 const MAX_SESSIONS = 256;
 const MAX_TABS_OF_GUEST = 8;
 /** The most connections that wait for their admission. A further one displaces the oldest. */
-const MAX_APPLICANTS = 256;
+const MAX_STRANGERS = 256;
 /** A connection may wait this long. It may have to find a WebRTC path first. */
 const MAX_WAIT_TICKS = 30;
 const MAX_HELLO_CHARS = 1024;
@@ -31,7 +31,7 @@ interface AdmissionDeps {
   digest(text: string): Promise<string>;
   clusterId(): string;
   canServe(): boolean;
-  /** A connection has come or gone. */
+  /** A connection has come, or a session has begun or ended. */
   onChange(): void;
 }
 
@@ -40,7 +40,7 @@ type Stage<V> =
   | { readonly name: 'awaiting-hello' | 'checking' }
   | { readonly name: 'admitted'; readonly session: GuestSession<V> };
 
-interface Applicant<V> {
+interface Stranger<V> {
   readonly stream: MessageStream;
   readonly limits: StreamLimits;
   stage: Stage<V>;
@@ -49,14 +49,14 @@ interface Applicant<V> {
 
 type Verdict =
   | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly history: string }
-  | { readonly kind: 'refused'; readonly reason: Refusal };
+  | { readonly kind: 'refused'; readonly reason: RefusalReason };
 
 /** The connections of guests to this member. It decides who gets a session. */
 export class GuestAdmission<V> {
   /** By the name of their tab. The oldest is first. */
   readonly sessions = new Map<string, GuestSession<V>>();
   /** The connections without a session. The oldest is first. */
-  readonly #applicants = new Set<Applicant<V>>();
+  readonly #strangers = new Set<Stranger<V>>();
 
   constructor(
     private readonly member: ServingMember<V>,
@@ -64,7 +64,7 @@ export class GuestAdmission<V> {
   ) {}
 
   get isEmpty(): boolean {
-    return this.sessions.size === 0 && this.#applicants.size === 0;
+    return this.sessions.size === 0 && this.#strangers.size === 0;
   }
 
   onWire(wire: Wire): void {
@@ -75,40 +75,40 @@ export class GuestAdmission<V> {
       output: new Budget(clock, OUTPUT.perSecond, OUTPUT.burst),
     };
     const owner: StreamOwner = {
-      onMessage: (message) => this.#onMessage(applicant, message),
-      onEnd: () => this.#onEnd(applicant),
-      isBusy: () => applicant.stage.name === 'admitted' && applicant.stage.session.isBusy,
+      onMessage: (message) => this.#onMessage(stranger, message),
+      onEnd: () => this.#onEnd(stranger),
+      isBusy: () => stranger.stage.name === 'admitted' && stranger.stage.session.isBusy,
     };
     const stream = new MessageStream(wire, clock, owner, limits);
-    const applicant: Applicant<V> = { stream, limits, stage: { name: 'awaiting-hello' }, waitedTicks: 0 };
+    const stranger: Stranger<V> = { stream, limits, stage: { name: 'awaiting-hello' }, waitedTicks: 0 };
 
-    const [oldest] = this.#applicants;
-    if (oldest !== undefined && this.#applicants.size >= MAX_APPLICANTS) this.#turnAway(oldest, 'full');
-    this.#applicants.add(applicant);
+    const [oldest] = this.#strangers;
+    if (oldest !== undefined && this.#strangers.size >= MAX_STRANGERS) this.#turnAway(oldest, 'full');
+    this.#strangers.add(stranger);
     this.deps.onChange();
   }
 
   tick(): void {
-    for (const applicant of this.#applicants) {
-      applicant.waitedTicks += 1;
-      if (applicant.waitedTicks > MAX_WAIT_TICKS) this.#turnAway(applicant);
-      else applicant.stream.tick();
+    for (const stranger of this.#strangers) {
+      stranger.waitedTicks += 1;
+      if (stranger.waitedTicks > MAX_WAIT_TICKS) this.#turnAway(stranger);
+      else stranger.stream.tick();
     }
     for (const session of this.sessions.values()) session.tick();
   }
 
-  dismissAll(reason?: Refusal): void {
-    for (const applicant of this.#applicants) this.#turnAway(applicant, reason);
+  dismissAll(reason?: RefusalReason): void {
+    for (const stranger of this.#strangers) this.#turnAway(stranger, reason);
     for (const session of this.sessions.values()) session.end(reason);
   }
 
   /** It throws for a message that no correct guest sends, which ends the stream. */
-  #onMessage(applicant: Applicant<V>, message: unknown): void {
-    const { stage } = applicant;
+  #onMessage(stranger: Stranger<V>, message: unknown): void {
+    const { stage } = stranger;
     switch (stage.name) {
       case 'awaiting-hello':
-        applicant.stage = { name: 'checking' };
-        this.#onHello(applicant, message);
+        stranger.stage = { name: 'checking' };
+        this.#onHello(stranger, message);
         return;
       case 'checking':
         throw new Error('A guest has to wait for its welcome.');
@@ -117,26 +117,26 @@ export class GuestAdmission<V> {
     }
   }
 
-  #onEnd(applicant: Applicant<V>): void {
-    if (applicant.stage.name === 'admitted') applicant.stage.session.end();
-    else this.#turnAway(applicant);
+  #onEnd(stranger: Stranger<V>): void {
+    if (stranger.stage.name === 'admitted') stranger.stage.session.end();
+    else this.#turnAway(stranger);
   }
 
-  #onHello(applicant: Applicant<V>, message: unknown): void {
+  #onHello(stranger: Stranger<V>, message: unknown): void {
     if (!hasVersion(message, GUEST_PROTOCOL)) {
-      this.#turnAway(applicant, 'version');
+      this.#turnAway(stranger, 'version');
       return;
     }
     // The check fails if the cluster does not respond.
-    this.#admit(applicant, parseHello(message)).catch(() => this.#turnAway(applicant, 'no-quorum'));
+    this.#admit(stranger, parseHello(message)).catch(() => this.#turnAway(stranger, 'no-quorum'));
   }
 
-  async #admit(applicant: Applicant<V>, hello: Hello): Promise<void> {
-    const verdict = await this.#check(applicant.stream, hello);
-    if (verdict.kind === 'refused') this.#turnAway(applicant, verdict.reason);
-    else if (applicant.stream.isClosed) this.#turnAway(applicant);
-    else if (!this.#makeRoom(verdict.guest)) this.#turnAway(applicant, 'full');
-    else this.#welcome(applicant, verdict.guest, verdict.history);
+  async #admit(stranger: Stranger<V>, hello: Hello): Promise<void> {
+    const verdict = await this.#check(stranger.stream, hello);
+    if (verdict.kind === 'refused') this.#turnAway(stranger, verdict.reason);
+    else if (stranger.stream.isClosed) this.#turnAway(stranger);
+    else if (!this.#makeRoom(verdict.guest)) this.#turnAway(stranger, 'full');
+    else this.#welcome(stranger, verdict.guest, verdict.history);
   }
 
   /** The guest proves its invitation and its id by their secrets, whose digests they are. */
@@ -169,25 +169,25 @@ export class GuestAdmission<V> {
     return displaced !== null;
   }
 
-  #welcome(applicant: Applicant<V>, guest: AdmittedGuest, history: string): void {
+  #welcome(stranger: Stranger<V>, guest: AdmittedGuest, history: string): void {
     const { member, deps } = this;
-    const { stream, limits } = applicant;
+    const { stream, limits } = stranger;
     const onEnd = (): void => {
       this.sessions.delete(guest.tab);
       deps.onChange();
     };
     const session = new GuestSession(member, guest, { stream, input: limits.input, onEnd });
-    this.#applicants.delete(applicant);
+    this.#strangers.delete(stranger);
     this.sessions.set(guest.tab, session);
-    applicant.stage = { name: 'admitted', session };
+    stranger.stage = { name: 'admitted', session };
     limits.messageChars = MAX_REQUEST_CHARS;
     const time = member.sharedClock.estimate();
     stream.send({ type: 'welcome', terms: guest.terms, history, time } satisfies Welcome);
     deps.onChange();
   }
 
-  #turnAway(applicant: Applicant<V>, reason?: Refusal): void {
-    this.#applicants.delete(applicant);
-    hangUp(applicant.stream, reason);
+  #turnAway(stranger: Stranger<V>, reason?: RefusalReason): void {
+    this.#strangers.delete(stranger);
+    hangUp(stranger.stream, reason);
   }
 }

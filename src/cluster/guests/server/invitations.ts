@@ -14,6 +14,7 @@ import {
   invitationKeyOf,
   INVITATIONS_PREFIX,
   removalKeyOf,
+  removalPrefixOf,
   type StoredInvitation,
 } from '../protocol/grants.ts';
 import type { GuestServer } from './guest-server.ts';
@@ -91,7 +92,7 @@ export class Invitations<V> {
 
   #describe(item: ItemView, address: string, removals: readonly ItemView[]): Invitation {
     const { terms, token } = invitationIn(item);
-    const prefix = removalKeyOf({ invitation: terms.id, guest: '' });
+    const prefix = removalPrefixOf(terms.id);
     const removed = removals
       .filter(({ key }) => key.startsWith(prefix))
       .map(({ key }) => key.slice(prefix.length));

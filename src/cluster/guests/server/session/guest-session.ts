@@ -1,9 +1,9 @@
 import type { Budget } from '../../../../base/budget.ts';
 import type { InvitationTerms } from '../../../api/types.ts';
-import { CLOCK_TOPIC } from '../../../topics/shared-clock.ts';
+import { CLOCK_TOPIC, timeResponseOf, type TimeQuestion } from '../../../topics/shared-clock.ts';
 import type { Grant } from '../../protocol/grants.ts';
 import type { MessageStream } from '../../protocol/message-stream.ts';
-import type { MemberMessage, Refusal, Refused } from '../../protocol/messages.ts';
+import type { MemberMessage, RefusalReason, Refused } from '../../protocol/messages.ts';
 import { Permit, type Want } from '../../protocol/rights.ts';
 import { CallHandler } from './call-handler.ts';
 import { ChannelHandler } from './channel-handler.ts';
@@ -150,7 +150,7 @@ export class GuestSession<V> implements SessionContext<V> {
     this.#watches.tick();
   }
 
-  end(reason?: Refusal): void {
+  end(reason?: RefusalReason): void {
     hangUp(this.connection.stream, reason);
     this.#stopServing();
   }
@@ -177,15 +177,19 @@ export class GuestSession<V> implements SessionContext<V> {
     this.#runningTasks -= 1;
   }
 
-  #tellTime({ askedAt, askedOn }: { readonly askedAt: number; readonly askedOn: number }): void {
+  #tellTime(question: TimeQuestion): void {
     const { sharedClock } = this.member;
     if (!sharedClock.isSure) return;
-    this.sendLossy({ type: 'topic', topic: CLOCK_TOPIC, body: [askedAt, askedOn, sharedClock.estimate()] });
+    this.sendLossy({
+      type: 'topic',
+      topic: CLOCK_TOPIC,
+      body: timeResponseOf(question, sharedClock.estimate()),
+    });
   }
 }
 
 /** Closes a guest's stream. Without a reason, the guest takes it for a lost connection. */
-export function hangUp(stream: MessageStream, reason?: Refusal): void {
+export function hangUp(stream: MessageStream, reason?: RefusalReason): void {
   if (reason === undefined) stream.close();
   else stream.close({ type: 'refused', reason } satisfies Refused);
 }

@@ -2,7 +2,7 @@ import { sleep } from '../../../../base/clock.ts';
 import { checkValue } from '../../../../base/text-checks.ts';
 import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { PENDING_OWNER } from '../../../data/writes/instructions.ts';
-import { invitationKeyOf, removalKeyOf } from '../../protocol/grants.ts';
+import { conditionsOfGrant } from '../../protocol/grants.ts';
 import { MAX_PRESENCE_BYTES, type PresenceRequest } from '../../protocol/messages.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
@@ -47,9 +47,7 @@ export class PresenceHandler<V> {
       return;
     }
     const instructions: Instruction[] = [
-      // No write of a guest takes effect after its revocation.
-      { op: 'ASSERT_VERSION', key: invitationKeyOf(grant.invitation), version: 1 },
-      { op: 'ASSERT_VERSION', key: removalKeyOf(grant), version: 0 },
+      ...conditionsOfGrant(grant),
       text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER },
     ];
     const { data } = member;
@@ -73,7 +71,10 @@ export class PresenceHandler<V> {
     }
   }
 
-  /** The guest may have moved, and written the key through another member. That entry stays. */
+  /**
+   * The guest may have moved, and written the key through another member. That entry stays. If the outcome of the last write is
+   * unknown, the key is deleted anyway, and the guest writes it again.
+   */
   async #remove(key: string, lastWrite: LastWrite): Promise<void> {
     const { data } = this.session.member;
     const revision = await lastWrite;

@@ -5,7 +5,8 @@
 
 import * as v from 'valibot';
 import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
-import { MAX_FURTHER_SCOPES, type Hello } from '../../protocol/messages.ts';
+import { decodePacket } from '../../../topics/channel-packet.ts';
+import { MAX_FURTHER_SCOPES, type GuestRequest, type Hello } from '../../protocol/messages.ts';
 
 const Id = v.pipe(v.string(), v.regex(/^[\w-]{16,32}$/));
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -20,8 +21,11 @@ const Range = v.object({
 
 /** An `EncodedPacket`. What the guest says of its id and its tab is ignored. */
 const ChannelValue = v.pipe(
-  v.tuple([v.string(), v.string(), v.string(), v.optional(v.string()), v.optional(v.number(), 0)]),
-  v.transform(([channel, , json, , count]) => ({ channel, json, count })),
+  v.tuple([v.string(), v.string(), v.string(), v.optional(v.string(), ''), v.optional(v.number(), 0)]),
+  v.transform((encoded) => {
+    const { channel, json, count } = decodePacket(encoded);
+    return { channel, json, count };
+  }),
 );
 
 /** The guest's monotonic time and its date. The member only returns them. */
@@ -79,7 +83,7 @@ export function parseHello(message: unknown): Hello {
   return v.parse(HelloSchema, message);
 }
 
-/** For each message after the `hello`. */
-export function parseRequest(message: unknown): ParsedRequest {
+/** For each message after the `hello`. The type of its result ties the schema to what a guest's code sends. */
+export function parseRequest(message: unknown): ParsedRequest & GuestRequest {
   return v.parse(RequestSchema, message);
 }

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as v from 'valibot';
-import { withActions, type ActionMap } from '../../../../../src/actions/index.ts';
+import { withActions } from '../../../../../src/actions/index.ts';
 import { GUEST_KEYS_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
 import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
@@ -153,7 +153,7 @@ it(
 
 describe('a guest’s call', () => {
   /** The guest is served by the last of three members. The first one executes. */
-  async function meet(tabs: SimTabs, actions: ActionMap<unknown>, servingHasActions: boolean) {
+  async function meet(tabs: SimTabs, actions: Record<string, () => unknown>, servingHasActions: boolean) {
     const members = await tabs.openThree();
     const app = { version: 1, actions };
     const [first] = members

@@ -123,7 +123,9 @@ describe.concurrent('on three real nodes', () => {
       expect(now, told).toEqual({ kind: 'over', end: 'done', text: 'That was it. All is healed.' });
       expect(isAnswered).toBe(true);
       expect(steps).toHaveLength(LESSONS.find((one) => one.name === name)?.steps ?? 0);
-      expect(steps.map(({ seen }) => seen)).toEqual(SEEN[name].map((text) => expect.stringMatching(text)));
+      expect(steps.map(({ seen }) => seen)).toEqual(
+        SEEN[name].map((text): unknown => expect.stringMatching(text)),
+      );
       expect(nodes.rules).toEqual([]);
       expect(nodes.view.nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
     });
