@@ -1,4 +1,4 @@
-import type { HistoryEvent, OperationName } from '../src/check/history/history.ts';
+import type { HistoryEvent, HistoryOperationName } from '../src/check/history/history.ts';
 import { createRandom, nextFraction, nextInteger } from '../src/core/common/random.ts';
 
 /** The behaviour of the clients. */
@@ -13,7 +13,7 @@ export interface Load {
 
 interface Pending {
   readonly process: string;
-  readonly f: OperationName;
+  readonly f: HistoryOperationName;
   readonly key: string;
   readonly value: string | null;
   readonly isUnknown: boolean;

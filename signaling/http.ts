@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { AppFiles, isInside } from './site/app-files.ts';
 import { INVITATION, LAB_FRAGMENT, restoreLink } from './site/encoded-links.ts';
 import { PageFiles } from './site/files.ts';
-import { type Log, messageOf, textLog } from './requests/log.ts';
+import { type ServerLog, messageOf, textLog } from './requests/log.ts';
 import type { SignalingLimits, StunAddress } from './options/options.ts';
 import { parseTarget } from './requests/request-target.ts';
 import { respond, readConfig, startServices, wrongConfig } from './site/services.ts';
-import { Unanswered } from './site/unanswered.ts';
+import { UnansweredRequests } from './site/unanswered.ts';
 import { offerUpgrades } from './requests/upgrades.ts';
 
 export interface ServerOptions {
@@ -43,7 +43,7 @@ export interface ServerOptions {
   /** The number of reverse proxies before the server, or their addresses. False: it trusts none. */
   trustProxy?: false | number | string;
   limits?: Partial<SignalingLimits>;
-  log?: Log;
+  log?: ServerLog;
 }
 
 export interface RunningServer {
@@ -131,7 +131,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const headers = Object.entries(appDir === null ? LAB_HEADERS : APP_HEADERS);
   const fragment = appDir === null ? LAB_FRAGMENT : INVITATION;
   const authority = tls?.authority ?? null;
-  const unanswered = new Unanswered();
+  const unanswered = new UnansweredRequests();
   const makeServer = () => {
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
       unanswered.add(response);
@@ -209,7 +209,7 @@ async function servePage(
   files: PageFiles | AppFiles,
   request: IncomingMessage,
   response: ServerResponse,
-  log: Log,
+  log: ServerLog,
 ): Promise<void> {
   try {
     await files.answer(request, response);

@@ -5,7 +5,7 @@ import { type Certificate, certificateFor } from './site/certificate.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
 import { MissingClient } from './redis/redis.ts';
 import { SIGNALING_PATH } from './protocol/messages.ts';
-import { jsonLog, type Log, messageOf, textLog } from './requests/log.ts';
+import { jsonLog, type ServerLog, messageOf, textLog } from './requests/log.ts';
 
 /** The options of the command line. */
 export interface CommandOptions {
@@ -53,7 +53,7 @@ export async function serve(options: ServeOptions): Promise<void> {
   }
 }
 
-async function start(options: ServeOptions, log: Log): Promise<void> {
+async function start(options: ServeOptions, log: ServerLog): Promise<void> {
   const { https, host, port, origins, config, turnSecret, redis, distDir, certificatesDir } = options;
   const { appDir, relay, stun, trustProxy } = options;
   const reach = reachOf(host);
@@ -91,7 +91,7 @@ function adviceOn({ message, wayOut }: StartProblem, commandLine: ServeOptions['
 }
 
 /** A second Ctrl-C ends the process at once. A second SIGTERM does not: npm repeats one that its whole group has got. */
-function stopOnSignals(server: RunningServer, log: Log): void {
+function stopOnSignals(server: RunningServer, log: ServerLog): void {
   let isStopping = false;
   const onSignal = (): void => {
     if (isStopping) return;
@@ -101,7 +101,7 @@ function stopOnSignals(server: RunningServer, log: Log): void {
   process.once('SIGINT', onSignal).on('SIGTERM', onSignal);
 }
 
-async function stop(server: RunningServer, log: Log): Promise<void> {
+async function stop(server: RunningServer, log: ServerLog): Promise<void> {
   log.info('Stopping.');
   await server.close();
   process.exit(0);

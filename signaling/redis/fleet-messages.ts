@@ -15,7 +15,7 @@ const PlaceSchema = v.object({
 export type PeerPlace = v.InferOutput<typeof PlaceSchema>;
 
 /** The route of one frame of the relay. */
-export interface Route {
+export interface FleetRoute {
   readonly room: string;
   readonly sender: string;
   readonly to: string;
@@ -75,11 +75,11 @@ export function parseFleetMessage(text: string): FleetMessage | null {
 }
 
 /** Prefixes a frame with the ids of this server, the room and the receiver. The frame already names its sender. */
-export function writeFleetFrame(from: string, { room, to }: Route, frame: Buffer): Buffer {
+export function writeFleetFrame(from: string, { room, to }: FleetRoute, frame: Buffer): Buffer {
   return Buffer.concat([...[from, room, to].map((id) => writeCircuitFrame(id, new Uint8Array())), frame]);
 }
 
-export function readFleetFrame(bytes: Buffer): { from: string; route: Route; frame: Buffer } {
+export function readFleetFrame(bytes: Buffer): { from: string; route: FleetRoute; frame: Buffer } {
   const server = readCircuitFrame(bytes);
   const room = readCircuitFrame(server.payload);
   const to = readCircuitFrame(room.payload);

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import type { Rejection } from '../requests/admission.ts';
+import type { JoinRejection } from '../requests/admission.ts';
 import {
   type DropReason,
   type FleetMessage,
   parseFleetMessage,
   type PeerPlace,
   readFleetFrame,
-  type Route,
+  type FleetRoute,
   writeFleetFrame,
 } from './fleet-messages.ts';
 import type { Bus, BusChannels, BusHandlers } from './redis.ts';
@@ -17,17 +17,17 @@ export interface OwnRooms {
   onJoinedElsewhere(place: PeerPlace): void;
   onLeftElsewhere(room: string, peer: string): void;
   /** Passes a message on to a peer of this server, or says why not. */
-  deliver(room: string, from: string, to: string, payload: string): Rejection | null;
+  deliver(room: string, from: string, to: string, payload: string): JoinRejection | null;
   /** A message of a peer of this server did not arrive. */
-  onUndelivered(room: string, peer: string, rejection: Rejection): void;
+  onUndelivered(room: string, peer: string, rejection: JoinRejection): void;
 }
 
 /** The relay of this server, as the fleet uses it. */
 export interface OwnRelay {
   /** Queues a frame that names its sender for a peer of this server. Returns the reason if it drops the frame. */
-  deliver(route: Route, frame: Buffer): DropReason | null;
+  deliver(route: FleetRoute, frame: Buffer): DropReason | null;
   /** A frame of a peer of this server did not arrive. */
-  onDropped(route: Route, reason: DropReason): void;
+  onDropped(route: FleetRoute, reason: DropReason): void;
 }
 
 /** This server's copy of another server's state. */
@@ -123,13 +123,13 @@ export class Fleet {
   }
 
   /** The other server that has the receiver, if the receiver accepts the relay's frames. */
-  circuitServerOf({ room, to }: Route): string | undefined {
+  circuitServerOf({ room, to }: FleetRoute): string | undefined {
     const found = this.#find(room, to);
     return found?.place.circuits === true ? found.server : undefined;
   }
 
   /** Sends a frame that names its sender. Rejects if the bus cannot be reached. */
-  async forward(server: string, route: Route, frame: Buffer): Promise<void> {
+  async forward(server: string, route: FleetRoute, frame: Buffer): Promise<void> {
     return this.#bus.publish(frameChannelOf(server), writeFleetFrame(this.#id, route, frame));
   }
 

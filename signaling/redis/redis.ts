@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import type * as Redis from '@redis/client';
-import type { Log } from '../requests/log.ts';
+import type { ServerLog } from '../requests/log.ts';
 import { RedisConnection } from './redis-connection.ts';
 
 /** Passes texts and frames between servers. */
@@ -38,7 +38,7 @@ export function openRedis(
   url: string,
   channels: BusChannels,
   { onText, onFrame, onReady }: BusHandlers,
-  log: Log,
+  log: ServerLog,
 ): Bus {
   const redis = loadClient();
   let isLost = false;

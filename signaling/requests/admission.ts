@@ -1,12 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import type { Log } from './log.ts';
+import type { ServerLog } from './log.ts';
 import type { RefusalCode } from '../protocol/messages.ts';
 import { parseTarget } from './request-target.ts';
 
 /** Why a request is rejected. The reason says what to configure. */
-export interface Rejection {
+export interface JoinRejection {
   readonly code: RefusalCode;
   readonly reason: string;
 }
@@ -23,7 +23,7 @@ interface AdmissionOptions {
   readonly advice: (origin: string) => string;
   /** Advice on how to add a name of the server. Absent: the operator adds the origin with that name. */
   readonly nameAdvice?: (name: string) => string;
-  readonly log: Log;
+  readonly log: ServerLog;
 }
 
 /** Bounds what a client can put into the log or into a response. */
@@ -42,7 +42,7 @@ export class Admission {
   constructor(private readonly options: AdmissionOptions) {}
 
   /** Checks an upgrade to signaling. Null: it is admitted. */
-  judgePage(request: IncomingMessage): Rejection | null {
+  judgePage(request: IncomingMessage): JoinRejection | null {
     const { origin } = request.headers;
     if (origin === undefined) return null;
     const listed = this.options.origins();
@@ -60,7 +60,7 @@ export class Admission {
    * Checks the name by which a request reached the server. A foreign site can point a name of its own at this machine,
    * and then read the server's responses (DNS rebinding). It cannot do so with an address. Null: the name is known.
    */
-  judgeHost(request: IncomingMessage): Rejection | null {
+  judgeHost(request: IncomingMessage): JoinRejection | null {
     const host = hostOf(request);
     const { names, origins, advice, nameAdvice } = this.options;
     if (names === null || host === undefined) return null;
@@ -78,7 +78,7 @@ export class Admission {
   }
 
   /** Logs each distinct rejection once. */
-  #log(rejection: Rejection): Rejection {
+  #log(rejection: JoinRejection): JoinRejection {
     const { reason } = rejection;
     if (this.#logged.size < MAX_LOGGED && !this.#logged.has(reason)) {
       this.#logged.add(reason);

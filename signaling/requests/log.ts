@@ -1,19 +1,19 @@
 /** Tells the server's operator what happens. */
-export interface Log {
+export interface ServerLog {
   info(message: string, facts?: object): void;
   warn(message: string, facts?: object): void;
   error(message: string, facts?: object): void;
 }
 
 /** For people: messages alone. */
-export const textLog: Log = {
+export const textLog: ServerLog = {
   info: (message) => console.log(message),
   warn: (message) => console.warn(message),
   error: (message) => console.error(message),
 };
 
 /** For programs: one JSON object a line, on the same streams. */
-export const jsonLog: Log = {
+export const jsonLog: ServerLog = {
   info: (message, facts) => console.log(lineOf('info', message, facts)),
   warn: (message, facts) => console.warn(lineOf('warn', message, facts)),
   error: (message, facts) => console.error(lineOf('error', message, facts)),

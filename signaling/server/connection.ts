@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws';
-import type { Rejection } from '../requests/admission.ts';
+import type { JoinRejection } from '../requests/admission.ts';
 import type { Counts } from './counts.ts';
 import type { PeerPlace } from '../redis/fleet-messages.ts';
 import type { SignalingLimits } from '../options/options.ts';
@@ -18,7 +18,7 @@ const POLICY_VIOLATION = 1008;
 const NOTICE_MS = 5000;
 
 /** The connection of one page, with its counters for the limits. */
-export class Connection {
+export class ClientConnection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
   place: PeerPlace | null = null;
   /** The cost of the relay's frames that wait for this page. Only `RelayQueues` sets it. */
@@ -98,7 +98,7 @@ export class Connection {
   /** Closes the connection unless the client joins a room in time. */
   expectJoin(): void {
     const { joinTimeoutMs } = this.limits;
-    const rejection: Rejection = { code: 'join-timeout', reason: `no join within ${joinTimeoutMs} ms` };
+    const rejection: JoinRejection = { code: 'join-timeout', reason: `no join within ${joinTimeoutMs} ms` };
     this.#timer = setTimeout(() => this.dismiss(rejection), joinTimeoutMs);
   }
 
@@ -122,13 +122,13 @@ export class Connection {
     else this.socket.terminate();
   }
 
-  reject({ code, reason }: Rejection): void {
+  reject({ code, reason }: JoinRejection): void {
     this.counts.reject(code);
     this.send({ type: 'refused', code, reason });
   }
 
   /** Sends a rejection, unless the page has just received the same one. Many frames in a row may cause it. */
-  notify(rejection: Rejection): void {
+  notify(rejection: JoinRejection): void {
     const nowMs = performance.now();
     if (nowMs - (this.#noticedAtMs[rejection.code] ?? -Infinity) < NOTICE_MS) return;
     this.#noticedAtMs[rejection.code] = nowMs;
@@ -136,7 +136,7 @@ export class Connection {
   }
 
   /** Sends a rejection and closes the connection. Terminates it if it does not close in time. */
-  dismiss(rejection: Rejection): void {
+  dismiss(rejection: JoinRejection): void {
     if (this.#isDismissed) return;
     this.reject(rejection);
     this.#isDismissed = true;

@@ -1,5 +1,5 @@
 import { ByteRate } from './byte-rate.ts';
-import type { Connection } from './connection.ts';
+import type { ClientConnection } from './connection.ts';
 import type { SignalingLimits } from '../options/options.ts';
 import { FRAME_COST_BYTES } from './relay-queues.ts';
 
@@ -8,7 +8,7 @@ import { FRAME_COST_BYTES } from './relay-queues.ts';
  * cannot use up the rates of the relay, or the bandwidth of their hosts.
  */
 export class GuestRates {
-  readonly #own: ByteRate<Connection>;
+  readonly #own: ByteRate<ClientConnection>;
   readonly #room: ByteRate;
 
   constructor(limits: Readonly<SignalingLimits>) {
@@ -16,7 +16,7 @@ export class GuestRates {
     this.#room = new ByteRate(limits.roomGuestsBytesPerSecond);
   }
 
-  hold(guest: Connection, room: string, bytes: number): void {
+  hold(guest: ClientConnection, room: string, bytes: number): void {
     const nowMs = performance.now();
     const cost = bytes + FRAME_COST_BYTES;
     const ownMs = this.#own.take(guest, cost, nowMs);

@@ -1,4 +1,4 @@
-import type { Connection } from './connection.ts';
+import type { ClientConnection } from './connection.ts';
 import type { RelayCounts } from './counts.ts';
 import { roleOf } from './guests.ts';
 import type { SignalingLimits } from '../options/options.ts';
@@ -16,12 +16,12 @@ const SENDER_SHARE = 1 / 4;
 export class RelayQueues {
   constructor(
     private readonly limits: Readonly<SignalingLimits>,
-    private readonly connections: ReadonlySet<Connection>,
+    private readonly connections: ReadonlySet<ClientConnection>,
     private readonly counts: RelayCounts,
   ) {}
 
   /** Returns false if the receiver's queue is full, or the sender's share of it. */
-  send(receiver: Connection, sender: string, frame: Uint8Array | string): boolean {
+  send(receiver: ClientConnection, sender: string, frame: Uint8Array | string): boolean {
     const cost = frame.length + FRAME_COST_BYTES;
     const free = this.limits.relayReceiverBufferBytes - receiver.relayQueueBytes;
     const shares = roleOf(receiver.place?.room ?? '', sender) === 'member' ? null : receiver.relayQueueShares;
@@ -45,7 +45,7 @@ export class RelayQueues {
     return true;
   }
 
-  #release(receiver: Connection, bytes: number): void {
+  #release(receiver: ClientConnection, bytes: number): void {
     // If the connection was closed for its long queue, that queue is already released.
     const released = Math.min(bytes, receiver.relayQueueBytes);
     receiver.relayQueueBytes -= released;
@@ -56,7 +56,7 @@ export class RelayQueues {
    * Dropping the newest frame would let slow readers starve all others. The longest queue is at least as long as that
    * frame, so closing one connection is enough.
    */
-  #closeSlowest(receiver: Connection): void {
+  #closeSlowest(receiver: ClientConnection): void {
     let slowest = receiver;
     for (const other of this.connections)
       if (other.relayQueueBytes > slowest.relayQueueBytes) slowest = other;

@@ -1,16 +1,16 @@
-import type { Rejection } from '../requests/admission.ts';
+import type { JoinRejection } from '../requests/admission.ts';
 import { ByteRate } from './byte-rate.ts';
 import { MAX_CIRCUIT_FRAME_BYTES, writeCircuitFrame } from '../protocol/circuit-frames.ts';
-import type { Connection } from './connection.ts';
+import type { ClientConnection } from './connection.ts';
 import type { RelayCounts, RelayRate } from './counts.ts';
 import type { Fleet, OwnRelay } from '../redis/fleet.ts';
-import type { DropReason, PeerPlace, Route } from '../redis/fleet-messages.ts';
+import type { DropReason, PeerPlace, FleetRoute } from '../redis/fleet-messages.ts';
 import { reaches } from './guests.ts';
 import type { SignalingLimits } from '../options/options.ts';
 import { FRAME_COST_BYTES, type RelayQueues } from './relay-queues.ts';
 import type { Rooms } from './rooms.ts';
 
-const TOO_LARGE: Rejection = {
+const TOO_LARGE: JoinRejection = {
   code: 'too-large',
   reason: `a binary frame has at most ${MAX_CIRCUIT_FRAME_BYTES} bytes`,
 };
@@ -38,7 +38,7 @@ export class Relay implements OwnRelay {
   }
 
   /** Takes a frame of a page that has joined with circuits. It may overwrite the frame. */
-  forward(sender: Connection, { room, peer: from }: PeerPlace, frame: Buffer): Rejection | null {
+  forward(sender: ClientConnection, { room, peer: from }: PeerPlace, frame: Buffer): JoinRejection | null {
     if (frame.length > MAX_CIRCUIT_FRAME_BYTES) return TOO_LARGE;
     this.counts.frames += 1;
     this.counts.bytes += frame.length;
@@ -57,13 +57,13 @@ export class Relay implements OwnRelay {
     return null;
   }
 
-  deliver({ room, sender, to }: Route, frame: Buffer): DropReason | null {
+  deliver({ room, sender, to }: FleetRoute, frame: Buffer): DropReason | null {
     const receiver = this.rooms.find(room, to);
     if (receiver?.hasCircuits !== true || !reaches(room, sender, to)) return this.#drop(frame, 'absent');
     return this.queues.send(receiver, sender, frame) ? null : this.#drop(frame, 'busy');
   }
 
-  onDropped({ room, sender, to }: Route, reason: DropReason): void {
+  onDropped({ room, sender, to }: FleetRoute, reason: DropReason): void {
     const connection = this.rooms.find(room, sender);
     if (connection?.hasCircuits !== true) return;
     connection.send(writeCircuitFrame(to, new Uint8Array()));
@@ -75,7 +75,7 @@ export class Relay implements OwnRelay {
     for (const rate of Object.values(this.#rates)) rate.sweep(performance.now());
   }
 
-  #holdRates(sender: Connection, room: string, cost: number): void {
+  #holdRates(sender: ClientConnection, room: string, cost: number): void {
     const nowMs = performance.now();
     const roomMs = this.#rates.room.take(room, cost, nowMs);
     const addressMs = this.#rates.address.take(sender.address ?? '', cost, nowMs);
@@ -89,7 +89,7 @@ export class Relay implements OwnRelay {
     });
   }
 
-  #publish(fleet: Fleet, server: string, route: Route, frame: Buffer): void {
+  #publish(fleet: Fleet, server: string, route: FleetRoute, frame: Buffer): void {
     const cost = frame.length + FRAME_COST_BYTES;
     const drop = (): void => {
       if (this.#drop(frame, 'redis') !== null) this.onDropped(route, 'redis');

@@ -1,21 +1,21 @@
-import type { Rejection } from '../requests/admission.ts';
-import type { Connection } from './connection.ts';
+import type { JoinRejection } from '../requests/admission.ts';
+import type { ClientConnection } from './connection.ts';
 import type { Fleet, OwnRooms } from '../redis/fleet.ts';
 import type { PeerPlace } from '../redis/fleet-messages.ts';
 import { whoMakesRoom } from '../protocol/fair-share.ts';
-import { reaches, roleOf, type Role } from './guests.ts';
+import { reaches, roleOf, type PeerRole } from './guests.ts';
 import type { SignalingLimits } from '../options/options.ts';
 import type { Ice, ServerMessage } from '../protocol/messages.ts';
 import type { RelayQueues } from './relay-queues.ts';
 
-type Room = Map<string, Connection>;
+type Room = Map<string, ClientConnection>;
 
 interface Offer {
   readonly circuits?: true;
   readonly ice?: Ice;
 }
 
-const REPLACED: Rejection = { code: 'replaced', reason: 'the same peer connected again' };
+const REPLACED: JoinRejection = { code: 'replaced', reason: 'the same peer connected again' };
 
 /**
  * Keeps rooms of peers, and relays messages between the peers of one room. A room's name is a hash, and the server
@@ -40,15 +40,15 @@ export class Rooms implements OwnRooms {
     return [...this.#rooms.values()].reduce((sum, room) => sum + room.size, 0);
   }
 
-  find(room: string, peer: string): Connection | undefined {
+  find(room: string, peer: string): ClientConnection | undefined {
     return this.#rooms.get(room)?.get(peer);
   }
 
   /** `offer`: the other fields of the response to the join. */
-  join(connection: Connection, name: string, peer: string, offer: Offer): Rejection | null {
+  join(connection: ClientConnection, name: string, peer: string, offer: Offer): JoinRejection | null {
     const { rooms } = this.limits;
     if (connection.place !== null) return { code: 'already-joined', reason: 'a second join' };
-    const room: Room = this.#rooms.get(name) ?? new Map<string, Connection>();
+    const room: Room = this.#rooms.get(name) ?? new Map<string, ClientConnection>();
     const older = room.get(peer);
     const role = roleOf(name, peer);
     const peers = this.#peersIn(name, role);
@@ -80,7 +80,7 @@ export class Rooms implements OwnRooms {
     return null;
   }
 
-  relay({ place }: Connection, to: string, payload: string): Rejection | null {
+  relay({ place }: ClientConnection, to: string, payload: string): JoinRejection | null {
     if (place === null) return { code: 'not-joined', reason: 'relay before join' };
     const { room, peer } = place;
     const isHere = this.#rooms.get(room)?.has(to) === true;
@@ -89,7 +89,7 @@ export class Rooms implements OwnRooms {
   }
 
   /** Removes a connection from its room. Returns false if it is in none. */
-  vacate(connection: Connection): boolean {
+  vacate(connection: ClientConnection): boolean {
     if (connection.place === null) return false;
     const { room, peer } = connection.place;
     this.#remove(connection.place);
@@ -130,7 +130,7 @@ export class Rooms implements OwnRooms {
     if (this.#rooms.get(room)?.has(peer) !== true) this.#tell(room, peer, { type: 'peer-left', peer });
   }
 
-  deliver(room: string, from: string, to: string, payload: string): Rejection | null {
+  deliver(room: string, from: string, to: string, payload: string): JoinRejection | null {
     const receiver = this.#rooms.get(room)?.get(to);
     if (receiver === undefined || !reaches(room, from, to)) {
       return { code: 'no-such-peer', reason: `${to} is not in the room` };
@@ -140,7 +140,7 @@ export class Rooms implements OwnRooms {
     return { code: 'peer-busy', reason: `${to} does not read its messages` };
   }
 
-  onUndelivered(room: string, peer: string, rejection: Rejection): void {
+  onUndelivered(room: string, peer: string, rejection: JoinRejection): void {
     this.#rooms.get(room)?.get(peer)?.reject(rejection);
   }
 
@@ -148,7 +148,7 @@ export class Rooms implements OwnRooms {
    * Two servers may give the last place away at the same time. All servers then see the same order, and remove the
    * newest peers.
    */
-  #holdLimit(name: string, role: Role): void {
+  #holdLimit(name: string, role: PeerRole): void {
     if (!this.#rooms.has(name)) return;
     for (const peer of this.#peersIn(name, role).slice(this.#limitOf(role))) {
       const connection = this.#rooms.get(name)?.get(peer);
@@ -156,7 +156,7 @@ export class Rooms implements OwnRooms {
     }
   }
 
-  #turnAway(connection: Connection, role: Role): void {
+  #turnAway(connection: ClientConnection, role: PeerRole): void {
     this.vacate(connection);
     connection.dismiss(this.#roomFull(role));
   }
@@ -165,9 +165,9 @@ export class Rooms implements OwnRooms {
    * The peers of all servers that have a role, in the order in which they joined. Pages connect to a limited number of others, and the
    * oldest ones are most likely to vote.
    */
-  #peersIn(name: string, role: Role): string[] {
+  #peersIn(name: string, role: PeerRole): string[] {
     const hasRole = (peer: string): boolean => roleOf(name, peer) === role;
-    const own = this.#rooms.get(name) ?? new Map<string, Connection>();
+    const own = this.#rooms.get(name) ?? new Map<string, ClientConnection>();
     const elsewhere = this.fleet?.peersOf(name) ?? new Map<string, number>();
     if (elsewhere.size === 0) return [...own.keys()].filter(hasRole);
     const times = new Map(elsewhere);
@@ -178,11 +178,11 @@ export class Rooms implements OwnRooms {
       .filter(hasRole);
   }
 
-  #limitOf(role: Role): number {
+  #limitOf(role: PeerRole): number {
     return role === 'guest' ? this.limits.guestsPerRoom : this.limits.peersPerRoom;
   }
 
-  #roomFull(role: Role): Rejection {
+  #roomFull(role: PeerRole): JoinRejection {
     const reason = `a room has at most ${this.#limitOf(role)} ${role === 'guest' ? 'guests' : 'peers'}`;
     return { code: 'room-full', reason };
   }
@@ -205,7 +205,7 @@ export class Rooms implements OwnRooms {
    * What a guest causes waits in the relay's queue, which drops what does not fit. The other queue would close the host's
    * connection. Returns false if the message is dropped.
    */
-  #pass(room: string, from: string, receiver: Connection, message: ServerMessage): boolean {
+  #pass(room: string, from: string, receiver: ClientConnection, message: ServerMessage): boolean {
     if (roleOf(room, from) === 'guest') return this.queues.send(receiver, from, JSON.stringify(message));
     receiver.send(message);
     return true;

@@ -1,15 +1,15 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
-import { Admission, type Rejection } from '../requests/admission.ts';
+import { Admission, type JoinRejection } from '../requests/admission.ts';
 import { MAX_CIRCUIT_FRAME_BYTES } from '../protocol/circuit-frames.ts';
-import { Connection } from './connection.ts';
+import { ClientConnection } from './connection.ts';
 import { Counts, type SignalingHealth } from './counts.ts';
 import { Fleet } from '../redis/fleet.ts';
 import { GuestRates } from './guest-rates.ts';
 import { judgeKey, roleOf } from './guests.ts';
 import { iceField, type IceSettings } from '../options/ice.ts';
-import { type Log, textLog } from '../requests/log.ts';
+import { type ServerLog, textLog } from '../requests/log.ts';
 import {
   type CheckedOptions,
   checkOptions,
@@ -44,7 +44,10 @@ const ICE_RENEWAL_MS = 60 * 60 * 1000;
 /** Guests may fill this part of the connections of an address. The rest stays for members behind the same router. */
 const GUESTS_SHARE = 3 / 4;
 
-const SHUTTING_DOWN: Rejection = { code: 'shutting-down', reason: 'the signaling server is shutting down' };
+const SHUTTING_DOWN: JoinRejection = {
+  code: 'shutting-down',
+  reason: 'the signaling server is shutting down',
+};
 
 /** A running signaling server. */
 export interface SignalingServer {
@@ -93,7 +96,7 @@ interface Surroundings {
   readonly ice: () => IceSettings;
   /** The option with which the operator names the proxies, for a warning. */
   readonly proxyOption: string;
-  readonly log: Log;
+  readonly log: ServerLog;
 }
 
 /** Takes connections, reads their messages and enforces their limits. `Rooms` and `Relay` do the rest. */
@@ -109,7 +112,7 @@ export class Server implements SignalingServer {
   readonly #relay: Relay | null;
   readonly #guestRates: GuestRates;
   readonly #sockets: WebSocketServer;
-  readonly #connections = new Set<Connection>();
+  readonly #connections = new Set<ClientConnection>();
   readonly #perAddress = new Map<string, number>();
   readonly #heartbeat: NodeJS.Timeout;
   readonly #detach: (() => void) | null;
@@ -231,8 +234,8 @@ export class Server implements SignalingServer {
     }
   }
 
-  #open(socket: WebSocket, address: string | null): Connection {
-    const connection = new Connection(socket, address, this.#limits, this.counts);
+  #open(socket: WebSocket, address: string | null): ClientConnection {
+    const connection = new ClientConnection(socket, address, this.#limits, this.counts);
     this.#connections.add(connection);
     socket.on('message', (data, isBinary) => this.#onFrame(connection, data, isBinary));
     socket.on('close', () => this.#onClose(connection));
@@ -240,7 +243,7 @@ export class Server implements SignalingServer {
     return connection;
   }
 
-  #onClose(connection: Connection): void {
+  #onClose(connection: ClientConnection): void {
     this.#connections.delete(connection);
     this.#rooms.vacate(connection);
     if (connection.address === null) return;
@@ -249,12 +252,12 @@ export class Server implements SignalingServer {
     else this.#perAddress.set(connection.address, others);
   }
 
-  #dismiss(connection: Connection, rejection: Rejection): void {
+  #dismiss(connection: ClientConnection, rejection: JoinRejection): void {
     connection.dismiss(rejection);
     this.#rooms.vacate(connection);
   }
 
-  #onFrame(connection: Connection, data: RawData, isBinary: boolean): void {
+  #onFrame(connection: ClientConnection, data: RawData, isBinary: boolean): void {
     if (connection.isDismissed) return;
     connection.hear();
     const rejection = this.#read(connection, data, isBinary);
@@ -271,7 +274,7 @@ export class Server implements SignalingServer {
     }
   }
 
-  #read(connection: Connection, data: RawData, isBinary: boolean): Rejection | null {
+  #read(connection: ClientConnection, data: RawData, isBinary: boolean): JoinRejection | null {
     const { place } = connection;
     if (place !== null && roleOf(place.room, place.peer) === 'guest' && Buffer.isBuffer(data)) {
       this.#guestRates.hold(connection, place.room, data.length);
@@ -294,7 +297,7 @@ export class Server implements SignalingServer {
     return this.#onMessage(connection, parsed.message);
   }
 
-  #onMessage(connection: Connection, message: ClientMessage): Rejection | null {
+  #onMessage(connection: ClientConnection, message: ClientMessage): JoinRejection | null {
     switch (message.type) {
       case 'ping': {
         const isIceOld = Date.now() - connection.iceAtMs > ICE_RENEWAL_MS;
@@ -319,7 +322,7 @@ export class Server implements SignalingServer {
     }
   }
 
-  #judgeGuest({ address }: Connection): Rejection | null {
+  #judgeGuest({ address }: ClientConnection): JoinRejection | null {
     const limit = Math.ceil(this.#limits.connectionsPerAddress * GUESTS_SHARE);
     if ((this.#perAddress.get(address ?? '') ?? 0) <= limit) return null;
     return {
@@ -328,7 +331,7 @@ export class Server implements SignalingServer {
     };
   }
 
-  #iceFor(connection: Connection): { ice?: Ice } {
+  #iceFor(connection: ClientConnection): { ice?: Ice } {
     connection.iceAtMs = Date.now();
     return iceField(this.surroundings.ice(), this.stun.port);
   }

@@ -8,7 +8,7 @@ import { parseJson } from '../../src/text/json.ts';
 import { TextError } from '../../src/text/place.ts';
 import { Admission, originOf } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
-import { type Log, messageOf, textLog } from '../requests/log.ts';
+import { type ServerLog, messageOf, textLog } from '../requests/log.ts';
 import { checkOptions, type SignalingOptions } from '../options/options.ts';
 import { parseTarget } from '../requests/request-target.ts';
 import { Server } from '../server/server.ts';
@@ -30,7 +30,7 @@ export interface ServiceOptions extends Pick<
   readonly relay?: boolean;
   /** The page is an app's. It has no use for the lab's `/config.json`, and its host chooses the server's name. */
   readonly isApp?: boolean;
-  readonly log?: Log;
+  readonly log?: ServerLog;
 }
 
 export interface Services {

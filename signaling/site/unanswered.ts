@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 
 /** Tracks the HTTP responses in flight. */
-export class Unanswered {
+export class UnansweredRequests {
   readonly #responses = new Set<ServerResponse>();
   #onNone = (): void => undefined;
 

@@ -10,7 +10,7 @@ import {
 } from '../cluster/addon.ts';
 import { ActionCaller } from './caller/caller.ts';
 import { ActionViews } from './caller/views.ts';
-import { TICK_MS, type ActionContext, type AnyOptions } from './common/context.ts';
+import { TICK_MS, type ActionContext, type AnyActionsOptions } from './common/context.ts';
 
 /** Besides its own receipt, a guest may read only these keys of actions. */
 const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
@@ -25,7 +25,7 @@ export class GuestRuntime implements ActionContext {
   constructor(
     readonly cluster: ActionContext['cluster'],
     readonly seam: GuestSeam,
-    public options: AnyOptions,
+    public options: AnyActionsOptions,
   ) {
     this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
     this.caller = new ActionCaller(this, (change) => this.views.refresh(change));

@@ -3,7 +3,7 @@
 import { SEAM, type Seam } from '../cluster/addon.ts';
 import type { Guest } from '../cluster/guest.ts';
 import type { Cluster, Schemas } from '../cluster/index.ts';
-import type { AnyOptions, MemberContext } from './common/context.ts';
+import type { AnyActionsOptions, MemberContext } from './common/context.ts';
 import type { ActionMap, Actions, ActionsOptions } from './common/types.ts';
 import { GuestRuntime } from './guest-runtime.ts';
 import { MemberRuntime } from './member-runtime.ts';
@@ -28,7 +28,7 @@ export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A>,
 ): Actions<A, V, S>;
-export function withActions(cluster: unknown, options: AnyOptions): unknown {
+export function withActions(cluster: unknown, options: AnyActionsOptions): unknown {
   if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
   const problem = problemOf(options);
   if (problem !== null) throw new TypeError(`withActions: ${problem}`);
@@ -41,7 +41,7 @@ function isOpening(cluster: unknown): cluster is Opening {
   return SEAM in Object(cluster);
 }
 
-function install(cluster: Opening, options: AnyOptions): Installed {
+function install(cluster: Opening, options: AnyActionsOptions): Installed {
   const seam = cluster[SEAM];
   const runtime =
     seam.kind === 'guest'

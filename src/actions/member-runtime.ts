@@ -17,7 +17,7 @@ import {
   isExecutor,
   standingOf,
   TICK_MS,
-  type AnyOptions,
+  type AnyActionsOptions,
   type MemberContext,
 } from './common/context.ts';
 import type { ExecutorRecord } from './common/stored-state.ts';
@@ -48,7 +48,7 @@ export class MemberRuntime implements MemberContext {
   constructor(
     readonly cluster: MemberContext['cluster'],
     readonly seam: MemberSeam,
-    public options: AnyOptions,
+    public options: AnyActionsOptions,
   ) {
     this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
     this.caller = new ActionCaller(this, (change) => this.views.refresh(change));

@@ -1,11 +1,11 @@
 import { checkNames } from '../cluster/addon.ts';
-import type { AnyOptions } from './common/context.ts';
+import type { AnyActionsOptions } from './common/context.ts';
 
 const OPTION_NAMES = ['version', 'actions', 'args', 'timeoutMs', 'deadlineMs', 'onTimerError'];
 const MAX_DURATION_MS = 3_600_000;
 
 /** What is wrong with the options of `withActions`. Null: nothing. An app without types can pass anything. */
-export function problemOf(options: AnyOptions): string | null {
+export function problemOf(options: AnyActionsOptions): string | null {
   const unknownOption = checkNames(options, OPTION_NAMES);
   if (unknownOption !== null) return unknownOption;
   const { version, actions, args = {}, timeoutMs, deadlineMs, onTimerError } = options;

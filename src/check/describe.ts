@@ -1,18 +1,18 @@
 import {
   isOfRegister,
-  type Operation,
+  type HistoryOperation,
   type OperationValue,
-  type RegisterOperation,
+  type RegisterCall,
   type StoreOperation,
 } from './history/history.ts';
 import { casParts } from './history/models.ts';
-import type { RequestedChange, Condition } from './history/store-request.ts';
+import type { RequestedChange, StoreCondition } from './history/store-request.ts';
 
 /**
  * Describes an operation for people. The text omits `key`, which the reader already knows, and names other keys and
  * locks.
  */
-export function describeOperation(operation: Operation, key: string): string {
+export function describeOperation(operation: HistoryOperation, key: string): string {
   if (!isOfRegister(operation)) return describeOfStore(operation);
   return operation.key === key
     ? describeOfRegister(operation)
@@ -23,7 +23,7 @@ export function show(value: OperationValue): string {
   return value === null ? 'nothing' : JSON.stringify(value);
 }
 
-function describeOfRegister(operation: RegisterOperation): string {
+function describeOfRegister(operation: RegisterCall): string {
   const { f, input, output, applied, outcome } = operation;
   switch (f) {
     case 'get':
@@ -66,11 +66,11 @@ function describeOfStore(operation: StoreOperation): string {
   }
 }
 
-function doubtOf({ outcome }: Operation): string {
+function doubtOf({ outcome }: HistoryOperation): string {
   return outcome === 'info' ? ', outcome unknown' : outcome === 'fail' ? ', failed' : '';
 }
 
-function describeCondition(condition: Condition): string {
+function describeCondition(condition: StoreCondition): string {
   if ('lock' in condition) return `${show(condition.lock)} is held with token ${condition.token}`;
   const key = show(condition.key);
   if ('value' in condition) return `${key} is ${show(condition.value)}`;

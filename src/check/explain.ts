@@ -1,5 +1,5 @@
 import { describeOperation } from './describe.ts';
-import type { Operation } from './history/history.ts';
+import type { HistoryOperation } from './history/history.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
 
 /** How many operations an explanation lists. */
@@ -13,12 +13,12 @@ export function explanationOf({ keys }: CheckResult): string[] {
 function explain({ key, title, verdict, operations, failure }: KeyResult): string[] {
   if (failure === null) return [`  ${title}: ${verdict}`];
   const { error, isFirst, prefix, longest } = failure;
-  const describe = (operation: Operation): string => {
+  const describe = (operation: HistoryOperation): string => {
     const whole = operations.find(({ id }) => id === operation.id) ?? operation;
     // An operation that had not returned by then counts as unknown, whatever its later outcome.
     return `${describeOperation(whole, key)}${whole.outcome === operation.outcome ? '' : ' (not returned yet)'}`;
   };
-  const lines = (some: readonly Operation[]): string[] =>
+  const lines = (some: readonly HistoryOperation[]): string[] =>
     some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
   const explained = [
     `  ${title}: no order explains the first ${prefix.length} operations, once that of ${placeOf(error)} returns:`,
@@ -39,6 +39,6 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
 }
 
 /** The column is needed, because all events may be in one line. */
-function placeOf({ line, column }: Operation): string {
+function placeOf({ line, column }: HistoryOperation): string {
   return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
 }

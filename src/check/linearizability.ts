@@ -1,4 +1,4 @@
-import type { Operation } from './history/history.ts';
+import type { HistoryOperation } from './history/history.ts';
 import { partsOf, titleOf } from './history/parts.ts';
 import { search, type SearchLimits, type SearchResult } from './search/search.ts';
 import { searchStore } from './store/search.ts';
@@ -25,22 +25,22 @@ export interface KeyResult {
   /** Names the keys and locks for people. */
   readonly title: string;
   readonly verdict: Verdict;
-  readonly operations: readonly Operation[];
+  readonly operations: readonly HistoryOperation[];
   /** An order of operations that explains the history, if it is linearizable. */
-  readonly linearization: readonly Operation[] | null;
+  readonly linearization: readonly HistoryOperation[] | null;
   /** The smallest useful explanation, if the history is not linearizable. */
-  readonly failure: Failure | null;
+  readonly failure: CheckFailure | null;
 }
 
-export interface Failure {
+export interface CheckFailure {
   /** The operation whose return made the history not linearizable. */
-  readonly error: Operation;
+  readonly error: HistoryOperation;
   /** False: the explanation reached a limit, so an earlier operation may be the first error. */
   readonly isFirst: boolean;
   /** The operations called before that return. No order explains even these. */
-  readonly prefix: readonly Operation[];
+  readonly prefix: readonly HistoryOperation[];
   /** The longest orders found that explain a part of the prefix. */
-  readonly longest: readonly (readonly Operation[])[];
+  readonly longest: readonly (readonly HistoryOperation[])[];
 }
 
 export interface CheckResult {
@@ -62,7 +62,7 @@ type Search<O> = (operations: readonly O[], limits: SearchLimits, unexplained?: 
  * (P-compositionality). Keys and locks that one operation joins are checked together. A check that exceeds the limits
  * has the verdict `unknown`.
  */
-export function checkOperations(operations: readonly Operation[], options: CheckOptions): CheckResult {
+export function checkOperations(operations: readonly HistoryOperation[], options: CheckOptions): CheckResult {
   const deadline = options.now() + options.timeLimitMs;
   const keys = partsOf(operations).map((part): KeyResult => {
     const title = titleOf(part);
@@ -74,7 +74,7 @@ export function checkOperations(operations: readonly Operation[], options: Check
   return { verdict: worst(keys), operations: operations.length, keys };
 }
 
-function judge<O extends Operation>(
+function judge<O extends HistoryOperation>(
   operations: readonly O[],
   searchIn: Search<O>,
   options: CheckOptions,
@@ -107,7 +107,7 @@ function worst(keys: readonly KeyResult[]): Verdict {
 }
 
 /** A failed operation never happened, and a read without a response proves nothing. */
-function isRelevant({ f, outcome }: Operation): boolean {
+function isRelevant({ f, outcome }: HistoryOperation): boolean {
   return outcome === 'ok' || (outcome === 'info' && f !== 'get' && f !== 'entries');
 }
 
@@ -119,7 +119,7 @@ function pick<O>(operations: readonly O[], order: readonly number[]): O[] {
  * The history up to an event. Operations that had not returned by then have an unknown outcome. If this prefix has no
  * explanation, no longer one has.
  */
-function prefixUntil<O extends Operation>(operations: readonly O[], event: number): O[] {
+function prefixUntil<O extends HistoryOperation>(operations: readonly O[], event: number): O[] {
   return operations
     .filter(({ call }) => call <= event)
     .map((operation): O =>
@@ -135,13 +135,13 @@ function prefixUntil<O extends Operation>(operations: readonly O[], event: numbe
  * operation. The history is linearizable before the return at `stuckAt`, and not linearizable at its end. A binary
  * search finds the return between the two.
  */
-function explain<O extends Operation>(
+function explain<O extends HistoryOperation>(
   operations: readonly O[],
   searchIn: Search<O>,
   stuckAt: number,
   errorLimits: SearchLimits,
   orderLimits: SearchLimits,
-): Failure | null {
+): CheckFailure | null {
   const returns = operations
     .filter(({ outcome, return: end }) => outcome === 'ok' && end >= stuckAt)
     .sort((a, b) => a.return - b.return);

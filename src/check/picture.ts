@@ -1,4 +1,4 @@
-import type { Operation } from './history/history.ts';
+import type { HistoryOperation } from './history/history.ts';
 import type { KeyResult } from './linearizability.ts';
 import { describeOperation } from './describe.ts';
 import { replay } from './replay.ts';
@@ -25,7 +25,7 @@ const NOTE_HEIGHT = 18;
  * The orders to show: the one that explains the history, or the longest ones that explain a part of it. Empty: none
  * was found in time.
  */
-export function ordersOf({ linearization, failure }: KeyResult): readonly (readonly Operation[])[] {
+export function ordersOf({ linearization, failure }: KeyResult): readonly (readonly HistoryOperation[])[] {
   return linearization === null ? (failure?.longest ?? []) : [linearization];
 }
 
@@ -35,7 +35,7 @@ export function ordersOf({ linearization, failure }: KeyResult): readonly (reado
  */
 export function drawKey(
   key: KeyResult,
-  order: readonly Operation[],
+  order: readonly HistoryOperation[],
   clock: (nanoseconds: number) => string = inMs,
 ): string {
   const { operations, note } = drawnOf(key);
@@ -89,7 +89,7 @@ export function drawKey(
 
 /** The last operations up to the error, or the first ones if there is none. `note` tells what is left out. */
 function drawnOf({ operations, failure }: KeyResult): {
-  readonly operations: readonly Operation[];
+  readonly operations: readonly HistoryOperation[];
   readonly note: string | null;
 } {
   if (operations.length <= MAX_DRAWN) return { operations, note: null };
@@ -101,7 +101,7 @@ function drawnOf({ operations, failure }: KeyResult): {
 }
 
 /** The next call of the same process after each operation. The text of the operation may reach up to there. */
-function nextCalls(operations: readonly Operation[]): Map<number, number> {
+function nextCalls(operations: readonly HistoryOperation[]): Map<number, number> {
   const calls = new Map<number, number>();
   const latest = new Map<string, number>();
   for (const { id, process, call } of operations) {
@@ -114,7 +114,7 @@ function nextCalls(operations: readonly Operation[]): Map<number, number> {
 
 /** Draws the order as a line from bar to bar. Each point lies within its bar, and never left of the point before. */
 function path(
-  order: readonly Operation[],
+  order: readonly HistoryOperation[],
   drawn: ReadonlySet<number>,
   x: (event: number) => number,
   y: (process: string) => number,
@@ -133,7 +133,7 @@ function path(
   return `<g aria-hidden="true"><polyline class="order" points="${line}"/>${dots.join('')}</g>`;
 }
 
-function reasonFor({ outcome, f }: Operation, isError: boolean, orderEnd: string | null): string {
+function reasonFor({ outcome, f }: HistoryOperation, isError: boolean, orderEnd: string | null): string {
   if (outcome === 'fail') return 'It never happened.';
   if (outcome === 'info')
     return f === 'get' || f === 'entries'
@@ -149,7 +149,7 @@ function inMs(nanoseconds: number): string {
   return `${(nanoseconds / 1e6).toFixed(3)} ms`;
 }
 
-function timesOf({ callTime, returnTime }: Operation, clock: (nanoseconds: number) => string): string {
+function timesOf({ callTime, returnTime }: HistoryOperation, clock: (nanoseconds: number) => string): string {
   const end = Number.isFinite(returnTime) ? `returned at ${clock(returnTime)}` : 'never returned';
   return ` Called at ${clock(callTime)}, ${end}.`;
 }

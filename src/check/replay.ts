@@ -1,10 +1,10 @@
 import { show } from './describe.ts';
-import { isOfRegister, type Operation, type RegisterOperation } from './history/history.ts';
+import { isOfRegister, type HistoryOperation, type RegisterCall } from './history/history.ts';
 import type { KeyResult } from './linearizability.ts';
 import { INITIAL, transition } from './history/models.ts';
 import { namesIn } from './history/parts.ts';
-import { Names } from './store/names.ts';
-import { EMPTY, step, type State } from './store/state.ts';
+import { StoreNames } from './store/names.ts';
+import { EMPTY, step, type ModelState } from './store/state.ts';
 
 /** Describes the state before and after one operation of an order. */
 export interface Replayed {
@@ -13,11 +13,11 @@ export interface Replayed {
 }
 
 /** Applies the operations of an order one by one, as the checker did. */
-export function replay({ operations }: KeyResult, order: readonly Operation[]): Replayed[] {
+export function replay({ operations }: KeyResult, order: readonly HistoryOperation[]): Replayed[] {
   return operations.every(isOfRegister) ? replayRegister(order.filter(isOfRegister)) : replayStore(order);
 }
 
-function replayRegister(order: readonly RegisterOperation[]): Replayed[] {
+function replayRegister(order: readonly RegisterCall[]): Replayed[] {
   let value = INITIAL;
   return order.map((operation) => {
     const found = value;
@@ -26,7 +26,7 @@ function replayRegister(order: readonly RegisterOperation[]): Replayed[] {
   });
 }
 
-function replayStore(order: readonly Operation[]): Replayed[] {
+function replayStore(order: readonly HistoryOperation[]): Replayed[] {
   const states = statesAlong(order);
   return order.map((operation, position) => ({
     found: describeState(states[position] ?? EMPTY, operation),
@@ -38,11 +38,11 @@ function replayStore(order: readonly Operation[]): Replayed[] {
  * The states before, between and after the operations. For an unknown revision, it tries each candidate until one leads
  * to the end.
  */
-function statesAlong(order: readonly Operation[]): State[] {
-  const names = new Names(order, true);
+function statesAlong(order: readonly HistoryOperation[]): ModelState[] {
+  const names = new StoreNames(order, true);
   const states = [EMPTY];
   /** For each state, those that can follow and were not tried. */
-  const untried: State[][] = [];
+  const untried: ModelState[][] = [];
   while (states.length <= order.length) {
     const state = states.at(-1);
     const operation = order[states.length - 1];
@@ -59,7 +59,7 @@ function statesAlong(order: readonly Operation[]): State[] {
 }
 
 /** Says only what concerns the operation. */
-function describeState({ items, locks }: State, operation: Operation): string {
+function describeState({ items, locks }: ModelState, operation: HistoryOperation): string {
   const { keys, locks: named } = namesIn(operation);
   const read =
     operation.f === 'entries' ? [...items.keys()].filter((key) => key.startsWith(operation.key)) : [];

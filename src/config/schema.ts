@@ -18,7 +18,7 @@ const { timing: TIMING, limits: LIMITS, storage: STORAGE, servers: SERVERS } = N
 export type Checked<T> = { ok: true; config: T } | { ok: false; problems: string[] };
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const;
-export type LogLevel = (typeof LOG_LEVELS)[number];
+export type ConfigLogLevel = (typeof LOG_LEVELS)[number];
 
 export const FAULT_KINDS = [
   'drop',

@@ -41,7 +41,7 @@ export interface FaultTarget {
   nap(delayMs: number): Promise<void>;
 }
 
-export interface FaultKind<T = FaultTarget> {
+export interface NemesisKind<T = FaultTarget> {
   readonly name: string;
   /** The actions that this kind of fault needs, besides fault rules. */
   readonly needs: readonly MemberAction[];
@@ -53,7 +53,7 @@ export interface FaultKind<T = FaultTarget> {
 
 const nothing: Undo = () => Promise.resolve();
 
-function rules(name: string, choose: (run: FaultTarget, victim: string) => FaultRule[]): FaultKind {
+function rules(name: string, choose: (run: FaultTarget, victim: string) => FaultRule[]): NemesisKind {
   return {
     name,
     needs: [],
@@ -75,14 +75,14 @@ function namesFor(preset: string, run: FaultTarget, victim: string): string[] {
   return preset === 'majorities-ring' ? [...run.voters] : [];
 }
 
-const presets: readonly FaultKind[] = PRESETS.filter(({ name }) => name !== 'swizzle').map(({ name }) =>
+const presets: readonly NemesisKind[] = PRESETS.filter(({ name }) => name !== 'swizzle').map(({ name }) =>
   rules(name, (run, victim) => run.preset(name, ...namesFor(name, run, victim))),
 );
 
 const SWIZZLE_STEP_MS = 200;
 
 /** Clogs one member after the other, and frees them in another order. */
-const swizzle: FaultKind = {
+const swizzle: NemesisKind = {
   name: 'swizzle',
   needs: [],
   async inject(run) {
@@ -110,7 +110,7 @@ const hold = rules('hold', (run, victim) => {
 });
 
 /** Something done to a node or its tab, and what reverses it. */
-function action(name: MemberAction, back: MemberAction | null): FaultKind {
+function action(name: MemberAction, back: MemberAction | null): NemesisKind {
   return {
     name,
     needs: back === null ? [name] : [name, back],
@@ -123,7 +123,7 @@ function action(name: MemberAction, back: MemberAction | null): FaultKind {
 }
 
 /** Makes a voter campaign. A voter that cannot do so is no failure of the run. */
-const campaign: FaultKind = {
+const campaign: NemesisKind = {
   name: 'campaign',
   needs: ['campaign'],
   async inject(run) {
@@ -139,7 +139,7 @@ const NODE_ACTIONS: readonly (readonly [MemberAction, MemberAction | null])[] = 
   ['restart', null],
 ];
 
-export const COMMON_FAULTS: readonly FaultKind[] = [
+export const COMMON_FAULTS: readonly NemesisKind[] = [
   ...presets,
   swizzle,
   hold,

@@ -1,5 +1,5 @@
 import { nextFraction, nextInteger } from '../core/common/random.ts';
-import type { FaultKind, FaultTarget, Undo } from './kinds.ts';
+import type { NemesisKind, FaultTarget, Undo } from './kinds.ts';
 
 /** How long a fault lasts, and how long the cluster is left alone before the next one. */
 const FAULT_MS: readonly [number, number] = [1000, 3500];
@@ -18,8 +18,8 @@ export interface NemesisPlan<T> {
   /** Called before each fault. */
   isOver(): boolean;
   /** The kinds that come next, in a random order. */
-  nextKinds(): readonly FaultKind<T>[];
-  onInjected(kind: FaultKind<T>, what: string): void;
+  nextKinds(): readonly NemesisKind<T>[];
+  onInjected(kind: NemesisKind<T>, what: string): void;
   beforeRepair?(): Promise<void>;
   /** Called after a fault that must be alone. Resolves once the cluster has recovered. */
   recover?(): Promise<void>;
@@ -29,14 +29,14 @@ export interface NemesisPlan<T> {
 export async function runNemesis<T extends NemesisTarget>(target: T, plan: NemesisPlan<T>): Promise<void> {
   const { random } = target;
   /** Half of the faults hit the leader. */
-  const inject = async (kind: FaultKind<T>): Promise<void> => {
+  const inject = async (kind: NemesisKind<T>): Promise<void> => {
     const leader = await target.leader();
     const victim = leader !== null && nextFraction(random) < 0.5 ? leader : target.pick(target.voters);
     const { what, undo } = await kind.inject(target, victim);
     target.onBroken(undo);
     plan.onInjected(kind, what);
   };
-  let bag: FaultKind<T>[] = [];
+  let bag: NemesisKind<T>[] = [];
   while (!plan.isOver()) {
     if (bag.length === 0) bag = [...plan.nextKinds()];
     const [first] = bag.splice(nextInteger(random, 0, bag.length - 1), 1);

@@ -2,7 +2,7 @@ import type { FaultRule } from './rule.ts';
 import { nextFraction, nextInteger, type Random } from '../core/common/random.ts';
 
 /** What happens to one message. `rule` is the id of the rule that decided. */
-export type Verdict =
+export type FaultVerdict =
   { readonly action: 'pass' } | { readonly action: 'drop' | 'hold'; readonly rule: string } | Disturbance;
 
 /** The message is delivered, but later or twice. */
@@ -17,7 +17,7 @@ export interface Disturbance {
 }
 
 /** The sender and the receiver by display name. Null: the member has no name yet. */
-export interface Route {
+export interface FaultRoute {
   readonly from: string | null;
   readonly to: string | null;
   readonly type: string;
@@ -34,10 +34,10 @@ const COPY_MS: readonly [number, number] = [0, 100];
  */
 export function judge(
   rules: readonly FaultRule[],
-  route: Route,
+  route: FaultRoute,
   random: Random,
   onHit?: (rule: FaultRule) => void,
-): Verdict {
+): FaultVerdict {
   const struck = rules.filter(
     (rule) =>
       matches(rule, route) && (rule.probability === undefined || nextFraction(random) < rule.probability),
@@ -61,7 +61,7 @@ export function judge(
   };
 }
 
-function matches(rule: FaultRule, { from, to, type }: Route): boolean {
+function matches(rule: FaultRule, { from, to, type }: FaultRoute): boolean {
   return names(rule.from, from) && names(rule.to, to) && (rule.messages?.includes(type) ?? true);
 }
 
@@ -82,20 +82,20 @@ export function strangerAmong(names: readonly string[], members: readonly string
   return stranger === undefined ? null : `There is no member "${stranger}", only ${members.join(', ')}.`;
 }
 
-export type LinkState = 'open' | 'cut' | 'holding' | 'lossy' | 'slow' | 'shuffled';
+export type LinkFaultState = 'open' | 'cut' | 'holding' | 'lossy' | 'slow' | 'shuffled';
 
 /** The worst effect that the rules have on one directed link, and the rules that affect it. */
 export function linkState(
   rules: readonly FaultRule[],
   from: string,
   to: string,
-): { readonly state: LinkState; readonly rules: readonly FaultRule[] } {
+): { readonly state: LinkFaultState; readonly rules: readonly FaultRule[] } {
   const own = rules.filter((rule) => names(rule.from, from) && names(rule.to, to) && rule.probability !== 0);
   const isWhole = ({ messages, probability = 1 }: FaultRule): boolean =>
     messages === undefined && probability === 1;
   const has = (kind: FaultRule['kind'], whole = false): boolean =>
     own.some((rule) => rule.kind === kind && (!whole || isWhole(rule)));
-  const worstFirst: readonly (readonly [LinkState, boolean])[] = [
+  const worstFirst: readonly (readonly [LinkFaultState, boolean])[] = [
     ['cut', has('drop', true)],
     ['holding', has('hold')],
     ['lossy', has('drop')],

@@ -4,7 +4,7 @@ import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import { findMember } from '../core/raft/configuration.ts';
 import type { Effect, RaftEvent } from '../core/raft/interface.ts';
-import type { Configuration, Entry } from '../core/raft/log-entry.ts';
+import type { Configuration, LogEntry } from '../core/raft/log-entry.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../core/raft/state.ts';
 import type { FaultCount } from '../faults/proxy.ts';
 import { concerns } from '../faults/rules.ts';
@@ -60,7 +60,7 @@ export class NodeTrace {
    * Records the entries that this step appended and hands to the disk. It makes their digests now, while the
    * processor's caches still hold the entries.
    */
-  #onAppended(entries: readonly Entry[], time: number): void {
+  #onAppended(entries: readonly LogEntry[], time: number): void {
     for (let told = 0; told < entries.length; told += MAX_EVENT_ENTRIES) {
       const some =
         entries.length <= MAX_EVENT_ENTRIES ? entries : entries.slice(told, told + MAX_EVENT_ENTRIES);
@@ -166,7 +166,7 @@ export class NodeTrace {
     this.#commitIndex = commitIndex;
   }
 
-  #onApply(entries: readonly Entry[], time: number): void {
+  #onApply(entries: readonly LogEntry[], time: number): void {
     const [head] = entries;
     const last = entries.at(-1);
     if (head === undefined || last === undefined) return;

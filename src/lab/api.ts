@@ -86,7 +86,7 @@ export interface SessionUse {
   lowestPending: number;
 }
 
-export interface Instruction {
+export interface LabInstruction {
   op: 'ASSERT' | 'SET';
   key: string;
   /** Null: the key is missing (ASSERT), or is deleted (SET). */
@@ -205,7 +205,7 @@ export interface Tabraft {
     get(key: string, o?: ReadOptions): Promise<ReadResult>;
     put(key: string, value: string | null, o?: WriteOptions): Promise<WriteResult>;
     cas(key: string, expected: string | null, value: string | null, o?: WriteOptions): Promise<WriteResult>;
-    transact(instructions: Instruction[], o?: WriteOptions): Promise<WriteResult>;
+    transact(instructions: LabInstruction[], o?: WriteOptions): Promise<WriteResult>;
     /** Opens a session for writes that may be repeated at other nodes. It ends after an hour without use. */
     openSession(o?: Timeout): Promise<SessionResult>;
     states(keys?: string[], o?: { consistency?: Consistency }): Promise<StatesResult>;

@@ -4,7 +4,7 @@ import type { ClientCall, FollowCall } from './view.ts';
 const MAX_CALLS = 12;
 
 /** The newest calls that this page has made for its user or for a lesson. */
-export class CallLog {
+export class LabCallLog {
   /** Oldest first. */
   list: readonly ClientCall[] = [];
 

@@ -5,7 +5,7 @@ import {
   offerIn,
   parseFragment,
   browserPlatform,
-  ClusterTab,
+  MemberTab,
   TEXT,
 } from '../cluster/lab.ts';
 import type { PageConfig } from '../config/schema.ts';
@@ -13,14 +13,14 @@ import type { NodeNotice } from '../node/contract/contract.ts';
 import type { Tabraft } from './api.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
-import { CallLog } from './call-log.ts';
+import { LabCallLog } from './call-log.ts';
 import { takeFounding } from './classroom/founding.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
 import { Tests } from './consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './lab-handle.ts';
-import { Lessons } from './learn/lessons/player.ts';
+import { LessonPlayer } from './learn/lessons/player.ts';
 import type { StatesExcerpt } from './node/contract.ts';
 import { NoticeLog } from './notice-log.ts';
 import type { OfflineCopy } from './offline/offline-copy.ts';
@@ -45,12 +45,12 @@ export class LabController implements PageController {
   readonly api: Tabraft;
   readonly carriedLink = takeCarriedLink();
   readonly #tests: Tests;
-  readonly #lessons: Lessons;
+  readonly #lessons: LessonPlayer;
   readonly #notices: NoticeLog;
   #wasDiscarded = document.wasDiscarded === true;
   readonly #sight = new PageVisibility(() => this.#member?.tell());
   readonly #keeping = new StoragePersistence(() => this.#changed());
-  readonly #calls = new CallLog(() => this.#changed());
+  readonly #calls = new LabCallLog(() => this.#changed());
   #showsHeartbeats = false;
   readonly #listeners = new Set<() => void>();
   /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
@@ -85,7 +85,7 @@ export class LabController implements PageController {
       memoryKey: MEMBER_KEY,
       outlivesStops: true,
     };
-    await ClusterTab.open(setup, async (tab: ClusterTab<LabHandle, PageConfig>) => {
+    await MemberTab.open(setup, async (tab: MemberTab<LabHandle, PageConfig>) => {
       const controller = new LabController(config, signalingUrl, copy, tab);
       onCreated(controller);
       await controller.#start();
@@ -96,7 +96,7 @@ export class LabController implements PageController {
     private readonly config: PageConfig,
     private readonly signalingUrl: string,
     private readonly copy: OfflineCopy,
-    private readonly tab: ClusterTab<LabHandle, PageConfig>,
+    private readonly tab: MemberTab<LabHandle, PageConfig>,
   ) {
     this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);
     const deps = this.#apiDeps();
@@ -226,8 +226,8 @@ export class LabController implements PageController {
     });
   }
 
-  #createLessons(port: ClusterPort): Lessons {
-    return new Lessons({
+  #createLessons(port: ClusterPort): LessonPlayer {
+    return new LessonPlayer({
       stage: {
         port,
         follow: this.follow,

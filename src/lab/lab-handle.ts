@@ -15,7 +15,7 @@ import type { LabNodeApi, LabStatus, StatesExcerpt } from './node/contract.ts';
 import { activityOf } from './node/idle.ts';
 import { createIceServers } from './ice-servers.ts';
 import { describeDevice } from './tabs/device.ts';
-import type { Sight } from './tabs/visibility.ts';
+import type { TabSight } from './tabs/visibility.ts';
 import { FaultGossip } from './tabs/fault-gossip.ts';
 import { LiveFeed } from './tabs/live.ts';
 import {
@@ -23,14 +23,14 @@ import {
   parseLabMessage,
   type CallResponse,
   type CallMethod,
-  type Device,
+  type TabDevice,
   type LabMessage,
 } from './tabs/messages.ts';
 import {
   linkCounters,
   RemoteNodes,
-  type CallOutcome,
-  type NodeReport,
+  type RemoteCallOutcome,
+  type RemoteNodeReport,
   type RemoteMember,
 } from './tabs/remote-nodes.ts';
 
@@ -42,7 +42,7 @@ export interface LabHandlers {
   /** The page shows single heartbeats, or their counts. */
   showsHeartbeats(): boolean;
   /** What this page knows of its tab. */
-  sight(): Sight;
+  sight(): TabSight;
   /** A tab that ran a consistency test or a lesson closed before the end. */
   onTestAbandoned(): void;
 }
@@ -134,13 +134,13 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   // ── Other tabs ────────────────────────────────────────────────────────────────────────────────
 
   /** The state of a member's node, as its page last reported it. Null: there is no report. */
-  stateOf(memberId: string): NodeReport['state'] | null {
+  stateOf(memberId: string): RemoteNodeReport['state'] | null {
     if (memberId === this.status?.memberId) return this.#state;
     return this.#remotes?.reportOf(memberId)?.state ?? null;
   }
 
   /** The paths of the member's links that are not direct, as far as its tab has told. */
-  pathsOf(memberId: string): NodeReport['paths'] {
+  pathsOf(memberId: string): RemoteNodeReport['paths'] {
     return memberId === this.status?.memberId
       ? this.#paths
       : (this.#remotes?.reportOf(memberId)?.paths ?? {});
@@ -152,7 +152,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   /** The device of a member's page, as that page last reported it. */
-  deviceOf(memberId: string): Device | null {
+  deviceOf(memberId: string): TabDevice | null {
     if (memberId === this.status?.memberId) return describeDevice(navigator);
     return this.#remotes?.reportOf(memberId)?.device ?? null;
   }
@@ -175,7 +175,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     method: CallMethod,
     args: readonly unknown[],
     timeoutMs: number,
-  ): Promise<CallOutcome> {
+  ): Promise<RemoteCallOutcome> {
     return this.#remotes?.call(member, method, args, timeoutMs) ?? { kind: 'unsent', reason: NO_NODE };
   }
 
@@ -351,7 +351,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     }
   }
 
-  #onNodeReport(page: string, memberId: string, report: NodeReport): void {
+  #onNodeReport(page: string, memberId: string, report: RemoteNodeReport): void {
     const before = this.#remotes?.reportOf(memberId);
     this.#remotes?.onReport(page, memberId, report);
     if (!this.#isWatching || (before?.state === report.state && before.test === report.test)) return;
@@ -411,7 +411,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return others.filter(({ memberId }) => ids.has(memberId));
   }
 
-  #report(): NodeReport {
+  #report(): RemoteNodeReport {
     const traffic = [...(this.status?.traffic ?? [])];
     const device = describeDevice(navigator);
     const test = this.handlers.runningTest();
@@ -419,7 +419,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return { type: 'report', state: this.#state, traffic, test, device, sight, paths: this.#paths };
   }
 
-  get #paths(): NodeReport['paths'] {
+  get #paths(): RemoteNodeReport['paths'] {
     return Object.fromEntries(
       this.peers().flatMap(({ memberId, link }) =>
         memberId === null || link === null || link.path === 'direct' ? [] : [[memberId, link.path]],
@@ -427,7 +427,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     );
   }
 
-  get #state(): NodeReport['state'] {
+  get #state(): RemoteNodeReport['state'] {
     if (this.stoppedReason !== null) return 'stopped';
     return this.status?.paused === true ? 'paused' : 'running';
   }

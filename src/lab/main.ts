@@ -8,7 +8,7 @@ import { prepareWorker } from './node-worker.ts';
 import { OfflineCopy } from './offline/offline-copy.ts';
 import { fatalOf, StartError } from './start-error.ts';
 import './shell/app.ts';
-import type { App } from './shell/app.ts';
+import type { LabApp } from './shell/app.ts';
 import type { Tabraft } from './api.ts';
 import type { SimulateWish } from './simulated/contract.ts';
 import { SHOWN_KEY } from './simulated/shown.ts';
@@ -104,7 +104,7 @@ function tell(name: string, isLinked: boolean): Promise<void> {
   return withApp(async (app) => (await import('./stories/page.ts')).showStory(app, name, isLinked));
 }
 
-async function withApp(act: (app: App) => Promise<void>): Promise<void> {
+async function withApp(act: (app: LabApp) => Promise<void>): Promise<void> {
   const app = document.querySelector('tabraft-app');
   if (app === null) throw new Error('index.html has no <tabraft-app>');
   try {

@@ -2,9 +2,9 @@ import { hasWebRtc, missingPermission, phaseOf } from '../cluster/lab.ts';
 import type { PeerStatus, Status } from './api.ts';
 import type { LabHandle } from './lab-handle.ts';
 import type { LabStatus } from './node/contract.ts';
-import type { ClientCall, LiveView, PageView } from './view.ts';
+import type { ClientCall, LiveNodesView, PageView } from './view.ts';
 
-const NOTHING_LIVE: LiveView = { nodes: [], events: [], skipped: 0, verdicts: [] };
+const NOTHING_LIVE: LiveNodesView = { nodes: [], events: [], skipped: 0, verdicts: [] };
 
 /** The parts of the view that do not come from the member. */
 export interface PageFacts extends Pick<

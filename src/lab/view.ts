@@ -25,7 +25,7 @@ import type { NodeDetail, StatesExcerpt } from './node/contract.ts';
  * - `alone`: it is a cluster of one.
  * - `ready`: a leader is known.
  */
-export type Phase =
+export type PagePhase =
   'starting' | 'joining' | 'alone' | 'ready' | 'no-quorum' | 'stopped' | 'crashed' | 'removed';
 
 /** This tab reaches no majority of the voters. If they are gone for good, it can start anew from its data. */
@@ -39,7 +39,7 @@ export function timeOf({ simulated }: Pick<PageView, 'simulated'>): number {
 }
 
 /** The node does nothing now. */
-export function hasEnded(phase: Phase): boolean {
+export function hasEnded(phase: PagePhase): boolean {
   return phase === 'stopped' || phase === 'crashed' || phase === 'removed';
 }
 
@@ -102,14 +102,14 @@ export interface LessonStepView {
   readonly tell: string;
   readonly seen: string | null;
   /** When it happened, in milliseconds since the epoch. Null: not yet. */
-  readonly span: Span | null;
+  readonly span: TimelineSpan | null;
   /** The cluster when the step was told, and when its result was seen. */
   readonly toldIn?: Picture;
   readonly seenIn?: Picture;
 }
 
 /** A part of what the pictures can show again. */
-export interface Span {
+export interface TimelineSpan {
   readonly from: number;
   readonly to: number;
 }
@@ -171,16 +171,16 @@ export function isInPreVote(node: LiveNode | null | undefined): boolean {
  * `gone`: no tab reports about it. `asleep`: neither, since the browser has frozen the tab or has discarded it to save
  * memory. It wakes when somebody looks at it.
  */
-export type NodeState = 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
+export type ShownNodeState = 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
 
 export type IndirectPath = 'turn' | 'server' | 'local';
 
-export function stateOf(nodes: PageView['nodes'], name: string): NodeState {
+export function stateOf(nodes: PageView['nodes'], name: string): ShownNodeState {
   return nodes.find((node) => node.name === name)?.state ?? 'gone';
 }
 
 /** The member has no running node. */
-export function isAway(state: NodeState): boolean {
+export function isAway(state: ShownNodeState): boolean {
   return state === 'stopped' || state === 'asleep' || state === 'gone';
 }
 
@@ -205,7 +205,7 @@ export type FollowCall = (
 ) => (result: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly value?: unknown }) => void;
 
 /** What all nodes do, while this page watches them. */
-export interface LiveView {
+export interface LiveNodesView {
   readonly nodes: readonly LiveNode[];
   /** By time. The newest events replace the oldest. */
   readonly events: readonly TraceEvent[];
@@ -233,7 +233,7 @@ export interface Marks {
 
 /** The page is a function of this object. Each change creates another one. */
 export interface PageView {
-  phase: Phase;
+  phase: PagePhase;
   /** The reason for the phase, in a sentence for people. Null: the phase says it all. */
   phaseDetail: string | null;
   /** The code of the reason why the node has stopped. Absent: it runs, or the reason has no code. */
@@ -254,7 +254,7 @@ export interface PageView {
   /** Every directed link between members. */
   links: LinkCounters[];
   /** The state of each member's node. `paths` has those of its links that are not direct, by member. */
-  nodes: { name: string; state: NodeState; paths?: Readonly<Record<string, IndirectPath>> }[];
+  nodes: { name: string; state: ShownNodeState; paths?: Readonly<Record<string, IndirectPath>> }[];
   /** The device of each member's page. `text` is what the page says itself; null: it has not said. */
   devices: { memberId: string; text: string | null; isThisBrowser: boolean }[];
   /** The page's address with the cluster's secret in its fragment. */
@@ -269,7 +269,7 @@ export interface PageView {
   lesson: LessonView | null;
   /** A test or a lesson runs, in any tab. Absent: the nodes are simulated. */
   isScripted?: boolean;
-  live: LiveView;
+  live: LiveNodesView;
   keeping: PersistenceView;
   /** The browser had discarded this tab, and the person has not been told yet. */
   wasDiscarded: boolean;

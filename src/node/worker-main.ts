@@ -4,7 +4,7 @@ import { sleep } from '../base/clock.ts';
 import { stopCodeOf } from '../runtime/driver/stop-code.ts';
 import { StorageError, type Storage } from '../storage/common/storage.ts';
 import { BackupError } from './operations/backup.ts';
-import { claimMember, memberLock, type Claim } from './platform/claim.ts';
+import { claimMember, memberLock, type MemberClaim } from './platform/claim.ts';
 import type {
   Backup,
   ClaimOptions,
@@ -21,7 +21,7 @@ import { serveOperations } from './operations/operation-port.ts';
 import { foundCluster } from './replica/options.ts';
 import { checksumOf, type BootstrapState } from './replica/bootstrap-state.ts';
 import type { QuotaState } from './space/space.ts';
-import type { Identity } from './platform/stores.ts';
+import type { StoredIdentity } from './platform/stores.ts';
 import type { WatchedSpace, WorkerPlatform } from './platform/platform.ts';
 import type { Subscriptions } from './operations/subscriptions.ts';
 
@@ -48,7 +48,7 @@ export interface HostedReplica<S extends NodeStatus> {
   close(): Promise<void>;
 }
 
-export interface HostedParts<C extends NodeConfig> extends Identity {
+export interface HostedParts<C extends NodeConfig> extends StoredIdentity {
   readonly platform: WorkerPlatform;
   readonly config: C;
   readonly storage: Storage;
@@ -71,15 +71,15 @@ export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C ex
     read(backup: Backup, config: C): Promise<BootstrapState>;
   };
   /** Deletes other data that this kind of node has stored for a member. */
-  wipe?(identity: Identity): Promise<void>;
+  wipe?(identity: StoredIdentity): Promise<void>;
 }
 
 /** The worker's composition root. It runs one member and its node for the life of the worker. */
 export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   #node: N | null = null;
-  #claiming: Promise<Claim> | null = null;
-  #claim: Claim | null = null;
-  #identity: Identity | null = null;
+  #claiming: Promise<MemberClaim> | null = null;
+  #claim: MemberClaim | null = null;
+  #identity: StoredIdentity | null = null;
   #starting: Promise<StartResult> | null = null;
   #space: WatchedSpace | null = null;
   #storage: Storage | null = null;
@@ -148,7 +148,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     }
   }
 
-  async #claimMember({ clusterId, storage, ...wanted }: ClaimOptions): Promise<Claim> {
+  async #claimMember({ clusterId, storage, ...wanted }: ClaimOptions): Promise<MemberClaim> {
     const claim = await claimMember(this.platform, clusterId, wanted, () =>
       this.platform.listMembers(clusterId, storage),
     );

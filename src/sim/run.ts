@@ -1,12 +1,12 @@
 import { runDays } from './scenarios/days/run.ts';
 import { runGuests } from './scenarios/guests/run.ts';
-import type { RunOptions, RunResult } from './invariants/result.ts';
+import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { runTabs } from './scenarios/tabs/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
 import { createWorld, playWorld } from './world/world-run.ts';
 
 /** Runs one seed. */
-export async function run(options: RunOptions): Promise<RunResult> {
+export async function run(options: SeedOptions): Promise<RunResult> {
   const { algorithm, seed } = options;
   if (algorithm === 'tabs') return runTabs(options);
   if (algorithm === 'days') return runDays(options);

@@ -10,12 +10,12 @@ import {
   LAST_FAULT_KIND,
   PATH_FAULT_KINDS,
   REGISTER_FAULT_KINDS,
-  type Algorithm,
-  type Fault,
+  type SimAlgorithm,
+  type ScheduledFault,
   TAB_FAULT_KINDS,
   type TabAlgorithm,
 } from './common/schedule.ts';
-import type { RunOptions, RunResult } from './invariants/result.ts';
+import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
@@ -26,7 +26,7 @@ export interface SweepOptions {
   readonly seeds: number;
   readonly nodes: number | null;
   /** Null: one seed in eight uses `abd`, another uses `coordination`, and the rest use `raft`. */
-  readonly algorithm: Algorithm | null;
+  readonly algorithm: SimAlgorithm | null;
   readonly mutant: Mutant | null;
   /** Called after every seed. False ends the sweep. */
   onSeed(done: number, result: RunResult): GoOn;
@@ -75,7 +75,7 @@ const MUST_HAPPEN = [
   'stopped by its disk',
   'level raised',
 ];
-const MUST_HAPPEN_TO: Record<Exclude<Algorithm, TabAlgorithm>, readonly string[]> = {
+const MUST_HAPPEN_TO: Record<Exclude<SimAlgorithm, TabAlgorithm>, readonly string[]> = {
   raft: ['client retry', 'session expired'],
   abd: [...REGISTER_FAULT_KINDS, 'epoch opened'],
   coordination: ['revisions begin', 'lock granted', 'session ended'],
@@ -108,7 +108,7 @@ const MUST_HAPPEN_IN_TABS = [
   'update got its turn',
 ];
 
-function mustHappen(algorithm: Algorithm | null): readonly string[] {
+function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
@@ -151,7 +151,7 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
   };
 }
 
-export function algorithmOf(seed: number, wanted: Algorithm | null): Algorithm {
+export function algorithmOf(seed: number, wanted: SimAlgorithm | null): SimAlgorithm {
   return wanted ?? (seed % 8 === 0 ? 'abd' : seed % 8 === 2 ? 'coordination' : 'raft');
 }
 
@@ -167,7 +167,7 @@ function shortcomings(
   { seeds, acknowledged }: { readonly seeds: number; readonly acknowledged: number },
   lost: number,
   seen: ReadonlyMap<string, number>,
-  algorithm: Algorithm | null,
+  algorithm: SimAlgorithm | null,
 ): string[] {
   const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
@@ -185,12 +185,12 @@ function shortcomings(
  * then single faults (delta debugging, Zeller & Hildebrandt 2002).
  */
 export async function shrink(
-  options: Omit<RunOptions, 'faults' | 'narrate'>,
+  options: Omit<SeedOptions, 'faults' | 'narrate'>,
   invariant: string,
   onTry: (faults: number) => GoOn,
-): Promise<readonly Fault[]> {
-  let faults: readonly Fault[] = drawFaults(options.seed, options.algorithm);
-  const fails = async (candidate: readonly Fault[]): Promise<boolean> =>
+): Promise<readonly ScheduledFault[]> {
+  let faults: readonly ScheduledFault[] = drawFaults(options.seed, options.algorithm);
+  const fails = async (candidate: readonly ScheduledFault[]): Promise<boolean> =>
     (await run({ ...options, faults: candidate })).violation?.invariant === invariant;
   for (let part = Math.ceil(faults.length / 2); part >= 1;) {
     let hasShrunk = false;

@@ -4,15 +4,15 @@ import {
   type ReplicaState,
   type StoredRegisters,
 } from '../core/abd/register.ts';
-import type { Entry, HardState, Snapshot } from '../core/raft/log-entry.ts';
+import type { LogEntry, HardState, RaftSnapshot } from '../core/raft/log-entry.ts';
 import { checkBatch, wholeSnapshot, type LogExtent } from './common/extent.ts';
 import { StorageError, type Storage, type StoredState, type WriteBatch } from './common/storage.ts';
 
 /** The content of a store, as plain values. */
 export class StoredImage {
   hardState: HardState | null = null;
-  snapshot: Snapshot | null = null;
-  entries: Entry[] = [];
+  snapshot: RaftSnapshot | null = null;
+  entries: LogEntry[] = [];
   replica: ReplicaState = NO_REGISTERS.state;
   readonly registers = new Map<string, Register>();
   #extent: LogExtent = { snapshotIndex: 0, firstIndex: 1, lastIndex: 0 };
@@ -44,7 +44,7 @@ export class MemoryStorage implements Storage {
   readonly #image = new StoredImage();
   #failure: StorageError | null = null;
 
-  async load(): Promise<StoredState & { readonly snapshot: Snapshot | null }> {
+  async load(): Promise<StoredState & { readonly snapshot: RaftSnapshot | null }> {
     this.#check();
     const { hardState, snapshot, entries } = this.#image;
     return Promise.resolve({ hardState, snapshot, entries: [...entries] });

@@ -12,7 +12,12 @@ import {
   type WriteBatch,
 } from '../../src/storage/common/storage.ts';
 import type { StorageKind } from '../../src/node/contract/contract.ts';
-import { deleteMember, listMembers, openMember, type Identity } from '../../src/node/platform/stores.ts';
+import {
+  deleteMember,
+  listMembers,
+  openMember,
+  type StoredIdentity,
+} from '../../src/node/platform/stores.ts';
 
 /** Only workers may open files for themselves: stores by number, and what a crash would leave of their files. */
 
@@ -106,7 +111,7 @@ const api = {
     );
   },
   async openMember(
-    identity: Identity,
+    identity: StoredIdentity,
     isNew: boolean,
     kind: StorageKind,
   ): Promise<Outcome<{ number: number; notices: string[] }>> {
@@ -122,7 +127,7 @@ const api = {
     });
   },
   listMembers: (clusterId: string, kind: StorageKind) => outcomeOf(() => listMembers(clusterId, kind)),
-  deleteMember: (identity: Identity) => outcomeOf(() => deleteMember(identity)),
+  deleteMember: (identity: StoredIdentity) => outcomeOf(() => deleteMember(identity)),
   load: (number: number) => outcomeOf(() => store(number).load()),
   loadRegisters: (number: number) => outcomeOf(() => store(number).loadRegisters()),
   write: (number: number, batch: WriteBatch) => outcomeOf(() => store(number).write(batch)),

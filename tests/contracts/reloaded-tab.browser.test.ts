@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import '../../src/lab/shell/app.ts';
-import type { App } from '../../src/lab/shell/app.ts';
+import type { LabApp } from '../../src/lab/shell/app.ts';
 import { GoToEvent } from '../../src/lab/shell/go-to.ts';
 import '../ui/all-views.ts';
 import { FakeController, readyView } from '../ui/fake-controller.ts';
 
-let app: App;
+let app: LabApp;
 
 function open(controller = new FakeController(readyView())): void {
   app = document.createElement('tabraft-app');

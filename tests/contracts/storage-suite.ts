@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NO_REGISTERS, type Register } from '../../src/core/abd/register.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
-import type { Entry, HardState, Snapshot } from '../../src/core/raft/log-entry.ts';
+import type { LogEntry, HardState, RaftSnapshot } from '../../src/core/raft/log-entry.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { Storage, StoredState, WriteBatch } from '../../src/storage/common/storage.ts';
 
@@ -12,7 +12,7 @@ export interface StoreUnderTest {
   readonly reopen: (() => Promise<Storage>) | null;
 }
 
-export function command(index: number, term: number, text = `${index}@${term}`): Entry {
+export function command(index: number, term: number, text = `${index}@${term}`): LogEntry {
   return {
     index,
     term,
@@ -20,7 +20,7 @@ export function command(index: number, term: number, text = `${index}@${term}`):
   };
 }
 
-export function entries(from: number, to: number, term = 1): Entry[] {
+export function entries(from: number, to: number, term = 1): LogEntry[] {
   return Array.from({ length: to - from + 1 }, (_, offset) => command(from + offset, term));
 }
 
@@ -28,7 +28,7 @@ export function batch(changes: Partial<WriteBatch>): WriteBatch {
   return { hardState: null, snapshot: null, compactTo: null, truncateFrom: null, entries: [], ...changes };
 }
 
-export function snapshotAt(index: number, term = 1, text = `state at ${index}`): Snapshot {
+export function snapshotAt(index: number, term = 1, text = `state at ${index}`): RaftSnapshot {
   const data = new TextEncoder().encode(text);
   const members = [{ id: 'member-A00000000' as MemberId, name: 'A', kind: 'voter' as const }];
   const configuration = { members, outgoing: null, namesAssigned: 1 };
@@ -41,7 +41,7 @@ function register(key: string, counter: number, value: string | null = `${key}@$
 }
 
 /** Of a loaded log, what the contract leaves open is only how much before `required` is still there. */
-function expectSuffix({ entries: loaded }: StoredState, log: readonly Entry[], required: number): void {
+function expectSuffix({ entries: loaded }: StoredState, log: readonly LogEntry[], required: number): void {
   expect(loaded).toEqual(loaded.length === 0 ? [] : log.slice(-loaded.length));
   const behind = log.filter(({ index }) => index >= required);
   expect(loaded.length).toBeGreaterThanOrEqual(behind.length);
@@ -126,7 +126,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
     it('keeps every kind of entry as it is', async () => {
       const storage = await fresh();
       const members = [{ id: 'member-A00000000' as MemberId, name: 'A', kind: 'voter' as const }];
-      const kinds: Entry[] = [
+      const kinds: LogEntry[] = [
         {
           index: 1,
           term: 1,
@@ -406,9 +406,9 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
           const { storage: first, reopen } = await make();
           let storage = first;
           let hardState: HardState | null = null;
-          let snapshot: Snapshot | null = null;
+          let snapshot: RaftSnapshot | null = null;
           /** All entries ever since the log began anew, and which of them the store must still have. */
-          let log: Entry[] = [];
+          let log: LogEntry[] = [];
           let required = 1;
           let term = 1;
           const check = async (): Promise<void> => {
@@ -422,8 +422,8 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
             const snapshotIndex: number = snapshot?.metadata.index ?? 0;
             const end: number = log.at(-1)?.index ?? snapshotIndex;
             let truncateFrom: number | null;
-            let appended: Entry[];
-            let taken: Snapshot | null = null;
+            let appended: LogEntry[];
+            let taken: RaftSnapshot | null = null;
             if (change.installed === null) {
               const from = Math.max(end - change.removed, snapshotIndex) + 1;
               truncateFrom = from <= end ? from : null;

@@ -1,7 +1,7 @@
 import { openDB } from 'idb';
 import { concatenate } from '../../src/core/common/bytes.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
-import type { Snapshot } from '../../src/core/raft/log-entry.ts';
+import type { RaftSnapshot } from '../../src/core/raft/log-entry.ts';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   deleteStoredMember,
@@ -493,7 +493,7 @@ describe('a snapshot in chunks', () => {
   const chunk = (letter: string): Uint8Array<ArrayBuffer> => new Uint8Array(1000).fill(letter.charCodeAt(0));
 
   /** Stages a chunk for each letter. Returns the whole snapshot. */
-  async function stage({ staging }: Storage, index: number, letters: string): Promise<Snapshot> {
+  async function stage({ staging }: Storage, index: number, letters: string): Promise<RaftSnapshot> {
     const chunks = Array.from(letters, chunk);
     const bytes = chunks.length * 1000;
     let offset = 0;
@@ -518,10 +518,10 @@ describe('a snapshot in chunks', () => {
     return { ...rest, snapshot: { metadata, data: concatenate(parts) } };
   }
 
-  const named = ({ metadata }: Snapshot): Partial<WriteBatch> => ({ snapshot: { metadata, data: null } });
+  const named = ({ metadata }: RaftSnapshot): Partial<WriteBatch> => ({ snapshot: { metadata, data: null } });
 
   /** A closed database with the snapshot `abca` at 4, and what to expect of it. */
-  async function stored(): Promise<{ identity: StoreIdentity; snapshot: Snapshot }> {
+  async function stored(): Promise<{ identity: StoreIdentity; snapshot: RaftSnapshot }> {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();

@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import type { Present } from '../../src/lab/classroom/present.ts';
+import type { PresentView } from '../../src/lab/classroom/present.ts';
 import { agreedLeader, expect, openCluster, test } from './support/fixtures.ts';
 
 /** The smallest text of the picture, as large as it is drawn, in CSS pixels. */
@@ -62,7 +62,7 @@ test('a room sees the cluster, and a key writes, kills the leader, splits the vo
   const doomed = await agreedLeader(tabs);
   // The key kills the leader that the page shows.
   await expect
-    .poll(() => page.locator('tabraft-present').evaluate((shown: Present) => shown.view?.status.leader))
+    .poll(() => page.locator('tabraft-present').evaluate((shown: PresentView) => shown.view?.status.leader))
     .toBe((await doomed.status()).name);
   await page.keyboard.press('k');
   await expect.poll(async () => (await doomed.status()).role).toBe('stopped');

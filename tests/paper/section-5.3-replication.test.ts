@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../src/core/raft/log-entry.ts';
+import type { LogEntry } from '../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../src/core/raft/message.ts';
 import { RULES, type Rules } from '../../src/core/raft/rules.ts';
 import { bytes, command, type CoreCluster, id } from '../support/core-cluster.ts';
@@ -30,10 +30,10 @@ import {
 
 /** The extended Raft paper, §5.3: log replication. */
 
-const commandAt = (index: number, term: number, value: number): Entry =>
+const commandAt = (index: number, term: number, value: number): LogEntry =>
   entryOf(index, term, { kind: 'command', command: bytes(value), timeMs: 0 });
 
-function valuesOf(entries: readonly Entry[]): number[] {
+function valuesOf(entries: readonly LogEntry[]): number[] {
   return entries.flatMap(({ payload }) => (payload.kind === 'command' ? [...payload.command] : []));
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
-import type { Snapshot } from '../../src/core/raft/log-entry.ts';
+import type { RaftSnapshot } from '../../src/core/raft/log-entry.ts';
 import type { SnapshotRequest } from '../../src/core/raft/message.ts';
 import { configurationInForce } from '../../src/core/raft/state.ts';
 import { bytes, command, configuration, type CoreCluster, id } from '../support/core-cluster.ts';
@@ -53,13 +53,13 @@ function behind(overrides: Partial<RaftOptions> = SMALL): CoreCluster {
   return cluster;
 }
 
-function snapshotOf(cluster: CoreCluster, name: string): Snapshot {
+function snapshotOf(cluster: CoreCluster, name: string): RaftSnapshot {
   const { metadata, data = null } = cluster.raft(name).snapshot ?? {};
   if (metadata === undefined || data === null) throw new Error(`${name} has no snapshot`);
   return { metadata, data };
 }
 
-const madeUp = (index: number, term: number, data: Uint8Array, voters = 'ABC'): Snapshot => ({
+const madeUp = (index: number, term: number, data: Uint8Array, voters = 'ABC'): RaftSnapshot => ({
   metadata: {
     index,
     term,
@@ -72,7 +72,7 @@ const madeUp = (index: number, term: number, data: Uint8Array, voters = 'ABC'): 
   data,
 });
 
-function partOf({ metadata, data }: Snapshot, offset = 0, end = data.length, term = 2): SnapshotRequest {
+function partOf({ metadata, data }: RaftSnapshot, offset = 0, end = data.length, term = 2): SnapshotRequest {
   const part = data.subarray(offset, end);
   return { type: 'snapshotRequest', from: id('A'), to: id('C'), term, metadata, offset, part };
 }

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
 import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
-import type { Algorithm } from '../../src/sim/common/schedule.ts';
+import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 
 /** The invariant that each mutant must break. The tables of the manual are the only list of them. */
 const INVARIANTS: ReadonlyMap<string, string> = new Map(
@@ -16,7 +16,7 @@ const INVARIANTS: ReadonlyMap<string, string> = new Map(
 );
 
 /** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
-const maxSeeds = (algorithm: Algorithm): number =>
+const maxSeeds = (algorithm: SimAlgorithm): number =>
   ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
 
 /**
@@ -128,7 +128,7 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
 const controls = new Map<string, Violation | null>();
 
 /** The violation of a seed without a mutant. Many mutants share a seed. */
-async function control(algorithm: Algorithm, seed: number): Promise<Violation | null | undefined> {
+async function control(algorithm: SimAlgorithm, seed: number): Promise<Violation | null | undefined> {
   const key = `${algorithm} ${seed}`;
   if (!controls.has(key))
     controls.set(key, (await run({ seed, nodes: null, algorithm, mutant: null })).violation);

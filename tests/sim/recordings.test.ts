@@ -9,14 +9,14 @@ import { run } from '../../src/sim/run.ts';
 import { SimTraces } from '../../src/sim/common/traces.ts';
 import { nameOf } from '../../src/sim/world/world.ts';
 import { parseRecording, Replay } from '../../src/trace/recording/replay.ts';
-import type { RunOptions, RunResult } from '../../src/sim/invariants/result.ts';
+import type { SeedOptions, RunResult } from '../../src/sim/invariants/result.ts';
 
 interface Recorded {
   readonly result: RunResult;
   readonly files: readonly { readonly name: string; readonly text: string }[];
 }
 
-async function record(options: Partial<RunOptions> & { seed: number }): Promise<Recorded> {
+async function record(options: Partial<SeedOptions> & { seed: number }): Promise<Recorded> {
   const traces = new SimTraces(nameOf);
   const result = await run({ nodes: null, algorithm: 'raft', mutant: null, traces, ...options });
   return { result, files: traces.files() };

@@ -4,13 +4,13 @@ import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import { linkOf, scriptIn } from '../../src/sim/steered/link.ts';
 import { MAX_RUN_MS, type Act, type Script, type Setup } from '../../src/sim/steered/script.ts';
-import { Timeline } from '../../src/sim/steered/timeline.ts';
+import { SteeredTimeline } from '../../src/sim/steered/timeline.ts';
 
 const FREE: Setup = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null };
 const nextTask = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 /** Everything that a person can see of the present, and what the nodes have on disk. */
-function stateOf({ run: { world, position, actor, counts, violation } }: Timeline) {
+function stateOf({ run: { world, position, actor, counts, violation } }: SteeredTimeline) {
   const nodes = world.members().map(({ id, raft, isUp, disk, machine, driver }) => ({
     id,
     isUp,
@@ -34,11 +34,11 @@ function stateOf({ run: { world, position, actor, counts, violation } }: Timelin
   });
 }
 
-async function opened(link: string): Promise<Timeline> {
+async function opened(link: string): Promise<SteeredTimeline> {
   const script = scriptIn(link);
   if (typeof script === 'string') throw new Error(`${link} is ${script}`);
   const { setup, steps, at } = script;
-  const timeline = new Timeline(setup, steps);
+  const timeline = new SteeredTimeline(setup, steps);
   await timeline.seek({ events: at[0], ms: at[1] });
   return timeline;
 }
@@ -47,7 +47,7 @@ describe('a seed that is steered', () => {
   test.for([1, 2, 3])('seed %i has the trace hash of the command line, whatever its pace', async (seed) => {
     const algorithm = (['raft', 'abd', 'coordination'] as const)[seed % 3] ?? 'raft';
     const { hash, steps, virtualMs } = await run({ seed, nodes: null, algorithm, mutant: null });
-    const timeline = new Timeline({ kind: 'seed', seed, nodes: null, algorithm, mutant: null }, [], {
+    const timeline = new SteeredTimeline({ kind: 'seed', seed, nodes: null, algorithm, mutant: null }, [], {
       onSlice: nextTask,
     });
     while (timeline.run.position[1] < 20_000 && !timeline.run.isOver)
@@ -65,7 +65,7 @@ describe('a seed that is steered', () => {
       mutant: 'ack-before-durable',
     } as const;
     const { violation, hash } = await run({ ...setup, mutant: findMutant(setup.mutant) });
-    const timeline = new Timeline(setup);
+    const timeline = new SteeredTimeline(setup);
     await timeline.advance({ ms: MAX_RUN_MS });
     expect(violation).toMatchObject({ about: { index: expect.any(Number) as unknown } });
     expect(stateOf(timeline)).toMatchObject({ violation, hash });
@@ -77,7 +77,7 @@ describe('the invariants forget old entries', () => {
   test.for([4, 5])('without changing seed %i, or inventing a violation', async (seed) => {
     const setup = { kind: 'seed', seed, nodes: null, algorithm: 'raft', mutant: null } as const;
     const { hash, steps, virtualMs } = await run(setup);
-    const timeline = new Timeline(setup);
+    const timeline = new SteeredTimeline(setup);
     const { invariants } = timeline.run.world;
     timeline.run.traceFromMs = Infinity;
     timeline.run.onStep = () => {
@@ -89,7 +89,7 @@ describe('the invariants forget old entries', () => {
   });
 
   test('in a long free run, and a node that was down all the time still catches up', async () => {
-    const timeline = new Timeline({ ...FREE, load: 'raft' });
+    const timeline = new SteeredTimeline({ ...FREE, load: 'raft' });
     const { world } = timeline.run;
     timeline.run.traceFromMs = Infinity;
     await timeline.advance({ ms: 10_000 });
@@ -151,7 +151,7 @@ test('a rewind and a link give the state that was reached directly', async () =>
     fc.array(fc.tuple(pace, act), { minLength: 4, maxLength: 16 }),
     fc.nat(),
     async (given, moves, pick) => {
-      const timeline = new Timeline(given, [], { onSlice: nextTask });
+      const timeline = new SteeredTimeline(given, [], { onSlice: nextTask });
       const seen: { state: ReturnType<typeof stateOf>; link: string }[] = [];
       for (const [{ forMs, until }, move] of moves) {
         await timeline.advance({ ms: timeline.run.position[1] + forMs, ...(until && { until }) });
@@ -175,7 +175,7 @@ test('a rewind and a link give the state that was reached directly', async () =>
 
 describe('acts', () => {
   async function elected() {
-    const timeline = new Timeline(FREE);
+    const timeline = new SteeredTimeline(FREE);
     await timeline.advance({ ms: 6000 });
     const [follower] = timeline.run.world.members().filter(({ raft }) => raft.role === 'follower');
     if (follower === undefined) throw new Error('There is no follower.');
@@ -221,7 +221,7 @@ describe('acts', () => {
   });
 
   test('a run ends at its time limit', async () => {
-    const timeline = new Timeline(FREE);
+    const timeline = new SteeredTimeline(FREE);
     await timeline.seek({ ms: 2 * MAX_RUN_MS });
     expect([timeline.run.isOver, timeline.run.position[1]]).toEqual([true, MAX_RUN_MS]);
   });

@@ -1,16 +1,16 @@
 import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/common/random.ts';
 import type {
-  OperationName,
+  HistoryOperationName,
   OperationValue,
   RegisterEvent as HistoryEvent,
-  Operation,
+  HistoryOperation,
 } from '../../src/check/history/history.ts';
 
 /**
  * An obviously correct checker for a few operations: every order that keeps real time, with every choice
  * of those whose outcome is unknown. It shares no code with src/check.
  */
-export function isLinearizableByBruteForce(operations: readonly Operation[]): boolean {
+export function isLinearizableByBruteForce(operations: readonly HistoryOperation[]): boolean {
   const keys = [...new Set(operations.map(({ key }) => key))];
   return keys.every((key) =>
     canBeOrdered(
@@ -20,7 +20,7 @@ export function isLinearizableByBruteForce(operations: readonly Operation[]): bo
   );
 }
 
-function canBeOrdered(remaining: readonly Operation[], value: string | null): boolean {
+function canBeOrdered(remaining: readonly HistoryOperation[], value: string | null): boolean {
   if (remaining.every(({ outcome }) => outcome === 'info')) return true;
   return remaining.some((next) => {
     if (remaining.some((other) => other.return < next.call)) return false;
@@ -39,9 +39,9 @@ function canBeOrdered(remaining: readonly Operation[], value: string | null): bo
  * The same for some dozens of operations of one key, because it tries no configuration twice: the operations that are
  * left, and the value. It has none of the shortcuts of src/check.
  */
-export function isLinearizableByMemory(operations: readonly Operation[]): boolean {
+export function isLinearizableByMemory(operations: readonly HistoryOperation[]): boolean {
   const tried = new Set<string>();
-  const search = (remaining: readonly Operation[], value: string | null): boolean => {
+  const search = (remaining: readonly HistoryOperation[], value: string | null): boolean => {
     if (remaining.every(({ outcome }) => outcome === 'info')) return true;
     const configuration = JSON.stringify([remaining.map(({ id }) => id), value]);
     if (tried.has(configuration)) return false;
@@ -65,7 +65,7 @@ export function isLinearizableByMemory(operations: readonly Operation[]): boolea
 /** The register after an operation, or why it cannot have been that one's turn. */
 export function replay(
   value: string | null,
-  { f, input, output, applied, outcome }: Operation,
+  { f, input, output, applied, outcome }: HistoryOperation,
 ): { readonly value: string | null } | 'impossible' {
   const isKnown = outcome === 'ok';
   if (f === 'get') return isKnown && output !== value ? 'impossible' : { value };
@@ -77,7 +77,10 @@ export function replay(
 }
 
 /** Says what is wrong with an order that is claimed to explain the operations of a key; null: nothing. */
-export function faultOf(order: readonly Operation[], operations: readonly Operation[]): string | null {
+export function faultOf(
+  order: readonly HistoryOperation[],
+  operations: readonly HistoryOperation[],
+): string | null {
   if (new Set(order.map(({ id }) => id)).size !== order.length) return 'an operation stands there twice';
   for (const { id, outcome } of operations) {
     const isThere = order.some((operation) => operation.id === id);
@@ -104,14 +107,14 @@ export interface HistoryShape {
   readonly keys?: number;
   /** Distinct values that are written. */
   readonly values?: number;
-  readonly functions?: readonly OperationName[];
+  readonly functions?: readonly HistoryOperationName[];
   readonly infoRate?: number;
   readonly failRate?: number;
 }
 
 interface Pending {
   readonly process: string;
-  readonly f: OperationName;
+  readonly f: HistoryOperationName;
   readonly key: string;
   readonly value: OperationValue;
   readonly ending: 'ok' | 'fail' | 'info';
@@ -167,7 +170,7 @@ class AtomicStore {
     this.#emit('invoke', pending);
   }
 
-  #valueOf(f: OperationName, key: string): OperationValue {
+  #valueOf(f: HistoryOperationName, key: string): OperationValue {
     const value = (): string => String(nextInteger(this.#random, 0, (this.shape.values ?? 3) - 1));
     if (f === 'get') return null;
     if (f === 'append') return value();

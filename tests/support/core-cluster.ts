@@ -3,10 +3,10 @@ import type { MemberId, RequestId } from '../../src/core/common/ids.ts';
 import type { Effect, Input, RaftOptions } from '../../src/core/raft/interface.ts';
 import type {
   Configuration,
-  Entry,
+  LogEntry,
   HardState,
   HeldSnapshot,
-  Snapshot,
+  RaftSnapshot,
 } from '../../src/core/raft/log-entry.ts';
 import type { Operation, OperationResult, RaftMessage } from '../../src/core/raft/message.ts';
 import { FIRST_CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
@@ -59,7 +59,7 @@ export function configuration(voterNames: string, learnerNames = ''): Configurat
 }
 
 /** A log whose first entry is `first` and whose further entries have the terms given. */
-export function logOf(first: Configuration, ...terms: number[]): Entry[] {
+export function logOf(first: Configuration, ...terms: number[]): LogEntry[] {
   return [
     { index: 1, term: 1, payload: { kind: 'configuration', configuration: first } },
     ...terms.map((term, offset) => ({
@@ -72,8 +72,8 @@ export function logOf(first: Configuration, ...terms: number[]): Entry[] {
 
 interface Disk {
   hardState: HardState | null;
-  snapshot: Snapshot | null;
-  entries: Entry[];
+  snapshot: RaftSnapshot | null;
+  entries: LogEntry[];
 }
 
 interface Node {
@@ -84,19 +84,19 @@ interface Node {
   writes: Extract<Effect, { type: 'persist' }>[];
   /** Messages that wait for a write. */
   held: Extract<Effect, { type: 'send' }>[];
-  applied: Entry[];
-  restored: Snapshot | null;
+  applied: LogEntry[];
+  restored: RaftSnapshot | null;
   /** Large snapshots in the storage that no write has named yet, by their index. */
   staged: Map<number, Uint8Array>;
   /** The stored snapshot, and older ones that members are getting. */
-  readable: Map<number, Snapshot>;
+  readable: Map<number, RaftSnapshot>;
   replies: Map<RequestId, OperationResult>;
   /** The requests that the core has reported as lost. */
   lost: RequestId[];
   effects: Effect[];
 }
 
-function wholeOf({ staged }: Node, { metadata, data }: HeldSnapshot): Snapshot {
+function wholeOf({ staged }: Node, { metadata, data }: HeldSnapshot): RaftSnapshot {
   const whole = data ?? staged.get(metadata.index);
   if (whole === undefined) throw new Error(`the snapshot at ${metadata.index} is not stored`);
   return { metadata, data: whole };

@@ -1,4 +1,4 @@
-import type { FaultRule, Instruction, LinkCounters, Status, WriteResult } from '../../src/lab/api.ts';
+import type { FaultRule, LabInstruction, LinkCounters, Status, WriteResult } from '../../src/lab/api.ts';
 import type { ClusterPort, MemberAction } from '../../src/lab/consistency/cluster.ts';
 import { parseConfig, type PageConfig } from '../../src/config/schema.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
@@ -6,7 +6,7 @@ import { encodeTransaction } from '../../src/core/kv/instruction.ts';
 import { OWN_CAPABILITIES } from '../../src/cluster/mesh/messages/messages.ts';
 import { pageTime } from '../../src/lab/page-time.ts';
 import { linkCounters } from '../../src/lab/tabs/remote-nodes.ts';
-import type { NodeState, PageView } from '../../src/lab/view.ts';
+import type { ShownNodeState, PageView } from '../../src/lab/view.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
 import type { Storage } from '../../src/storage/common/storage.ts';
 import type { LabStatus } from '../../src/lab/node/contract.ts';
@@ -33,7 +33,7 @@ interface Seat {
   readonly storage: Storage;
   node: LabNode | null;
   links: MessagePort | null;
-  state: NodeState;
+  state: ShownNodeState;
   last: LabStatus | null;
 }
 
@@ -135,7 +135,7 @@ export class NodeCluster implements ClusterPort {
     switch (method) {
       case 'raft.transact':
         return new Promise((done) => {
-          const command = encodeTransaction(first as Instruction[]);
+          const command = encodeTransaction(first as LabInstruction[]);
           node.operations.transact(
             (_, result) => done(result),
             0,

@@ -1,5 +1,5 @@
 import type { Cluster, ClusterOptions } from '../../src/cluster/index.ts';
-import { TabNetwork, type NetworkOptions } from '../../src/sim/platform/network.ts';
+import { TabNetwork, type SimNetworkOptions } from '../../src/sim/platform/network.ts';
 import type { SimTab } from '../../src/sim/platform/tab.ts';
 
 export interface OpenTab {
@@ -65,7 +65,7 @@ export class SimTabs extends TabNetwork {
 /** A test in which virtual time passes while the body waits. It fails after ten virtual minutes. */
 export function inTabs(
   body: (tabs: SimTabs) => Promise<void>,
-  options?: Partial<NetworkOptions>,
+  options?: Partial<SimNetworkOptions>,
 ): () => Promise<void> {
   return () => {
     const tabs = new SimTabs(options);

@@ -1,5 +1,5 @@
-import type { Operation } from '../../src/check/history/history.ts';
-import type { RequestedChange, Condition } from '../../src/check/history/store-request.ts';
+import type { HistoryOperation } from '../../src/check/history/history.ts';
+import type { RequestedChange, StoreCondition } from '../../src/check/history/store-request.ts';
 
 /**
  * Keys and locks that do one operation at a time. Shares no code with src/check. `holders` without a token belong to
@@ -16,12 +16,12 @@ export interface Store {
 export const EMPTY: Store = { revision: 0, items: {}, holders: [], tokens: [] };
 
 /** Tries every order that keeps real time, with every choice of what is unknown, and no configuration twice. */
-export function isStoreLinearizableByBruteForce(operations: readonly Operation[]): boolean {
+export function isStoreLinearizableByBruteForce(operations: readonly HistoryOperation[]): boolean {
   const numbers = new Set(
     Array.from(JSON.stringify(operations).matchAll(/"revision":(\d+)/g), ([, revision]) => Number(revision)),
   );
   const tried = new Set<string>();
-  const search = (remaining: readonly Operation[], store: Store): boolean => {
+  const search = (remaining: readonly HistoryOperation[], store: Store): boolean => {
     if (remaining.every(({ outcome }) => outcome === 'info')) return true;
     const configuration = JSON.stringify([remaining.map(({ id }) => id), store]);
     if (tried.has(configuration)) return false;
@@ -47,7 +47,7 @@ export function isStoreLinearizableByBruteForce(operations: readonly Operation[]
 }
 
 /** The store after the operation, for each revision that its changes may get. Empty: it is not its turn. */
-function outcomesOf(store: Store, operation: Operation, numbers: ReadonlySet<number>): Store[] {
+function outcomesOf(store: Store, operation: HistoryOperation, numbers: ReadonlySet<number>): Store[] {
   const isKnown = operation.outcome === 'ok';
   if (isKnown && operation.revision !== null) return after(store, operation, operation.revision);
   // A revision that nobody names lies between two others.
@@ -58,7 +58,7 @@ function outcomesOf(store: Store, operation: Operation, numbers: ReadonlySet<num
   );
 }
 
-export function after(store: Store, operation: Operation, revision: number, isGuess = false): Store[] {
+export function after(store: Store, operation: HistoryOperation, revision: number, isGuess = false): Store[] {
   const { outcome, applied, key } = operation;
   const isKnown = outcome === 'ok';
   switch (operation.f) {
@@ -97,7 +97,7 @@ export function after(store: Store, operation: Operation, revision: number, isGu
   }
 }
 
-export function isMet({ items, holders }: Store, condition: Condition): boolean {
+export function isMet({ items, holders }: Store, condition: StoreCondition): boolean {
   if ('lock' in condition)
     return holders.some(({ name, token }) => name === condition.lock && token === condition.token);
   const item = items[condition.key];
@@ -128,7 +128,7 @@ function changed(
   return revision <= store.revision ? [] : [{ ...store, items, revision }];
 }
 
-function acquired(store: Store, operation: Extract<Operation, { f: 'acquire' }>): Store[] {
+function acquired(store: Store, operation: Extract<HistoryOperation, { f: 'acquire' }>): Store[] {
   const { key: name, outcome, applied, output } = operation;
   const { mode = 'exclusive', steal = false } = operation.input ?? {};
   const isShared = mode === 'shared';

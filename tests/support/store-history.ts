@@ -1,11 +1,11 @@
 import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/common/random.ts';
-import type { HistoryEvent, Operation } from '../../src/check/history/history.ts';
+import type { HistoryEvent, HistoryOperation } from '../../src/check/history/history.ts';
 import type {
   RequestedChange,
-  Condition,
-  Item,
-  LockParameters,
-  Transaction,
+  StoreCondition,
+  StoreItem,
+  StoreLockParameters,
+  StoreTransaction,
 } from '../../src/check/history/store-request.ts';
 import { after, EMPTY, isMet, type Store } from './store-brute-force.ts';
 
@@ -19,9 +19,9 @@ export interface StoreShape {
 }
 
 type Asked =
-  | { readonly f: 'transact'; readonly key: ''; readonly value: Transaction }
+  | { readonly f: 'transact'; readonly key: ''; readonly value: StoreTransaction }
   | { readonly f: 'entries'; readonly key: string; readonly value: null }
-  | { readonly f: 'acquire'; readonly key: string; readonly value: LockParameters }
+  | { readonly f: 'acquire'; readonly key: string; readonly value: StoreLockParameters }
   | { readonly f: 'release'; readonly key: string; readonly value: number }
   | { readonly f: 'put'; readonly key: string; readonly value: string }
   | { readonly f: 'get'; readonly key: string; readonly value: null };
@@ -102,7 +102,7 @@ function ask(random: Random, store: Store, token: number | null): Asked {
   if (chance < 0.6) return { f: 'get', key, value: null };
   if (chance < 0.7) return { f: 'put', key, value };
   const item = store.items[key];
-  const conditions: Condition[] = [
+  const conditions: StoreCondition[] = [
     { key, value: item?.value ?? null },
     { key, revision: Math.round(item?.revision ?? 0) },
     { key, version: item?.version ?? 0 },
@@ -126,7 +126,7 @@ function serve(store: Store, asked: Asked, hasRevisions: boolean): { store: Stor
   const named = hasRevisions ? { revision } : {};
   const base = { outcome: 'ok', applied: true, revision, key: asked.key, input: asked.value } as const;
   const run = (operation: object): Store | undefined =>
-    after(store, { ...base, ...operation } as Operation, revision)[0];
+    after(store, { ...base, ...operation } as HistoryOperation, revision)[0];
   switch (asked.f) {
     case 'transact': {
       const applied = asked.value.if.every((condition) => isMet(store, condition));
@@ -135,7 +135,7 @@ function serve(store: Store, asked: Asked, hasRevisions: boolean): { store: Stor
     }
     case 'entries': {
       const items = Object.entries(store.items).filter(([name]) => name.startsWith(asked.key));
-      const value = items.map(([key, item]): Item => {
+      const value = items.map(([key, item]): StoreItem => {
         return { key, value: item.value, ...(hasRevisions ? { revision: item.revision } : {}) };
       });
       return { store, answer: { value, ...(hasRevisions ? { revision: store.revision } : {}) } };

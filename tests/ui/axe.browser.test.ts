@@ -4,7 +4,7 @@ import { page, userEvent } from 'vitest/browser';
 import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
 import { formatEvent, RUN_LENGTH } from '../../src/trace/events/event.ts';
 import './all-views.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import { CHALLENGES } from '../../src/lab/challenges/catalog.ts';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
@@ -42,7 +42,7 @@ const PHONE = { width: 390, height: 844 };
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 
 /** Brings the page into a state in which components are that are not there otherwise. */
-type State = (app: App, show: (change: Partial<PageView>) => FakeController) => Promise<void> | void;
+type State = (app: LabApp, show: (change: Partial<PageView>) => FakeController) => Promise<void> | void;
 
 const STATES: Readonly<Record<string, State>> = {
   starting: () => undefined,
@@ -361,7 +361,7 @@ function embed(name: string, text: string): void {
   document.body.append(element);
 }
 
-let app: App | null = null;
+let app: LabApp | null = null;
 
 async function open(name: string): Promise<void> {
   const state = STATES[name] ?? (() => undefined);
@@ -369,7 +369,7 @@ async function open(name: string): Promise<void> {
   sessionStorage.setItem('tabraft.typed.place', JSON.stringify({ here: PLACES[name] ?? 'lessons' }));
   localStorage.setItem('tabraft.details', String(PLACES[name] !== 'start'));
   sessionStorage.setItem('tabraft.typed.cluster', JSON.stringify({ isOpen: true }));
-  const opened = new App(name.startsWith('simulated'));
+  const opened = new LabApp(name.startsWith('simulated'));
   app = opened;
   document.body.append(opened);
   await state(opened, (change) => {

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { CHALLENGES } from '../../src/lab/challenges/catalog.ts';
 import { moves } from '../../src/lab/challenges/texts/challenges.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
@@ -10,13 +10,13 @@ import { SOLUTIONS, WAIT_MS } from '../support/challenge-solutions.ts';
 import './all-views.ts';
 import { expectInSight, expectReachable } from './reachable.ts';
 
-let app: App;
+let app: LabApp;
 let controller: SimulatedController;
 
 beforeEach(async () => {
   await page.viewport(390, 844);
   controller = new SimulatedController('');
-  app = new App(true);
+  app = new LabApp(true);
   app.controller = controller;
   document.body.append(app);
 });

@@ -1,5 +1,5 @@
 import type { FaultRule, LogEntryView } from '../../src/lab/api.ts';
-import type { LiveNode, Marks, NodeState, PageView } from '../../src/lab/view.ts';
+import type { LiveNode, Marks, ShownNodeState, PageView } from '../../src/lab/view.ts';
 import { liveNode, member, readyView } from './fake-controller.ts';
 
 export const written = (index: number, term: number, key: string, val: string): LogEntryView => ({
@@ -78,7 +78,7 @@ export function withLog(cluster: Reports, at: number, change: Partial<LiveNode['
   return withReport(cluster, at, {}, { log: { ...log, ...change } });
 }
 
-export function withStates(cluster: Reports, states: Readonly<Record<string, NodeState>>): Reports {
+export function withStates(cluster: Reports, states: Readonly<Record<string, ShownNodeState>>): Reports {
   const nodes = cluster.nodes.map((node) => ({ ...node, state: states[node.name] ?? node.state }));
   return { ...cluster, nodes };
 }

@@ -3,7 +3,7 @@ import { page, userEvent } from 'vitest/browser';
 import { describeTraceEvent, Names } from '../../src/trace/events/describe.ts';
 import type { TraceEvent } from '../../src/trace/events/event.ts';
 import '../../src/lab/shell/app.ts';
-import type { App } from '../../src/lab/shell/app.ts';
+import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
 import '../../src/lab/shell/theme.css';
 import type { EventLog } from '../../src/lab/inspect/timeline/event-log.ts';
@@ -19,7 +19,7 @@ for (const event of TRACE) names.add(event);
 const words = (event: TraceEvent | undefined): string =>
   event === undefined ? 'none' : describeTraceEvent(event, names.of);
 
-let app: App;
+let app: LabApp;
 let controller: FakeController;
 
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 import type {
   FaultRule,
-  Instruction,
+  LabInstruction,
   LinkCounters,
   MemberStatus,
   PeerStatus,
@@ -137,7 +137,7 @@ export class FakeController implements PageController {
     throw error;
   }
 
-  #write(instructions: Instruction[]): WriteResult {
+  #write(instructions: LabInstruction[]): WriteResult {
     if (this.nextResult !== null) {
       const result = this.nextResult;
       this.nextResult = null;

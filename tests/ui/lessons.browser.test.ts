@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
 import '../../src/lab/shell/app.ts';
-import type { App } from '../../src/lab/shell/app.ts';
+import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
 import '../../src/lab/shell/theme.css';
 import type { LessonMoment } from '../../src/lab/view.ts';
@@ -11,7 +11,7 @@ import { FakeController, lessonView, liveNode, member, readyView } from './fake-
 /** The tests' frame is scaled, so the browser's ratio for a box that is wholly in sight can be 1 less a rounding error. */
 const WHOLE = { ratio: 0.9999 };
 
-let app: App;
+let app: LabApp;
 let controller: FakeController;
 
 async function open(): Promise<void> {

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
 import { pageTime } from '../../src/lab/page-time.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
@@ -12,7 +12,7 @@ import { clusterOf } from './cluster-of.ts';
 import { FakeController, readyView } from './fake-controller.ts';
 import { expectReachable } from './reachable.ts';
 
-let app: App;
+let app: LabApp;
 
 beforeEach(() => localStorage.setItem('tabraft.details', 'true'));
 
@@ -48,7 +48,7 @@ describe('a simulated message', () => {
     await controller.player.onFrame(100);
     await controller.perform({ do: 'act', act: ['campaign', 'A'] });
     await controller.player.onFrame(60);
-    app = new App(true);
+    app = new LabApp(true);
     app.controller = controller;
     document.body.append(app);
     refresh = setInterval(() => controller.refresh(), 20);
@@ -117,7 +117,7 @@ test('a real message shows its fields, and its buttons set a rule for the next o
     };
   });
   const controller = new FakeController({ ...readyView(), ...cluster, live: { ...cluster.live, events } });
-  app = new App();
+  app = new LabApp();
   app.controller = controller;
   document.body.append(app);
   await button('Messages').click();

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { FakeController, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
@@ -14,8 +14,8 @@ afterEach(() => {
   sessionStorage.clear();
 });
 
-async function open(here: string, controller = new FakeController(readyView())): Promise<App> {
-  const app = Object.assign(new App(), { here, controller });
+async function open(here: string, controller = new FakeController(readyView())): Promise<LabApp> {
+  const app = Object.assign(new LabApp(), { here, controller });
   document.body.append(app);
   await untilPainted();
   return app;

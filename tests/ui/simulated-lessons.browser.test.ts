@@ -3,14 +3,14 @@ import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
 import { namedIn } from '../../src/lab/diagram/texts/ring/named.ts';
 import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/page.ts';
 import { nextTask } from '../../src/storage/common/tasks.ts';
 import { expectInSight } from './reachable.ts';
 
-let app: App;
+let app: LabApp;
 
 afterEach(() => {
   app.remove();
@@ -52,7 +52,7 @@ describe.each([
     async ({ name }) => {
       await page.viewport(width, height);
       const controller = new SimulatedController('');
-      app = new App(true);
+      app = new LabApp(true);
       app.controller = controller;
       controller.playback.subscribe(() => app.requestUpdate());
       document.body.append(app);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect } from 'vitest';
 import { page, type Locator } from 'vitest/browser';
 import type { Stage } from '../../src/lab/diagram/stage/stage.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import { GoToEvent } from '../../src/lab/shell/go-to.ts';
 import '../../src/lab/shell/theme.css';
 import type { PageView } from '../../src/lab/view.ts';
@@ -10,7 +10,7 @@ import { clusterOf } from './cluster-of.ts';
 import { FakeController, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 
-let app: App;
+let app: LabApp;
 let controller: FakeController;
 
 /** Each test begins with the page of a cluster of three, at 1280 by 800 px. */
@@ -28,7 +28,7 @@ export function openPageForEachTest(): void {
 
 async function open(): Promise<void> {
   controller = new FakeController({ ...readyView(), ...clusterOf(3) });
-  app = new App();
+  app = new LabApp();
   app.controller = controller;
   document.body.append(app);
   await expect.poll(() => all('.member'), { interval: 5 }).toHaveLength(3);

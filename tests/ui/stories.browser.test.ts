@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { Action } from '../../src/lab/common/action.ts';
-import { App } from '../../src/lab/shell/app.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
 import { STORIES } from '../../src/lab/stories/catalog.ts';
 import { showStory } from '../../src/lab/stories/page.ts';
@@ -13,7 +13,7 @@ const button = (name: string) => page.getByRole('button', { name, exact: true })
 
 let closed: Promise<void> = Promise.resolve();
 
-async function open(name: string, app = new App()): Promise<StoryDialog> {
+async function open(name: string, app = new LabApp()): Promise<StoryDialog> {
   closed = showStory(app, name, false);
   const dialog = await vi.waitUntil(() => document.querySelector('tabraft-story'), { timeout: 10_000 });
   await dialog.updateComplete;
@@ -70,7 +70,7 @@ async function press(dialog: StoryDialog, key: string): Promise<void> {
 }
 
 test('the opening story moves by itself, and ends with the offer of another tab', async () => {
-  const app = new App();
+  const app = new LabApp();
   const asked: Action[] = [];
   app.controller = new FakeController(readyView());
   app.addEventListener(

@@ -7,7 +7,7 @@ import { RUN_LENGTH, type TraceEvent } from '../../src/trace/events/event.ts';
 import indexHtml from '../../index.html?raw';
 import '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import type { App } from '../../src/lab/shell/app.ts';
+import type { LabApp } from '../../src/lab/shell/app.ts';
 import type { Banner } from '../../src/lab/shell/banner.ts';
 import { bannersOf, marksOf } from '../../src/lab/shell/banners.ts';
 import { faultSentence } from '../../src/lab/inspect/texts/fault-rule.ts';
@@ -19,7 +19,7 @@ import '../../src/lab/shell/theme.css';
 import { applyTheme, chooseTheme, THEME_KEY, type Theme } from '../../src/lab/shell/theme.ts';
 import { VIEWS } from '../../src/lab/shell/views.ts';
 import { whenVisible } from '../../src/lab/shell/when-visible.ts';
-import type { NodeState, PageView } from '../../src/lab/view.ts';
+import type { ShownNodeState, PageView } from '../../src/lab/view.ts';
 import {
   failedTest,
   FakeController,
@@ -38,7 +38,7 @@ import { untilPainted } from './painting.ts';
 
 const NO_MEMBER = { ...readyView().status, members: [] };
 
-let app: App;
+let app: LabApp;
 let controller: FakeController;
 
 beforeEach(async () => {
@@ -220,7 +220,7 @@ describe('what the page says', () => {
 
   test('a cluster without a majority says whose tab is asleep, and whose is closed', () => {
     const view = readyView();
-    const textWith = (...states: readonly NodeState[]) => {
+    const textWith = (...states: readonly ShownNodeState[]) => {
       const nodes = view.nodes.map(({ name }, at) => ({ name, state: states[at] ?? 'running' }));
       const members = ['A', 'B', 'C'].map((name) => member(name, { reachable: name === 'A' }));
       const status = { ...view.status, members, peers: [] };

@@ -13,7 +13,7 @@ import {
 } from '../../cluster/addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
 import type { ActionContext } from '../common/context.ts';
-import { invoke, type RunResult } from '../common/invoke.ts';
+import { invoke, type InvokeResult } from '../common/invoke.ts';
 import type { PendingCall } from './pending-call.ts';
 
 /** The mirror keeps this many of the scopes that predictions have read outside the views. */
@@ -73,7 +73,7 @@ export class Predictor {
   }
 }
 
-function writesOf(result: RunResult, call: PendingCall, missing: readonly KeyScope[]): readonly Write[] {
+function writesOf(result: InvokeResult, call: PendingCall, missing: readonly KeyScope[]): readonly Write[] {
   if (result.kind === 'late') return [];
   // The call keeps its last prediction until the mirror has the keys.
   if (missing.length > 0) return call.prediction?.writes ?? [];

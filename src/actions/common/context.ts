@@ -15,7 +15,7 @@ export const MAX_PENDING_CALLS = 1024;
 /** A tab that waits for the executor asks it this often. */
 export const TICK_MS = 1000;
 
-export type AnyOptions = ActionsOptions<ActionMap<unknown>>;
+export type AnyActionsOptions = ActionsOptions<ActionMap<unknown>>;
 
 /** What the parts of one opening's actions share, in a member or in a guest. */
 export interface ActionContext {
@@ -26,7 +26,7 @@ export interface ActionContext {
   /** The reserved keys of actions, the keys of the views, and those that predictions read. All are at one revision. */
   readonly mirror: Mirror;
   /** A later call of `withActions` replaces them. */
-  options: AnyOptions;
+  options: AnyActionsOptions;
 }
 
 /** The context in a member, which can also execute. */

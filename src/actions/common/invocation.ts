@@ -2,10 +2,10 @@
 
 import type { Invocation } from '../../cluster/addon.ts';
 import type { Schema } from '../../cluster/index.ts';
-import type { ActionContext, AnyOptions } from './context.ts';
+import type { ActionContext, AnyActionsOptions } from './context.ts';
 import { check, failed, invalid, storedError } from './errors.ts';
 
-export type ActionFunction = AnyOptions['actions'][string];
+export type ActionFunction = AnyActionsOptions['actions'][string];
 
 /** Checks a call or a timer, and copies its arguments. */
 export function invocationOf(context: ActionContext, action: string, args: readonly unknown[]): Invocation {

@@ -7,7 +7,7 @@ import { errorForGuest, failed, invalid, storedError } from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
 
 /** Only an action that has returned has writes. `late`: it has not ended within its limit, and may still run. */
-export type RunResult =
+export type InvokeResult =
   | { readonly kind: 'returned'; readonly value: unknown; readonly writes: readonly Write[] }
   | { readonly kind: 'threw' | 'late'; readonly error: StoredError };
 
@@ -25,13 +25,13 @@ export function invoke(
   invocation: Invocation,
   facts: RunFacts,
   { source, limitMs, isReading }: RunSetup,
-): Promise<RunResult> {
+): Promise<InvokeResult> {
   const { clock } = context.seam;
   const scope = openActionScope(context, source, facts);
   return new Promise((resolve) => {
     let cancelLimit = clock.after(limitMs, onLimit);
 
-    function finish(result: RunResult): void {
+    function finish(result: InvokeResult): void {
       cancelLimit();
       scope.end();
       resolve(result);
@@ -60,7 +60,7 @@ async function run(
   invocation: Invocation,
   facts: RunFacts,
   { tx, writes }: OpenActionScope,
-): Promise<RunResult> {
+): Promise<InvokeResult> {
   const { action } = invocation;
   const { maxChanges } = context.seam;
   const body = functionOf(context, action);

@@ -22,7 +22,7 @@ import {
   type CallOutcome,
   type FailedTimer,
 } from '../common/stored-state.ts';
-import type { CallerQueue, QueuedCall } from './caller-queue.ts';
+import type { CallerQueue, ArrivedCall } from './caller-queue.ts';
 import { TimerTimes } from './timers.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
@@ -176,7 +176,7 @@ export class ActionBatch {
 
   #noteOutcome(
     { queue, receipt }: BatchCaller,
-    { number }: QueuedCall,
+    { number }: ArrivedCall,
     at: number,
     outcome: CallOutcome,
   ): void {

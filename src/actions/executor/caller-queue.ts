@@ -1,7 +1,7 @@
 import { decodeCall, type CallRequest, type Invocation, type RequestHeader } from '../../cluster/addon.ts';
 import { MAX_PENDING_CALLS } from '../common/context.ts';
 
-export interface QueuedCall {
+export interface ArrivedCall {
   readonly number: number;
   readonly invocation: Invocation;
   /** The cluster's time at which it first arrived. */
@@ -16,7 +16,7 @@ export class CallerQueue {
   page: string;
   /** When that request came, by the monotonic clock. */
   heardAt = 0;
-  readonly #calls = new Map<number, QueuedCall>();
+  readonly #calls = new Map<number, ArrivedCall>();
   /** The calls up to this number are in a batch, or were executed. Only the receipt is certain, and each batch reads it. */
   #takenUpTo = 0;
 
@@ -26,7 +26,7 @@ export class CallerQueue {
   }
 
   /** Null: the next call has not arrived. Calls run in the order of their numbers, so later ones wait for it. */
-  get next(): QueuedCall | null {
+  get next(): ArrivedCall | null {
     return this.#calls.get(Math.max(this.#takenUpTo + 1, this.header.first)) ?? null;
   }
 

@@ -1,4 +1,4 @@
-import type { RegisterOperation } from '../history/history.ts';
+import type { RegisterCall } from '../history/history.ts';
 
 const ZERO = '0';
 const STARTS_EMPTY = 'each register holds nil at first, and a read of nil found nil';
@@ -10,14 +10,14 @@ const STARTS_WITH_ZERO =
  * Knossos's as 0. The value is 0 if a client saw 0 before any client invoked a write of 0. Each register then begins
  * with such a write. `chosen` describes the choice.
  */
-export function withFirstValue(operations: readonly RegisterOperation[]): {
-  readonly operations: readonly RegisterOperation[];
+export function withFirstValue(operations: readonly RegisterCall[]): {
+  readonly operations: readonly RegisterCall[];
   readonly chosen: string;
 } {
   if (!startWithZero(operations)) return { operations, chosen: STARTS_EMPTY };
-  const firsts = new Map<string, RegisterOperation>();
+  const firsts = new Map<string, RegisterCall>();
   for (const operation of operations) if (!firsts.has(operation.key)) firsts.set(operation.key, operation);
-  const writes = [...firsts.values()].map((first, id): RegisterOperation => {
+  const writes = [...firsts.values()].map((first, id): RegisterCall => {
     const write = {
       process: 'at first',
       f: 'put',
@@ -28,7 +28,7 @@ export function withFirstValue(operations: readonly RegisterOperation[]): {
     } as const;
     return { ...first, ...write, id, call: 2 * id, return: 2 * id + 1, returnTime: first.callTime };
   });
-  const later = operations.map((operation): RegisterOperation => {
+  const later = operations.map((operation): RegisterCall => {
     const { id, f, outcome, output, call } = operation;
     const moved = { ...operation, id: id + writes.length, call: call + 2 * writes.length };
     // Knossos's models allow any value for a read of nil, and a register that begins with 0 is never nil.
@@ -39,7 +39,7 @@ export function withFirstValue(operations: readonly RegisterOperation[]): {
   return { operations: [...writes, ...later], chosen: STARTS_WITH_ZERO };
 }
 
-function startWithZero(operations: readonly RegisterOperation[]): boolean {
+function startWithZero(operations: readonly RegisterCall[]): boolean {
   const writtenAt = new Map<string, number>();
   for (const { key, f, input, call, outcome } of operations) {
     const written = f === 'cas' ? input?.[1] : f === 'put' ? input : null;

@@ -4,12 +4,12 @@ import {
   FUNCTIONS,
   STORE_FUNCTIONS,
   type HistoryEvent,
-  type OperationName,
+  type HistoryOperationName,
   type OperationValue,
 } from '../history/history.ts';
 import { requestOf } from './parse-store-event.ts';
 
-const VALUES: Record<OperationName, string> = {
+const VALUES: Record<HistoryOperationName, string> = {
   get: 'a text or null',
   put: 'a text or null',
   cas: '[expected, new], each a text or null',
@@ -88,7 +88,11 @@ export function isOneOf<T extends string>(choices: readonly T[], value: unknown)
 }
 
 /** A completion may leave out the value of its call. */
-function isValueOf(f: OperationName, type: HistoryEvent['type'], value: unknown): value is OperationValue {
+function isValueOf(
+  f: HistoryOperationName,
+  type: HistoryEvent['type'],
+  value: unknown,
+): value is OperationValue {
   const isText = (part: unknown): boolean => part === null || typeof part === 'string';
   if (value === null && (type !== 'invoke' || f === 'get')) return true;
   if (f === 'get' && type === 'invoke') return false;

@@ -2,10 +2,10 @@ import { EventError } from '../history/event-error.ts';
 import type { HistoryEvent, StoreRequest } from '../history/history.ts';
 import type {
   RequestedChange,
-  Condition,
-  Item,
-  LockParameters,
-  Transaction,
+  StoreCondition,
+  StoreItem,
+  StoreLockParameters,
+  StoreTransaction,
 } from '../history/store-request.ts';
 
 const CONDITION = '{key, value}, {key, revision}, {key, version} or {lock, token}';
@@ -43,7 +43,7 @@ export function requestOf(
   }
 }
 
-function transactionOf(value: unknown): Transaction {
+function transactionOf(value: unknown): StoreTransaction {
   if (!isRecord(value) || !hasOnly(value, ['if', 'then', 'else']))
     throw new EventError('value: expected {if, then, else}, each a list');
   return {
@@ -68,7 +68,7 @@ function listOf<T>(
   });
 }
 
-function conditionOf(part: Record<string, unknown>): Condition | null {
+function conditionOf(part: Record<string, unknown>): StoreCondition | null {
   const { key, value, revision, version, lock, token } = part;
   if (typeof lock === 'string')
     return isCount(token) && hasOnly(part, ['lock', 'token']) ? { lock, token } : null;
@@ -86,13 +86,13 @@ function changeOf(part: Record<string, unknown>): RequestedChange | null {
 }
 
 /** The library's results have more fields, which do not matter here. */
-function itemOf({ key, value, revision }: Record<string, unknown>): Item | null {
+function itemOf({ key, value, revision }: Record<string, unknown>): StoreItem | null {
   if (typeof key !== 'string' || typeof value !== 'string') return null;
   if (revision === undefined) return { key, value };
   return isCount(revision) ? { key, value, revision } : null;
 }
 
-function wishOf(value: unknown): LockParameters {
+function wishOf(value: unknown): StoreLockParameters {
   const { mode = 'exclusive', ifAvailable = false, steal = false } = isRecord(value) ? value : {};
   if (
     !isRecord(value) ||

@@ -1,5 +1,5 @@
 import { TextError, type TextPlace } from '../../text/place.ts';
-import type { Item, LockParameters, Transaction } from './store-request.ts';
+import type { StoreItem, StoreLockParameters, StoreTransaction } from './store-request.ts';
 
 /**
  * Histories: the requests of clients, and their responses. The events are similar to Jepsen's
@@ -8,7 +8,7 @@ import type { Item, LockParameters, Transaction } from './store-request.ts';
 
 /** The operations of a single register. */
 export const FUNCTIONS = ['get', 'put', 'cas', 'append'] as const;
-export type OperationName = (typeof FUNCTIONS)[number];
+export type HistoryOperationName = (typeof FUNCTIONS)[number];
 /** The operations of locks, and of several keys at once. */
 export const STORE_FUNCTIONS = ['transact', 'entries', 'acquire', 'release', 'lose'] as const;
 export const EVENT_TYPES = ['invoke', 'ok', 'fail', 'info'] as const;
@@ -38,15 +38,15 @@ interface EventBase {
 
 /** The request of an operation, and the result of an `ok` one. */
 interface RegisterRequest {
-  readonly f: OperationName;
+  readonly f: HistoryOperationName;
   readonly value: OperationValue;
 }
 export type StoreRequest =
-  | { readonly f: 'transact'; readonly value: Transaction | null }
+  | { readonly f: 'transact'; readonly value: StoreTransaction | null }
   /** Null until the entries are read. */
-  | { readonly f: 'entries'; readonly value: readonly Item[] | null }
+  | { readonly f: 'entries'; readonly value: readonly StoreItem[] | null }
   /** The response is the token. */
-  | { readonly f: 'acquire'; readonly value: LockParameters | number | null }
+  | { readonly f: 'acquire'; readonly value: StoreLockParameters | number | null }
   /** The value is the token. */
   | { readonly f: 'release' | 'lose'; readonly value: number | null };
 
@@ -75,8 +75,8 @@ interface OperationBase {
   readonly column: number;
 }
 
-export interface RegisterOperation extends OperationBase {
-  readonly f: OperationName;
+export interface RegisterCall extends OperationBase {
+  readonly f: HistoryOperationName;
   readonly input: OperationValue;
   /** The value that an `ok` get has read. */
   readonly output: string | null;
@@ -84,17 +84,17 @@ export interface RegisterOperation extends OperationBase {
 
 export type StoreOperation = OperationBase &
   (
-    | { readonly f: 'transact'; readonly input: Transaction; readonly output: null }
+    | { readonly f: 'transact'; readonly input: StoreTransaction; readonly output: null }
     /** `output`: what an `ok` one has read. */
-    | { readonly f: 'entries'; readonly input: null; readonly output: readonly Item[] | null }
+    | { readonly f: 'entries'; readonly input: null; readonly output: readonly StoreItem[] | null }
     /** `output`: the token of an `ok` one that got the lock. */
-    | { readonly f: 'acquire'; readonly input: LockParameters | null; readonly output: number | null }
+    | { readonly f: 'acquire'; readonly input: StoreLockParameters | null; readonly output: number | null }
     | { readonly f: 'release' | 'lose'; readonly input: number; readonly output: null }
   );
 
-export type Operation = RegisterOperation | StoreOperation;
+export type HistoryOperation = RegisterCall | StoreOperation;
 
-export function isOfRegister(operation: Operation): operation is RegisterOperation {
+export function isOfRegister(operation: HistoryOperation): operation is RegisterCall {
   // A search in the list of functions would be slower, and there may be a million operations.
   const { f } = operation;
   return f === 'get' || f === 'put' || f === 'cas' || f === 'append';
@@ -103,7 +103,7 @@ export function isOfRegister(operation: Operation): operation is RegisterOperati
 export type ParsedHistory =
   | {
       readonly ok: true;
-      readonly operations: readonly Operation[];
+      readonly operations: readonly HistoryOperation[];
       /** A description of the choices that were made where models differ. */
       readonly chosen?: string;
     }
@@ -143,9 +143,9 @@ export class OperationsBuilder {
   #position = 0;
   #lastTime = Number.NEGATIVE_INFINITY;
 
-  get operations(): readonly Operation[] {
+  get operations(): readonly HistoryOperation[] {
     // Each one has the function, input and output of the same event, so they fit together.
-    return this.#operations as readonly Operation[];
+    return this.#operations as readonly HistoryOperation[];
   }
 
   add(event: HistoryEvent, place: TextPlace): void {

@@ -1,4 +1,4 @@
-import { FUNCTIONS, STORE_FUNCTIONS, type Operation, type RegisterOperation } from './history.ts';
+import { FUNCTIONS, STORE_FUNCTIONS, type HistoryOperation, type RegisterCall } from './history.ts';
 
 /**
  * The effect of an operation on a register's value. Null means no value. `allowed` is false if the operation's response
@@ -11,7 +11,7 @@ export interface Transition {
 
 export interface Model {
   readonly name: string;
-  readonly functions: readonly Operation['f'][];
+  readonly functions: readonly HistoryOperation['f'][];
 }
 
 /**
@@ -29,9 +29,7 @@ export type ModelName = keyof typeof MODELS;
 export const INITIAL: string | null = null;
 
 /** The value that a cas expected, and the one that it was to set. For a put, both are the written value. */
-export function casParts({
-  input,
-}: RegisterOperation): readonly [expected: string | null, next: string | null] {
+export function casParts({ input }: RegisterCall): readonly [expected: string | null, next: string | null] {
   return typeof input === 'string' || input === null ? [input, input] : input;
 }
 
@@ -39,7 +37,7 @@ export function casParts({
  * The sequential specification. If the outcome of an operation is unknown, only its effect counts, and not its
  * response.
  */
-export function transition(value: string | null, operation: RegisterOperation): Transition {
+export function transition(value: string | null, operation: RegisterCall): Transition {
   const { f, input, output, applied, outcome } = operation;
   const isKnown = outcome === 'ok';
   switch (f) {
@@ -58,7 +56,10 @@ export function transition(value: string | null, operation: RegisterOperation): 
 }
 
 /** The first operation that `model` does not have. Null: it has them all. */
-export function foreignOperation(model: Model, operations: readonly Operation[]): Operation | null {
+export function foreignOperation(
+  model: Model,
+  operations: readonly HistoryOperation[],
+): HistoryOperation | null {
   return operations.find(({ f }) => !model.functions.includes(f)) ?? null;
 }
 

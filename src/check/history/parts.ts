@@ -1,26 +1,26 @@
-import { isOfRegister, type Operation, type RegisterOperation, type StoreOperation } from './history.ts';
+import { isOfRegister, type HistoryOperation, type RegisterCall, type StoreOperation } from './history.ts';
 import { keyOf } from './store-request.ts';
 
 /** Operations that those of other parts cannot influence. */
 export type Part =
-  | { readonly kind: 'register'; readonly key: string; readonly operations: readonly RegisterOperation[] }
+  | { readonly kind: 'register'; readonly key: string; readonly operations: readonly RegisterCall[] }
   /** Locks, and keys that are read or changed together. */
   | {
       readonly kind: 'store';
       readonly keys: readonly string[];
       readonly locks: readonly string[];
-      readonly operations: readonly Operation[];
+      readonly operations: readonly HistoryOperation[];
     };
 
 /**
  * Divides a history into parts. Each key and each lock is a separate part, unless an operation joins it with others. A
  * transaction joins all that it names, and `entries` joins all keys with its prefix.
  */
-export function partsOf(operations: readonly Operation[]): Part[] {
+export function partsOf(operations: readonly HistoryOperation[]): Part[] {
   const others = operations.filter((operation) => !isOfRegister(operation));
   const names = others.length === 0 ? null : joinNames(operations, others);
-  const registers = new Map<string, RegisterOperation[]>();
-  const stores = new Map<string, Operation[]>();
+  const registers = new Map<string, RegisterCall[]>();
+  const stores = new Map<string, HistoryOperation[]>();
   for (const operation of operations) {
     const joined = names?.groupOf(firstName(operation)) ?? null;
     if (joined !== null) addTo(stores, joined, operation);
@@ -62,7 +62,7 @@ function addTo<T>(lists: Map<string, T[]>, name: string, item: T): void {
   else list.push(item);
 }
 
-function joinNames(operations: readonly Operation[], others: readonly StoreOperation[]): JoinedNames {
+function joinNames(operations: readonly HistoryOperation[], others: readonly StoreOperation[]): JoinedNames {
   const names = new JoinedNames();
   for (const operation of others) {
     const { keys, locks } = namesIn(operation);
@@ -81,7 +81,7 @@ export const nameOfLock = (lock: string): string => `lock ${lock}`;
 const nameOfPrefix = (prefix: string): string => `prefix ${prefix}`;
 
 /** A name in the group of the operation. */
-function firstName(operation: Operation): string {
+function firstName(operation: HistoryOperation): string {
   if (isOfRegister(operation)) return nameOfKey(operation.key);
   if (operation.f === 'entries') return nameOfPrefix(operation.key);
   const { keys, locks } = namesIn(operation);
@@ -91,7 +91,7 @@ function firstName(operation: Operation): string {
 }
 
 /** The keys and locks that the operation reads or changes. */
-export function namesIn(operation: Operation): {
+export function namesIn(operation: HistoryOperation): {
   readonly keys: readonly string[];
   readonly locks: readonly string[];
 } {

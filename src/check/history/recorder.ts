@@ -1,10 +1,10 @@
 import type { HistoryEvent } from './history.ts';
 
 /** An operation, in the form of a history. */
-export type Asked = Pick<HistoryEvent, 'f' | 'key' | 'value'>;
+export type RecordedRequest = Pick<HistoryEvent, 'f' | 'key' | 'value'>;
 
 /** What a history keeps of a result. */
-export type Answer = Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>>;
+export type RecordedAnswer = Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>>;
 
 /** Records the operations of one client, and their outcomes. */
 export class Recorder {
@@ -18,7 +18,12 @@ export class Recorder {
   ) {}
 
   /** Returns the event's position in the history. With an earlier `atMs`, the caller must sort the history afterwards. */
-  record(type: HistoryEvent['type'], asked: Asked, more: Answer = {}, atMs = this.now()): number {
+  record(
+    type: HistoryEvent['type'],
+    asked: RecordedRequest,
+    more: RecordedAnswer = {},
+    atMs = this.now(),
+  ): number {
     const { history, name } = this;
     const process = this.#generation === 0 ? name : `${name}.${this.#generation}`;
     const time = Math.round(atMs * 1e6);
@@ -31,7 +36,7 @@ export class Recorder {
   }
 
   /** Records that an operation has not succeeded. A read changes nothing, so it has failed even if it is `unknown`. */
-  fail(asked: Asked, outcome: 'failed' | 'unknown'): number {
+  fail(asked: RecordedRequest, outcome: 'failed' | 'unknown'): number {
     const isRead = asked.f === 'get' || asked.f === 'entries';
     return this.record(isRead || outcome === 'failed' ? 'fail' : 'info', asked);
   }

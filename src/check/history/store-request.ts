@@ -1,6 +1,6 @@
 /** The requests of clients that use locks, or several keys at once. The names are those of the library. */
 
-export type Condition =
+export type StoreCondition =
   /** Null: the key does not exist. */
   | { readonly key: string; readonly value: string | null }
   /** The key was changed last at this revision. 0: it does not exist. */
@@ -13,20 +13,20 @@ export type Condition =
 export type RequestedChange = { readonly put: string; readonly value: string } | { readonly delete: string };
 
 /** Makes all changes of `then` if all conditions hold, and otherwise all of `else`. */
-export interface Transaction {
-  readonly if: readonly Condition[];
+export interface StoreTransaction {
+  readonly if: readonly StoreCondition[];
   readonly then: readonly RequestedChange[];
   readonly else: readonly RequestedChange[];
 }
 
 /** A key that was read, with the revision of its newest change if the response has named it. */
-export interface Item {
+export interface StoreItem {
   readonly key: string;
   readonly value: string;
   readonly revision?: number;
 }
 
-export interface LockParameters {
+export interface StoreLockParameters {
   readonly mode: 'exclusive' | 'shared';
   /** Gives up if it would have to wait. */
   readonly ifAvailable: boolean;

@@ -1,4 +1,4 @@
-import type { RegisterOperation } from '../history/history.ts';
+import type { RegisterCall } from '../history/history.ts';
 import { casParts, INITIAL } from '../history/models.ts';
 
 /** What an operation does to the value of its register. */
@@ -43,7 +43,7 @@ export class Effects {
   readonly #seen: readonly string[];
   readonly #appended = new Map<number, number>();
 
-  constructor(private readonly operations: readonly RegisterOperation[]) {
+  constructor(private readonly operations: readonly RegisterCall[]) {
     this.kinds = Uint8Array.from(operations, kindOf);
     this.hasAppends = this.kinds.includes(APPEND);
     this.hasRejections = this.kinds.includes(CAS_REJECTED);
@@ -140,7 +140,7 @@ export class Effects {
   }
 }
 
-function kindOf({ f, outcome, applied }: RegisterOperation): number {
+function kindOf({ f, outcome, applied }: RegisterCall): number {
   if (f !== 'cas') return f === 'get' ? GET : f === 'put' ? PUT : APPEND;
   if (outcome !== 'ok') return CAS_UNKNOWN;
   return applied ? CAS_APPLIED : CAS_REJECTED;

@@ -1,5 +1,5 @@
 /** A point of the search. It consists only of numbers, because the search keeps millions of them. */
-export interface Configuration {
+export interface SearchConfiguration {
   /** The unplaced operation that returns first. All operations that returned before it are placed. */
   first: number;
   state: number;
@@ -43,7 +43,7 @@ export class FailedConfigurations {
    * Whether this configuration has failed, or one that differs only in fewer spent operations. Every continuation of
    * this one would also continue that one.
    */
-  has(configuration: Configuration): boolean {
+  has(configuration: SearchConfiguration): boolean {
     if (this.#count === 0) return false;
     const bucket = hashOf(configuration) & (this.#buckets.length - 1);
     for (
@@ -56,7 +56,7 @@ export class FailedConfigurations {
   }
 
   /** False: there is no memory for it. */
-  add(configuration: Configuration): boolean {
+  add(configuration: SearchConfiguration): boolean {
     const { first, state, open, spent } = configuration;
     if (this.#count * this.#width * 4 >= this.maxBytes && !this.#thin(first)) return false;
     if ((this.#count + 1) * this.#width > this.#entries.length) this.#grow();
@@ -70,7 +70,7 @@ export class FailedConfigurations {
     return true;
   }
 
-  #isCovered({ first, state, open, spent }: Configuration, at: number): boolean {
+  #isCovered({ first, state, open, spent }: SearchConfiguration, at: number): boolean {
     const entries = this.#entries;
     if (entries[at + 1] !== first || entries[at + 2] !== state) return false;
     for (let word = 0; word < open.length; word += 1)
@@ -130,7 +130,7 @@ function hashOf({
   first,
   state,
   open,
-}: Pick<Configuration, 'first' | 'state'> & { readonly open: Iterable<number> }): number {
+}: Pick<SearchConfiguration, 'first' | 'state'> & { readonly open: Iterable<number> }): number {
   let hash = Math.imul(first + 1, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b);
   for (const word of open) hash = Math.imul(hash ^ (hash >>> 15) ^ word, 0xc2b2ae35);
   return hash ^ (hash >>> 16);

@@ -1,6 +1,6 @@
 import { CAS_APPLIED, GET, INITIAL_STATE, NONE, type Effects } from './effects.ts';
 import { Groups } from './groups.ts';
-import type { RegisterOperation } from '../history/history.ts';
+import type { RegisterCall } from '../history/history.ts';
 
 /**
  * Predicts whether all observed values can still appear. An observation is a read, or a cas that applied. A source of a
@@ -21,10 +21,10 @@ export class Lookahead {
 
   /** `returned` has the operations that returned, in the order of their returns. `except` has no place in any order. */
   constructor(
-    private readonly operations: readonly RegisterOperation[],
+    private readonly operations: readonly RegisterCall[],
     private readonly effects: Effects,
     returned: Int32Array,
-    except: RegisterOperation | null,
+    except: RegisterCall | null,
     isPlaced: Uint8Array,
   ) {
     const { kinds, expected, left, stateCount, hasAppends } = effects;

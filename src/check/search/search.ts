@@ -1,9 +1,9 @@
 import { CAS_REJECTED, Effects, GET, INITIAL_STATE, NONE, PUT, UNSEEN } from './effects.ts';
-import { FailedConfigurations, type Configuration } from './failed.ts';
+import { FailedConfigurations, type SearchConfiguration } from './failed.ts';
 import { Lookahead } from './lookahead.ts';
-import type { RegisterOperation } from '../history/history.ts';
+import type { RegisterCall } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from './orders.ts';
-import { Timeline } from './timeline.ts';
+import { SearchTimeline } from './timeline.ts';
 import { UnknownOutcomes } from './unknown-outcomes.ts';
 
 export interface SearchLimits {
@@ -53,9 +53,9 @@ const CHECK_EVERY = 1024;
  * longest orders without it.
  */
 export function search(
-  operations: readonly RegisterOperation[],
+  operations: readonly RegisterCall[],
   limits: SearchLimits,
-  unexplained: RegisterOperation | null = null,
+  unexplained: RegisterCall | null = null,
 ): SearchResult {
   return new Search(operations, limits, unexplained).run();
 }
@@ -71,12 +71,12 @@ interface Frame extends Placed {
 class Search {
   readonly #effects: Effects;
   readonly #kinds: Uint8Array;
-  readonly #timeline: Timeline;
+  readonly #timeline: SearchTimeline;
   readonly #isPlaced: Uint8Array;
   readonly #unknown: UnknownOutcomes;
   readonly #lookahead: Lookahead;
   readonly #failed: FailedConfigurations;
-  readonly #configuration: Configuration;
+  readonly #configuration: SearchConfiguration;
   #state = INITIAL_STATE;
   #left: number;
   #frame: Frame | null = null;
@@ -85,15 +85,15 @@ class Search {
   #stuckAt = 0;
 
   constructor(
-    private readonly operations: readonly RegisterOperation[],
+    private readonly operations: readonly RegisterCall[],
     private readonly limits: SearchLimits,
-    private readonly unexplained: RegisterOperation | null,
+    private readonly unexplained: RegisterCall | null,
   ) {
     const count = operations.length;
     this.#effects = new Effects(operations);
     this.#kinds = this.#effects.kinds;
     this.#isPlaced = new Uint8Array(count);
-    this.#timeline = new Timeline(operations);
+    this.#timeline = new SearchTimeline(operations);
     const { returned, slotCount } = this.#timeline;
     this.#left = returned.length;
     this.#unknown = new UnknownOutcomes(operations, this.#effects, this.#isPlaced);
@@ -204,7 +204,7 @@ class Search {
     return this.#unknown.isNoticed(operation, state, this.#timeline.firstReturn());
   }
 
-  #here(): Configuration {
+  #here(): SearchConfiguration {
     const configuration = this.#configuration;
     configuration.first = this.#timeline.readOpen(configuration.open);
     configuration.state = this.#state;

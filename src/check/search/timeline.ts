@@ -1,11 +1,11 @@
 import { NONE } from './effects.ts';
-import type { Operation } from '../history/history.ts';
+import type { HistoryOperation } from '../history/history.ts';
 
 /**
  * The calls and returns of the operations that returned, in their order, as a linked list. Operation i has its call at i
  * and its return at `count` + i. Operations that the search has placed are not in the list.
  */
-export class Timeline {
+export class SearchTimeline {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #head: number;
@@ -17,7 +17,7 @@ export class Timeline {
   readonly slotCount: number;
   readonly #count: number;
 
-  constructor(private readonly operations: readonly Pick<Operation, 'call' | 'return' | 'outcome'>[]) {
+  constructor(private readonly operations: readonly Pick<HistoryOperation, 'call' | 'return' | 'outcome'>[]) {
     const count = operations.length;
     this.#count = count;
     this.#head = 2 * count;
@@ -113,7 +113,7 @@ export class Timeline {
   }
 }
 
-function returnedOf(operations: readonly Pick<Operation, 'return' | 'outcome'>[]): Int32Array {
+function returnedOf(operations: readonly Pick<HistoryOperation, 'return' | 'outcome'>[]): Int32Array {
   const count = operations.length;
   // Numbers are sorted faster than objects.
   const keys = new Float64Array(count);

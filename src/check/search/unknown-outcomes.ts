@@ -1,5 +1,5 @@
 import { APPEND, NONE, type Effects } from './effects.ts';
-import type { RegisterOperation } from '../history/history.ts';
+import type { RegisterCall } from '../history/history.ts';
 
 /**
  * The operations of unknown outcome of one key. They stay open to the end, so there may be hundreds. Equal ones are
@@ -25,7 +25,7 @@ export class UnknownOutcomes {
   readonly #cas = new Map<number, number[]>();
 
   constructor(
-    private readonly operations: readonly RegisterOperation[],
+    private readonly operations: readonly RegisterCall[],
     private readonly effects: Effects,
     private readonly isPlaced: Uint8Array,
   ) {

@@ -1,8 +1,8 @@
 import type { StoreOperation } from '../history/history.ts';
-import type { LockParameters } from '../history/store-request.ts';
+import type { StoreLockParameters } from '../history/store-request.ts';
 
 /** The sequential model of a lock. */
-export interface Lock {
+export interface ModelLock {
   readonly holders: readonly Holder[];
   /** The highest tokens of all holders so far, and of the exclusive ones. */
   readonly newest: number;
@@ -10,17 +10,20 @@ export interface Lock {
 }
 
 interface Holder {
-  readonly mode: LockParameters['mode'];
+  readonly mode: StoreLockParameters['mode'];
   /** Null: it is unknown whether the request got the lock. If it did, it may lose the lock at any moment. */
   readonly token: number | null;
 }
 
 export type AcquireOperation = Extract<StoreOperation, { readonly f: 'acquire' }>;
 
-export const FREE: Lock = { holders: [], newest: 0, newestExclusive: 0 };
+export const FREE: ModelLock = { holders: [], newest: 0, newestExclusive: 0 };
 
 /** The lock after the request was granted or rejected. Null: this response is impossible now. */
-export function acquire(lock: Lock, { input, outcome, output, applied }: AcquireOperation): Lock | null {
+export function acquire(
+  lock: ModelLock,
+  { input, outcome, output, applied }: AcquireOperation,
+): ModelLock | null {
   // A rejected request has met a holder or a waiting request. No request waits for a free lock.
   if (outcome === 'ok' && !applied) return lock.holders.length > 0 ? lock : null;
   const token = outcome === 'ok' ? output : null;
@@ -36,15 +39,15 @@ export function acquire(lock: Lock, { input, outcome, output, applied }: Acquire
 }
 
 /** One holder with this token has released or lost the lock. Other holders may share the token. */
-export function release(lock: Lock, token: number): Lock {
+export function release(lock: ModelLock, token: number): ModelLock {
   const at = lock.holders.findIndex((holder) => holder.token === token);
   return at === -1 ? lock : { ...lock, holders: lock.holders.filter((_, other) => other !== at) };
 }
 
-export function isHeld({ holders }: Lock, token: number): boolean {
+export function isHeld({ holders }: ModelLock, token: number): boolean {
   return holders.some((holder) => holder.token === token);
 }
 
-function areShared(holder: Holder, mode: LockParameters['mode']): boolean {
+function areShared(holder: Holder, mode: StoreLockParameters['mode']): boolean {
   return holder.mode === 'shared' && mode === 'shared';
 }

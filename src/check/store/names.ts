@@ -1,6 +1,6 @@
-import { isOfRegister, type Operation } from '../history/history.ts';
+import { isOfRegister, type HistoryOperation } from '../history/history.ts';
 import { casParts } from '../history/models.ts';
-import type { RequestedChange, Item } from '../history/store-request.ts';
+import type { RequestedChange, StoreItem } from '../history/store-request.ts';
 
 /**
  * The values, revisions and versions of a key that responses and conditions name. No operation can distinguish the
@@ -15,7 +15,7 @@ interface Named {
 }
 
 /** The details that the states of a search must distinguish. */
-export class Names {
+export class StoreNames {
   readonly #named = new Map<string, Named>();
   readonly #prefixes = new Set<string>();
   /** The revisions that responses have named for changes. */
@@ -25,7 +25,7 @@ export class Names {
 
   /** `keepsAll`: the state is for people, who want to see every value. */
   constructor(
-    operations: readonly Operation[],
+    operations: readonly HistoryOperation[],
     private readonly keepsAll = false,
   ) {
     for (const operation of operations) this.#add(operation);
@@ -58,7 +58,7 @@ export class Names {
   }
 
   /** The possible revisions of a change whose response has named none. Null represents all that no operation names. */
-  guessesFor(operation: Operation): readonly (number | null)[] {
+  guessesFor(operation: HistoryOperation): readonly (number | null)[] {
     if (operation.outcome === 'ok' && operation.revision !== null) return [null];
     const guesses = new Set<number>();
     for (const { key, value } of writtenBy(operation))
@@ -68,7 +68,7 @@ export class Names {
     return [null, ...guesses];
   }
 
-  #add(operation: Operation): void {
+  #add(operation: HistoryOperation): void {
     const { f, key, input, output, outcome, revision, applied } = operation;
     switch (f) {
       case 'get':
@@ -107,7 +107,7 @@ export class Names {
     }
   }
 
-  #addItem({ key, value, revision }: Item): void {
+  #addItem({ key, value, revision }: StoreItem): void {
     const named = this.#of(key);
     named.values?.add(value);
     if (revision !== undefined) named.revisions.set(revision, value);
@@ -124,7 +124,9 @@ export class Names {
 }
 
 /** The keys that the operation may set. Null: the value depends on the one before. */
-function writtenBy(operation: Operation): readonly { readonly key: string; readonly value: string | null }[] {
+function writtenBy(
+  operation: HistoryOperation,
+): readonly { readonly key: string; readonly value: string | null }[] {
   if (isOfRegister(operation)) {
     const { f, key } = operation;
     if (f === 'append') return [{ key, value: null }];

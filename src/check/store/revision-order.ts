@@ -1,5 +1,5 @@
 import { Groups } from '../search/groups.ts';
-import type { Operation } from '../history/history.ts';
+import type { HistoryOperation } from '../history/history.ts';
 
 const REVISIONS = 0;
 
@@ -14,7 +14,7 @@ export class RevisionOrder {
 
   /** `except` has no place in any order. */
   constructor(
-    operations: readonly Operation[],
+    operations: readonly HistoryOperation[],
     isPlaced: Uint8Array,
     private readonly except: number,
   ) {

@@ -1,11 +1,11 @@
 import { NONE } from '../search/effects.ts';
-import { FailedConfigurations, type Configuration } from '../search/failed.ts';
-import type { Operation } from '../history/history.ts';
+import { FailedConfigurations, type SearchConfiguration } from '../search/failed.ts';
+import type { HistoryOperation } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from '../search/orders.ts';
 import type { SearchLimits, SearchResult } from '../search/search.ts';
-import { Timeline } from '../search/timeline.ts';
-import { Successors, type Successor } from './successors.ts';
-import { Names } from './names.ts';
+import { SearchTimeline } from '../search/timeline.ts';
+import { Successors, type SuccessorState } from './successors.ts';
+import { StoreNames } from './names.ts';
 import { States, type Known } from './states.ts';
 import { RevisionOrder } from './revision-order.ts';
 
@@ -20,9 +20,9 @@ const CHECK_EVERY = 256;
  * longest orders without it.
  */
 export function searchStore(
-  operations: readonly Operation[],
+  operations: readonly HistoryOperation[],
   limits: SearchLimits,
-  unexplained: Operation | null = null,
+  unexplained: HistoryOperation | null = null,
 ): SearchResult {
   return new StoreSearch(operations, limits, unexplained).run();
 }
@@ -30,22 +30,22 @@ export function searchStore(
 /** A place in the order, and what can follow. */
 interface Choice {
   /** What the last step has placed. */
-  readonly follower: Successor | null;
+  readonly follower: SuccessorState | null;
   readonly state: Known;
   readonly last: Placed | null;
-  readonly followers: Iterator<Successor>;
+  readonly followers: Iterator<SuccessorState>;
   isDeadEnd: boolean;
 }
 
 class StoreSearch {
-  readonly #timeline: Timeline;
+  readonly #timeline: SearchTimeline;
   readonly #isPlaced: Uint8Array;
   readonly #revisionOrder: RevisionOrder;
   readonly #states: States;
   readonly #followers: Successors;
   /** A bit for each operation of unknown outcome. */
   readonly #bits: Int32Array;
-  readonly #configuration: Configuration;
+  readonly #configuration: SearchConfiguration;
   readonly #failed: FailedConfigurations;
   readonly #longest = new LongestOrders();
   #left: number;
@@ -54,12 +54,12 @@ class StoreSearch {
   #isOver = false;
 
   constructor(
-    operations: readonly Operation[],
+    operations: readonly HistoryOperation[],
     private readonly limits: SearchLimits,
-    private readonly unexplained: Operation | null,
+    private readonly unexplained: HistoryOperation | null,
   ) {
-    const names = new Names(operations);
-    this.#timeline = new Timeline(operations);
+    const names = new StoreNames(operations);
+    this.#timeline = new SearchTimeline(operations);
     this.#left = this.#timeline.returned.length;
     this.#isPlaced = new Uint8Array(operations.length);
     const except = unexplained === null ? NONE : operations.indexOf(unexplained);
@@ -108,13 +108,13 @@ class StoreSearch {
     return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
-  #choose(follower: Successor | null, state: Known, last: Placed | null): Choice {
+  #choose(follower: SuccessorState | null, state: Known, last: Placed | null): Choice {
     const isEnd = this.#left === 0 || this.#failed.has(this.#here(state));
     const followers = isEnd ? [].values() : this.#followers.after(state);
     return { follower, state, last, followers, isDeadEnd: true };
   }
 
-  #place(follower: Successor, before: Placed | null): Choice {
+  #place(follower: SuccessorState, before: Placed | null): Choice {
     let last = before;
     for (const operation of [...follower.unknown, follower.operation]) {
       this.#isPlaced[operation] = 1;
@@ -126,7 +126,7 @@ class StoreSearch {
     return this.#choose(follower, follower.state, last);
   }
 
-  #takeBack({ operation, unknown }: Successor): void {
+  #takeBack({ operation, unknown }: SuccessorState): void {
     this.#left += 1;
     this.#timeline.takeBack(operation);
     this.#isPlaced[operation] = 0;
@@ -143,7 +143,7 @@ class StoreSearch {
     spent[bit >>> 5] = (spent[bit >>> 5] ?? 0) ^ (1 << (bit & 31));
   }
 
-  #here(state: Known): Configuration {
+  #here(state: Known): SearchConfiguration {
     const configuration = this.#configuration;
     configuration.first = this.#timeline.readOpen(configuration.open);
     configuration.state = this.#states.numberOf(state);

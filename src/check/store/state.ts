@@ -1,13 +1,13 @@
 import {
   isOfRegister,
-  type Operation,
-  type RegisterOperation,
+  type HistoryOperation,
+  type RegisterCall,
   type StoreOperation,
 } from '../history/history.ts';
 import { transition } from '../history/models.ts';
-import { acquire, FREE, isHeld, release, type Lock } from './lock.ts';
-import type { Names } from './names.ts';
-import type { RequestedChange, Condition } from '../history/store-request.ts';
+import { acquire, FREE, isHeld, release, type ModelLock } from './lock.ts';
+import type { StoreNames } from './names.ts';
+import type { RequestedChange, StoreCondition } from '../history/store-request.ts';
 
 interface StoredItem {
   readonly value: string;
@@ -18,14 +18,14 @@ interface StoredItem {
 }
 
 /** The sequential model of keys and locks. */
-export interface State {
+export interface ModelState {
   readonly items: ReadonlyMap<string, StoredItem>;
-  readonly locks: ReadonlyMap<string, Lock>;
+  readonly locks: ReadonlyMap<string, ModelLock>;
   /** The highest revision so far. A fraction of 0.5 means that a change with an unknown revision followed it. */
   readonly newest: number;
 }
 
-export const EMPTY: State = { items: new Map(), locks: new Map(), newest: 0 };
+export const EMPTY: ModelState = { items: new Map(), locks: new Map(), newest: 0 };
 
 type OperationOf<F> = Extract<StoreOperation, { readonly f: F }>;
 
@@ -33,7 +33,12 @@ type OperationOf<F> = Extract<StoreOperation, { readonly f: F }>;
  * The state after the operation. Null: its response is impossible in this state. If its outcome is unknown, only its
  * effect counts. `guess` is the revision of its changes if no response has named one.
  */
-export function step(state: State, operation: Operation, names: Names, guess: number | null): State | null {
+export function step(
+  state: ModelState,
+  operation: HistoryOperation,
+  names: StoreNames,
+  guess: number | null,
+): ModelState | null {
   if (isOfRegister(operation)) return stepOfRegister(state, operation, names, guess);
   const { f, key } = operation;
   switch (f) {
@@ -52,11 +57,11 @@ export function step(state: State, operation: Operation, names: Names, guess: nu
 }
 
 function stepOfRegister(
-  state: State,
-  operation: RegisterOperation,
-  names: Names,
+  state: ModelState,
+  operation: RegisterCall,
+  names: StoreNames,
   guess: number | null,
-): State | null {
+): ModelState | null {
   const { key, f } = operation;
   const value = state.items.get(key)?.value ?? null;
   const { allowed, next } = transition(value, operation);
@@ -67,18 +72,18 @@ function stepOfRegister(
 }
 
 function transact(
-  state: State,
+  state: ModelState,
   { input, outcome, applied, revision }: OperationOf<'transact'>,
-  names: Names,
+  names: StoreNames,
   guess: number | null,
-): State | null {
+): ModelState | null {
   const holds = input.if.every((condition) => isMet(state, condition));
   if (outcome === 'ok' && holds !== applied) return null;
   const changes = holds ? input.then : input.else;
   return change(state, changes, names, outcome === 'ok' && revision !== null ? revision : guess);
 }
 
-function isMet({ items, locks }: State, condition: Condition): boolean {
+function isMet({ items, locks }: ModelState, condition: StoreCondition): boolean {
   if ('lock' in condition) return isHeld(locks.get(condition.lock) ?? FREE, condition.token);
   const item = items.get(condition.key);
   if ('value' in condition) return (item?.value ?? null) === condition.value;
@@ -88,11 +93,11 @@ function isMet({ items, locks }: State, condition: Condition): boolean {
 
 /** Null: the revision is not higher than all before it. */
 function change(
-  state: State,
+  state: ModelState,
   changes: readonly RequestedChange[],
-  names: Names,
+  names: StoreNames,
   revision: number | null,
-): State | null {
+): ModelState | null {
   const items = new Map(state.items);
   let isChanged = false;
   for (const one of changes) {
@@ -114,7 +119,7 @@ function change(
 }
 
 /** All keys with the prefix must have been there at one moment, and no others. */
-function readEntries(state: State, operation: OperationOf<'entries'>): State | null {
+function readEntries(state: ModelState, operation: OperationOf<'entries'>): ModelState | null {
   const { outcome, revision } = operation;
   if (outcome !== 'ok') return state;
   if (differencesTo(state, operation).length > 0 || (revision ?? state.newest) < state.newest) return null;
@@ -123,7 +128,7 @@ function readEntries(state: State, operation: OperationOf<'entries'>): State | n
 
 /** The keys in which the operation's result differs from the state. */
 export function differencesTo(
-  { items }: State,
+  { items }: ModelState,
   { key: prefix, output }: OperationOf<'entries'>,
 ): readonly string[] {
   const read = new Map((output ?? []).map((item) => [item.key, item]));
@@ -138,16 +143,16 @@ export function differencesTo(
   return [...differences, ...read.keys()];
 }
 
-function lockOf({ locks }: State, name: string): Lock {
+function lockOf({ locks }: ModelState, name: string): ModelLock {
   return locks.get(name) ?? FREE;
 }
 
-function withLock(state: State, name: string, lock: Lock): State {
+function withLock(state: ModelState, name: string, lock: ModelLock): ModelState {
   return lock === lockOf(state, name) ? state : { ...state, locks: new Map(state.locks).set(name, lock) };
 }
 
 /** States that differ only in their revision have equal texts. */
-export function contentOf({ items, locks }: State): string {
+export function contentOf({ items, locks }: ModelState): string {
   const sorted = <T>(map: ReadonlyMap<string, T>): [string, T][] =>
     [...map].sort(([one], [other]) => (one < other ? -1 : 1));
   return JSON.stringify([sorted(items), sorted(locks)]);

@@ -1,13 +1,13 @@
-import type { Operation } from '../history/history.ts';
-import type { Names } from './names.ts';
-import { contentOf, EMPTY, step, type State } from './state.ts';
+import type { HistoryOperation } from '../history/history.ts';
+import type { StoreNames } from './names.ts';
+import { contentOf, EMPTY, step, type ModelState } from './state.ts';
 
 /** The memory that the engine needs for a state, besides its text. */
 const OVERHEAD_BYTES = 500;
 
 /** A state that the search has met. */
 export interface Known {
-  readonly state: State;
+  readonly state: ModelState;
   /** Equal for states that differ only in their revision. */
   readonly content: number;
 }
@@ -21,12 +21,12 @@ export class States {
   bytes = 0;
   readonly first: Known;
 
-  constructor(private readonly names: Names) {
+  constructor(private readonly names: StoreNames) {
     this.first = this.#known(EMPTY);
   }
 
   /** Null: the operation's response is impossible in this state. */
-  after(from: Known, operation: Operation, guess: number | null): Known | null {
+  after(from: Known, operation: HistoryOperation, guess: number | null): Known | null {
     this.steps += 1;
     const state = step(from.state, operation, this.names, guess);
     if (state === null) return null;
@@ -38,7 +38,7 @@ export class States {
     return this.#number(`${content} ${state.newest}`);
   }
 
-  #known(state: State): Known {
+  #known(state: ModelState): Known {
     return { state, content: this.#number(contentOf(state)) };
   }
 

@@ -1,13 +1,13 @@
-import type { Operation } from '../history/history.ts';
+import type { HistoryOperation } from '../history/history.ts';
 import { nameOfKey, nameOfLock, namesIn } from '../history/parts.ts';
-import type { Timeline } from '../search/timeline.ts';
-import type { Names } from './names.ts';
-import { differencesTo, type State } from './state.ts';
+import type { SearchTimeline } from '../search/timeline.ts';
+import type { StoreNames } from './names.ts';
+import { differencesTo, type ModelState } from './state.ts';
 import type { Known, States } from './states.ts';
 import type { RevisionOrder } from './revision-order.ts';
 
 /** An operation with a response that can be next, and the operations of unknown outcome that must precede it. */
-export interface Successor {
+export interface SuccessorState {
   readonly operation: number;
   readonly unknown: readonly number[];
   readonly state: Known;
@@ -42,11 +42,11 @@ export class Successors {
   readonly #byRevision = new Map<number, number[]>();
 
   constructor(
-    private readonly operations: readonly Operation[],
+    private readonly operations: readonly HistoryOperation[],
     private readonly parts: {
-      readonly names: Names;
+      readonly names: StoreNames;
       readonly states: States;
-      readonly timeline: Timeline;
+      readonly timeline: SearchTimeline;
       readonly revisionOrder: RevisionOrder;
       readonly isPlaced: Uint8Array;
       /** There is no more time or memory. */
@@ -69,7 +69,7 @@ export class Successors {
   }
 
   /** Between two steps, the search may place operations, and must take them back. */
-  *after(from: Known): Generator<Successor> {
+  *after(from: Known): Generator<SuccessorState> {
     const open = this.#open();
     const found = new Map<number, Reached[]>(open.map((operation) => [operation, []]));
     const first: Reached = { state: from, unknown: [], spent: 0n };
@@ -114,7 +114,7 @@ export class Successors {
   }
 
   /** The operations of unknown outcome that can matter for one of these, perhaps through others. */
-  #candidates(open: readonly number[], state: State): number[] {
+  #candidates(open: readonly number[], state: ModelState): number[] {
     const end = this.parts.timeline.firstReturn();
     let left = this.#unknown.filter(
       (operation) => this.parts.isPlaced[operation] === 0 && (this.operations[operation]?.call ?? 0) < end,
@@ -136,7 +136,7 @@ export class Successors {
   }
 
   /** The keys and locks that may have to change before the operation, and before those with the same revision. */
-  #concernedBy(operation: number, state: State): string[] {
+  #concernedBy(operation: number, state: ModelState): string[] {
     const { revision = null } = this.operations[operation] ?? {};
     const together = (revision === null ? null : this.#byRevision.get(revision)) ?? [operation];
     return together.flatMap((one) => {
@@ -150,7 +150,7 @@ export class Successors {
   }
 
   /** Whether the operation may have a lower revision than all remaining ones. */
-  #mustHurry(operation: number, { newest }: State): boolean {
+  #mustHurry(operation: number, { newest }: ModelState): boolean {
     return (this.#guesses[operation] ?? []).some(
       (guess) => guess !== null && guess > newest && this.parts.revisionOrder.mayUse(guess),
     );
@@ -201,7 +201,7 @@ export class Successors {
 }
 
 /** Whether the operation changes nothing, wherever it stands. A named revision is a part of the state. */
-function isPure({ f, outcome, applied, revision, input }: Operation): boolean {
+function isPure({ f, outcome, applied, revision, input }: HistoryOperation): boolean {
   if (outcome !== 'ok' || revision !== null) return false;
   if (f === 'get' || f === 'entries') return true;
   if (f === 'transact') return !applied && input.else.length === 0;

@@ -5,10 +5,10 @@ import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import { closed, ClusterError } from '../api/cluster-error.ts';
 import type { PageEvent } from '../supervisor/platform.ts';
 import { AppHandle } from '../member/app-handle.ts';
-import type { NetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
+import type { PageNetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
 import { CatalogRepair } from './catalog-repair.ts';
 import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
-import { choiceOf, FreshStart, type Choice } from './start-anew.ts';
+import { choiceOf, FreshStart, type SuccessorChoice } from './start-anew.ts';
 import { StandIns } from '../member/stand-ins.ts';
 import { compareLogs, electionTimeoutOf } from '../supervisor/votes.ts';
 import type { Cluster, StartAnewOptions } from '../api/types.ts';
@@ -25,16 +25,16 @@ import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../net/fragment.ts';
 import { missingPermission } from '../net/network-permission.ts';
 import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from '../status/status.ts';
-import { ClusterTab, type TabSetup } from '../member/cluster-tab.ts';
+import { MemberTab, type TabSetup } from '../member/cluster-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
-  readonly network: NetworkOptions;
+  readonly network: PageNetworkOptions;
   /** Absent: this tab serves no guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
   /** Gets the notices unless there is a `log`. */
   readonly onNotice: (notice: NodeNotice) => void;
   /** Called before the tab starts. The test kits attach here. */
-  onCreated?(cluster: Cluster<V>, tab: ClusterTab<AppHandle, NodeConfig, V>): void;
+  onCreated?(cluster: Cluster<V>, tab: MemberTab<AppHandle, NodeConfig, V>): void;
 }
 
 /** A tab that has just started may take this long to find the others. Until then, users need not be told. */
@@ -54,7 +54,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   declare [Symbol.asyncDispose]: () => Promise<void>;
   /** Checks the status again once the tab has had time to settle. */
   #settling: (() => void) | null = null;
-  readonly #tab: ClusterTab<AppHandle, NodeConfig, V>;
+  readonly #tab: MemberTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
   /** The run that fetches a successor's data for `startAnew`. */
@@ -69,14 +69,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
-  #startingAnew: { readonly choice: Choice; readonly done: Promise<void> } | null = null;
+  #startingAnew: { readonly choice: SuccessorChoice; readonly done: Promise<void> } | null = null;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
     const { log } = given;
     const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
     try {
-      return await ClusterTab.open(setup, (tab: ClusterTab<AppHandle, NodeConfig, V>) =>
+      return await MemberTab.open(setup, (tab: MemberTab<AppHandle, NodeConfig, V>) =>
         new AppCluster(tab, setup).#start(),
       );
     } catch (error) {
@@ -86,7 +86,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
-  private constructor(tab: ClusterTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
+  private constructor(tab: MemberTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
     super(tab, setup);
     this.#tab = tab;
     this.#setup = setup;
@@ -173,7 +173,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await (first.choice === choice ? first.done : first.done.catch(() => this.startAnew(options)));
   }
 
-  async #startAnew(choice: Choice): Promise<void> {
+  async #startAnew(choice: SuccessorChoice): Promise<void> {
     const { supervisor } = this.#tab;
     const createRun = (options: RunOptions): AppHandle => {
       this.#fetching = this.#createRun(options, () => undefined);

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import type { ClusterTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/cluster-tab.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { Lineage } from '../successors/lineage.ts';
 
@@ -8,7 +8,7 @@ export class CatalogRepair<V> {
   #hadQuorum = false;
   #checked: AppHandle | null = null;
 
-  constructor(private readonly tab: ClusterTab<AppHandle, NodeConfig, V>) {}
+  constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
 
   /** `findsNoCopy`: the tab has had time to look, and neither it nor a tab that it reaches has any data. */
   async update(run: AppHandle, findsNoCopy: boolean): Promise<void> {

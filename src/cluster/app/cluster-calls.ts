@@ -3,7 +3,7 @@ import { checkNames } from '../../config/option-names.ts';
 import { TAB_PARTS } from '../seam/common-seam.ts';
 import { SEAM, type MemberSeam } from '../seam/seam.ts';
 import { Channels } from '../topics/channels.ts';
-import type { ClusterTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/cluster-tab.ts';
 import { invalid } from '../api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
 import { consistencyOf, timeoutOf } from '../data/calls/call-options.ts';
@@ -21,7 +21,7 @@ import type { NodeHandle } from '../supervisor/node-handle.ts';
 import { ENDED, nullIfGone } from '../supervisor/operation-calls.ts';
 import type * as T from '../api/types.ts';
 
-type CallsDeps<V> = ClusterTab<AppHandle, NodeConfig, V>;
+type CallsDeps<V> = MemberTab<AppHandle, NodeConfig, V>;
 
 /** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
 export abstract class ClusterCalls<V> extends EventTarget {

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import type { ClusterTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/cluster-tab.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
 import { sleep } from '../../base/clock.ts';
 import type { ClusterKeys } from '../net/secret.ts';
@@ -13,7 +13,7 @@ const POLL_MS = 100;
 const MAX_GENERATIONS = 8;
 
 export interface FetchDeps<V> {
-  readonly tab: ClusterTab<AppHandle, NodeConfig, V>;
+  readonly tab: MemberTab<AppHandle, NodeConfig, V>;
   /** The run in the cluster that the tab leaves. */
   readonly run: AppHandle;
   /** Creates a run beside the tab's own. */

@@ -5,7 +5,7 @@ import type { SharedData } from '../data/writes/shared-data.ts';
 import type { Grant } from '../guests/protocol/grants.ts';
 import type { GuestServer } from '../guests/server/guest-server.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import type { ClusterTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/cluster-tab.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
 import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
@@ -19,7 +19,7 @@ const PATIENCE_MARGIN_MS = 1000;
 export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
 
 export function createMemberSeam<V>(
-  tab: ClusterTab<AppHandle, NodeConfig, V>,
+  tab: MemberTab<AppHandle, NodeConfig, V>,
   guests: GuestServer<V>,
 ): MemberSeam {
   const { data, topics, listeners, supervisor } = tab;

@@ -19,7 +19,7 @@ import { Lineage, type Base, type Successor } from '../successors/lineage.ts';
 const REVISION_GAP = 2 ** 24;
 
 const CHOICES = ['join', 'force', 'ignore'] as const;
-export type Choice = (typeof CHOICES)[number];
+export type SuccessorChoice = (typeof CHOICES)[number];
 
 const NEWER_COPY =
   'This browser has writes that the other cluster may lack, and joining it would drop them. This tab keeps its copy.';
@@ -31,7 +31,7 @@ export interface FreshStartDeps<V> extends FetchDeps<V> {
   readonly standIns: StandIns;
 }
 
-export function choiceOf(options: StartAnewOptions | undefined): Choice {
+export function choiceOf(options: StartAnewOptions | undefined): SuccessorChoice {
   // An app may use the bound method as an event listener.
   if (options === undefined || 'preventDefault' in Object(options)) return 'join';
   const problem = checkNames(options, ['successor']);
@@ -59,7 +59,7 @@ export class FreshStart<V> {
     this.#former = deps.tab.supervisor.keys;
   }
 
-  async start(choice: Choice): Promise<void> {
+  async start(choice: SuccessorChoice): Promise<void> {
     const { run, standIns } = this.deps;
     const { successor, fork, isForked } = run.lineage;
     const joinsFork = choice === 'force' || (isForked && run.status?.hasQuorum === true);

@@ -8,7 +8,7 @@ import { Announcements } from './announcements.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
 import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
-import { electionTimeoutOf, logEndOf, type LogEnd, type LogView } from '../supervisor/votes.ts';
+import { electionTimeoutOf, logEndOf, type ReportedLogEnd, type LogView } from '../supervisor/votes.ts';
 
 /** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
 const HAND_OVER_TIMEOUTS = 2;
@@ -70,7 +70,7 @@ export class AppHandle extends NodeHandle {
   }
 
   /** Stops the node and keeps its worker, so that its state can still be read. Returns the end of its log. */
-  async stopNode(): Promise<LogEnd> {
+  async stopNode(): Promise<ReportedLogEnd> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
     await this.within(STOP_MS, this.node.stop().catch(nullIfGone));

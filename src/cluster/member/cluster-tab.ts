@@ -61,7 +61,7 @@ export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
 const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This cluster was closed.' };
 
 /** One opening of a cluster in a page. Apps, the lab and the simulator all open clusters through this class. */
-export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
+export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
   readonly supervisor: Supervisor<H>;
   readonly data: SharedData<V>;
   readonly topics: Topics = new Topics(
@@ -78,12 +78,12 @@ export class ClusterTab<H extends AnyHandle = NodeHandle, C extends NodeConfig =
   /** Finds the cluster and calls `start`, which must start the tab. */
   static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
     setup: TabSetup<C, V>,
-    start: (tab: ClusterTab<H, C, V>) => Promise<T>,
+    start: (tab: MemberTab<H, C, V>) => Promise<T>,
   ): Promise<T> {
     const { platform, app, secret } = setup;
     const catalog = platform.openCatalog(app);
     const open = async (chosen: string, bootstrap: boolean): Promise<T> =>
-      start(new ClusterTab(setup, catalog, await platform.deriveKeys(chosen, app), bootstrap));
+      start(new MemberTab(setup, catalog, await platform.deriveKeys(chosen, app), bootstrap));
     if (secret === null)
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
     // An unknown invitation may be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.

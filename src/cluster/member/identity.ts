@@ -1,9 +1,9 @@
-import type { ClusterTab } from './cluster-tab.ts';
+import type { MemberTab } from './cluster-tab.ts';
 import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
 
-type Tab = Pick<ClusterTab, 'topics' | 'listeners' | 'bootstrap'> & {
-  readonly setup: Pick<ClusterTab['setup'], 'platform'>;
-  readonly supervisor: Pick<ClusterTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
+type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
+  readonly setup: Pick<MemberTab['setup'], 'platform'>;
+  readonly supervisor: Pick<MemberTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
 };
 
 /** A tab with a quorum waits this long for the time. Perhaps none of the tabs that it reaches knows it. */

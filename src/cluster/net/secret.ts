@@ -42,7 +42,7 @@ export async function deriveKeys(
 /** The key for one direction of one circuit. `salt` has the fresh nonces of both ends. */
 export async function deriveCircuitKey(
   { secret, clusterId, crypto }: ClusterKeys,
-  { from, to }: Envelope,
+  { from, to }: SignalEnvelope,
   salt: Uint8Array<ArrayBuffer>,
 ): Promise<CryptoKey> {
   return deriveKey(crypto, secret, hkdf(`circuit ${clusterId} ${from} ${to}`, salt));
@@ -67,22 +67,22 @@ function hkdf(info: string, salt = new Uint8Array()): HkdfParams {
 }
 
 /** The sender and the receiver of a message. Both are authenticated with it, so that a server cannot redirect it. */
-export interface Envelope {
+export interface SignalEnvelope {
   readonly from: string;
   readonly to: string;
 }
 
-function associatedData(keys: ClusterKeys, { from, to }: Envelope): Uint8Array<ArrayBuffer> {
+function associatedData(keys: ClusterKeys, { from, to }: SignalEnvelope): Uint8Array<ArrayBuffer> {
   return new TextEncoder().encode(JSON.stringify([keys.clusterId, from, to]));
 }
 
 /** Returns the nonce and the ciphertext as base64url. */
-export async function seal(keys: ClusterKeys, envelope: Envelope, plain: unknown): Promise<string> {
+export async function seal(keys: ClusterKeys, envelope: SignalEnvelope, plain: unknown): Promise<string> {
   return toBase64Url(await sealBytes(keys, envelope, new TextEncoder().encode(JSON.stringify(plain))));
 }
 
 /** Returns null for a payload that was not sealed with this key for this envelope. */
-export async function unseal(keys: ClusterKeys, envelope: Envelope, payload: string): Promise<unknown> {
+export async function unseal(keys: ClusterKeys, envelope: SignalEnvelope, payload: string): Promise<unknown> {
   const whole = fromBase64Url(payload);
   const bytes = whole === null ? null : await unsealBytes(keys, envelope, whole);
   if (bytes === null) return null;
@@ -96,7 +96,7 @@ export async function unseal(keys: ClusterKeys, envelope: Envelope, payload: str
 /** Returns the nonce and the ciphertext. Random nonces of 96 bits are safe for 2³² messages per key. */
 export async function sealBytes(
   keys: ClusterKeys,
-  envelope: Envelope,
+  envelope: SignalEnvelope,
   bytes: Uint8Array<ArrayBuffer>,
 ): Promise<Uint8Array<ArrayBuffer>> {
   const { crypto } = keys;
@@ -112,7 +112,7 @@ export async function sealBytes(
 /** Null: the bytes are forged, corrupt or for another receiver. */
 export async function unsealBytes(
   keys: ClusterKeys,
-  envelope: Envelope,
+  envelope: SignalEnvelope,
   whole: Uint8Array<ArrayBuffer>,
 ): Promise<Uint8Array<ArrayBuffer> | null> {
   if (whole.length <= NONCE_BYTES) return null;

@@ -8,7 +8,7 @@ import {
 } from '../../../signaling/protocol/messages.ts';
 import type { Web } from './web.ts';
 
-export interface SignalingOptions {
+export interface SignalingClientOptions {
   readonly url: string;
   readonly room: string;
   /** This page's id in the room. Every page has a new one. */
@@ -86,7 +86,7 @@ export class SignalingClient {
 
   constructor(
     private readonly web: Web,
-    private readonly options: SignalingOptions,
+    private readonly options: SignalingClientOptions,
     private readonly handlers: SignalingHandlers,
   ) {
     this.#pauseMs = options.reconnectMs[0];

@@ -2,13 +2,13 @@ import { SIGNALING_RECONNECT_MS } from '../../config/node-config.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import { checkIceServers, IceServers } from '../net/ice-servers.ts';
 import type { ParsedOptions } from '../api/options.ts';
-import type { NetworkOptions } from '../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
 
 /** Resolves once the STUN and TURN servers are known. */
 export async function openNetwork<V>(
   parsed: ParsedOptions<V>,
   isSimulated: boolean,
-): Promise<NetworkOptions> {
+): Promise<PageNetworkOptions> {
   const { signalingUrl, relay } = parsed;
   const iceServers = openIceServers(isSimulated ? { ...parsed, iceServers: [] } : parsed);
   await iceServers.renew();

@@ -2,7 +2,7 @@ import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import { invalid } from '../api/cluster-error.ts';
 import { tell, type MessageOf } from '../supervisor/departure-messages.ts';
 import { whyNotStartAnew } from '../supervisor/phase.ts';
-import { compareLogs, logEndOf, type LogEnd } from '../supervisor/votes.ts';
+import { compareLogs, logEndOf, type ReportedLogEnd } from '../supervisor/votes.ts';
 import type { CopyTransfer } from './copy-transfer.ts';
 import type { Successor } from './lineage.ts';
 import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
@@ -87,7 +87,7 @@ export class FounderElection {
   }
 
   /** The newest copy of this browser. Null: no log of this browser is newer than `end`. */
-  async ownCopyAfter(end: LogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
+  async ownCopyAfter(end: ReportedLogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
     const { run, mesh } = this.deps;
     const deadline = this.#now + OWN_COPIES_MS;
     while (isSearching()) {

@@ -1,8 +1,8 @@
 import type { Platform } from '../supervisor/platform.ts';
-import type { LogEnd } from '../supervisor/votes.ts';
+import type { ReportedLogEnd } from '../supervisor/votes.ts';
 
 /** The copy with which a successor began: the end of its log, and the checksum of its keys. */
-export interface Base extends LogEnd {
+export interface Base extends ReportedLogEnd {
   readonly checksum: number;
 }
 

@@ -2,7 +2,7 @@ import { WITHOUT_NODE } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { PageMesh, Platform } from '../supervisor/platform.ts';
 import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
-import type { NetworkOptions } from '../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
 import { Lineage } from './lineage.ts';
 
 /** A redirected page disconnects by itself. A page of an earlier release does not. */
@@ -14,7 +14,7 @@ const NOTHING = (): void => undefined;
 
 interface SuccessorAnnouncerDeps {
   readonly platform: Platform;
-  readonly network: NetworkOptions;
+  readonly network: PageNetworkOptions;
   readonly app: string | null;
 }
 

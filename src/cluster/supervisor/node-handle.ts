@@ -24,7 +24,7 @@ import { RELOAD, type NodeWorker, type PageMesh, type Platform } from './platfor
 import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
 
 /** How the page reaches other pages. */
-export interface NetworkOptions {
+export interface PageNetworkOptions {
   /** Null: only tabs of this browser find each other. */
   readonly signalingUrl: string | null;
   readonly reconnectMs: readonly [number, number];
@@ -61,7 +61,7 @@ export interface RunOptions {
 export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   readonly platform: Platform;
   readonly config: C;
-  readonly network: NetworkOptions;
+  readonly network: PageNetworkOptions;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
   /** Absent: the run is not the tab's own. */

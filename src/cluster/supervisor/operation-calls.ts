@@ -6,7 +6,7 @@ import { createBatchWriter } from '../../transport/batch-writer.ts';
 import type {
   CallOf,
   OperationName,
-  ResultOf,
+  OperationResultOf,
   NodeEvent,
   PageRequest,
 } from '../../node/contract/contract.ts';
@@ -89,7 +89,7 @@ export class OperationCalls {
     call: CallOf<M>,
     timeoutMs: number,
     onEnd?: () => void,
-  ): Promise<ResultOf<M>> {
+  ): Promise<OperationResultOf<M>> {
     return new Promise((resolve, reject) => {
       const id = this.#next;
       this.#next += 1;

@@ -27,17 +27,17 @@ export function missingVotes(status: VoteStatus, present: readonly string[]): nu
   return Math.max(0, ...missing);
 }
 
-export interface LogEnd {
+export interface ReportedLogEnd {
   readonly lastTerm: number;
   readonly lastIndex: number;
 }
 
-export function logEndOf(status: NodeStatus | null): LogEnd {
+export function logEndOf(status: NodeStatus | null): ReportedLogEnd {
   return { lastTerm: status?.voting?.lastTerm ?? 0, lastIndex: status?.lastIndex ?? 0 };
 }
 
 /** What a member's log says about the next election. */
-export interface LogView extends LogEnd {
+export interface LogView extends ReportedLogEnd {
   readonly member: string;
   readonly ballot: VotingStatus['ballot'];
 }
@@ -53,6 +53,6 @@ export function electionTimeoutOf(status: NodeStatus | null): number {
 }
 
 /** Positive if `one` is the newer log, as elections compare them. */
-export function compareLogs(one: LogEnd, other: LogEnd): number {
+export function compareLogs(one: ReportedLogEnd, other: ReportedLogEnd): number {
   return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
 }

@@ -15,7 +15,7 @@ import type { RegisterRules } from './rules.ts';
  * An operation in progress. In the first phase it asks a majority of the replicas for their registers. In the second
  * phase it stores a value on a majority.
  */
-export interface InFlight {
+export interface RegisterInFlight {
   readonly request: RequestId;
   readonly operation: RegisterOperation;
   /** The epoch whose replicas it asks. 0: it waits for the first epoch. */
@@ -28,7 +28,7 @@ export interface InFlight {
 
 export interface OperationsImage {
   readonly epoch: Epoch | null;
-  readonly underWay: readonly InFlight[];
+  readonly underWay: readonly RegisterInFlight[];
 }
 
 type Outgoing = Omit<RegisterQuery, 'from' | 'to'> | Omit<RegisterStore, 'from' | 'to'>;
@@ -42,7 +42,7 @@ interface Deps {
  * The reads and writes that this member runs. Their number is limited. Each ends with its result or at its deadline.
  */
 export class Operations {
-  readonly #inFlight = new IntegerMap<InFlight>();
+  readonly #inFlight = new IntegerMap<RegisterInFlight>();
   #epoch: Epoch | null = null;
 
   constructor(
@@ -71,7 +71,7 @@ export class Operations {
       this.deps.reply(request, { outcome: 'failed', code: 'overloaded', reason });
       return;
     }
-    const started: InFlight = {
+    const started: RegisterInFlight = {
       request,
       operation,
       epoch: this.#epoch?.number ?? 0,
@@ -136,7 +136,7 @@ export class Operations {
   }
 
   /** Asks all replicas that have not responded yet. */
-  #ask({ request, operation, epoch, answers, stored }: InFlight): void {
+  #ask({ request, operation, epoch, answers, stored }: RegisterInFlight): void {
     const { key } = operation;
     for (const replica of this.#replicas) {
       if (answers.has(replica)) continue;
@@ -146,7 +146,7 @@ export class Operations {
     }
   }
 
-  #onFound(inFlight: InFlight): void {
+  #onFound(inFlight: RegisterInFlight): void {
     const { operation, request, answers } = inFlight;
     const found = [...answers.values()].filter((held) => held !== null);
     const latest = found.reduce<Found | null>(
@@ -163,18 +163,18 @@ export class Operations {
     else this.#succeed(inFlight, latest);
   }
 
-  #store(inFlight: InFlight, stored: Found): void {
+  #store(inFlight: RegisterInFlight, stored: Found): void {
     inFlight.stored = stored;
     inFlight.answers = new Map();
     this.#ask(inFlight);
   }
 
-  #succeed(inFlight: InFlight, held: Found | null): void {
+  #succeed(inFlight: RegisterInFlight, held: Found | null): void {
     const { epoch } = inFlight;
     this.#finish(inFlight, { outcome: 'ok', value: held?.value ?? null, tag: held?.tag ?? null, epoch });
   }
 
-  #finish({ request }: InFlight, result: RegisterResult): void {
+  #finish({ request }: RegisterInFlight, result: RegisterResult): void {
     this.#inFlight.delete(request);
     this.deps.reply(request, result);
   }

@@ -19,7 +19,7 @@ import { Operations, type OperationsImage } from './operations.ts';
 import type { Register, ReplicaState, StoredRegisters } from './register.ts';
 import { RegisterSpace } from './size-limit.ts';
 import { REGISTER_RULES, type RegisterRules } from './rules.ts';
-import { Transfer, type Progress } from './transfer.ts';
+import { RegisterTransfer, type TransferProgress } from './transfer.ts';
 
 /** `sequence`: the `persist` effect that makes the register durable. */
 interface Held extends Register {
@@ -33,7 +33,7 @@ export interface RegistersImage {
   readonly held: readonly Held[];
   readonly operations: OperationsImage;
   /** Null: no transfer is in progress. */
-  readonly transfer: ReadonlyMap<MemberId, Progress> | null;
+  readonly transfer: ReadonlyMap<MemberId, TransferProgress> | null;
   readonly sequence: number;
   readonly durableSequence: number;
   readonly stateSequence: number;
@@ -54,7 +54,7 @@ export class Registers {
   readonly #room: RegisterSpace;
   #keysInOrder: string[] | null = null;
   readonly #operations: Operations;
-  #transfer: Transfer | null = null;
+  #transfer: RegisterTransfer | null = null;
   /** The last `persist` effect. The changes of this turn become durable with the next one. */
   #sequence = 0;
   #durableSequence = 0;
@@ -246,12 +246,12 @@ export class Registers {
   /**
    * Creates the transfer into the current epoch. `sources`: how far an earlier transfer got. Null: it starts anew.
    */
-  #createTransfer(sources: RegistersImage['transfer']): Transfer {
+  #createTransfer(sources: RegistersImage['transfer']): RegisterTransfer {
     const { id } = this.options;
     const { number: epoch, previous } = this.#epoch;
     const ask = (to: MemberId, after: string | null): void =>
       this.#send({ type: 'registerTransferRequest', from: id, to, epoch, after }, 0);
-    return new Transfer(epoch, previous ?? [], this.rules, ask, sources);
+    return new RegisterTransfer(epoch, previous ?? [], this.rules, ask, sources);
   }
 
   /**

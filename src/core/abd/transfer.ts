@@ -4,7 +4,7 @@ import type { Register } from './register.ts';
 import type { RegisterRules } from './rules.ts';
 
 /** How far one source has handed over its registers. */
-export interface Progress {
+export interface TransferProgress {
   after: string | null;
   isDone: boolean;
 }
@@ -13,22 +13,22 @@ export interface Progress {
  * Takes over all registers from enough replicas of the previous epoch, page by page from each. Every completed write
  * was stored by a majority, so at least one of these replicas has it.
  */
-export class Transfer {
-  readonly #sources: Map<MemberId, Progress>;
+export class RegisterTransfer {
+  readonly #sources: Map<MemberId, TransferProgress>;
 
   constructor(
     private readonly epoch: number,
     private readonly previous: readonly MemberId[],
     private readonly rules: RegisterRules,
     private readonly request: (to: MemberId, after: string | null) => void,
-    sources: ReadonlyMap<MemberId, Progress> | null = null,
+    sources: ReadonlyMap<MemberId, TransferProgress> | null = null,
   ) {
     this.#sources = new Map(
       previous.map((id) => [id, { ...(sources?.get(id) ?? { after: null, isDone: false }) }]),
     );
   }
 
-  image(): Map<MemberId, Progress> {
+  image(): Map<MemberId, TransferProgress> {
     return new Map([...this.#sources].map(([id, progress]) => [id, { ...progress }]));
   }
 

@@ -16,7 +16,7 @@ import { OwnerIndex } from './owner-index.ts';
 import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
 import { isHidden } from './reserved.ts';
-import { decodeResult, encodeResult, shortened, type TransactionResult } from './transaction.ts';
+import { decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
 
 /** Is told of every change in the order of the log. It must not change the machine. */
 export interface KeyValueListener {
@@ -78,7 +78,7 @@ export class KeyValueMachine {
    * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. No text has
    * half of a surrogate pair, because instructions are decoded from UTF-8.
    */
-  transact(instructions: readonly MachineInstruction[], at: EntryContext): TransactionResult {
+  transact(instructions: readonly MachineInstruction[], at: EntryContext): MachineResult {
     this.#revision = at.revision;
     const { draft, refused } = evaluate(instructions, { items: this.#items, locks: this.locks }, at);
     for (const [key, { value, owner }] of draft.writes)

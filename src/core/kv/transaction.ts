@@ -17,7 +17,7 @@ export type Rejection =
   | { readonly applied: false; readonly key: string; readonly measure: Measure; readonly actual: number };
 
 /** The result of a transaction. Either all of it was applied, or a condition failed and only its `ELSE` branch was. */
-export type TransactionResult =
+export type MachineResult =
   | { readonly applied: true }
   | Rejection
   /** The command cannot be decoded. It changes nothing, on any node. */
@@ -27,13 +27,13 @@ const TAGS = { applied: 0, refused: 1, malformed: 2, measured: 3 } as const;
 
 /** The result of almost all transactions. Always the same object, so that nothing is encoded or decoded for it. */
 const APPLIED = Uint8Array.of(TAGS.applied);
-const APPLIED_RESULT: TransactionResult = { applied: true };
+const APPLIED_RESULT: MachineResult = { applied: true };
 
 /** A message shows 60 characters of a string. One more tells it that the string continues. */
 const EXCERPT_LENGTH = 61;
 
 /** Cuts the strings of a rejection to what a message needs. Sessions keep results, and so do snapshots. */
-export function shortened(result: TransactionResult): TransactionResult {
+export function shortened(result: MachineResult): MachineResult {
   if (result.applied || 'malformed' in result) return result;
   const key = excerpt(result.key);
   if ('measure' in result) return { ...result, key };
@@ -52,7 +52,7 @@ function excerpt(text: string): string {
   return text.slice(0, endsInPair ? EXCERPT_LENGTH + 1 : EXCERPT_LENGTH);
 }
 
-export function encodeResult(result: TransactionResult): Uint8Array {
+export function encodeResult(result: MachineResult): Uint8Array {
   if (result.applied) return APPLIED;
   // A session may keep the result for an hour, so it must not keep a shared buffer alive.
   return encoded((writer) => {
@@ -78,14 +78,14 @@ function writeRejection(writer: Writer, rejection: Rejection): void {
 }
 
 /** Throws `DecodeError`. */
-export function decodeResult(bytes: Uint8Array): TransactionResult {
+export function decodeResult(bytes: Uint8Array): MachineResult {
   const reader = new Reader(bytes);
   const result = readResult(reader, reader.byte());
   reader.end();
   return result;
 }
 
-function readResult(reader: Reader, tag: number): TransactionResult {
+function readResult(reader: Reader, tag: number): MachineResult {
   switch (tag) {
     case TAGS.applied:
       return APPLIED_RESULT;

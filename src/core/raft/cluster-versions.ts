@@ -8,7 +8,7 @@ import {
 import { crc32 } from './checksum.ts';
 import { allMembers } from './configuration.ts';
 import type { Input } from './interface.ts';
-import { MAX_MEMBERS, type Entry, type HeldSnapshot, type Snapshot } from './log-entry.ts';
+import { MAX_MEMBERS, type LogEntry, type HeldSnapshot, type RaftSnapshot } from './log-entry.ts';
 import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
 import { silentTicks } from './server-placement.ts';
@@ -32,7 +32,7 @@ export function storedVersion({
   entries,
 }: {
   readonly snapshot: HeldSnapshot | null;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
 }): number {
   const data = snapshot?.data ?? null;
   let clusterVersion = data === null ? FIRST_CLUSTER_VERSION : versionOfSnapshot(data);
@@ -121,7 +121,7 @@ export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
  * The snapshot for a server that cannot read the real one. It covers the whole log, so that no receiver believes that
  * it has everything already.
  */
-export function versionOnlySnapshot(raft: Raft): Snapshot {
+export function versionOnlySnapshot(raft: Raft): RaftSnapshot {
   const data = encodeVersionOnlySnapshot(versionInForce(raft));
   const { index: configurationIndex, configuration } = configurationInForce(raft);
   const { lastIndex: index, lastTerm: term } = raft.log;
@@ -130,7 +130,7 @@ export function versionOnlySnapshot(raft: Raft): Snapshot {
 }
 
 /** Stops this server before it stores or applies what it cannot read. */
-export function checkEntries(raft: Raft, entries: readonly Entry[]): void {
+export function checkEntries(raft: Raft, entries: readonly LogEntry[]): void {
   for (const { payload } of entries) if (payload.kind === 'level') checkClusterVersion(raft, payload.level);
 }
 

@@ -6,7 +6,7 @@ import {
   MAX_COMMAND_BYTES,
   MAX_MEMBERS,
   type Configuration,
-  type Entry,
+  type LogEntry,
   type Member,
   type Payload,
   type SnapshotMetadata,
@@ -145,8 +145,8 @@ function readPayload(reader: Reader): Payload {
 
 /** A run of entries and its encoded bytes, which may be part of a larger buffer. */
 interface EncodedRun {
-  readonly first: Entry | undefined;
-  readonly last: Entry | undefined;
+  readonly first: LogEntry | undefined;
+  readonly last: LogEntry | undefined;
   readonly bytes: Uint8Array;
 }
 
@@ -160,12 +160,12 @@ let newest: EncodedRun | null = null;
 /** A run of larger entries is not kept: encoding it again costs no more than a copy of its bytes. */
 const MAX_KEPT_ENTRY_BYTES = 1024;
 
-function remember(entries: readonly Entry[], bytes: Uint8Array): void {
+function remember(entries: readonly LogEntry[], bytes: Uint8Array): void {
   newest = { first: entries[0], last: entries.at(-1), bytes };
 }
 
 /** Writes a contiguous run: the first index once, then the term and payload of each entry. */
-export function writeEntries(writer: Writer, entries: readonly Entry[]): void {
+export function writeEntries(writer: Writer, entries: readonly LogEntry[]): void {
   if (newest !== null && newest.first === entries[0] && newest.last === entries.at(-1)) {
     writer.raw(newest.bytes);
     return;
@@ -176,7 +176,7 @@ export function writeEntries(writer: Writer, entries: readonly Entry[]): void {
   if (bytes.length < MAX_KEPT_ENTRY_BYTES * entries.length) remember(entries, bytes.slice());
 }
 
-function writeRun(writer: Writer, entries: readonly Entry[]): void {
+function writeRun(writer: Writer, entries: readonly LogEntry[]): void {
   writer.integer(entries.length);
   writer.integer(entries[0]?.index ?? 0);
   for (const { term, payload } of entries) {
@@ -190,14 +190,14 @@ export function isUnknown(payload: Payload | undefined): boolean {
   return payload?.kind === 'level' && payload.level === UNKNOWN_CLUSTER_VERSION;
 }
 
-export function readEntries(reader: Reader): Entry[] {
+export function readEntries(reader: Reader): LogEntry[] {
   const begin = reader.position;
   const count = reader.count(MAX_ENTRIES);
   const first = reader.integer();
   if (count > 0 && first === 0) throw new DecodeError('an entry has index 0');
   if (count === 0 && first !== 0) throw new DecodeError('an empty run of entries has an index');
   if (first + count > Number.MAX_SAFE_INTEGER) throw new DecodeError('an index is too large');
-  const entries: Entry[] = [];
+  const entries: LogEntry[] = [];
   for (let index = first; index < first + count; index += 1) {
     const term = reader.integer();
     if (term < (entries.at(-1)?.term ?? 1))
@@ -211,12 +211,12 @@ export function readEntries(reader: Reader): Entry[] {
 }
 
 /** Returns a buffer of its own. A store would copy the whole larger buffer behind a view. */
-export function encodeEntries(entries: readonly Entry[]): Uint8Array<ArrayBuffer> {
+export function encodeEntries(entries: readonly LogEntry[]): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeEntries(writer, entries));
 }
 
 /** Throws `DecodeError`. The commands are views of `bytes`. */
-export function decodeEntries(bytes: Uint8Array): Entry[] {
+export function decodeEntries(bytes: Uint8Array): LogEntry[] {
   const reader = new Reader(bytes);
   const entries = readEntries(reader);
   reader.end();

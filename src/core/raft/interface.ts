@@ -1,5 +1,5 @@
 import type { MemberId, RequestId } from '../common/ids.ts';
-import type { Configuration, Entry, HardState, HeldSnapshot, SnapshotMetadata } from './log-entry.ts';
+import type { Configuration, LogEntry, HardState, HeldSnapshot, SnapshotMetadata } from './log-entry.ts';
 import type { Operation, OperationResult, RaftMessage, SnapshotRequest } from './message.ts';
 
 /**
@@ -117,7 +117,7 @@ export type Effect =
       readonly compactTo: number | null;
       /** Stored entries from this one on are deleted before `entries` are added. */
       readonly truncateFrom: number | null;
-      readonly entries: readonly Entry[];
+      readonly entries: readonly LogEntry[];
     }
   /** Send the message once the `persist` effect `awaits` is durable; 0: at once. The message may get lost. */
   | { readonly type: 'send'; readonly message: RaftMessage; readonly awaits: number }
@@ -136,7 +136,7 @@ export type Effect =
    * The entries are committed, so they are durable on a majority. This node's own write of them may still be in
    * flight.
    */
-  | { readonly type: 'apply'; readonly entries: readonly Entry[]; readonly wanted: readonly number[] }
+  | { readonly type: 'apply'; readonly entries: readonly LogEntry[]; readonly wanted: readonly number[] }
   /**
    * Take a snapshot of the state machine as it is now, at `index`, and report `snapshotTaken`, `snapshotStaged` or
    * `snapshotFailed`. Needs no other effect first. Later effects may be carried out meanwhile. `restore` ends it.
@@ -251,5 +251,5 @@ export interface InitialState {
   /** The cluster version of a snapshot without data. Absent: the first. */
   readonly snapshotVersion?: number;
   /** Contiguous. The first entry follows directly on the snapshot, or is covered by it. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
 }

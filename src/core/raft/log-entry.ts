@@ -47,7 +47,7 @@ export type Payload =
   | { readonly kind: 'level'; readonly level: number };
 
 /** `index` starts at 1. Index 0 with term 0 stands for the empty log. */
-export interface Entry {
+export interface LogEntry {
   readonly index: number;
   readonly term: number;
   readonly payload: Payload;
@@ -79,13 +79,13 @@ export interface SnapshotMetadata {
   readonly checksum: number;
 }
 
-export interface Snapshot {
+export interface RaftSnapshot {
   readonly metadata: SnapshotMetadata;
   /** The state machine's data, opaque to Raft. Never empty. */
   readonly data: Uint8Array;
 }
 
 /** A snapshot as a server holds it. Null: the data is large, so only the storage has it, in chunks. */
-export interface HeldSnapshot extends Omit<Snapshot, 'data'> {
+export interface HeldSnapshot extends Omit<RaftSnapshot, 'data'> {
   readonly data: Uint8Array | null;
 }

@@ -1,5 +1,5 @@
 import { assert, broken } from '../common/assert.ts';
-import type { Entry } from './log-entry.ts';
+import type { LogEntry } from './log-entry.ts';
 import { PackedEntries } from './packed-entries.ts';
 
 /** Approximate size of an entry in a message, besides its command. Batch limits count it. */
@@ -7,11 +7,11 @@ const ENTRY_OVERHEAD_BYTES = 24;
 /** This many entries are packed together. Reading one of them decodes all. */
 const RUN_ENTRIES = 2048;
 
-export function entryBytes({ payload }: Entry, lengthOf = lengthAsStored): number {
+export function entryBytes({ payload }: LogEntry, lengthOf = lengthAsStored): number {
   return ENTRY_OVERHEAD_BYTES + (payload.kind === 'command' ? lengthOf(payload.command) : 0);
 }
 
-export function totalBytes(entries: readonly Entry[]): number {
+export function totalBytes(entries: readonly LogEntry[]): number {
   let bytes = 0;
   for (const entry of entries) bytes += entryBytes(entry);
   return bytes;
@@ -38,7 +38,7 @@ export class RaftLog {
   /** At least the index of the base. */
   #packedTo: number;
   /** The entries after `#packedTo`. */
-  #entries: Entry[];
+  #entries: LogEntry[];
   /** For each of `#entries`, the uncompressed size of all entries up to it since this object was created. */
   #ends: number[] = [];
   /** The size that `#ends` counts, at the base, and at `#packedTo`. */
@@ -47,7 +47,7 @@ export class RaftLog {
   #base: LogBase;
 
   constructor(
-    entries: readonly Entry[],
+    entries: readonly LogEntry[],
     base: LogBase = { index: 0, term: 0 },
     private readonly uncompressedLength = lengthAsStored,
   ) {
@@ -64,7 +64,7 @@ export class RaftLog {
   }
 
   /** The data from which an equal log can be built. */
-  image(): { readonly entries: readonly Entry[]; readonly base: LogBase } {
+  image(): { readonly entries: readonly LogEntry[]; readonly base: LogBase } {
     return { entries: this.range(0, this.lastIndex), base: this.#base };
   }
 
@@ -127,7 +127,7 @@ export class RaftLog {
     return this.#ends.at(-1) ?? this.#packedEnd;
   }
 
-  #endAfter(entry: Entry): number {
+  #endAfter(entry: LogEntry): number {
     return this.#lastEnd + entryBytes(entry, this.uncompressedLength);
   }
 
@@ -143,27 +143,27 @@ export class RaftLog {
     return this.#entries[index - this.#packedTo - 1]?.term ?? null;
   }
 
-  at(index: number): Entry {
+  at(index: number): LogEntry {
     const entry = this.#isPacked(index) ? this.#packed.at(index) : this.#entries[index - this.#packedTo - 1];
     if (entry === undefined) broken(`the log has an entry ${index}`);
     return entry;
   }
 
   /** The entries in memory from `from` to `to`, both included. */
-  range(from: number, to: number): Entry[] {
+  range(from: number, to: number): LogEntry[] {
     const packedTo = this.#packedTo;
     const newer = this.#entries.slice(Math.max(0, from - packedTo - 1), Math.max(0, to - packedTo));
     if (from > packedTo) return newer;
-    const older: Entry[] = [];
+    const older: LogEntry[] = [];
     for (let index = Math.max(from, this.firstIndex); index <= Math.min(to, packedTo); index += 1)
       older.push(this.at(index));
     return older.concat(newer);
   }
 
   /** As many entries from `from` on as fit into `maxBytes`, but at least one if there is one. */
-  batch(from: number, maxBytes: number): Entry[] {
+  batch(from: number, maxBytes: number): LogEntry[] {
     assert(from >= this.firstIndex, 'entries to send are not compacted');
-    const entries: Entry[] = [];
+    const entries: LogEntry[] = [];
     for (let index = from, bytes = 0; index <= this.lastIndex; index += 1) {
       const entry = this.at(index);
       bytes += entryBytes(entry);
@@ -173,7 +173,7 @@ export class RaftLog {
     return entries;
   }
 
-  append(entry: Entry): void {
+  append(entry: LogEntry): void {
     const { index, term } = entry;
     if (index !== this.lastIndex + 1) broken(`entry ${index} follows entry ${this.lastIndex}`);
     if (term < this.lastTerm) broken(`entry ${index} has at least the term of the entry before it`);

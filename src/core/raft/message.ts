@@ -1,5 +1,5 @@
 import type { MemberId, RequestId } from '../common/ids.ts';
-import type { Entry, SnapshotMetadata } from './log-entry.ts';
+import type { LogEntry, SnapshotMetadata } from './log-entry.ts';
 
 /** What happens to one member in a configuration change. */
 export interface ConfigurationChange {
@@ -116,7 +116,7 @@ export interface AppendRequest extends Envelope {
   readonly route?: Route;
   readonly prevIndex: number;
   readonly prevTerm: number;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
   readonly commitIndex: number;
 }
 

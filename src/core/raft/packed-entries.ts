@@ -1,6 +1,6 @@
 import { broken } from '../common/assert.ts';
 import { decodeEntries, encodeEntries } from './entry-codec.ts';
-import type { Entry } from './log-entry.ts';
+import type { LogEntry } from './log-entry.ts';
 
 /** Larger entries stay objects: they are few, and copying them would cost more than it saves. */
 const MAX_MEAN_BYTES = 1024;
@@ -11,12 +11,12 @@ interface Run {
   readonly start: number;
   /** Null: the entries have different terms. */
   readonly term: number | null;
-  readonly content: Uint8Array | readonly Entry[];
+  readonly content: Uint8Array | readonly LogEntry[];
 }
 
 interface DecodedRun {
   readonly run: Run;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
   /** For each entry, the size of all entries of the log up to it. */
   readonly ends: readonly number[];
 }
@@ -30,10 +30,10 @@ export class PackedEntries {
   /** The run that was read last. The next entry is usually in it. */
   #open: DecodedRun | null = null;
 
-  constructor(private readonly sizeOf: (entry: Entry) => number) {}
+  constructor(private readonly sizeOf: (entry: LogEntry) => number) {}
 
   /** Adds entries after the last run. `start`, `end`: the size of the log before and with them. */
-  add(entries: readonly Entry[], start: number, end: number): void {
+  add(entries: readonly LogEntry[], start: number, end: number): void {
     const first = entries[0];
     const last = entries.at(-1);
     if (first === undefined) return;
@@ -46,7 +46,7 @@ export class PackedEntries {
     });
   }
 
-  at(index: number): Entry | undefined {
+  at(index: number): LogEntry | undefined {
     const { run, entries } = this.#read(index);
     return entries[index - run.first];
   }

@@ -3,7 +3,7 @@ import type { MemberId } from '../common/ids.ts';
 import { allMembers, findMember, isQuorum } from './configuration.ts';
 import { isHeldBack } from './idle-learners.ts';
 import { totalBytes } from './log.ts';
-import type { Entry, Payload } from './log-entry.ts';
+import type { LogEntry, Payload } from './log-entry.ts';
 import { checkEntries, isOutdated, versionOnlySnapshot } from './cluster-versions.ts';
 import type {
   AppendRequest,
@@ -36,7 +36,7 @@ import { isAway } from './server-placement.ts';
 
 // ── The log of this server ──────────────────────────────────────────────────────────────────────
 
-function appendToLog(raft: Raft, entry: Entry): void {
+function appendToLog(raft: Raft, entry: LogEntry): void {
   raft.log.append(entry);
   const { payload } = entry;
   if (payload.kind === 'command') raft.logTimeMs = Math.max(raft.logTimeMs, payload.timeMs);
@@ -341,7 +341,7 @@ export function handleAppendRequest(raft: Raft, message: AppendRequest): void {
 }
 
 /** Adds the entries that this log lacks, in place of any that contradict them. The entry before them is there. */
-export function takeEntries(raft: Raft, entries: readonly Entry[]): void {
+export function takeEntries(raft: Raft, entries: readonly LogEntry[]): void {
   checkEntries(raft, entries);
   for (const entry of entries) {
     if (entry.index < raft.log.firstIndex) continue;

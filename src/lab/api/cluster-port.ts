@@ -3,7 +3,7 @@ import type { ClusterPort, MemberAction } from '../consistency/cluster.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../consistency/endpoint.ts';
 import { CALL_METHODS, type CallResponse, type CallMethod } from '../tabs/messages.ts';
 import { strangerAmong } from '../../faults/rules.ts';
-import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
+import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
 /** How long to wait beyond a call's timeout. The other tab answers by then, even if the call itself times out. */
 const GRACE_MS = 3000;
@@ -20,7 +20,7 @@ export interface PageClusterDeps {
     method: CallMethod,
     args: readonly unknown[],
     timeoutMs: number,
-  ): Promise<CallOutcome>;
+  ): Promise<RemoteCallOutcome>;
   setRules(rules: readonly FaultRule[]): Promise<void>;
   clearRules(ids: readonly string[]): Promise<string[]>;
   links(): Promise<LinkCounters[]>;
@@ -71,7 +71,7 @@ export function createClusterPort(deps: PageClusterDeps): ClusterPort {
   };
 }
 
-function valueOf(outcome: CallOutcome): unknown {
+function valueOf(outcome: RemoteCallOutcome): unknown {
   switch (outcome.kind) {
     case 'answered':
       return outcome.answer;

@@ -6,7 +6,7 @@ import type { Agent } from '../consistency/library/agent.ts';
 import type { Tests } from '../consistency/page-tests.ts';
 import type { LinkCounters, Status, Tabraft } from '../api.ts';
 import { NO_NODE, type LabHandle } from '../lab-handle.ts';
-import type { CallOutcome } from '../tabs/remote-nodes.ts';
+import type { RemoteCallOutcome } from '../tabs/remote-nodes.ts';
 import { createClusterPort } from './cluster-port.ts';
 import { createNodeActions, running } from './node-actions.ts';
 import { createOperations } from './operations.ts';
@@ -27,7 +27,7 @@ export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isFound
   onWarning(text: string): void;
 }
 
-const NOTHING_SENT: CallOutcome = { kind: 'unsent', reason: NO_NODE };
+const NOTHING_SENT: RemoteCallOutcome = { kind: 'unsent', reason: NO_NODE };
 
 /** `window.tabraft`, as docs/lab-api.md describes it. */
 export function createApi(deps: ApiDeps): Tabraft {

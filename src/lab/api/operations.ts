@@ -2,7 +2,7 @@ import type { Remote } from 'comlink';
 import type {
   Failure,
   FaultRule,
-  Instruction,
+  LabInstruction,
   LinkCounters,
   LogEntryView,
   PingResult,
@@ -26,7 +26,7 @@ import {
 } from '../../cluster/lab.ts';
 import { checkKey, checkValue, checkWrite } from '../../base/text-checks.ts';
 import type { CallMethod } from '../tabs/messages.ts';
-import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
+import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
 import { pingMember } from './ping.ts';
 import type { LabHandle } from '../lab-handle.ts';
@@ -52,7 +52,7 @@ export interface OperationDeps {
     method: CallMethod,
     args: readonly unknown[],
     timeoutMs: number,
-  ): Promise<CallOutcome>;
+  ): Promise<RemoteCallOutcome>;
 }
 
 type WriteOptions = { timeoutMs?: number; session?: SessionUse } | undefined;
@@ -90,7 +90,7 @@ export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'a
     return 'ok' in result ? result : { ok: false, reason: result.reason };
   }
 
-  const pingFrom = (member: RemoteMember, name: string): Promise<CallOutcome> =>
+  const pingFrom = (member: RemoteMember, name: string): Promise<RemoteCallOutcome> =>
     deps.call(member, 'ping', [name], timing.requestTimeoutMs + WORKER_GRACE_MS);
 
   return {
@@ -111,7 +111,7 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
   const { config, calls } = deps;
   const { limits, timing } = config;
 
-  async function transact(instructions: Instruction[], options: WriteOptions): Promise<WriteResult> {
+  async function transact(instructions: LabInstruction[], options: WriteOptions): Promise<WriteResult> {
     const timeoutMs = timeoutOf(options, config, typeError);
     const session = checkSession(options?.session);
     const problem = checkInstructions(instructions, limits);
@@ -291,7 +291,7 @@ function checkInstructions(given: unknown, limits: PageConfig['limits']): string
   // A missing value must be rejected, so each instruction gets the field.
   const instructions = Array.from(
     given as (object | null)[],
-    (each) => ({ val: undefined, ...each }) as unknown as Instruction,
+    (each) => ({ val: undefined, ...each }) as unknown as LabInstruction,
   );
   const at = instructions.findIndex(({ op }) => !['ASSERT', 'SET'].includes(op));
   if (at === -1) return checkWrite(instructions, limits);

@@ -1,5 +1,5 @@
 import type { PingResult } from '../api.ts';
-import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
+import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
 export interface PingDeps {
   /** Sends a ping from this tab's node. */
@@ -7,7 +7,7 @@ export interface PingDeps {
   /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
   between(name: string): RemoteMember | null;
   /** Has another tab's node send a ping. */
-  pingFrom(member: RemoteMember, name: string): Promise<CallOutcome>;
+  pingFrom(member: RemoteMember, name: string): Promise<RemoteCallOutcome>;
 }
 
 /** In a large cluster, learners are linked only to voters. A ping between two of them is one to a voter and one from it. */

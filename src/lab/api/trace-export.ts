@@ -2,7 +2,7 @@ import type { Remote } from 'comlink';
 import type { Tabraft, TracePage } from '../api.ts';
 import { EVER, exportTrace, type Seen } from '../../trace/merging/export.ts';
 import type { LabNodeApi } from '../node/contract.ts';
-import type { CallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
+import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
 const PAGE_TIMEOUT_MS = 10_000;
 const FORMATS = ['jsonl', 'shiviz', 'text'];
@@ -28,7 +28,7 @@ export interface TraceDeps {
     method: 'trace.page',
     args: readonly unknown[],
     timeoutMs: number,
-  ): Promise<CallOutcome>;
+  ): Promise<RemoteCallOutcome>;
   /** Tells the person about a problem that does not stop the export. */
   onWarning(text: string): void;
 }

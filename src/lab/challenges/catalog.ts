@@ -3,13 +3,13 @@ import { APPEND_BYTES } from '../../sim/steered/steered-run.ts';
 import type { challenges, conditions } from './texts/challenges.ts';
 
 export type ChallengeName = keyof typeof challenges;
-export type Condition = keyof typeof conditions;
+export type ChallengeCondition = keyof typeof conditions;
 
 export interface Challenge {
   readonly name: ChallengeName;
   readonly setup: Setup;
   /** A solution meets all of them. */
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly ChallengeCondition[];
 }
 
 const SAFE = ['noViolation', 'linearizable'] as const;
@@ -19,7 +19,7 @@ const SLOW_DISK_MS = 300;
 /** A change of a setup makes the links of all its solutions void. */
 function challenge(
   name: ChallengeName,
-  conditions: readonly Condition[],
+  conditions: readonly ChallengeCondition[],
   mutant: string | null = null,
   diskMs = 10,
 ): Challenge {

@@ -2,14 +2,14 @@ import { operationsOf } from '../../check/history/history.ts';
 import { checkOperations, type Verdict } from '../../check/linearizability.ts';
 import { snapshotIndex } from '../../core/raft/state.ts';
 import type { SimNode } from '../../sim/nodes/node.ts';
-import type { Call } from '../../sim/steered/calls.ts';
+import type { SteeredCall } from '../../sim/steered/calls.ts';
 import type { Act } from '../../sim/steered/script.ts';
 import type { SteeredRun } from '../../sim/steered/steered-run.ts';
-import type { Challenge, ChallengeName, Condition } from './catalog.ts';
+import type { Challenge, ChallengeName, ChallengeCondition } from './catalog.ts';
 
 export interface Grade {
   readonly name: ChallengeName;
-  readonly conditions: readonly { readonly id: Condition; readonly isMet: boolean }[];
+  readonly conditions: readonly { readonly id: ChallengeCondition; readonly isMet: boolean }[];
   readonly isSolved: boolean;
   /** The number of writes so far. */
   readonly writes: number;
@@ -24,10 +24,10 @@ const CHECKER_BUDGET = 100;
  */
 export class Grader {
   /** The conditions that have held at some moment. */
-  readonly #seen = new Set<Condition>();
+  readonly #seen = new Set<ChallengeCondition>();
   /** The terms whose leader has been examined. */
   readonly #terms = new Set<number>();
-  #ofHistory: { readonly events: number; readonly met: readonly Condition[] } | null = null;
+  #ofHistory: { readonly events: number; readonly met: readonly ChallengeCondition[] } | null = null;
 
   constructor(
     private readonly challenge: Challenge,
@@ -71,16 +71,16 @@ export class Grader {
     }
   }
 
-  #judge(): Condition[] {
+  #judge(): ChallengeCondition[] {
     const calls = this.run.calls.all.filter(isLinearizableCall);
-    const ended = (kind: Call['kind'], outcome: string): Call[] =>
+    const ended = (kind: SteeredCall['kind'], outcome: string): SteeredCall[] =>
       calls.filter((call) => call.kind === kind && call.answer?.outcome === outcome);
     const reads = ended('read', 'ok');
     const acknowledged = ended('write', 'ok');
     const unknown = ended('write', 'unknown');
     const verdict = this.#verdict();
     // The write has happened if the history cannot be explained without it.
-    const hasHappened = (write: Call): boolean =>
+    const hasHappened = (write: SteeredCall): boolean =>
       reads.some(({ key, value }) => key === write.key && value === write.value) &&
       this.#verdict(write) === 'not linearizable';
     const holds = {
@@ -94,7 +94,7 @@ export class Grader {
     return (Object.keys(holds) as (keyof typeof holds)[]).filter((id) => holds[id]);
   }
 
-  #verdict(without?: Call): Verdict {
+  #verdict(without?: SteeredCall): Verdict {
     const history = operationsOf(
       this.run.calls.history((call) => call !== without && isLinearizableCall(call)),
     );
@@ -106,7 +106,7 @@ export class Grader {
 }
 
 /** A local read promises nothing. */
-function isLinearizableCall({ kind, algorithm }: Call): boolean {
+function isLinearizableCall({ kind, algorithm }: SteeredCall): boolean {
   return kind !== 'local-read' && algorithm === 'raft';
 }
 
@@ -122,7 +122,11 @@ function lengthOf({ isUp, raft, disk }: SimNode): number {
 }
 
 /** Whether a write was acknowledged before the read began, and the read has returned an older value. */
-function isStale(read: Call, acknowledged: readonly Call[], calls: readonly Call[]): boolean {
+function isStale(
+  read: SteeredCall,
+  acknowledged: readonly SteeredCall[],
+  calls: readonly SteeredCall[],
+): boolean {
   const sources = calls.filter(
     (call) =>
       call.kind === 'write' && call.key === read.key && call.value === read.value && !precedes(read, call),
@@ -133,6 +137,6 @@ function isStale(read: Call, acknowledged: readonly Call[], calls: readonly Call
   );
 }
 
-function precedes(call: Call, later: Call): boolean {
+function precedes(call: SteeredCall, later: SteeredCall): boolean {
   return call !== later && call.answer !== null && call.answer.ms <= later.askedMs;
 }

@@ -1,12 +1,12 @@
 import type { ReactiveControllerHost } from 'lit';
-import { questionOf, sceneOf, type Question } from './scene.ts';
+import { questionOf, sceneOf, type ClassQuestion } from './scene.ts';
 import type { Classroom, ClassView } from './teacher.ts';
 import type { PageController, PageView } from '../view.ts';
 
 /** Shows this page to a class. It is loaded when somebody opens one. */
 export class ClassHost {
   /** The last question of the lesson. */
-  #question: Question | null = null;
+  #question: ClassQuestion | null = null;
 
   private constructor(private readonly classroom: Classroom) {}
 

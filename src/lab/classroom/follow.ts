@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { Trouble } from './follower.ts';
-import type { Scene } from './messages.ts';
+import type { ClassScene } from './messages.ts';
 import { pictureOf } from './scene.ts';
 import * as text from './texts/follow.ts';
 import { controls } from '../common/controls.ts';
@@ -17,9 +17,9 @@ export class AnswerEvent extends CustomEvent<{ readonly question: string; readon
 
 /** The page of somebody who follows a class: the teacher's picture and sentence, and the question to answer. */
 @customElement('tabraft-follow')
-export class Follow extends LitElement {
+export class FollowPage extends LitElement {
   /** Null: the teacher's page has not been heard yet. */
-  @property({ attribute: false }) scene: Scene | null = null;
+  @property({ attribute: false }) scene: ClassScene | null = null;
   @property({ attribute: false }) answer: { readonly question: string; readonly option: number } | null =
     null;
   /** Whether the teacher's page is connected now. */
@@ -70,12 +70,12 @@ export class Follow extends LitElement {
     </main>`;
   }
 
-  #lookingFor(scene: Scene | null): string {
+  #lookingFor(scene: ClassScene | null): string {
     if (this.trouble !== null) return text.troubles[this.trouble];
     return scene === null ? text.looking : text.teacherGone;
   }
 
-  #lesson({ title, step, steps, text: sentence, question }: NonNullable<Scene['lesson']>): unknown {
+  #lesson({ title, step, steps, text: sentence, question }: NonNullable<ClassScene['lesson']>): unknown {
     return html`<section aria-labelledby="title">
       <header>
         <h2 id="title">${title}</h2>
@@ -86,7 +86,7 @@ export class Follow extends LitElement {
     </section>`;
   }
 
-  #question({ id, options }: NonNullable<NonNullable<Scene['lesson']>['question']>): unknown {
+  #question({ id, options }: NonNullable<NonNullable<ClassScene['lesson']>['question']>): unknown {
     const chosen = this.answer?.question === id ? this.answer.option : null;
     return html`<div class="answers" role="group" aria-label=${text.answers}>
         ${options.map(
@@ -105,8 +105,8 @@ export class Follow extends LitElement {
 
 /** How the class has answered. */
 function tallyOf(
-  { id, options, tally }: NonNullable<NonNullable<Scene['lesson']>['question']>,
-  answer: Follow['answer'],
+  { id, options, tally }: NonNullable<NonNullable<ClassScene['lesson']>['question']>,
+  answer: FollowPage['answer'],
 ): unknown {
   return html`<ul class="small" aria-label=${text.answersOfClass}>
     ${options.map(
@@ -120,7 +120,7 @@ function tallyOf(
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-follow': Follow;
+    'tabraft-follow': FollowPage;
   }
   interface HTMLElementEventMap {
     'tabraft-answer': AnswerEvent;

@@ -1,5 +1,5 @@
 import type { Mesh } from '../../cluster/lab.ts';
-import { parseToFollower, type Scene, type ToFollower } from './messages.ts';
+import { parseToFollower, type ClassScene, type ToFollower } from './messages.ts';
 import { parseSigned, TeacherVerifier, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';
 
@@ -9,7 +9,7 @@ export type Trouble = 'full' | 'unreachable';
 /** A page that follows a teacher. It is no member of a cluster, and can change nothing but its own answer. */
 export class Follower {
   /** What the teacher's page shows. Null: it has not been heard yet. */
-  scene: Scene | null = null;
+  scene: ClassScene | null = null;
   /** The last answer, and its question. */
   answer: { readonly question: string; readonly option: number } | null = null;
   /** Why the signaling server does not lead to the class. */

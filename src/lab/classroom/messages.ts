@@ -61,7 +61,7 @@ const SceneSchema = v.object({
   lesson: v.nullable(LessonSceneSchema),
 });
 /** What the teacher's page shows now. */
-export type Scene = v.InferOutput<typeof SceneSchema>;
+export type ClassScene = v.InferOutput<typeof SceneSchema>;
 
 const ToFollowerSchema = v.variant('type', [
   SceneSchema,
@@ -75,14 +75,14 @@ const ToFollowerSchema = v.variant('type', [
 export type ToFollower = v.InferOutput<typeof ToFollowerSchema>;
 
 const AnswerSchema = v.object({ type: v.literal('answer'), question: Text, option: Count });
-export type Answer = v.InferOutput<typeof AnswerSchema>;
+export type ViewerAnswer = v.InferOutput<typeof AnswerSchema>;
 
 export function parseToFollower(message: object): ToFollower | null {
   const parsed = v.safeParse(ToFollowerSchema, message);
   return parsed.success ? parsed.output : null;
 }
 
-export function parseAnswer(message: object): Answer | null {
+export function parseAnswer(message: object): ViewerAnswer | null {
   const parsed = v.safeParse(AnswerSchema, message);
   return parsed.success ? parsed.output : null;
 }

@@ -26,7 +26,7 @@ interface Deed {
 
 /** Fills the screen with the picture and one sentence, for a room that looks at a projector. */
 @customElement('tabraft-present')
-export class Present extends LitElement {
+export class PresentView extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
@@ -235,6 +235,6 @@ function leadOf({ status }: PageView): string {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-present': Present;
+    'tabraft-present': PresentView;
   }
 }

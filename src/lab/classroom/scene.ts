@@ -2,18 +2,18 @@ import { LESSONS } from '../learn/lessons/catalog.ts';
 import { screensOf } from '../learn/lessons/screens.ts';
 import type { BriefEntry } from '../node/contract.ts';
 import { MAX_KEY_LENGTH, shortenEntry, shortenValue, SHOWN_ENTRIES } from '../node/shorten.ts';
-import type { ClientCall, LessonView, LiveView, PageView, Picture } from '../view.ts';
-import { MAX_SCENE_CALLS, MAX_SCENE_ENTRIES, type LessonScene, type Scene } from './messages.ts';
+import type { ClientCall, LessonView, LiveNodesView, PageView, Picture } from '../view.ts';
+import { MAX_SCENE_CALLS, MAX_SCENE_ENTRIES, type LessonScene, type ClassScene } from './messages.ts';
 
 /** A question of a lesson, which the class answers with the reader. */
-export interface Question {
+export interface ClassQuestion {
   readonly id: string;
   readonly step: number;
   readonly options: readonly string[];
 }
 
 /** The question that the lesson asks now. Null: none. */
-export function questionOf({ name, steps, now }: LessonView): Question | null {
+export function questionOf({ name, steps, now }: LessonView): ClassQuestion | null {
   return now.kind === 'asking'
     ? { id: `${name} ${steps.length}`, step: steps.length, options: now.options }
     : null;
@@ -23,8 +23,8 @@ export function questionOf({ name, steps, now }: LessonView): Question | null {
 export function sceneOf(
   { status, nodes, rules, live, lesson }: PageView,
   at: number,
-  question: (Question & { readonly tally: readonly number[] }) | null,
-): Scene {
+  question: (ClassQuestion & { readonly tally: readonly number[] }) | null,
+): ClassScene {
   return {
     type: 'scene',
     leader: status.leader,
@@ -49,7 +49,15 @@ export function sceneOf(
 }
 
 /** What a follower draws. */
-export function pictureOf({ leader, members, nodes, rules, live, entries = [], calls = [] }: Scene): Picture {
+export function pictureOf({
+  leader,
+  members,
+  nodes,
+  rules,
+  live,
+  entries = [],
+  calls = [],
+}: ClassScene): Picture {
   const reports = live.map((node) => ({ ...node, at: 0, seq: 0 }));
   return {
     status: { leader, members },
@@ -60,7 +68,7 @@ export function pictureOf({ leader, members, nodes, rules, live, entries = [], c
 }
 
 /** The entries that are nearest to the end of a log. */
-function entriesOf({ nodes, entries = [] }: LiveView): BriefEntry[] {
+function entriesOf({ nodes, entries = [] }: LiveNodesView): BriefEntry[] {
   const ends = nodes.map(({ detail }) => detail.log.last);
   const depthOf = (index: number): number => Math.min(...ends.filter((end) => end >= index)) - index;
   return entries
@@ -78,7 +86,7 @@ function shortenCall(call: ClientCall): ClientCall {
 function lessonScene(
   lesson: LessonView,
   at: number,
-  question: (Question & { readonly tally: readonly number[] }) | null,
+  question: (ClassQuestion & { readonly tally: readonly number[] }) | null,
 ): LessonScene | null {
   const about = LESSONS.find(({ name }) => name === lesson.name);
   const screens = screensOf(lesson);

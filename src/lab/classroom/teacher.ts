@@ -1,5 +1,5 @@
 import { type Mesh, createSecret } from '../../cluster/lab.ts';
-import { parseAnswer, type Answer, type Scene } from './messages.ts';
+import { parseAnswer, type ViewerAnswer, type ClassScene } from './messages.ts';
 import { classFragment } from './link.ts';
 import { TeacherKey, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';
@@ -19,7 +19,7 @@ export interface Classroom {
   /** How often each option of the question was chosen. */
   tally(question: string, options: number): number[];
   /** Everybody sees this soon. */
-  show(scene: Scene): void;
+  show(scene: ClassScene): void;
   /**
    * Gives each three followers a cluster of their own. One or two who are left over join the last group. Returns how
    * many groups there are.
@@ -31,13 +31,13 @@ export interface Classroom {
 /** The teacher's side of a class: shows to others what this page shows, and counts their answers. */
 export class Teacher implements Classroom {
   #mesh: Mesh | null = null;
-  #scene: Scene | null = null;
+  #scene: ClassScene | null = null;
   /** What was sent last, in its signed form and as text. */
   #signed: Signed | null = null;
   #sent = '';
   #timer: ReturnType<typeof setTimeout> | null = null;
   /** The last answer of each page. */
-  readonly #answers = new Map<string, Answer>();
+  readonly #answers = new Map<string, ViewerAnswer>();
 
   private constructor(
     private readonly key: TeacherKey,
@@ -76,7 +76,7 @@ export class Teacher implements Classroom {
     return counts;
   }
 
-  show(scene: Scene): void {
+  show(scene: ClassScene): void {
     this.#scene = scene;
     this.#timer ??= setTimeout(() => {
       this.#timer = null;

@@ -1,10 +1,10 @@
 import type { FaultRule, NodeAction, TestRunOptions } from '../api.ts';
-import type { Operation } from '../use/operation.ts';
+import type { PageOperation } from '../use/operation.ts';
 import type { Steer } from '../simulated/contract.ts';
 import type { LessonAct } from '../view.ts';
 
 /** Something done to the cluster, the node or the rules. */
-export type Command =
+export type PageCommand =
   | { kind: 'isolate' | 'heal' | 'promote' | 'lead' | 'remove'; name: string }
   | { kind: 'snapshot' }
   /** Asks the browser to keep what this tab has stored. */
@@ -27,17 +27,17 @@ const ASKED = [
   'wipe',
   'new-cluster',
   'start-anew',
-] as const satisfies readonly Command['kind'][];
+] as const satisfies readonly PageCommand['kind'][];
 export type Asked = (typeof ASKED)[number];
 
-export function isAsked(command: Command): command is Command & { kind: Asked } {
+export function isAsked(command: PageCommand): command is PageCommand & { kind: Asked } {
   return (ASKED as readonly string[]).includes(command.kind);
 }
 
 /** All that a component may ask of the page. The app carries it out. No other component sees the controller. */
 export type Action =
-  | Command
-  | { kind: 'operation'; operation: Operation }
+  | PageCommand
+  | { kind: 'operation'; operation: PageOperation }
   /** Tells why an operation of this page ended as unknown. */
   | { kind: 'explain'; id: number }
   /** Waits for the lock, and keeps it until it is released. */

@@ -4,7 +4,7 @@ import type { NodeAction } from '../api.ts';
 import { ActionEvent, type Action } from './action.ts';
 import { controls } from './controls.ts';
 import { label } from './label.ts';
-import type { NodeState, PageView } from '../view.ts';
+import type { ShownNodeState, PageView } from '../view.ts';
 import * as actions from './texts/actions.ts';
 import * as text from './texts/node-faults.ts';
 
@@ -20,7 +20,7 @@ export const NODE_ACTION_LABELS: Record<NodeAction, string> = {
 const ACTIONS = Object.keys(NODE_ACTION_LABELS) as NodeAction[];
 
 /** The actions that make sense for a node in each state. */
-const POSSIBLE: Record<NodeState, readonly NodeAction[]> = {
+const POSSIBLE: Record<ShownNodeState, readonly NodeAction[]> = {
   running: ['pause', 'crash', 'restart', 'campaign', 'wipe'],
   paused: ['resume', 'crash', 'restart', 'wipe'],
   stopped: ['restart'],
@@ -28,7 +28,7 @@ const POSSIBLE: Record<NodeState, readonly NodeAction[]> = {
   gone: [],
 };
 
-export function isPossible(action: NodeAction, now: NodeState): boolean {
+export function isPossible(action: NodeAction, now: ShownNodeState): boolean {
   return POSSIBLE[now].includes(action);
 }
 

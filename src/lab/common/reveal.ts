@@ -1,5 +1,5 @@
-import type { Operation } from '../../check/history/history.ts';
-import type { Story } from '../../trace/story/telling.ts';
+import type { HistoryOperation } from '../../check/history/history.ts';
+import type { TraceStory } from '../../trace/story/telling.ts';
 
 export interface EventPlace {
   readonly node: string;
@@ -21,9 +21,9 @@ export class SearchForEvent extends CustomEvent<string> {
 }
 
 export interface Question {
-  readonly operation: Operation;
+  readonly operation: HistoryOperation;
   /** Null: the page has said why there is no story. */
-  readonly answer: (story: Story | null) => void;
+  readonly answer: (story: TraceStory | null) => void;
 }
 
 /** Asks the page why an operation of a test got no answer. */

@@ -1,11 +1,11 @@
-import type { Consistency, Failure, Instruction, ReadResult, WriteResult } from '../api.ts';
+import type { Consistency, Failure, LabInstruction, ReadResult, WriteResult } from '../api.ts';
 import type { HistoryEvent } from '../../check/history/history.ts';
 import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { ClientSession } from '../../core/session/client.ts';
-import type { Cluster } from './cluster.ts';
+import type { ClusterUnderTest } from './cluster.ts';
 import type { Algorithm, Endpoint } from './endpoint.ts';
 import { digestOf, type OpenWrite, type Try } from './open-write.ts';
-import { Recorder, type Asked } from '../../check/history/recorder.ts';
+import { Recorder, type RecordedRequest } from '../../check/history/recorder.ts';
 import { sleep } from './time.ts';
 
 /** How long a client waits, and how often it tries. */
@@ -20,11 +20,11 @@ export interface Patience {
 
 export const DEFAULT_PATIENCE: Patience = { attemptMs: 2000, totalMs: 30_000, backoffMs: [20, 500] };
 
-export interface ClientParts {
+export interface TestClientParts {
   /** The name of its process in the history. */
   readonly name: string;
   readonly algorithm: Algorithm;
-  readonly cluster: Cluster;
+  readonly cluster: ClusterUnderTest;
   readonly random: Random;
   /**
    * The members that the client may ask. It chooses one for each attempt, and avoids those that could not help
@@ -57,7 +57,7 @@ type Attempt<R> = (endpoint: Endpoint, timeoutMs: number) => Promise<R | Failure
  * A client of either algorithm. It does one operation after the other, and retries at another member if that is
  * safe. Its outcomes mean the same as those of `window.tabraft` (docs/lab-api.md).
  */
-export class Client {
+export class TestClient {
   /** All operations that have ended, and those that succeeded. */
   ended = 0;
   completed = 0;
@@ -66,7 +66,7 @@ export class Client {
   #session: ClientSession | null = null;
   readonly #avoidedUntil = new Map<string, number>();
 
-  constructor(private readonly parts: ClientParts) {
+  constructor(private readonly parts: TestClientParts) {
     this.#patience = { ...DEFAULT_PATIENCE, ...parts.patience };
     const { name, history } = parts;
     this.#recorder = history === null ? null : new Recorder(name, history, () => performance.now());
@@ -76,7 +76,7 @@ export class Client {
     const { algorithm } = this.parts;
     // A local read may be stale, so it says nothing about the register.
     const recorder = consistency === 'local' ? null : this.#recorder;
-    const asked: Asked = { f: 'get', key, value: null };
+    const asked: RecordedRequest = { f: 'get', key, value: null };
     recorder?.record('invoke', asked);
     const result = await this.#try<ReadResult>(true, ({ raft, abd }, timeoutMs) =>
       algorithm === 'abd' ? abd.get(key, { timeoutMs }) : raft.get(key, { timeoutMs, consistency }),
@@ -108,7 +108,10 @@ export class Client {
   }
 
   /** Records the write, and what was done for it if nobody answers. */
-  async #write(asked: Asked, run: (attempts: Attempts) => Promise<WriteResult>): Promise<WriteResult> {
+  async #write(
+    asked: RecordedRequest,
+    run: (attempts: Attempts) => Promise<WriteResult>,
+  ): Promise<WriteResult> {
     const recorder = this.#recorder;
     const call = recorder?.record('invoke', asked);
     const attempts: Attempts = { tries: [], digest: null };
@@ -124,12 +127,12 @@ export class Client {
   }
 
   /** For Raft only. Not recorded, because a history is about single keys. */
-  async transact(instructions: readonly Instruction[]): Promise<WriteResult> {
+  async transact(instructions: readonly LabInstruction[]): Promise<WriteResult> {
     return this.#ended(await this.#transact(instructions));
   }
 
   /** Runs in this client's session, so the write is applied once however often it is tried. */
-  async #transact(instructions: readonly Instruction[], attempts?: Attempts): Promise<WriteResult> {
+  async #transact(instructions: readonly LabInstruction[], attempts?: Attempts): Promise<WriteResult> {
     this.#session ??= await this.#openSession();
     const session = this.#session;
     if (session === null)

@@ -21,7 +21,7 @@ export interface ClusterPort {
 }
 
 /** A cluster of tabs, with an endpoint for each member. */
-export class Cluster {
+export class ClusterUnderTest {
   constructor(readonly port: ClusterPort) {}
 
   member(name: string): Endpoint {

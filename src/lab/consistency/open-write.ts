@@ -1,4 +1,4 @@
-import type { Instruction } from '../api.ts';
+import type { LabInstruction } from '../api.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { encodeInSession, type SessionPlace } from '../../core/session/client.ts';
 import { payloadDigest } from '../../trace/events/digest.ts';
@@ -20,7 +20,7 @@ export interface OpenWrite {
 }
 
 /** The digest by which events name the entry of this write. It is the same for all attempts. */
-export function digestOf(place: SessionPlace, instructions: readonly Instruction[]): number {
+export function digestOf(place: SessionPlace, instructions: readonly LabInstruction[]): number {
   const command = encodeInSession(place, encodeTransaction(instructions));
   return payloadDigest({ kind: 'command', command, timeMs: 0 });
 }

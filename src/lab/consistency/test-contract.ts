@@ -1,6 +1,6 @@
 import type { ClusterPort, MemberAction } from './cluster.ts';
 import type { TestResult } from './runner.ts';
-import type { Progress, TestOptions } from './test-run.ts';
+import type { TestProgress, TestOptions } from './test-run.ts';
 import type { TestName } from './tests/catalog.ts';
 
 /** What the page asks of the worker that runs its consistency tests, through comlink. */
@@ -18,5 +18,5 @@ export interface TestWorkerApi {
 
 export interface TestListener {
   onStep(text: string): void;
-  onProgress(progress: Progress): void;
+  onProgress(progress: TestProgress): void;
 }

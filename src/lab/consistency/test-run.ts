@@ -4,8 +4,8 @@ import { nextInteger, type Random } from '../../core/common/random.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { Undo } from '../../faults/kinds.ts';
 import { presetRules } from '../../faults/presets.ts';
-import { Client, type Patience } from './client.ts';
-import { Cluster, unsettled, type ClusterPort, type MemberAction } from './cluster.ts';
+import { TestClient, type Patience } from './client.ts';
+import { ClusterUnderTest, unsettled, type ClusterPort, type MemberAction } from './cluster.ts';
 import type { Algorithm } from './endpoint.ts';
 import type { OpenWrite } from './open-write.ts';
 import { RULE_PREFIX } from './tests/catalog.ts';
@@ -29,7 +29,7 @@ export interface TestOptions {
   readonly faults: readonly string[];
 }
 
-export interface Progress {
+export interface TestProgress {
   /** From 0 to 1. */
   readonly fraction: number;
   readonly text: string;
@@ -42,7 +42,7 @@ export interface TestRunDeps {
   readonly random: Random;
   readonly signal: AbortSignal;
   onStep(text: string): void;
-  onProgress(progress: Progress): void;
+  onProgress(progress: TestProgress): void;
 }
 
 const SETTLE_TIMEOUT_MS = 120_000;
@@ -52,7 +52,7 @@ const CLEAN_UP_MS = 10_000;
 
 /** What a test works with while it runs. */
 export class TestRun {
-  readonly cluster: Cluster;
+  readonly cluster: ClusterUnderTest;
   readonly history: HistoryEvent[] = [];
   /** The writes in the history that ended without an answer. */
   readonly openWrites: OpenWrite[] = [];
@@ -64,7 +64,7 @@ export class TestRun {
   voters: readonly string[] = [];
   /** The first failure of `checkBeside`. */
   sideFailure: TestFailure | null = null;
-  readonly #clients: Client[] = [];
+  readonly #clients: TestClient[] = [];
   readonly #keys = new Set<string>();
   /** Part of all keys, so that a run never reads what another run wrote. */
   readonly #tag = Math.floor(Math.random() * 36 ** 6).toString(36);
@@ -77,7 +77,7 @@ export class TestRun {
     readonly options: TestOptions,
     private readonly deps: TestRunDeps,
   ) {
-    this.cluster = new Cluster(deps.port);
+    this.cluster = new ClusterUnderTest(deps.port);
   }
 
   get random(): Random {
@@ -130,9 +130,9 @@ export class TestRun {
   client(
     name: string,
     options: { at?: readonly string[]; isRecorded?: boolean; patience?: Partial<Patience> } = {},
-  ): Client {
+  ): TestClient {
     const { at, isRecorded = true, patience = {} } = options;
-    const client = new Client({
+    const client = new TestClient({
       name,
       algorithm: this.options.algorithm,
       cluster: this.cluster,
@@ -286,7 +286,7 @@ export class TestRun {
     await this.clearRules();
     await this.repair();
     for (const undo of this.#atEnd) await undo();
-    const client = new Client({
+    const client = new TestClient({
       name: 'cleaner',
       algorithm: this.options.algorithm,
       cluster: this.cluster,

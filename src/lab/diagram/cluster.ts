@@ -12,7 +12,7 @@ const DETAILS_KEY = 'tabraft.details';
 
 /** The stage of the page, with the bar that controls its time, and the switch for its details. */
 @customElement('tabraft-cluster')
-export class Cluster extends LitElement {
+export class ClusterPanel extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
@@ -151,6 +151,6 @@ function wereDetailsShown(): boolean {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-cluster': Cluster;
+    'tabraft-cluster': ClusterPanel;
   }
 }

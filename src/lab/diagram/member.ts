@@ -7,7 +7,7 @@ import { formatMs } from '../common/texts/format.ts';
 import { icon } from '../common/icons.ts';
 import { label } from '../common/label.ts';
 import { hueOf } from '../common/names.ts';
-import type { NodeState, PageView } from '../view.ts';
+import type { ShownNodeState, PageView } from '../view.ts';
 import * as actions from '../common/texts/actions.ts';
 import * as text from './texts/member.ts';
 import { roles } from '../common/texts/roles.ts';
@@ -17,7 +17,7 @@ const BADGE_LETTERS = 2;
 
 /** One member: its role, how it is reached, and what can be done to it. */
 @customElement('tabraft-member')
-export class Member extends LitElement {
+export class MemberCard extends LitElement {
   @property({ attribute: false }) member: MemberStatus | null = null;
   @property({ attribute: false }) peer: PeerStatus | null = null;
   @property({ attribute: false }) device: PageView['devices'][number] | null = null;
@@ -27,7 +27,7 @@ export class Member extends LitElement {
   /** Whether this tab's node runs, and so knows which members it reaches. */
   @property({ attribute: false }) isLive = true;
   @property({ attribute: false }) isOnly = false;
-  @property({ attribute: false }) nodeState: NodeState = 'gone';
+  @property({ attribute: false }) nodeState: ShownNodeState = 'gone';
 
   static override readonly styles = [
     controls,
@@ -169,11 +169,11 @@ export class Member extends LitElement {
 }
 
 /** Whether the node does nothing, though its tab may be linked. */
-export function isIdle(state: NodeState): state is 'paused' | 'stopped' {
+export function isIdle(state: ShownNodeState): state is 'paused' | 'stopped' {
   return state === 'paused' || state === 'stopped';
 }
 
-function reachability({ reachable }: MemberStatus, state: NodeState): unknown {
+function reachability({ reachable }: MemberStatus, state: ShownNodeState): unknown {
   if (isIdle(state)) return html`<span class="mark small doubt">${icon(state)}${state}</span>`;
   if (state === 'asleep') return html`<span class="mark small doubt">${icon('paused')}${text.asleep}</span>`;
   return reachable
@@ -200,6 +200,6 @@ function wayOf(channel: NonNullable<PeerStatus['channel']>, path: PeerStatus['pa
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-member': Member;
+    'tabraft-member': MemberCard;
   }
 }

@@ -10,7 +10,7 @@ import { controls } from '../common/controls.ts';
 import { formatTime } from '../common/texts/format.ts';
 import { icon } from '../common/icons.ts';
 import { RevealEvent } from '../common/reveal.ts';
-import type { LiveView, TestView } from '../view.ts';
+import type { LiveNodesView, TestView } from '../view.ts';
 import * as text from './texts/promises.ts';
 import * as views from '../shell/texts/views.ts';
 
@@ -22,7 +22,7 @@ type Verdict = TraceVerdict['verdict'];
 /** Raft's promises, and whether the events of all nodes so far keep them. */
 @customElement('tabraft-promises')
 export class Promises extends LitElement {
-  @property({ attribute: false }) live: LiveView | null = null;
+  @property({ attribute: false }) live: LiveNodesView | null = null;
   /** The last test, with the checker's verdict. */
   @property({ attribute: false }) test: TestView | null = null;
 

@@ -10,7 +10,7 @@ type Copied = 'no' | 'copied' | 'refused';
 
 /** A code that the person takes to another device: a picture for its camera, and a text to copy or type. */
 @customElement('tabraft-shown-code')
-export class ShownCode extends LitElement {
+export class CodeDisplay extends LitElement {
   @property({ attribute: false }) kind: 'offer' | 'answer' = 'offer';
   @property({ attribute: false }) text = '';
   @property({ attribute: false }) picture: QrCode | null = null;
@@ -100,6 +100,6 @@ function selectAll({ target }: Event): void {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-shown-code': ShownCode;
+    'tabraft-shown-code': CodeDisplay;
   }
 }

@@ -4,7 +4,7 @@ import type { LessonDescription } from './lessons/catalog.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
-import type { LessonAct, LessonMoment, LessonView, Said, Span } from '../view.ts';
+import type { LessonAct, LessonMoment, LessonView, Said, TimelineSpan } from '../view.ts';
 import { placeAfter, screensOf, type Screen } from './lessons/screens.ts';
 import * as text from './texts/lessons/lesson.ts';
 
@@ -16,8 +16,8 @@ export class CloseLessonEvent extends CustomEvent<null> {
 }
 
 /** The reader looks at what has happened. The picture plays it slowly. Null: the reader goes on. */
-export class ShowAgainEvent extends CustomEvent<Span | null> {
-  constructor(span: Span | null) {
+export class ShowAgainEvent extends CustomEvent<TimelineSpan | null> {
+  constructor(span: TimelineSpan | null) {
     super('tabraft-show-again', { detail: span, bubbles: true, composed: true });
   }
 }

@@ -1,5 +1,5 @@
 import type { RaftLog } from '../../core/raft/log.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { BriefEntry, LogPosition } from './contract.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
@@ -10,13 +10,13 @@ const SHOWN_IF_BUSY = 16;
 /** The first copy of a command is looked for among so many earlier entries. */
 const LOOKED_BACK = 32;
 
-export function briefEntry(entry: Entry): BriefEntry {
+export function briefEntry(entry: LogEntry): BriefEntry {
   const { index, term } = entry;
   if (isTooLongToDecode(entry)) return { index, term, kind: 'transaction', data: null };
   return shortenEntry(describeEntry(entry));
 }
 
-export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): Entry[] {
+export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): LogEntry[] {
   return log.range(Math.max(log.firstIndex, log.lastIndex - count + 1), log.lastIndex);
 }
 

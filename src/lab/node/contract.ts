@@ -164,7 +164,7 @@ export interface Content {
 }
 
 /** The state of the node after these events. */
-export interface Watched extends WatchedEvents {
+export interface WatchedByPages extends WatchedEvents {
   /** Null: the page that asked, or the one that answered, is of an earlier release. */
   readonly content: Content | null;
   readonly state: Pick<LabStatus, 'term' | 'leader' | 'detail'> & { readonly role: LiveRole };
@@ -223,7 +223,7 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
    * About `limit` of this node's newest events after number `after`. Without `known`, the answer has no content and no
    * copy. Null: the node does not run yet.
    */
-  watchEvents(after: number, limit: number, known: KnownContent | null): Watched | null;
+  watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null;
   /**
    * One page of stored events. `after` is 0, then the `next` of the previous page. Null: the node keeps no trace.
    */

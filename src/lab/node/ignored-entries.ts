@@ -1,5 +1,5 @@
 import { DecodeError } from '../../core/common/bytes.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope, uncompressedLength } from '../../core/session/envelope.ts';
 
 /** A longer command is not decoded, because the node would pay for it with each write. */
@@ -14,9 +14,9 @@ interface Place {
   readonly lowestPending: number;
 }
 
-const places = new WeakMap<Entry, Place | null>();
+const places = new WeakMap<LogEntry, Place | null>();
 
-export function isTooLongToDecode({ payload }: Entry): boolean {
+export function isTooLongToDecode({ payload }: LogEntry): boolean {
   return payload.kind === 'command' && uncompressedLength(payload.command) > MAX_COMMAND_BYTES;
 }
 
@@ -24,8 +24,8 @@ export function isTooLongToDecode({ payload }: Entry): boolean {
  * Those of some consecutive entries that change nothing: further copies of a command that was sent again, and copies that
  * have overtaken an earlier command (docs/decisions/0007). An entry counts only if these entries prove it.
  */
-export function ignoredAmong(entries: readonly Entry[]): Set<Entry> {
-  const ignored = new Set<Entry>();
+export function ignoredAmong(entries: readonly LogEntry[]): Set<LogEntry> {
+  const ignored = new Set<LogEntry>();
   /** The numbers of the commands that have taken effect, by session. */
   const applied = new Map<number, number[]>();
   for (const entry of entries) {
@@ -47,12 +47,12 @@ function isIgnored({ sequence, after }: Place, applied: readonly number[]): bool
   return applied.length > 0 && after !== null && (sequence < last || last < after);
 }
 
-function placeOf(entry: Entry): Place | null {
+function placeOf(entry: LogEntry): Place | null {
   if (!places.has(entry)) places.set(entry, decodePlace(entry));
   return places.get(entry) ?? null;
 }
 
-function decodePlace(entry: Entry): Place | null {
+function decodePlace(entry: LogEntry): Place | null {
   if (entry.payload.kind !== 'command' || isTooLongToDecode(entry)) return null;
   try {
     const envelope = decodeEnvelope(entry.payload.command);

@@ -31,7 +31,7 @@ import { registerRules } from '../../instruments/rules.ts';
 import { contentOf, type ContentAnswer } from './content.ts';
 import { describeEntry } from './log-view.ts';
 import { describeEvent } from './notices.ts';
-import { Traffic } from './traffic.ts';
+import { NodeTraffic } from './traffic.ts';
 
 export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> {
   /** Null: this node keeps no trace. */
@@ -257,7 +257,7 @@ export class LabNode implements HostedReplica<LabStatus> {
 
 /** Everything that the lab plugs into a node: the quorum registers, and instruments around the core. */
 class Plug extends InstrumentPlug {
-  readonly traffic = new Traffic();
+  readonly traffic = new NodeTraffic();
   readonly awaitingSnapshot = new Set<() => void>();
   /** How often the proxy has lost messages, because it kept too many. */
   readonly counters: Record<string, number> = {};

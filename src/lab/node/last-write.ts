@@ -2,7 +2,7 @@ import type { StoredChange } from '../../core/kv/history.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { isTestKey } from '../consistency/tests/catalog.ts';
 import { newestEntries } from './brief-entries.ts';
@@ -42,7 +42,7 @@ function lastLogged({ log }: Raft): LastWrite | null {
 }
 
 /** Of several keys, the first one counts: the label of the entry shows it. */
-function keyWrittenBy(entry: Entry): string | null {
+function keyWrittenBy(entry: LogEntry): string | null {
   if (isTooLongToDecode(entry)) return null;
   const { kind, data } = describeEntry(entry);
   if (kind !== 'transaction' || !Array.isArray(data)) return null;

@@ -2,11 +2,11 @@ import type { LogEntryView } from '../api.ts';
 import { decodeEpochCommand } from '../../core/abd/epochs.ts';
 import { DecodeError } from '../../core/common/bytes.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope } from '../../core/session/envelope.ts';
 
 /** A log entry as plain data, with its command decoded. */
-export function describeEntry({ index, term, payload }: Entry): LogEntryView {
+export function describeEntry({ index, term, payload }: LogEntry): LogEntryView {
   switch (payload.kind) {
     case 'noop':
       return { index, term, kind: 'noop', data: null };

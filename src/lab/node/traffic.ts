@@ -19,7 +19,7 @@ export const NO_TRAFFIC: Readonly<Counters> = {
 };
 
 /** Counts the messages that this node sent to and received from each member, and what its proxy did to them. */
-export class Traffic {
+export class NodeTraffic {
   readonly #links = new Map<MemberId, Counters>();
 
   onSent(to: MemberId): void {

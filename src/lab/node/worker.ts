@@ -3,7 +3,7 @@ import type { PageConfig } from '../../config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
-import type { Identity } from '../../node/platform/stores.ts';
+import type { StoredIdentity } from '../../node/platform/stores.ts';
 import { after, wallClock } from '../../base/clock.ts';
 import { whyNoPrivateFiles } from '../../storage/common/private-files.ts';
 import type { TracePage } from '../../trace/log/log.ts';
@@ -12,7 +12,7 @@ import { countRun, deleteRunCount } from '../../trace/log/run-counter.ts';
 import { sample } from '../../trace/events/sample.ts';
 import { MemoryTrace, type TraceStore } from '../../trace/log/store.ts';
 import { Tracer } from '../../trace/log/tracer.ts';
-import type { KnownContent, LabNodeApi, LabStatus, Watched, WatchedEvents } from './contract.ts';
+import type { KnownContent, LabNodeApi, LabStatus, WatchedByPages, WatchedEvents } from './contract.ts';
 import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
@@ -43,7 +43,7 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return [...statusKeyOf(snapshot), snapshot.registers, isPageVisible && activityOf(snapshot.detail)];
   }
 
-  async wipe({ clusterId, memberId }: Identity): Promise<void> {
+  async wipe({ clusterId, memberId }: StoredIdentity): Promise<void> {
     await deleteStoredTrace(clusterId, memberId);
     await deleteRunCount(clusterId, memberId);
   }
@@ -103,7 +103,7 @@ async function openTraceStore({
 const kind = new LabKind();
 const host = new WorkerMain<LabNode, LabStatus, PageConfig>(BROWSER_WORKER, kind, true);
 
-function watchEvents(after: number, limit: number, known: KnownContent | null): Watched | null {
+function watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null {
   const snapshot = host.status();
   if (snapshot === null) return null;
   const { role, term, leader, detail } = snapshot;

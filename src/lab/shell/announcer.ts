@@ -8,7 +8,7 @@ import { statusText } from './texts/status.ts';
 
 /** Tells screen readers of this tab's node, of elections and of changes of faults. */
 @customElement('tabraft-announcer')
-export class Announcer extends LitElement {
+export class LiveAnnouncer extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @state() private text = '';
 
@@ -52,6 +52,6 @@ export class Announcer extends LitElement {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-announcer': Announcer;
+    'tabraft-announcer': LiveAnnouncer;
   }
 }

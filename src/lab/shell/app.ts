@@ -31,7 +31,13 @@ import { TabMemory } from '../common/tab-memory.ts';
 import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
 import * as text from './texts/app.ts';
-import { canStartAnew, type OpenPairing, type PageController, type PageView, type Span } from '../view.ts';
+import {
+  canStartAnew,
+  type OpenPairing,
+  type PageController,
+  type PageView,
+  type TimelineSpan,
+} from '../view.ts';
 import { firstPlace, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
 import { whenVisible } from './when-visible.ts';
 
@@ -52,7 +58,7 @@ interface Timekeeper {
 
 /** The page. Only this component calls the controller. The others get properties and send events. */
 @customElement('tabraft-app')
-export class App extends LitElement {
+export class LabApp extends LitElement {
   @property({ attribute: false }) controller: (PageController & Partial<Timekeeper>) | null = null;
   @property({ attribute: false }) fatal: Fatal | null = null;
   @state() private isPresenting = false;
@@ -355,7 +361,7 @@ export class App extends LitElement {
   };
 
   /** Plays slowly what a lesson is about. Null: the reader has gone on. */
-  async #showAgain(span: Span | null): Promise<void> {
+  async #showAgain(span: TimelineSpan | null): Promise<void> {
     if (span === null) {
       if (this.#playback.isReplay) this.#playback.live();
       return;
@@ -403,6 +409,6 @@ export class App extends LitElement {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-app': App;
+    'tabraft-app': LabApp;
   }
 }

@@ -1,7 +1,7 @@
 import { css, html, nothing, type TemplateResult } from 'lit';
 import { ActionEvent } from '../common/action.ts';
 import { icon } from '../common/icons.ts';
-import type { Banner, Offer } from './banner.ts';
+import type { Banner, BannerOffer } from './banner.ts';
 import * as words from './texts/banners.ts';
 
 const TONES = { info: 'calm', warning: 'doubt', error: 'bad' } as const;
@@ -48,7 +48,7 @@ export function bannerView({ level, title, text, more, action, otherwise }: Bann
   </div>`;
 }
 
-function button({ label, action }: Offer): TemplateResult {
+function button({ label, action }: BannerOffer): TemplateResult {
   const ask = ({ currentTarget }: Event): void => {
     currentTarget?.dispatchEvent(new ActionEvent(action));
   };

@@ -1,13 +1,13 @@
 import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../cluster/lab.ts';
 import { openTab } from '../common/texts/actions.ts';
 import { hasEnded, type PageView } from '../view.ts';
-import type { Banner, Offer } from './banner.ts';
+import type { Banner, BannerOffer } from './banner.ts';
 import { isBrokenOnPurpose, quorumBanner } from './quorum-banner.ts';
 import * as text from './texts/banners.ts';
 
-const RELOAD: Offer = { label: text.reload, action: { kind: 'reload' } };
-const RESTART: Offer = { label: text.restartNode, action: { kind: 'restart' } };
-const OPEN_TAB: Offer = { label: openTab, action: { kind: 'open-tab' } };
+const RELOAD: BannerOffer = { label: text.reload, action: { kind: 'reload' } };
+const RESTART: BannerOffer = { label: text.restartNode, action: { kind: 'restart' } };
+const OPEN_TAB: BannerOffer = { label: openTab, action: { kind: 'open-tab' } };
 
 const PAUSED = warning('paused', text.paused, { label: text.resumeNode, action: { kind: 'resume' } });
 const REMOVED = warning('removed', text.removed, { label: text.rejoin, action: { kind: 'rejoin' } });
@@ -139,10 +139,10 @@ function hasOwnCertificate(url: string): boolean {
   return protocol === 'wss:' && isLocalHost(hostname);
 }
 
-function info(id: string, words: text.Words, action: Offer | null = null): Banner {
+function info(id: string, words: text.Words, action: BannerOffer | null = null): Banner {
   return { id, level: 'info', ...words, action };
 }
 
-function warning(id: string, words: text.Words, action: Offer | null = null): Banner {
+function warning(id: string, words: text.Words, action: BannerOffer | null = null): Banner {
   return { id, level: 'warning', ...words, action };
 }

@@ -2,14 +2,14 @@ import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { TestRunOptions } from '../api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { PageController } from '../view.ts';
-import { isAsked, type Action, type Command } from '../common/action.ts';
+import { isAsked, type Action, type PageCommand } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
 import type { Confirmation } from './texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
 import { OperationRecords } from '../use/operation-records.ts';
 import type * as Later from './later.ts';
 import { whenVisible } from './when-visible.ts';
-import type { Report } from './report-bar.ts';
+import type { BarReport } from './report-bar.ts';
 import type { Question } from '../common/reveal.ts';
 import * as text from './texts/page-actions.ts';
 
@@ -25,7 +25,7 @@ interface ActionDeps {
 /** Carries out what the components ask for, and says how it went. */
 export class PageActions implements ReactiveController {
   /** What the bar at the lower edge of the window says. */
-  report: Report | null = null;
+  report: BarReport | null = null;
   /** Null: there is no class. */
   class: ClassHost | null = null;
   readonly operations: OperationRecords;
@@ -54,7 +54,7 @@ export class PageActions implements ReactiveController {
     location.reload();
   }
 
-  tell(report: Report | null): void {
+  tell(report: BarReport | null): void {
     this.report = report;
     this.host.requestUpdate();
   }
@@ -157,10 +157,10 @@ export class PageActions implements ReactiveController {
     }
   }
 
-  async #command(command: Command): Promise<void> {
+  async #command(command: PageCommand): Promise<void> {
     const controller = this.#controller;
     if (controller === null || !(await this.#isConfirmed(command))) return;
-    const running: Report = { level: 'running', text: text.running(command) };
+    const running: BarReport = { level: 'running', text: text.running(command) };
     this.tell(running);
     const report = await this.#perform(command, controller);
     // A later command has taken the bar. Failures are reported in any case.
@@ -171,13 +171,13 @@ export class PageActions implements ReactiveController {
     }, GOOD_NEWS_MS);
   }
 
-  async #isConfirmed(command: Command): Promise<boolean> {
+  async #isConfirmed(command: PageCommand): Promise<boolean> {
     if (!isAsked(command)) return true;
     const { confirmationOf } = await this.#loadLater();
     return this.deps.ask(confirmationOf(command));
   }
 
-  async #perform(command: Command, controller: PageController): Promise<Report | null> {
+  async #perform(command: PageCommand, controller: PageController): Promise<BarReport | null> {
     try {
       const { perform } = await this.#loadLater();
       const done = await perform(command, controller);

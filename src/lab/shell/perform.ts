@@ -1,11 +1,11 @@
-import { isolationRules, type Command } from '../common/action.ts';
+import { isolationRules, type PageCommand } from '../common/action.ts';
 import { saveText } from '../common/save.ts';
 import * as text from '../common/texts/action.ts';
 import { isHeldByLesson, isOfLesson } from '../learn/lessons/rule-prefix.ts';
 import type { PageController } from '../view.ts';
 
 /** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */
-export async function perform(command: Command, controller: PageController): Promise<string | null> {
+export async function perform(command: PageCommand, controller: PageController): Promise<string | null> {
   const { api } = controller;
   switch (command.kind) {
     case 'isolate':

@@ -6,12 +6,12 @@ import { icon, type IconName } from '../common/icons.ts';
 import * as text from './texts/report-bar.ts';
 
 /** The state of the last command: running, done, or failed with a reason. */
-export interface Report {
+export interface BarReport {
   level: 'running' | 'done' | 'error';
   text: string;
 }
 
-const LOOKS: Readonly<Record<Report['level'], { icon: IconName; variant: WaCallout['variant'] }>> = {
+const LOOKS: Readonly<Record<BarReport['level'], { icon: IconName; variant: WaCallout['variant'] }>> = {
   running: { icon: 'running', variant: 'neutral' },
   done: { icon: 'ok', variant: 'success' },
   error: { icon: 'error', variant: 'danger' },
@@ -20,7 +20,7 @@ const LOOKS: Readonly<Record<Report['level'], { icon: IconName; variant: WaCallo
 /** Stays above the banners until it is dismissed or replaced. Good news goes by itself. */
 @customElement('tabraft-report-bar')
 export class ReportBar extends LitElement {
-  @property({ attribute: false }) report: Report | null = null;
+  @property({ attribute: false }) report: BarReport | null = null;
 
   static override readonly styles = [
     controls,
@@ -57,7 +57,7 @@ export class ReportBar extends LitElement {
     </div>`;
   }
 
-  #renderBar({ level, text: said }: Report): unknown {
+  #renderBar({ level, text: said }: BarReport): unknown {
     const look = LOOKS[level];
     return html`<wa-callout class=${level} variant=${look.variant}>
       ${icon(look.icon, 'icon')}

@@ -1,14 +1,14 @@
 import * as text from './texts/views.ts';
 /** What the page shows beside the picture of the cluster, and in which view. */
 
-export interface Place {
+export interface ViewPlace {
   readonly id: string;
   readonly label: string;
 }
 
-export interface View extends Place {
+export interface View extends ViewPlace {
   /** One of them shows at a time. */
-  readonly places: readonly [Place, ...Place[]];
+  readonly places: readonly [ViewPlace, ...ViewPlace[]];
   /** Loads the components of its places. */
   readonly load: () => Promise<unknown>;
 }
@@ -72,7 +72,7 @@ export const SIMULATED_VIEWS: readonly View[] = VIEWS.filter((view) => view !== 
         ],
         load: () => Promise.resolve(),
       }
-    : { ...view, places: view.places.filter(({ id }) => id !== 'tests') as [Place] },
+    : { ...view, places: view.places.filter(({ id }) => id !== 'tests') as [ViewPlace] },
 );
 
 export function firstPlace(isSimulated: boolean): string {

@@ -5,7 +5,7 @@ import { findNode } from '../../sim/steered/actor.ts';
 import type { Act } from '../../sim/steered/script.ts';
 import { formatEvent } from '../../trace/events/event.ts';
 import { EVER, exportRange } from '../../trace/merging/export.ts';
-import type { Instruction, LogEntryView, NodeAction, Tabraft } from '../api.ts';
+import type { LabInstruction, LogEntryView, NodeAction, Tabraft } from '../api.ts';
 import { createOperations, type OperationDeps } from '../api/operations.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { SEED_RULE, type WorldView } from './world-view.ts';
@@ -79,7 +79,7 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
     captureStates: reject,
   };
   const calls = {
-    write: (instructions: Instruction[], timeoutMs: number) =>
+    write: (instructions: LabInstruction[], timeoutMs: number) =>
       player.act(['write', name, instructions, timeoutMs]),
     call: (call: OperationCall, timeoutMs: number) => callAt(player, name, call, timeoutMs),
   };

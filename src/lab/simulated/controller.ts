@@ -11,7 +11,7 @@ import { Grader, type Grade } from '../challenges/grader.ts';
 import type { Moments } from '../common/playback/moments.ts';
 import { Playback } from '../common/playback/playback.ts';
 import type { ClusterPort } from '../consistency/cluster.ts';
-import { Lessons } from '../learn/lessons/player.ts';
+import { LessonPlayer } from '../learn/lessons/player.ts';
 import { disorderIn, sceneOf } from '../learn/lessons/scene.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { excerptOf } from '../node/excerpt.ts';
@@ -62,7 +62,7 @@ export class SimulatedController implements PageController {
   /** Null: something has changed since it was built. */
   #view: PageView | null = null;
   readonly #config = configOf();
-  #lessons: Lessons;
+  #lessons: LessonPlayer;
   #isInLesson = false;
   /** The view of the latest position, from before the last rewind. A lesson sees it until the run has caught up. */
   #latestView: PageView | null = null;
@@ -226,7 +226,7 @@ export class SimulatedController implements PageController {
     );
   }
 
-  #createLessons(): Lessons {
+  #createLessons(): LessonPlayer {
     const { player } = this;
     /** Never settles once the lesson is forgotten. */
     const inLesson = <T>(call: () => Promise<T>): Promise<T> =>
@@ -246,7 +246,7 @@ export class SimulatedController implements PageController {
       links: () => this.api.faults.links(),
       act: (action, member) => inLesson(() => this.api.node[action as keyof Tabraft['node']](member)),
     };
-    const lessons: Lessons = new Lessons({
+    const lessons: LessonPlayer = new LessonPlayer({
       stage: {
         port,
         clock: { now: () => player.endMs, after: (...timer) => player.after(...timer) },

@@ -2,7 +2,7 @@ import { challengeNamedBy } from '../challenges/catalog.ts';
 import '../challenges/panel.ts';
 import type { ActionEvent } from '../common/action.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { App } from '../shell/app.ts';
+import { LabApp } from '../shell/app.ts';
 import type { SimulateWish } from './contract.ts';
 import { SimulatedController } from './controller.ts';
 import './free-play.ts';
@@ -18,14 +18,14 @@ const REFRESH_MS = 80;
 const MAX_FRAME_MS = 100;
 
 interface Page {
-  readonly app: App;
+  readonly app: LabApp;
   readonly controller: SimulatedController;
 }
 
 let shown: Page | null = null;
 
 /** Shows the simulated cluster in place of the real one, whose node keeps running. */
-export async function showSimulated(real: App, { lesson, place, link }: SimulateWish): Promise<void> {
+export async function showSimulated(real: LabApp, { lesson, place, link }: SimulateWish): Promise<void> {
   const isNew = shown === null;
   const page = (shown ??= createPage(real));
   const { app, controller } = page;
@@ -67,9 +67,9 @@ function noteShown(isShown: boolean): void {
   }
 }
 
-function createPage(real: App): Page {
+function createPage(real: LabApp): Page {
   const controller = new SimulatedController(location.origin + location.pathname);
-  const app = new App(true);
+  const app = new LabApp(true);
   app.controller = controller;
   app.hidden = true;
   controller.playback.subscribe(() => app.requestUpdate());
@@ -86,7 +86,7 @@ function createPage(real: App): Page {
 }
 
 /** The pressed button is gone, so the focus goes to the top of the other page. */
-async function swap(from: App, to: App): Promise<void> {
+async function swap(from: LabApp, to: LabApp): Promise<void> {
   from.hidden = true;
   to.hidden = false;
   to.requestUpdate();
@@ -97,7 +97,7 @@ async function swap(from: App, to: App): Promise<void> {
 }
 
 /** Virtual time stands still while the page or the simulated cluster is hidden. */
-function runFrames(app: App, controller: SimulatedController): void {
+function runFrames(app: LabApp, controller: SimulatedController): void {
   let last = performance.now();
   let refreshedAt = 0;
   const onFrame = (now: number): void => {

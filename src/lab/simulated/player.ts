@@ -4,7 +4,7 @@ import type { Done } from '../../sim/steered/actor.ts';
 import { scriptIn } from '../../sim/steered/link.ts';
 import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../sim/steered/script.ts';
 import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
-import { Timeline } from '../../sim/steered/timeline.ts';
+import { SteeredTimeline } from '../../sim/steered/timeline.ts';
 import { nextTask } from '../../storage/common/tasks.ts';
 import type { SimulatedView } from './contract.ts';
 import { whyNothingComes } from './nothing-comes.ts';
@@ -36,7 +36,7 @@ export interface PlayerHooks {
  * cannot be rewound, so the past is read-only during a lesson: each act first returns to the latest position.
  */
 export class Player {
-  timeline: Timeline;
+  timeline: SteeredTimeline;
   speed = 1 / 4;
   isPaused = false;
   isSeeking = false;
@@ -252,8 +252,8 @@ export class Player {
     return result;
   }
 
-  #create(setup: Setup, steps: readonly Step[] = []): Timeline {
-    return new Timeline(setup, steps, {
+  #create(setup: Setup, steps: readonly Step[] = []): SteeredTimeline {
+    return new SteeredTimeline(setup, steps, {
       onRun: (run) => {
         if (!this.#isInLesson) this.#endPending();
         this.hooks.onRun(run);

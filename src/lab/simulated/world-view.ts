@@ -1,6 +1,6 @@
 import { TraceInvariants } from '../../check/traces/trace-invariants.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { RegisterWatch } from '../../instruments/register-watch.ts';
 import { roleOf } from '../../node/contract/role.ts';
@@ -20,7 +20,7 @@ import { copyOf, lastWriteOf } from '../node/last-write.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { newerWrite } from '../node/newer-write.ts';
 import { describeEvent } from '../node/notices.ts';
-import type { ClientCall, LiveNode, Marks, Notice, NodeState, Picture } from '../view.ts';
+import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../view.ts';
 import type { MessageView } from './contract.ts';
 
 const MAX_EVENTS = 12_000;
@@ -45,7 +45,7 @@ export class WorldView {
   #momentAt = -Infinity;
   #stopped: Transit[] = [];
   /** Each entry is decoded once. */
-  readonly #described = new WeakMap<Entry, LogEntryView>();
+  readonly #described = new WeakMap<LogEntry, LogEntryView>();
   #shownEntries: readonly LogEntryView[] = [];
 
   constructor(private readonly run: SteeredRun) {
@@ -292,7 +292,7 @@ export class WorldView {
     return this.#shownEntries;
   }
 
-  #describe(entries: readonly Entry[]): LogEntryView[] {
+  #describe(entries: readonly LogEntry[]): LogEntryView[] {
     return entries.map((entry) => {
       const described = this.#described.get(entry) ?? describeEntry(entry);
       this.#described.set(entry, described);
@@ -342,7 +342,7 @@ function registersAt(node: SimNode): RegisterDetail {
   return registersOf({ held, hasMore, operation: node.isUp ? node.registerWatch.operation : null }, nameOf);
 }
 
-function stateOf(node: SimNode | undefined): NodeState {
+function stateOf(node: SimNode | undefined): ShownNodeState {
   if (node === undefined) return 'gone';
   if (!node.isUp) return 'stopped';
   return node.driver.isPaused || node.process.isFrozen ? 'paused' : 'running';

@@ -7,7 +7,7 @@ import { cancel } from '../common/texts/actions.ts';
 import { sentence } from '../common/texts/format.ts';
 import { GoToEvent } from '../shell/go-to.ts';
 import type { PageView, TestView } from '../view.ts';
-import { haltedIn, openTabsIn, TOUR_TABS, type Verdict } from './evidence.ts';
+import { haltedIn, openTabsIn, TOUR_TABS, type EvidenceVerdict } from './evidence.ts';
 import { startStyles } from './styles.ts';
 import * as text from './texts/check.ts';
 
@@ -20,7 +20,7 @@ export const VERDICT_TONES = { passed: 'good', inconclusive: 'doubt', failed: 'b
 @customElement('tabraft-check')
 export class Check extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
-  @property({ attribute: false }) verdict: Verdict | null = null;
+  @property({ attribute: false }) verdict: EvidenceVerdict | null = null;
   /** The tour has come to this step. */
   @property({ attribute: false }) isCurrent = false;
 
@@ -126,7 +126,7 @@ function progressView({ progress }: TestView): unknown {
     <p class="hint now number">${progress.text}</p>`;
 }
 
-function verdictView({ end, operations, faults, error }: Verdict): unknown {
+function verdictView({ end, operations, faults, error }: EvidenceVerdict): unknown {
   return html`<strong class=${VERDICT_TONES[end]}>${text.ends[end]}</strong>
     ${error === null ? text.passed(operations, faults) : sentence(error.charAt(0).toUpperCase() + error.slice(1))}`;
 }

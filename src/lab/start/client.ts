@@ -7,7 +7,7 @@ import { TONES } from '../common/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { formatMs } from '../common/texts/format.ts';
 import { meanings } from '../common/texts/outcome.ts';
-import type { Operation, OperationRecord } from '../use/operation.ts';
+import type { PageOperation, OperationRecord } from '../use/operation.ts';
 import * as form from '../use/texts/key-value-form.ts';
 import { describeOperation } from '../use/texts/operation.ts';
 import { startStyles } from './styles.ts';
@@ -19,7 +19,7 @@ const FIRST_VALUE = 'hello';
 
 /** Put and Get, and the newest calls of this tab. */
 @customElement('tabraft-client')
-export class Client extends LitElement {
+export class ClientPanel extends LitElement {
   /** The newest comes first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @query('.key') private readonly keyField?: HTMLInputElement;
@@ -127,7 +127,7 @@ export class Client extends LitElement {
     event.preventDefault();
     const { key, value } = this.#typed;
     const isGet = event.submitter instanceof HTMLButtonElement && event.submitter.value === 'get';
-    const operation: Operation = isGet
+    const operation: PageOperation = isGet
       ? { kind: 'get', algorithm: 'raft', key, consistency: 'linearizable' }
       : { kind: 'put', algorithm: 'raft', key, value };
     this.dispatchEvent(new ActionEvent({ kind: 'operation', operation }));
@@ -153,6 +153,6 @@ function resultView({ outcome, durationMs }: NonNullable<OperationRecord['result
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-client': Client;
+    'tabraft-client': ClientPanel;
   }
 }

@@ -10,7 +10,7 @@ import { isAway, type LiveNode, type PageView } from '../view.ts';
 export const TOUR_TABS = 3;
 
 /** What the tour keeps of a consistency test. */
-export interface Verdict {
+export interface EvidenceVerdict {
   readonly end: 'passed' | 'inconclusive' | 'failed';
   /** False: the test ended before the checker had a history to judge. */
   readonly isJudged: boolean;
@@ -94,7 +94,7 @@ export function isBackAfterReload(
 }
 
 /** Null: the test was cancelled, or it only measured. */
-export function verdictOf(report: TestReport): Verdict | null {
+export function verdictOf(report: TestReport): EvidenceVerdict | null {
   const isJudged = report.verdict !== null;
   if (report.cancelled === true || (report.passed && !isJudged)) return null;
   const failure = report.inconclusive === true ? 'inconclusive' : 'failed';

@@ -1,39 +1,39 @@
-import type { Verdict } from './evidence.ts';
+import type { EvidenceVerdict } from './evidence.ts';
 
 export const STEPS = ['tabs', 'write', 'fault', 'reload', 'check'] as const;
-export type Step = (typeof STEPS)[number];
+export type TourStep = (typeof STEPS)[number];
 
 /** How far the tour of one cluster is. */
-export interface Progress {
-  readonly done: readonly Step[];
+export interface TourProgress {
+  readonly done: readonly TourStep[];
   /** The newest consistency test. Null: none has ended. */
-  readonly verdict: Verdict | null;
+  readonly verdict: EvidenceVerdict | null;
 }
 
-export const NO_PROGRESS: Progress = { done: [], verdict: null };
+export const NO_PROGRESS: TourProgress = { done: [], verdict: null };
 
 /** Each step has its own key, so that two tabs never overwrite each other's ticks. */
-function keyOf(clusterId: string, part: Step | 'verdict'): string {
+function keyOf(clusterId: string, part: TourStep | 'verdict'): string {
   return `tabraft.tour.${clusterId}.${part}`;
 }
 
 /** Adds what this browser's tabs have stored to what this tab knows. */
-export function withStored(known: Progress, clusterId: string): Progress {
+export function withStored(known: TourProgress, clusterId: string): TourProgress {
   return {
     done: STEPS.filter((step) => known.done.includes(step) || read(keyOf(clusterId, step)) === true),
     verdict: parseVerdict(read(keyOf(clusterId, 'verdict'))) ?? known.verdict,
   };
 }
 
-export function storeStep(clusterId: string, step: Step): void {
+export function storeStep(clusterId: string, step: TourStep): void {
   write(keyOf(clusterId, step), true);
 }
 
-export function storeVerdict(clusterId: string, verdict: Verdict): void {
+export function storeVerdict(clusterId: string, verdict: EvidenceVerdict): void {
   write(keyOf(clusterId, 'verdict'), verdict);
 }
 
-function parseVerdict(stored: unknown): Verdict | null {
+function parseVerdict(stored: unknown): EvidenceVerdict | null {
   const { end, isJudged, operations, faults, error } = (stored ?? {}) as Record<string, unknown>;
   if (end !== 'passed' && end !== 'inconclusive' && end !== 'failed') return null;
   if (typeof operations !== 'number' || typeof faults !== 'number') return null;

@@ -6,7 +6,7 @@ import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
 import type { OperationRecord } from '../use/operation.ts';
 import type { PageView } from '../view.ts';
 import './client.ts';
-import { NO_PROGRESS, type Progress } from './progress.ts';
+import { NO_PROGRESS, type TourProgress } from './progress.ts';
 import './tour.ts';
 
 /** The view Start, which is loaded when it is opened: the welcome, a client, and the tour. */
@@ -16,7 +16,7 @@ export class Start extends LitElement {
   /** The newest comes first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   /** Undefined: it is not known yet. */
-  @property({ attribute: false }) progress: Progress | undefined;
+  @property({ attribute: false }) progress: TourProgress | undefined;
 
   static override readonly styles = [
     controls,

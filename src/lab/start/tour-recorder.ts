@@ -10,11 +10,18 @@ import {
   isBackAfterReload,
   verdictOf,
 } from './evidence.ts';
-import { NO_PROGRESS, storeStep, storeVerdict, withStored, type Progress, type Step } from './progress.ts';
+import {
+  NO_PROGRESS,
+  storeStep,
+  storeVerdict,
+  withStored,
+  type TourProgress,
+  type TourStep,
+} from './progress.ts';
 
 /** Ticks the steps of the tour, whichever view shows, and shares them with this browser's other tabs. */
 export class TourRecorder implements ReactiveController {
-  progress: Progress = NO_PROGRESS;
+  progress: TourProgress = NO_PROGRESS;
   #clusterId = '';
   #haltedByScript: readonly string[] = [];
   #recordedReport: TestReport | null = null;
@@ -55,7 +62,7 @@ export class TourRecorder implements ReactiveController {
     this.#recordTest(view.test?.report ?? null);
   }
 
-  #tickIf(step: Step, isDone: () => boolean): void {
+  #tickIf(step: TourStep, isDone: () => boolean): void {
     const { done } = this.progress;
     if (done.includes(step) || !isDone()) return;
     this.progress = { ...this.progress, done: [...done, step] };

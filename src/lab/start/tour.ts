@@ -6,18 +6,18 @@ import { icon, type IconName } from '../common/icons.ts';
 import { GoToEvent } from '../shell/go-to.ts';
 import type { PageView } from '../view.ts';
 import { VERDICT_TONES } from './check.ts';
-import type { Verdict } from './evidence.ts';
-import { NO_PROGRESS, STEPS, type Progress, type Step } from './progress.ts';
+import type { EvidenceVerdict } from './evidence.ts';
+import { NO_PROGRESS, STEPS, type TourProgress, type TourStep } from './progress.ts';
 import { startStyles } from './styles.ts';
 import * as text from './texts/tour.ts';
 
 /** The other steps are done at the form and on the stage. */
-const BUTTONS: Readonly<Partial<Record<Step, { label: string; action: Action }>>> = {
+const BUTTONS: Readonly<Partial<Record<TourStep, { label: string; action: Action }>>> = {
   tabs: { label: text.openTab, action: { kind: 'open-tab' } },
   reload: { label: text.reload, action: { kind: 'reload' } },
 };
 
-const MARKS: Readonly<Record<Verdict['end'], IconName>> = {
+const MARKS: Readonly<Record<EvidenceVerdict['end'], IconName>> = {
   passed: 'ok',
   inconclusive: 'unknown',
   failed: 'failed',
@@ -27,7 +27,7 @@ const MARKS: Readonly<Record<Verdict['end'], IconName>> = {
 @customElement('tabraft-tour')
 export class Tour extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
-  @property({ attribute: false }) progress: Progress = NO_PROGRESS;
+  @property({ attribute: false }) progress: TourProgress = NO_PROGRESS;
 
   static override readonly styles = [
     controls,
@@ -116,7 +116,7 @@ export class Tour extends LitElement {
     </section>`;
   }
 
-  #step(step: Step, isCurrent: boolean): unknown {
+  #step(step: TourStep, isCurrent: boolean): unknown {
     const isDone = this.progress.done.includes(step);
     return html`<li aria-current=${isCurrent ? 'step' : nothing}>
       ${isDone ? this.#tick(step) : numberOf(step, isCurrent)}
@@ -128,12 +128,12 @@ export class Tour extends LitElement {
   }
 
   /** A test that did not pass gets no green tick. */
-  #tick(step: Step): unknown {
+  #tick(step: TourStep): unknown {
     const end = (step === 'check' ? this.progress.verdict?.end : undefined) ?? 'passed';
     return html`<span class="disc" data-tone=${VERDICT_TONES[end]}>${icon(MARKS[end])}</span>`;
   }
 
-  #body(step: Step, isCurrent: boolean): unknown {
+  #body(step: TourStep, isCurrent: boolean): unknown {
     if (step === 'check')
       return html`<tabraft-check
         .view=${this.view}
@@ -165,7 +165,7 @@ export class Tour extends LitElement {
   }
 }
 
-function numberOf(step: Step, isCurrent: boolean): unknown {
+function numberOf(step: TourStep, isCurrent: boolean): unknown {
   return html`<span class="disc" data-tone=${isCurrent ? 'current' : nothing} aria-hidden="true"
     >${STEPS.indexOf(step) + 1}</span
   >`;

@@ -1,11 +1,11 @@
 import { ActionEvent, type Action } from '../common/action.ts';
-import type { App } from '../shell/app.ts';
-import { StoryDialog, type Choice } from './story-dialog.ts';
+import type { LabApp } from '../shell/app.ts';
+import { StoryDialog, type StoryChoice } from './story-dialog.ts';
 
 let isOpen = false;
 
 /** Plays a story above the page. `isLinked`: the address names the story, so this tab has no node behind it. */
-export async function showStory(real: App, name: string, isLinked: boolean): Promise<void> {
+export async function showStory(real: LabApp, name: string, isLinked: boolean): Promise<void> {
   // A second click can come while the first one still loads.
   if (isOpen) return;
   isOpen = true;
@@ -23,11 +23,12 @@ export async function showStory(real: App, name: string, isLinked: boolean): Pro
   leave(real, dialog.choice, isLinked);
 }
 
-function leave(real: App, choice: Choice | null, isLinked: boolean): void {
+function leave(real: LabApp, choice: StoryChoice | null, isLinked: boolean): void {
   const ask = (action: Action): boolean => real.dispatchEvent(new ActionEvent(action));
   if (choice === 'tab') {
     if (real.controller === null) location.assign(location.pathname + location.search);
     else ask({ kind: 'open-tab' });
   } else if (isLinked) ask({ kind: 'simulate', place: choice ?? 'rules' });
-  else if (choice === 'lessons') document.querySelector<App>('tabraft-app:not([hidden])')?.showPlace(choice);
+  else if (choice === 'lessons')
+    document.querySelector<LabApp>('tabraft-app:not([hidden])')?.showPlace(choice);
 }

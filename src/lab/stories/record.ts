@@ -4,7 +4,7 @@ import type { Transit } from '../diagram/stage/flights.ts';
 import { WorldView } from '../simulated/world-view.ts';
 import type { Picture } from '../view.ts';
 import { DISK_MS } from './cues.ts';
-import type { Cluster, Step, Story } from './story.ts';
+import type { StoryCluster, StoryStep, Story } from './story.ts';
 
 /** The virtual time between two frames. */
 const FRAME_MS = 25;
@@ -44,7 +44,7 @@ export async function record(story: Story, mutant: string | null): Promise<Take[
 }
 
 /** The cluster of a step, and the steps that have run on it before. */
-function pathTo(story: Story, step: Step): { cluster: Cluster; steps: Step[] } {
+function pathTo(story: Story, step: StoryStep): { cluster: StoryCluster; steps: StoryStep[] } {
   const from = step.from ?? story[story.indexOf(step) - 1] ?? story[0].from;
   if ('nodes' in from) return { cluster: from, steps: [] };
   const { cluster, steps } = pathTo(story, from);
@@ -55,7 +55,7 @@ class Stage {
   readonly #run: SteeredRun;
   readonly #view: WorldView;
 
-  constructor({ nodes, learners = 0, hasSingleAppends }: Cluster, mutant: string | null) {
+  constructor({ nodes, learners = 0, hasSingleAppends }: StoryCluster, mutant: string | null) {
     this.#run = new SteeredRun({
       kind: 'plain',
       name: 'story',
@@ -69,7 +69,7 @@ class Stage {
     this.#view = new WorldView(this.#run);
   }
 
-  async play({ cues }: Step): Promise<Take> {
+  async play({ cues }: StoryStep): Promise<Take> {
     const run = this.#run;
     await run.advance({ ms: run.position[1] });
     const frames = [this.#frame()];

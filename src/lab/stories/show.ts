@@ -1,5 +1,5 @@
 import type { Frame, Take } from './record.ts';
-import type { Story, Words } from './story.ts';
+import type { Story, StoryWords } from './story.ts';
 
 /** A message then takes half a second. */
 const SLOWNESS = 5;
@@ -11,7 +11,7 @@ const MS_PER_CHARACTER = 60;
 const LEAST_HOLD_MS = 2000;
 
 /** What one side shows now. */
-export interface Scene {
+export interface StoryScene {
   readonly frame: Frame;
   /** The simulated time, which may be between two frames. */
   readonly at: number;
@@ -32,7 +32,7 @@ export class Show {
     private readonly isCalm: boolean,
   ) {}
 
-  get words(): Words {
+  get words(): StoryWords {
     return (this.story[this.step] ?? this.story[0]).words;
   }
 
@@ -54,7 +54,7 @@ export class Show {
     return this.hasSettled && this.step === this.story.length - 1;
   }
 
-  scenes(): Scene[] {
+  scenes(): StoryScene[] {
     const movedMs = this.hasSettled ? Infinity : Math.max(0, this.#elapsedMs - LEAD_MS) / SLOWNESS;
     return this.sides.flatMap((takes) => {
       const take = takes[this.step];

@@ -8,7 +8,7 @@ import '../diagram/stage/stage.ts';
 import '../shell/library.ts';
 import { STORIES } from './catalog.ts';
 import { record, type Take } from './record.ts';
-import { Show, type Scene } from './show.ts';
+import { Show, type StoryScene } from './show.ts';
 import type { Story } from './story.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/story-dialog.ts';
@@ -25,7 +25,7 @@ const KEYS: Readonly<Partial<Record<string, 'next' | 'back' | 'toggle'>>> = {
 };
 
 /** What the reader has chosen at the end of the opening story. */
-export type Choice = 'lessons' | 'tab';
+export type StoryChoice = 'lessons' | 'tab';
 
 /** Plays a story in the whole window. Sends `close` when the reader leaves it. */
 @customElement('tabraft-story')
@@ -33,7 +33,7 @@ export class StoryDialog extends LitElement {
   @property({ attribute: false }) name = '';
   /** This tab runs a real node, so another tab would join its cluster. */
   @property({ attribute: false }) hasNode = true;
-  choice: Choice | null = null;
+  choice: StoryChoice | null = null;
   @state() private show: Show | null = null;
   @query('dialog') private readonly dialog!: HTMLDialogElement;
   #frame: number | null = null;
@@ -118,7 +118,7 @@ export class StoryDialog extends LitElement {
   }
 
   /** `side` is null for the only side of a story. */
-  #side(show: Show, { frame, at, take }: Scene, side: 'on' | 'off' | null): unknown {
+  #side(show: Show, { frame, at, take }: StoryScene, side: 'on' | 'off' | null): unknown {
     const caption = side !== null && show.hasSettled ? show.words[side] : undefined;
     return html`<div class="side ${side ?? ''}">
       ${
@@ -142,7 +142,7 @@ export class StoryDialog extends LitElement {
   }
 
   #offers(): unknown {
-    const choose = (choice: Choice) => (): void => {
+    const choose = (choice: StoryChoice) => (): void => {
       this.choice = choice;
       this.dialog.close();
     };

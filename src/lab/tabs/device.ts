@@ -1,4 +1,4 @@
-import type { Device } from './messages.ts';
+import type { TabDevice } from './messages.ts';
 
 /** What a browser says about itself. Only Chromium has `userAgentData`, which is more precise. */
 export interface Navigator {
@@ -45,7 +45,7 @@ const SYSTEMS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Tells devices apart for people, without version or model. */
-export function describeDevice(navigator: Navigator): Device {
+export function describeDevice(navigator: Navigator): TabDevice {
   return { browser: browserOf(navigator), system: systemOf(navigator) };
 }
 

@@ -1,7 +1,7 @@
 import { AT_ONCE, WatchTurns } from './in-turn.ts';
 import type { KnownEntries } from './known-entries.ts';
 import type { LabMessage } from './messages.ts';
-import type { Answer, NodeTimes } from './node-times.ts';
+import type { TimesAnswer, NodeTimes } from './node-times.ts';
 import { Pace } from './pace.ts';
 import type { TraceInvariants } from '../../check/traces/trace-invariants.ts';
 import type { MemberId } from '../../core/common/ids.ts';
@@ -10,8 +10,8 @@ import type { Seen } from '../../trace/merging/export.ts';
 import type { parseTrace } from '../../trace/events/lines.ts';
 import { isFrequent } from '../../trace/events/sample.ts';
 import { deviceTime, pageTime } from '../page-time.ts';
-import { stopped, type LiveNode, type LiveView } from '../view.ts';
-import type { KnownContent, LabStatus, Watched } from '../node/contract.ts';
+import { stopped, type LiveNode, type LiveNodesView } from '../view.ts';
+import type { KnownContent, LabStatus, WatchedByPages } from '../node/contract.ts';
 import { activityOf, isIdleEvent, missesHeartbeats } from '../node/idle.ts';
 
 /** At rest, the page waits at most this long for the other answers of a round, so that it renders once. */
@@ -38,7 +38,7 @@ export interface LiveDeps {
   /** Null: this tab runs no node now. */
   snapshot(): LabStatus | null;
   /** Asks this tab's node. Null: it does not answer. */
-  watch(after: number, limit: number, known: KnownContent | null): Promise<Watched | null>;
+  watch(after: number, limit: number, known: KnownContent | null): Promise<WatchedByPages | null>;
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
   send(page: string, message: LabMessage): boolean;
@@ -84,7 +84,7 @@ export class LiveFeed {
 
   constructor(private readonly deps: LiveDeps) {}
 
-  get view(): LiveView {
+  get view(): LiveNodesView {
     return {
       nodes: [...this.#nodes.values()],
       events: this.#allEvents(),
@@ -271,7 +271,7 @@ export class LiveFeed {
     return this.#entries?.knownOf(memberId) ?? { logEnd: null, lastWrite: null };
   }
 
-  #take(node: Report, watched: Omit<Watched, 'state'>, askedAt: Answer['askedAt']): void {
+  #take(node: Report, watched: Omit<WatchedByPages, 'state'>, askedAt: TimesAnswer['askedAt']): void {
     const { skipped, after, last, now, content } = watched;
     const id = node.memberId as MemberId;
     const taken = this.#takenOf(id);
@@ -301,7 +301,7 @@ export class LiveFeed {
 }
 
 /** Whether an answer has no news. A page of an earlier release counts as busy: it would drop events of a longer round. */
-function isIdle(before: Report | undefined, node: Report, watched: Omit<Watched, 'state'>): boolean {
+function isIdle(before: Report | undefined, node: Report, watched: Omit<WatchedByPages, 'state'>): boolean {
   const { content, skipped, events } = watched;
   if (before === undefined || content === null || skipped > 0 || missesHeartbeats(node.detail)) return false;
   return events.every(isIdleEvent) && keyOf(before) === keyOf(node);

@@ -92,7 +92,7 @@ const LinkTrafficSchema = v.object({
 const Words = v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9 ._+-]{0,23}$/));
 /** What a page says about its device. */
 const DeviceSchema = v.object({ browser: Words, system: Words });
-export type Device = v.InferOutput<typeof DeviceSchema>;
+export type TabDevice = v.InferOutput<typeof DeviceSchema>;
 
 /** The result of the call. Null: it has none. */
 const AnswerSchema = v.nullable(

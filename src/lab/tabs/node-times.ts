@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { CommonTime } from '../../trace/merging/common-time.ts';
 import { countOf, runOf, type TraceEvent } from '../../trace/events/event.ts';
-import { Lead } from '../../trace/merging/clock-offset.ts';
+import { ClockLead } from '../../trace/merging/clock-offset.ts';
 import type { Offset } from '../../trace/merging/offsets.ts';
 
 /** Pages of earlier releases do not tell their node's time. But a node with others records something this often. */
@@ -10,7 +10,7 @@ const SILENCE_MS = 1000;
 const MAX_STRETCHES = 8;
 
 /** One answer of a node to this page. The first two times are by this page's clock. */
-export interface Answer {
+export interface TimesAnswer {
   /** Null: unknown. */
   readonly askedAt: number | null;
   readonly heardAt: number;
@@ -22,7 +22,7 @@ export interface Answer {
 interface Clock {
   readonly run: number;
   /** How far it is ahead of this page's clock. */
-  readonly lead: Lead;
+  readonly lead: ClockLead;
   readonly stretches: Offset[];
 }
 
@@ -35,7 +35,7 @@ export class NodeTimes {
   readonly #common = new CommonTime();
 
   /** The new events of one node, in the page's time. */
-  take(node: MemberId, events: readonly TraceEvent[], response: Answer): TraceEvent[] {
+  take(node: MemberId, events: readonly TraceEvent[], response: TimesAnswer): TraceEvent[] {
     const last = events.at(-1);
     if (last === undefined) return [];
     this.#learn(node, events, last, response);
@@ -52,10 +52,10 @@ export class NodeTimes {
     this.#clocks.delete(node);
   }
 
-  #learn(node: MemberId, events: readonly TraceEvent[], last: TraceEvent, response: Answer): void {
+  #learn(node: MemberId, events: readonly TraceEvent[], last: TraceEvent, response: TimesAnswer): void {
     const run = runOf(last.seq);
     let clock = this.#clocks.get(node);
-    if (clock?.run !== run) this.#clocks.set(node, (clock = { run, lead: new Lead(), stretches: [] }));
+    if (clock?.run !== run) this.#clocks.set(node, (clock = { run, lead: new ClockLead(), stretches: [] }));
     const { lead, stretches } = clock;
     const { askedAt, heardAt, now } = response;
     const isKnown = now !== null && askedAt !== null;
@@ -74,7 +74,7 @@ export class NodeTimes {
    * The tabs of one device have nearly the same clock. So the nodes share an offset where they can: then the messages
    * between them take as long in the picture as by their own clocks.
    */
-  #offsetWithin({ least, most }: Lead, current: number): number {
+  #offsetWithin({ least, most }: ClockLead, current: number): number {
     const others = [...this.#clocks.values()].map(({ stretches }) => stretches.at(-1)?.offsetMs ?? 0);
     const shared = [0, current, ...others].find((offsetMs) => offsetMs >= least && offsetMs <= most);
     return shared ?? (least + most) / 2;

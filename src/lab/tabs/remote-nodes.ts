@@ -3,7 +3,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';
 import { RollCall } from './roll-call.ts';
-import { isAsleep, type Sight } from './visibility.ts';
+import { isAsleep, type TabSight } from './visibility.ts';
 import type { LabStatus } from '../node/contract.ts';
 import { NO_TRAFFIC } from '../node/traffic.ts';
 
@@ -16,7 +16,7 @@ const REPORT_TIMEOUT_MS = 1000;
 /** A restart may have to wait for a worker that hangs. */
 const ACT_TIMEOUT_MS = 10_000;
 
-export type NodeReport = Extract<LabMessage, { type: 'report' }>;
+export type RemoteNodeReport = Extract<LabMessage, { type: 'report' }>;
 
 export interface RemoteNodesDeps {
   connectedPages(): readonly string[];
@@ -27,7 +27,7 @@ export interface RemoteNodesDeps {
   /** The cluster is idle, and nobody reads the counts of its messages. */
   isResting(): boolean;
   /** The report about this page's own node. */
-  report(): NodeReport;
+  report(): RemoteNodeReport;
   /** Calls this page's own `window.tabraft`. */
   invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
   /** A page that ran a consistency test or a lesson closed before the end. */
@@ -44,13 +44,13 @@ export interface RemoteMember {
  * `unsent`: the call never left this page. `threw`: the other page refused it. `ended`, `silent`: the outcome is
  * unknown, because the connection ended or no answer came in time.
  */
-export type CallOutcome =
+export type RemoteCallOutcome =
   | { readonly kind: 'answered'; readonly answer: CallResponse }
   | { readonly kind: 'threw' | 'unsent' | 'ended' | 'silent'; readonly reason: string };
 
 interface Calling {
   readonly page: string;
-  readonly done: (outcome: CallOutcome) => void;
+  readonly done: (outcome: RemoteCallOutcome) => void;
 }
 
 /**
@@ -58,15 +58,15 @@ interface Calling {
  * any tab can pause, crash and restart any node, and use it as a client would, whatever the fault rules are.
  */
 export class RemoteNodes {
-  readonly #reports = new Map<string, NodeReport>();
+  readonly #reports = new Map<string, RemoteNodeReport>();
   /** How the tabs stood whose pages are gone, by member. */
-  readonly #lastSights = new Map<string, Sight | null>();
+  readonly #lastSights = new Map<string, TabSight | null>();
   readonly #calling = new Map<number, Calling>();
   readonly #awaiting = new Set<RollCall>();
   readonly #turns = new InTurn();
   #asking: ReturnType<typeof setInterval> | null = null;
   /** The state that all connected pages were last told. */
-  #told: NodeReport['state'] | null = null;
+  #told: RemoteNodeReport['state'] | null = null;
   #nextToken = 1;
   #periods = 0;
 
@@ -124,7 +124,7 @@ export class RemoteNodes {
   }
 
   /** Sends this node's report to all other pages if its state is new to them. */
-  tellNews(state: NodeReport['state']): void {
+  tellNews(state: RemoteNodeReport['state']): void {
     if (state !== this.#told) this.tell();
   }
 
@@ -134,7 +134,7 @@ export class RemoteNodes {
   }
 
   /** The newest report about a member whose page is connected. Null: there is none. */
-  reportOf(memberId: string): NodeReport | null {
+  reportOf(memberId: string): RemoteNodeReport | null {
     return this.#reports.get(memberId) ?? null;
   }
 
@@ -149,7 +149,7 @@ export class RemoteNodes {
     return [...this.#reports].filter(([, { test }]) => test !== null).map(([memberId]) => memberId);
   }
 
-  onReport(page: string, memberId: string, report: NodeReport): void {
+  onReport(page: string, memberId: string, report: RemoteNodeReport): void {
     this.#reports.set(memberId, report);
     this.#lastSights.delete(memberId);
     for (const reports of this.#awaiting) reports.answered(page);
@@ -209,16 +209,16 @@ export class RemoteNodes {
     method: CallMethod,
     args: readonly unknown[],
     timeoutMs: number,
-  ): Promise<CallOutcome> {
+  ): Promise<RemoteCallOutcome> {
     const unsent = { kind: 'unsent', reason: `There is no connection to the tab of ${name}.` } as const;
     const page = this.deps.pageOf(id);
     if (page === null) return unsent;
     const token = this.#nextToken;
     this.#nextToken += 1;
-    const outcome = await new Promise<CallOutcome>((resolve) => {
+    const outcome = await new Promise<RemoteCallOutcome>((resolve) => {
       const silence = `The tab of ${name} did not answer: it may be frozen, or busy. It may still do it.`;
       const timer = setTimeout(() => resolve({ kind: 'silent', reason: silence }), timeoutMs);
-      const done = (answered: CallOutcome): void => {
+      const done = (answered: RemoteCallOutcome): void => {
         clearTimeout(timer);
         resolve(answered);
       };

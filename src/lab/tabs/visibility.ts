@@ -3,9 +3,9 @@
  * memory tells the page nothing, so others conclude it from the last word: a tab that was not closed but hidden.
  */
 export const SIGHTS = ['visible', 'hidden', 'frozen', 'closing'] as const;
-export type Sight = (typeof SIGHTS)[number];
+export type TabSight = (typeof SIGHTS)[number];
 
-const EVENTS: readonly (readonly [type: string, (before: Sight) => Sight])[] = [
+const EVENTS: readonly (readonly [type: string, (before: TabSight) => TabSight])[] = [
   // A tab that is being closed is hidden after that. This must not be its last word.
   ['visibilitychange', (before) => (before === 'closing' ? before : document.visibilityState)],
   ['freeze', () => 'frozen'],
@@ -16,7 +16,7 @@ const EVENTS: readonly (readonly [type: string, (before: Sight) => Sight])[] = [
 
 /** Follows the tab. `onChange` is called within the event: the page may not run afterwards. */
 export class PageVisibility {
-  now: Sight = document.visibilityState;
+  now: TabSight = document.visibilityState;
 
   constructor(onChange: () => void) {
     // They all pass the window, those of the document as well.
@@ -33,6 +33,6 @@ export class PageVisibility {
 }
 
 /** Whether a member's tab sleeps, if that was the last word of a page that is silent now. */
-export function isAsleep(last: Sight | null): boolean {
+export function isAsleep(last: TabSight | null): boolean {
   return last === 'hidden' || last === 'frozen';
 }

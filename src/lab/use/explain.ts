@@ -1,9 +1,9 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { parseTrace } from '../../trace/events/lines.ts';
-import type { Operation } from '../../check/history/history.ts';
+import type { HistoryOperation } from '../../check/history/history.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import { storyOf } from '../../trace/story/story.ts';
-import type { Story, Telling } from '../../trace/story/telling.ts';
+import type { TraceStory, Telling } from '../../trace/story/telling.ts';
 import { storyOfTries } from '../../trace/story/tried-story.ts';
 import { deviceTime } from '../page-time.ts';
 import { timeOf, type PageController } from '../view.ts';
@@ -19,7 +19,7 @@ export async function storyOfRecord(
   { operation, startedAt, lead }: OperationRecord,
   durationMs: number,
   controller: PageController,
-): Promise<Story> {
+): Promise<TraceStory> {
   const { status } = controller.view;
   const from = deviceTime(startedAt);
   const { members } = status;
@@ -36,7 +36,10 @@ export async function storyOfRecord(
 }
 
 /** The same for an operation of this page's last consistency test. */
-export async function storyOfTested({ call, key }: Operation, controller: PageController): Promise<Story> {
+export async function storyOfTested(
+  { call, key }: HistoryOperation,
+  controller: PageController,
+): Promise<TraceStory> {
   const { status, test } = controller.view;
   const write = test?.openWrites.find((one) => one.call === call);
   const tries = (write?.tries ?? []).flatMap(({ member, from, to }) => {

@@ -5,7 +5,7 @@ import { customElement, property, query, state } from 'lit/decorators.js';
 import type { Consistency } from '../api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
-import type { Algorithm, Operation, OperationRecord } from './operation.ts';
+import type { Algorithm, PageOperation, OperationRecord } from './operation.ts';
 import { latestOutcome } from '../common/outcome.ts';
 import './value-field.ts';
 import type { ValueField } from './value-field.ts';
@@ -170,7 +170,7 @@ export class KeyValueForm extends LitElement {
     this.dispatchEvent(new ActionEvent({ kind: 'operation', operation: this.#operation(kind as Kind) }));
   };
 
-  #operation(kind: Kind): Operation {
+  #operation(kind: Kind): PageOperation {
     const key = this.key?.value ?? '';
     const value = this.valueField?.value ?? null;
     const { algorithm } = this;

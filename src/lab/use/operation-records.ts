@@ -1,7 +1,7 @@
 import type { ReactiveControllerHost } from 'lit';
 import { pageTime } from '../page-time.ts';
 import { timeOf, type ClientCall, type PageController } from '../view.ts';
-import { runOperation, type Operation, type OperationRecord } from './operation.ts';
+import { runOperation, type PageOperation, type OperationRecord } from './operation.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/operation-records.ts';
 
@@ -27,7 +27,7 @@ export class OperationRecords {
     return this.list.some(({ result }) => result === null);
   }
 
-  async run(operation: Operation, controller: PageController): Promise<void> {
+  async run(operation: PageOperation, controller: PageController): Promise<void> {
     const { api, view } = controller;
     const { leader, term } = view.status;
     const record: OperationRecord = {
@@ -72,7 +72,7 @@ function afterReload(record: OperationRecord): OperationRecord {
 }
 
 /** The call as the diagram shows it. A transaction appears as its last write. */
-function askedBy(operation: Operation): Pick<ClientCall, 'algorithm' | 'kind' | 'key' | 'value'> {
+function askedBy(operation: PageOperation): Pick<ClientCall, 'algorithm' | 'kind' | 'key' | 'value'> {
   if (operation.kind === 'transaction') {
     const { key = '', val = null } = operation.instructions.findLast(({ op }) => op === 'SET') ?? {};
     return { algorithm: 'raft', kind: 'write', key, value: val };

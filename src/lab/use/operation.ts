@@ -1,15 +1,15 @@
 import { ClusterError } from '../../cluster/lab.ts';
 import type { Written } from '../../cluster/index.ts';
-import type { Algorithm, Consistency, Instruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
+import type { Algorithm, Consistency, LabInstruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { Story } from '../../trace/story/telling.ts';
+import type { TraceStory } from '../../trace/story/telling.ts';
 import { transientIsolation } from '../tabs/transient-rules.ts';
 import { onlyMembers } from './texts/operation-records.ts';
 
 export type { Algorithm };
 
 /** The operations of the key-value section. */
-export type Operation =
+export type PageOperation =
   | { kind: 'get'; algorithm: Algorithm; key: string; consistency: Consistency }
   /** `isEphemeral`: the key goes with this tab. `isCutOff`: no other tab is reached until the write has ended. */
   | {
@@ -22,21 +22,21 @@ export type Operation =
     }
   | { kind: 'cas'; key: string; expected: string | null; value: string | null }
   | { kind: 'delete'; algorithm: Algorithm; key: string }
-  | { kind: 'transaction'; instructions: Instruction[] };
+  | { kind: 'transaction'; instructions: LabInstruction[] };
 
-export type Outcome = ReadResult | WriteResult | ({ readonly outcome: 'ok' } & Written);
+export type PageOutcome = ReadResult | WriteResult | ({ readonly outcome: 'ok' } & Written);
 
 /** One operation of this page's user. It runs while `result` is null. */
 export interface OperationRecord {
   id: number;
-  operation: Operation;
+  operation: PageOperation;
   /** Milliseconds since the epoch. */
   startedAt: number;
-  result: { outcome: Outcome; durationMs: number } | null;
+  result: { outcome: PageOutcome; durationMs: number } | null;
   /** Whom this tab followed when it was asked, by name. */
   lead?: { leader: string | null; term: number };
   /** Why it ended as unknown. Absent: nobody has asked yet. */
-  story?: Story;
+  story?: TraceStory;
 }
 
 export type Algorithms = Pick<Tabraft, 'raft' | 'abd' | 'cluster' | 'faults' | 'status'>;
@@ -44,7 +44,7 @@ export type Algorithms = Pick<Tabraft, 'raft' | 'abd' | 'cluster' | 'faults' | '
 /** How long a write waits that nobody can confirm. */
 const CUT_OFF_MS = 2000;
 
-export async function runOperation(operation: Operation, api: Algorithms): Promise<Outcome> {
+export async function runOperation(operation: PageOperation, api: Algorithms): Promise<PageOutcome> {
   try {
     return await request(operation, api);
   } catch (error) {
@@ -57,7 +57,7 @@ export async function runOperation(operation: Operation, api: Algorithms): Promi
   }
 }
 
-async function request(operation: Operation, api: Algorithms): Promise<Outcome> {
+async function request(operation: PageOperation, api: Algorithms): Promise<PageOutcome> {
   const { raft, abd, cluster } = api;
   switch (operation.kind) {
     case 'get':
@@ -78,9 +78,9 @@ async function request(operation: Operation, api: Algorithms): Promise<Outcome> 
 }
 
 async function putCutOff(
-  { algorithm, key, value }: Operation & { kind: 'put' },
+  { algorithm, key, value }: PageOperation & { kind: 'put' },
   { raft, abd, faults, status }: Algorithms,
-): Promise<Outcome> {
+): Promise<PageOutcome> {
   const { name } = await status();
   // Fault rules name members. An observer and a joining tab have no name.
   if (name === null) return { outcome: 'failed', code: 'error', reason: onlyMembers };

@@ -8,7 +8,7 @@ import * as text from './texts/keeping.ts';
 
 /** How long the browser keeps this tab's copy, and what the person can do about it. */
 @customElement('tabraft-keeping')
-export class StoragePersistence extends LitElement {
+export class PersistenceNotice extends LitElement {
   @property({ attribute: false }) keeping: PersistenceView = { state: 'unknown', isDeletedUnused: false };
 
   static override readonly styles = [
@@ -67,6 +67,6 @@ export class StoragePersistence extends LitElement {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-keeping': StoragePersistence;
+    'tabraft-keeping': PersistenceNotice;
   }
 }

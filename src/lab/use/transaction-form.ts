@@ -2,7 +2,7 @@ import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js'
 import { LitElement, css, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { Instruction } from '../api.ts';
+import type { LabInstruction } from '../api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon } from '../common/icons.ts';
@@ -13,7 +13,7 @@ import * as text from './texts/transaction-form.ts';
 
 interface Row {
   id: number;
-  op: Instruction['op'];
+  op: LabInstruction['op'];
   key: string;
   text: string;
   isAbsent: boolean;

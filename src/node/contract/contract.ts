@@ -5,7 +5,7 @@ import type { KeyRange } from '../../core/kv/range.ts';
 import type { SessionPlace } from '../../core/session/client.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
-import type { Presence } from '../../runtime/departures/roster.ts';
+import type { TabPresence } from '../../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { ItemView } from './item-view.ts';
@@ -169,7 +169,7 @@ export interface VotingStatus {
    */
   readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
   /** The members that this browser stores. Null: not known yet. */
-  readonly siblings: Pick<Presence, 'stored' | 'closed'> | null;
+  readonly siblings: Pick<TabPresence, 'stored' | 'closed'> | null;
   /** The members whose tabs are known to be closed. */
   readonly left: readonly string[];
   /** The members that a stand-in or a closing tab runs. Absent: there are none. */
@@ -178,7 +178,7 @@ export interface VotingStatus {
 
 /** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
 export type DepartureHint = { readonly member: string; readonly page: string } & (
-  | { readonly type: 'presence'; readonly presence: Presence }
+  | { readonly type: 'presence'; readonly presence: TabPresence }
   | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
 );
 
@@ -288,14 +288,14 @@ interface Results {
 
 export type OperationName = OperationCall['method'];
 export type CallOf<M extends OperationName> = OperationCall & { readonly method: M };
-export type ResultOf<M extends OperationName> = Results[M];
+export type OperationResultOf<M extends OperationName> = Results[M];
 export type OperationResponse = Results[OperationName];
 /** Sends the result of the call with this id to the page. */
 export type Respond<R> = (id: number, result: R) => void;
 /** Each handler responds exactly once. A write gets no closure of its own, because thousands may be in flight. */
 export type OperationHandlers = {
   readonly [M in Exclude<OperationName, 'transact'>]: (
-    done: (result: ResultOf<M>) => void,
+    done: (result: OperationResultOf<M>) => void,
     call: CallOf<M>,
     timeoutMs: number,
   ) => void;

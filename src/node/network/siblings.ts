@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
-import type { Presence } from '../../runtime/departures/roster.ts';
+import type { TabPresence } from '../../runtime/departures/roster.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { StorageKind } from '../contract/contract.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
@@ -12,7 +12,7 @@ const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
 /** A tab that wants a member back waits longer than this for its lock. */
 const CONFIRM_MS = 2000;
 
-export type SiblingList = Pick<Presence, 'stored' | 'closed'>;
+export type SiblingList = Pick<TabPresence, 'stored' | 'closed'>;
 
 interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
   readonly platform: WorkerPlatform;

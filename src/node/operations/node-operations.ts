@@ -8,7 +8,7 @@ import type {
   ItemsResult,
   OperationHandlers,
   Respond,
-  ResultOf,
+  OperationResultOf,
   LocksResult,
 } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
@@ -64,7 +64,11 @@ export class NodeOperations implements OperationHandlers {
   }
 
   /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
-  capture(done: Done<ResultOf<'capture'>>, { consistency }: CallOf<'capture'>, timeoutMs: number): void {
+  capture(
+    done: Done<OperationResultOf<'capture'>>,
+    { consistency }: CallOf<'capture'>,
+    timeoutMs: number,
+  ): void {
     if (this.#isLocal(consistency)) done(this.#capture());
     else this.deps.calls.read(timeoutMs, (failure) => done(failure ?? this.#capture()));
   }
@@ -83,7 +87,7 @@ export class NodeOperations implements OperationHandlers {
     );
   }
 
-  leave(done: Done<ResultOf<'leave'>>, _: CallOf<'leave'>, timeoutMs: number): void {
+  leave(done: Done<OperationResultOf<'leave'>>, _: CallOf<'leave'>, timeoutMs: number): void {
     const { calls, lease, session, raft, clock } = this.deps;
     const start = (leftMs: number): boolean => {
       if (lease.id === null) done(LEFT);
@@ -99,7 +103,7 @@ export class NodeOperations implements OperationHandlers {
 
   /** An ABD read: it needs a quorum of the replica set, but no leader. */
   readRegister(
-    done: Done<ResultOf<'readRegister'>>,
+    done: Done<OperationResultOf<'readRegister'>>,
     { key }: CallOf<'readRegister'>,
     timeoutMs: number,
   ): void {
@@ -119,7 +123,7 @@ export class NodeOperations implements OperationHandlers {
     return consistency === 'local' && this.deps.isBehind?.() !== true;
   }
 
-  #capture(): ResultOf<'capture'> {
+  #capture(): OperationResultOf<'capture'> {
     const { values } = this.deps;
     this.#captureCount += 1;
     const name = String(this.#captureCount);
@@ -157,7 +161,7 @@ export class NodeOperations implements OperationHandlers {
   }
 }
 
-function registerReadOf(result: RegisterResult): ResultOf<'readRegister'> {
+function registerReadOf(result: RegisterResult): OperationResultOf<'readRegister'> {
   return result.outcome === 'ok' ? { outcome: 'ok', value: result.value } : result;
 }
 

@@ -4,7 +4,7 @@ import type { ClaimOptions } from '../contract/contract.ts';
 import type { WorkerPlatform } from './platform.ts';
 
 /** A member that belongs to this worker alone for as long as the worker lives. */
-export interface Claim {
+export interface MemberClaim {
   readonly memberId: MemberId;
   readonly isNew: boolean;
   release(): void;
@@ -37,7 +37,7 @@ export async function claimMember(
   clusterId: string,
   wanted: Omit<ClaimOptions, 'clusterId' | 'storage'>,
   list: () => Promise<readonly string[]>,
-): Promise<Claim> {
+): Promise<MemberClaim> {
   const { preferredMember: preferred, lastLeader, isStandIn = false, isReplaceable = false } = wanted;
   const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
     platform.acquireLock(memberLock(clusterId, memberId), timeoutMs);
@@ -47,7 +47,7 @@ export async function claimMember(
   if (isSameMember && existing.length === 0) throw deleted();
   const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
   const candidates = [...existing].sort((a, b) => rank(b) - rank(a));
-  const claim = async (memberId: string, timeoutMs: number): Promise<Claim | null> => {
+  const claim = async (memberId: string, timeoutMs: number): Promise<MemberClaim | null> => {
     const release = await acquire(memberId, timeoutMs);
     if (release === null) return null;
     const mark = isStandIn

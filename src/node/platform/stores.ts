@@ -17,7 +17,7 @@ import { loadOpfs } from './load-opfs.ts';
  * found shows the kind.
  */
 
-export interface Identity {
+export interface StoredIdentity {
   readonly clusterId: string;
   readonly memberId: MemberId;
 }
@@ -42,7 +42,7 @@ export async function listMembers(clusterId: string, configured: StorageKind): P
 }
 
 export async function openMember(
-  identity: Identity,
+  identity: StoredIdentity,
   isNew: boolean,
   configured: StorageKind,
   handlers: StoreHandlers,
@@ -63,7 +63,7 @@ export async function openMember(
 }
 
 /** Deletes a member from every kind of storage. */
-export async function deleteMember(identity: Identity): Promise<void> {
+export async function deleteMember(identity: StoredIdentity): Promise<void> {
   await deleteStoredMember(identity);
   await deleteOpfsMember(identity);
 }
@@ -78,7 +78,7 @@ async function kindOfNew(configured: StorageKind, handlers: StoreHandlers): Prom
 }
 
 async function kindOf(
-  { clusterId, memberId }: Identity,
+  { clusterId, memberId }: StoredIdentity,
   configured: StorageKind,
   handlers: StoreHandlers,
 ): Promise<'opfs' | 'indexeddb'> {

@@ -11,7 +11,7 @@ import type { ConfigurationChange, LeaderOperation } from '../../core/raft/messa
 export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
 export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
 
-export interface Placed {
+export interface PlacedMember {
   readonly id: MemberId;
   readonly isVoter: boolean;
   readonly isLeader: boolean;
@@ -31,7 +31,10 @@ export interface Placed {
 }
 
 /** The voters that the cluster should have. `members` are in the order of preference. */
-export function wantedVoters(members: readonly Placed[], policy: VotingPolicy): readonly Placed[] {
+export function wantedVoters(
+  members: readonly PlacedMember[],
+  policy: VotingPolicy,
+): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   const candidates = candidatesOf(members);
   const spread = onePerBrowser(candidates);
@@ -44,13 +47,13 @@ export function wantedVoters(members: readonly Placed[], policy: VotingPolicy): 
 }
 
 /** The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason. */
-function candidatesOf(members: readonly Placed[]): Placed[] {
+function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
   const needsSuccessor = members.some(
     ({ isVoter, presence, wish }) =>
       isVoter && (wish !== 'stay' || presence === 'silent' || presence === 'gone'),
   );
   const staying = members.filter(({ wish }) => wish === 'stay');
-  const voters = (wanted: Placed['presence']): Placed[] =>
+  const voters = (wanted: PlacedMember['presence']): PlacedMember[] =>
     staying.filter(({ isVoter, presence }) => isVoter && presence === wanted);
   const learners = staying.filter(
     (member) => !member.isVoter && isFit(member) && (member.isSteady || needsSuccessor),
@@ -63,10 +66,10 @@ function candidatesOf(members: readonly Placed[]): Placed[] {
  * leave. Several tabs of that browser vote, so that one of them may hang.
  */
 function inOneBrowser(
-  members: readonly Placed[],
-  candidates: readonly Placed[],
+  members: readonly PlacedMember[],
+  candidates: readonly PlacedMember[],
   policy: VotingPolicy,
-): readonly Placed[] {
+): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   const holder = voters.find(({ browser }) => 2 * inBrowser(voters, browser).length > voters.length)?.browser;
   const isHolderHere = candidates.some(({ browser }) => browser === holder);
@@ -85,7 +88,10 @@ function inOneBrowser(
  * Handles the case that no staying tab responds, and some leave for good. One voter keeps the cluster, so that the
  * others can go. A closing tab must not get it while a staying one may only be late.
  */
-function lastVoter(members: readonly Placed[], voters: readonly Placed[]): readonly Placed[] {
+function lastVoter(
+  members: readonly PlacedMember[],
+  voters: readonly PlacedMember[],
+): readonly PlacedMember[] {
   const present = voters.filter(responses);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
   const isAwaited = members.some(
@@ -99,25 +105,25 @@ function voterCount(available: number, { voters }: VotingPolicy): number {
   return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));
 }
 
-function onePerBrowser(members: readonly Placed[]): Placed[] {
+function onePerBrowser(members: readonly PlacedMember[]): PlacedMember[] {
   const seen = new Set<string>();
   return members.filter(({ browser }) => !seen.has(browser) && seen.add(browser));
 }
 
-function inBrowser(members: readonly Placed[], wanted: string | undefined): Placed[] {
+function inBrowser(members: readonly PlacedMember[], wanted: string | undefined): PlacedMember[] {
   return members.filter(({ browser }) => browser === wanted);
 }
 
-function responses({ presence }: Placed): boolean {
+function responses({ presence }: PlacedMember): boolean {
   return presence === 'here';
 }
 
-function isFit(member: Placed): boolean {
+function isFit(member: PlacedMember): boolean {
   return responses(member) && member.isCaughtUp && member.wish === 'stay';
 }
 
 /** Whether more than half of these voters respond. */
-function canDecide(voters: readonly Placed[]): boolean {
+function canDecide(voters: readonly PlacedMember[]): boolean {
   return 2 * voters.filter(responses).length > voters.length;
 }
 
@@ -126,7 +132,10 @@ function canDecide(voters: readonly Placed[]): boolean {
  * so an interrupted hand-over leaves only old and wanted voters behind. A leader that loses its vote steps down by that
  * change. A leader that closes and keeps its vote transfers its leadership.
  */
-export function nextStep(members: readonly Placed[], wanted: readonly Placed[]): LeaderOperation | null {
+export function nextStep(
+  members: readonly PlacedMember[],
+  wanted: readonly PlacedMember[],
+): LeaderOperation | null {
   // A change that cannot be committed would make the next election need both sets of voters.
   if (!canDecide(members.filter(({ isVoter }) => isVoter)) || !canDecide(wanted)) return null;
   const changes = members

@@ -3,7 +3,7 @@ import type { DepartureIntent } from './placement.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** What a tab announces about itself and its browser. */
-export interface Presence {
+export interface TabPresence {
   readonly wish: DepartureIntent;
   /** For how long the tab has been open. */
   readonly ageMs: number;
@@ -15,7 +15,7 @@ export interface Presence {
 
 interface Known {
   /** Null: the member's current tab has announced no presence. */
-  presence: Presence | null;
+  presence: TabPresence | null;
   /** The page that announced the presence, and when. A presence may arrive before the link of its page opens. */
   page: string | null;
   toldAt: number;
@@ -56,7 +56,7 @@ export class Roster {
   }
 
   /** Returns whether this is the page's first presence. */
-  onPresence(member: string, page: string, presence: Presence): boolean {
+  onPresence(member: string, page: string, presence: TabPresence): boolean {
     const known = this.#of(member);
     const isFirst = known.page !== page;
     const toldAt = this.clock.now();

@@ -4,7 +4,7 @@ import { versionOf } from '../../core/raft/cluster-versions.ts';
 import type { Member } from '../../core/raft/log-entry.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../core/raft/message.ts';
-import { nextStep, wantedVoters, type Placed } from './placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from './placement.ts';
 import { configurationInForce, type Leadership, type Raft } from '../../core/raft/state.ts';
 import { isCaughtUp, silentTicks } from '../../core/raft/server-placement.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
@@ -90,9 +90,9 @@ export class VotePlacer {
   }
 
   /** The members in the order of preference. Without `leadership`, each reachable member counts as caught up. */
-  members(leadership: Leadership | null): Placed[] {
+  members(leadership: Leadership | null): PlacedMember[] {
     const { raft, roster, pinger } = this.deps;
-    const isSlow = ({ id }: Placed): number => Number((pinger.roundTripMs(id) ?? 0) > SLOW_MS);
+    const isSlow = ({ id }: PlacedMember): number => Number((pinger.roundTripMs(id) ?? 0) > SLOW_MS);
     return configurationInForce(raft)
       .configuration.members.map((member) => this.#placed(member, leadership))
       .sort(
@@ -103,7 +103,7 @@ export class VotePlacer {
       );
   }
 
-  #placed({ id, kind }: Member, leadership: Leadership | null): Placed {
+  #placed({ id, kind }: Member, leadership: Leadership | null): PlacedMember {
     const { raft, roster } = this.deps;
     const presence = this.#presenceOf(id, leadership);
     const isCurrent = placesVotes(raft, id);
@@ -124,7 +124,7 @@ export class VotePlacer {
     };
   }
 
-  #presenceOf(id: MemberId, leadership: Leadership | null): Placed['presence'] {
+  #presenceOf(id: MemberId, leadership: Leadership | null): PlacedMember['presence'] {
     const { raft, roster, pinger, clock } = this.deps;
     if (id === raft.id) return 'here';
     if (roster.closedForMs(id) !== null) return 'gone';
@@ -145,7 +145,7 @@ export class VotePlacer {
     return 'here';
   }
 
-  #isArriving({ progress }: Leadership, { id, isVoter, isCaughtUp: isReady }: Placed): boolean {
+  #isArriving({ progress }: Leadership, { id, isVoter, isCaughtUp: isReady }: PlacedMember): boolean {
     const { raft, pinger } = this.deps;
     const knownForMs = (raft.ticks - (progress.get(id)?.sinceTick ?? raft.ticks)) * raft.options.tickMs;
     return !isVoter && !isReady && knownForMs < ARRIVAL_MS && pinger.isReachable(id);

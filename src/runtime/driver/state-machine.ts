@@ -1,4 +1,4 @@
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
 
 /**
@@ -29,7 +29,7 @@ export interface StateMachine {
 }
 
 /** Returns the response to a command. Null: the entry is not a command. */
-export function applyEntry(machine: StateMachine, { index, payload }: Entry): Uint8Array | null {
+export function applyEntry(machine: StateMachine, { index, payload }: LogEntry): Uint8Array | null {
   if (payload.kind === 'level') machine.upgrade(payload.level, index);
   return payload.kind === 'command' ? machine.apply(payload.command, index, payload.timeMs) : null;
 }

@@ -74,7 +74,7 @@ export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
 export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
 export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
 export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as const;
-export type FaultKind =
+export type ScheduledFaultKind =
   | (typeof GUEST_FAULT_KINDS)[number]
   | (typeof APP_FAULT_KINDS)[number]
   | (typeof PATH_FAULT_KINDS)[number]
@@ -84,8 +84,8 @@ export type FaultKind =
   | typeof LAST_FAULT_KIND;
 
 /** One fault: its start, its duration and its target. The world maps the number `pick` to members. */
-export interface Fault {
-  readonly kind: FaultKind;
+export interface ScheduledFault {
+  readonly kind: ScheduledFaultKind;
   readonly atMs: number;
   readonly forMs: number;
   readonly pick: number;
@@ -99,17 +99,17 @@ export interface Fault {
  * `waits`: whole tabs, whose calls are timed on slow networks and after absences.
  */
 export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days', 'guests', 'waits'] as const;
-export type Algorithm = (typeof ALGORITHMS)[number];
+export type SimAlgorithm = (typeof ALGORITHMS)[number];
 
 export type TabAlgorithm = 'tabs' | 'days' | 'guests' | 'waits';
 
-export function isOfTabs(algorithm: Algorithm | null): algorithm is TabAlgorithm {
+export function isOfTabs(algorithm: SimAlgorithm | null): algorithm is TabAlgorithm {
   return algorithm === 'tabs' || algorithm === 'days' || algorithm === 'guests' || algorithm === 'waits';
 }
 
 /** The random parameters of one run, except its faults. */
 export interface Mix {
-  readonly algorithm: Exclude<Algorithm, TabAlgorithm>;
+  readonly algorithm: Exclude<SimAlgorithm, TabAlgorithm>;
   readonly nodes: number;
   /** Learners at the start. Only a large cluster has any. Its learners are linked only to the voters. */
   readonly learners: number;
@@ -157,7 +157,7 @@ export const TABS_BUSY_MS = 30_000;
 const CALM_MS = 3000;
 
 /** Faults that make elections contested: rival candidates, voters that crash as they vote, and old messages. */
-const ELECTION_STORM: readonly FaultKind[] = [
+const ELECTION_STORM: readonly ScheduledFaultKind[] = [
   'campaign',
   'campaign',
   'campaign',
@@ -174,7 +174,7 @@ const ELECTION_STORM: readonly FaultKind[] = [
  * in three is a storm of elections. Without it contested elections would be rare, because pre-vote prevents most of
  * them.
  */
-export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
+export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFault[] {
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
   if (algorithm === 'days' || algorithm === 'waits') return [];
@@ -196,7 +196,7 @@ export function drawFaults(seed: number, algorithm: Algorithm): Fault[] {
 }
 
 /** A lease runs out only under a long fault that no other one cuts short. */
-function drawLastingFaults(random: Random): Fault[] {
+function drawLastingFaults(random: Random): ScheduledFault[] {
   return [0, 1].map((turn) => ({
     kind: drawOne(random, ['offline', 'worker-hang', 'sleep'] as const) ?? 'sleep',
     atMs: turn * 19_000 + nextInteger(random, 2000, 4000),
@@ -207,7 +207,7 @@ function drawLastingFaults(random: Random): Fault[] {
 }
 
 /** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
-function drawTabFaults(seed: number, random: Random): Fault[] {
+function drawTabFaults(seed: number, random: Random): ScheduledFault[] {
   if (hasLastingFaults(seed)) return drawLastingFaults(random);
   const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.25);
   // In these runs, a browser has several tabs.
@@ -222,7 +222,7 @@ function drawTabFaults(seed: number, random: Random): Fault[] {
 }
 
 /** Some runs also switch paths. These faults begin early, so that tabs can return to a direct path while they are busy. */
-function drawPathFaults(seed: number): Fault[] {
+function drawPathFaults(seed: number): ScheduledFault[] {
   const random = createRandom(seed ^ 0x9a75);
   if (hasLastingFaults(seed) || isCalm(seed) || ![3, 4, 5, 6].includes(seed % 11)) return [];
   // With all kinds in one run, few circuits would last until a direct link replaces them.
@@ -242,7 +242,7 @@ export function hasActions(seed: number): boolean {
 }
 
 /** A run with actions and faults has each of these kinds with a chance of one half. */
-function drawAppFaults(seed: number): Fault[] {
+function drawAppFaults(seed: number): ScheduledFault[] {
   const random = createRandom(seed ^ 0xac75);
   const kinds = APP_FAULT_KINDS.filter(() => hasActions(seed) && !isCalm(seed) && nextFraction(random) < 0.5);
   return kinds.flatMap((kind) =>
@@ -256,7 +256,7 @@ function drawAppFaults(seed: number): Fault[] {
   );
 }
 
-function drawGuestFaults(seed: number): Fault[] {
+function drawGuestFaults(seed: number): ScheduledFault[] {
   const random = createRandom(seed ^ 0x6e57);
   return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 6) }, () => ({
     kind: drawOne(random, GUEST_FAULT_KINDS) ?? 'member-cut',
@@ -275,7 +275,7 @@ function isCalm(seed: number): boolean {
   return seed % 7 === 3;
 }
 
-function drawCommonFaults(seed: number, random: Random): Fault[] {
+function drawCommonFaults(seed: number, random: Random): ScheduledFault[] {
   if (isStorm(seed)) {
     return Array.from({ length: 100 }, () => {
       const kind = drawOne(random, ELECTION_STORM) ?? 'campaign';
@@ -284,7 +284,7 @@ function drawCommonFaults(seed: number, random: Random): Fault[] {
   }
   const density = nextInteger(random, 1, 3);
   const kinds = FAULT_KINDS.filter(() => nextFraction(random) < 0.2 * density);
-  const faults: Fault[] = [];
+  const faults: ScheduledFault[] = [];
   const count = kinds.length === 0 ? 0 : nextInteger(random, 8, 14 * density);
   for (let left = count; left > 0; left -= 1) {
     const kind = drawOne(random, kinds);
@@ -294,7 +294,7 @@ function drawCommonFaults(seed: number, random: Random): Fault[] {
 }
 
 /** In half of the runs without a storm, the last fault lasts until the liveness phase begins. */
-function drawLateReturn(seed: number): Fault[] {
+function drawLateReturn(seed: number): ScheduledFault[] {
   const random = createRandom(seed ^ 0x1a7e);
   if (isStorm(seed) || nextFraction(random) < 0.5) return [];
   const forMs = nextInteger(random, 2000, 8000);
@@ -306,7 +306,7 @@ function isStorm(seed: number): boolean {
   return seed % 3 === 0;
 }
 
-function drawFault(random: Random, kind: FaultKind): Fault {
+function drawFault(random: Random, kind: ScheduledFaultKind): ScheduledFault {
   const isShort = nextFraction(random) < 0.6;
   return {
     kind,
@@ -331,7 +331,7 @@ const BURSTS = { hasBursts: true, appendBytes: 2048 };
  * In some runs, tabs of several releases meet. Half of the runs with locks begin with release 0.0.1, which has no locks.
  * Links to seeds must replay. So a list keeps its length: a new cluster version replaces the last one.
  */
-function versionsOf(seed: number, algorithm: Algorithm): Pick<Mix, 'levels' | 'laterLevel'> {
+function versionsOf(seed: number, algorithm: SimAlgorithm): Pick<Mix, 'levels' | 'laterLevel'> {
   if (algorithm === 'coordination')
     return { levels: seed % 16 < 8 ? [1, 2, 3, 4, CLUSTER_VERSION] : [CLUSTER_VERSION] };
   // A quarter of the runs with bursts begin with a state machine that keeps no order.
@@ -345,12 +345,12 @@ function versionsOf(seed: number, algorithm: Algorithm): Pick<Mix, 'levels' | 'l
 /** One run in 256 has as many members as a cluster can have. It takes as long as many others. */
 const LARGE = { nodes: 3, learners: MAX_MEMBERS - 3 };
 
-export function isLarge(seed: number, algorithm: Algorithm): boolean {
+export function isLarge(seed: number, algorithm: SimAlgorithm): boolean {
   return algorithm === 'raft' && seed % 256 === 41;
 }
 
 /** One run in 16 has a tree of observers below its members. Each node supplies two of them at most. */
-export function hasObservers(seed: number, algorithm: Algorithm): boolean {
+export function hasObservers(seed: number, algorithm: SimAlgorithm): boolean {
   return algorithm === 'raft' && seed % 16 === 15;
 }
 

@@ -1,4 +1,4 @@
-import type { Answer, Asked, Recorder } from '../../check/history/recorder.ts';
+import type { RecordedAnswer, RecordedRequest, Recorder } from '../../check/history/recorder.ts';
 import type { RequestedChange } from '../../check/history/store-request.ts';
 import { ClusterError, type Change, type Shared, type Transaction } from '../../cluster/index.ts';
 import type { NodePage } from './page.ts';
@@ -7,7 +7,11 @@ import type { NodePage } from './page.ts';
 export function recorded(page: NodePage, createRecorder: () => Recorder): Shared {
   const { cluster } = page;
 
-  function follow<T>(asked: Asked, call: Promise<T>, responseOf: (result: T) => Answer): Promise<T> {
+  function follow<T>(
+    asked: RecordedRequest,
+    call: Promise<T>,
+    responseOf: (result: T) => RecordedAnswer,
+  ): Promise<T> {
     const recorder = createRecorder();
     recorder.record('invoke', asked);
     call.then(
@@ -17,7 +21,7 @@ export function recorded(page: NodePage, createRecorder: () => Recorder): Shared
     return call;
   }
 
-  function write<T extends Answer>(transaction: Transaction<string>, call: Promise<T>): Promise<T> {
+  function write<T extends RecordedAnswer>(transaction: Transaction<string>, call: Promise<T>): Promise<T> {
     // An ephemeral key may be deleted at any later time, unless it has been overwritten.
     for (const change of transaction.then ?? []) {
       if (change.put === undefined || change.ephemeral !== true) continue;
@@ -53,7 +57,11 @@ export function recorded(page: NodePage, createRecorder: () => Recorder): Shared
   };
 }
 
-function askedOf({ if: conditions = [], then = [], else: otherwise = [] }: Transaction<string>): Asked {
+function askedOf({
+  if: conditions = [],
+  then = [],
+  else: otherwise = [],
+}: Transaction<string>): RecordedRequest {
   const value = { if: conditions, then: then.map(changeOf), else: otherwise.map(changeOf) };
   return { f: 'transact', key: '', value };
 }

@@ -1,6 +1,6 @@
 import { concatenate } from '../../core/common/bytes.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
-import type { Snapshot } from '../../core/raft/log-entry.ts';
+import type { RaftSnapshot } from '../../core/raft/log-entry.ts';
 import { StoredChunks, type StoredChunk } from '../../storage/common/chunks.ts';
 import type { WriteBatch } from '../../storage/common/storage.ts';
 import { TraceHash } from '../../trace/events/hash.ts';
@@ -92,7 +92,7 @@ export class SimChunks {
   }
 
   /** Throws if the chunks of the stored snapshot have changed. */
-  check(snapshot: Snapshot | null): void {
+  check(snapshot: RaftSnapshot | null): void {
     if (this.#named.length === 0 || snapshot === null) return;
     if (crc32(this.#read()) !== snapshot.metadata.checksum)
       throw new Error(`the snapshot at ${snapshot.metadata.index} has pieces of another one`);

@@ -1,7 +1,7 @@
 import type { StoredRegisters } from '../../core/abd/register.ts';
 import { createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { totalBytes } from '../../core/raft/log.ts';
-import type { HeldSnapshot, Snapshot } from '../../core/raft/log-entry.ts';
+import type { HeldSnapshot, RaftSnapshot } from '../../core/raft/log-entry.ts';
 import type { StateMachine } from '../../runtime/driver/state-machine.ts';
 import { StoredImage } from '../../storage/memory.ts';
 import {
@@ -166,7 +166,7 @@ export class SimDisk {
     return outcome;
   }
 
-  #wholeSnapshot(): Snapshot | null {
+  #wholeSnapshot(): RaftSnapshot | null {
     try {
       this.#chunks.check(this.image.snapshot);
     } catch (error) {

@@ -4,7 +4,7 @@ import type { StoredImage } from '../../storage/memory.ts';
 import { StorageError, type WriteBatch } from '../../storage/common/storage.ts';
 import { FileReader } from '../../storage/wal/file.ts';
 import { readHead } from '../../storage/wal/format.ts';
-import { Log, type LogFiles } from '../../storage/wal/log.ts';
+import { WriteAheadLog, type LogFiles } from '../../storage/wal/log.ts';
 import { isDeepEqual } from './deep-equal.ts';
 import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
 import { digestOf } from './chunks.ts';
@@ -33,7 +33,7 @@ export class SimLog {
   readonly #maxDeadBytes: number;
   #countdown = new Countdown();
   #files: readonly [FakeFile, FakeFile] = fakeFiles([], this.#countdown);
-  #log: Log;
+  #log: WriteAheadLog;
 
   constructor(
     private readonly image: StoredImage,
@@ -49,7 +49,7 @@ export class SimLog {
     this.#log.stage(index, offset, bytes, digestOf(bytes));
   }
 
-  read(...range: Parameters<Log['read']>): ReturnType<Log['read']> {
+  read(...range: Parameters<WriteAheadLog['read']>): ReturnType<WriteAheadLog['read']> {
     return this.#log.read(...range);
   }
 
@@ -96,7 +96,7 @@ export class SimLog {
     const damaged = files.map((bytes, at) =>
       bytes.map((byte, position) => (at === newest && position === DAMAGED_BYTE ? byte ^ 1 : byte)),
     );
-    let opened: Log;
+    let opened: WriteAheadLog;
     try {
       opened = this.#open(fakeFiles(damaged), true);
     } catch (error) {
@@ -106,28 +106,28 @@ export class SimLog {
     if (!holds(opened, this.image)) throw new Error('an older log took the place of a damaged one');
   }
 
-  #open(files: LogFiles, mustExist: boolean): Log {
+  #open(files: LogFiles, mustExist: boolean): WriteAheadLog {
     // The limits are so low that a rewrite of the log takes several calls.
     const options = { identity: IDENTITY, mustExist, maxDeadBytes: this.#maxDeadBytes, copiedBytes: 1 };
-    return Log.open(this.options.files(files), options);
+    return WriteAheadLog.open(this.options.files(files), options);
   }
 
-  load(): ReturnType<Log['load']> {
+  load(): ReturnType<WriteAheadLog['load']> {
     return this.#log.load();
   }
 
-  loadRegisters(): ReturnType<Log['loadRegisters']> {
+  loadRegisters(): ReturnType<WriteAheadLog['loadRegisters']> {
     return this.#log.loadRegisters();
   }
 }
 
-function wholeOf({ metadata, data }: HeldSnapshot, log: Log): HeldSnapshot {
+function wholeOf({ metadata, data }: HeldSnapshot, log: WriteAheadLog): HeldSnapshot {
   return { metadata, data: data ?? log.read(metadata.index, 0, metadata.bytes) };
 }
 
 /** Whether the log holds what the image does. It may still have entries that it was allowed to remove. */
 function holds(
-  log: Log,
+  log: WriteAheadLog,
   { hardState, snapshot, entries, lastIndex, replica, registers }: StoredImage,
 ): boolean {
   const stored = log.load();

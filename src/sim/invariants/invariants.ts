@@ -1,7 +1,7 @@
 import { sameBytes } from '../../core/common/bytes.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { electorates, findMember, isQuorum } from '../../core/raft/configuration.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Progress } from '../../core/raft/progress.ts';
 import { configurationInForce, configurationUpTo, snapshotIndex } from '../../core/raft/state.ts';
 import { MachineInvariants } from './machine-invariants.ts';
@@ -54,7 +54,7 @@ export class Invariants {
   /** The newest term with a committed entry. */
   #committedTerm = 0;
   /** For each (index, term): the entry and the term of the entry before it (§5.3, Log Matching). */
-  readonly #entries = new Map<string, { readonly prevTerm: number; readonly entry: Entry }>();
+  readonly #entries = new Map<string, { readonly prevTerm: number; readonly entry: LogEntry }>();
   /** The indexes of committed configurations, in order, as far as any node has had them in force. */
   readonly #configurations: number[] = [];
   readonly #acknowledged: { readonly index: number; readonly term: number }[] = [];
@@ -309,7 +309,7 @@ export class Invariants {
   }
 
   /** Log Matching (§5.3): the same index and term always mean the same entry and the same entries before it. */
-  onAppend(node: SimNode, entry: Entry, prevTerm: number): void {
+  onAppend(node: SimNode, entry: LogEntry, prevTerm: number): void {
     this.#seen.get(node.id)?.terms.set(entry.index, entry.term);
     const key = `${entry.index}/${entry.term}`;
     const known = this.#entries.get(key);
@@ -332,9 +332,9 @@ export class Invariants {
 
   #compare(
     { id }: SimNode,
-    known: { readonly prevTerm: number; readonly entry: Entry },
+    known: { readonly prevTerm: number; readonly entry: LogEntry },
     prevTerm: number,
-    entry: Entry,
+    entry: LogEntry,
   ): void {
     const isSame = known.prevTerm === prevTerm && (known.entry === entry || samePayload(known.entry, entry));
     if (!isSame) {
@@ -365,7 +365,7 @@ export class Invariants {
   }
 }
 
-function samePayload(a: Entry, b: Entry): boolean {
+function samePayload(a: LogEntry, b: LogEntry): boolean {
   if (a.payload.kind !== b.payload.kind) return false;
   if (a.payload.kind === 'command' && b.payload.kind === 'command')
     return sameBytes(a.payload.command, b.payload.command);

@@ -1,16 +1,16 @@
 import type { Violation } from './invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
-import type { Algorithm, Fault } from '../common/schedule.ts';
+import type { SimAlgorithm, ScheduledFault } from '../common/schedule.ts';
 import type { SimTraces } from '../common/traces.ts';
 
-export interface RunOptions {
+export interface SeedOptions {
   readonly seed: number;
   /** Voters at the start. Null: the seed chooses. */
   readonly nodes: number | null;
-  readonly algorithm: Algorithm;
+  readonly algorithm: SimAlgorithm;
   readonly mutant: Mutant | null;
   /** Replaces the faults of the seed. Used for shrinking. */
-  readonly faults?: readonly Fault[];
+  readonly faults?: readonly ScheduledFault[];
   readonly narrate?: (line: string) => void;
   readonly traces?: SimTraces;
 }

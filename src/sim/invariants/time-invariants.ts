@@ -1,4 +1,4 @@
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { SimNode } from '../nodes/node.ts';
 
 /** A core measures time in ticks. The newest tick may be late if the tab was briefly frozen. */
@@ -18,7 +18,7 @@ export class TimeInvariants {
   }
 
   /** `now` is the clock's time when any node first appends the entry. */
-  onAppend({ id, raft }: SimNode, { index, term, payload }: Entry, now: number): void {
+  onAppend({ id, raft }: SimNode, { index, term, payload }: LogEntry, now: number): void {
     const key = `${index}/${term}`;
     if (payload.kind !== 'command' || index < this.#firstKept || this.#behindMs.has(key)) return;
     const { log, options } = raft;

@@ -1,5 +1,5 @@
 import type { Mutant } from '../common/mutant.ts';
-import type { Algorithm } from '../common/schedule.ts';
+import type { SimAlgorithm } from '../common/schedule.ts';
 import { COORDINATION_MUTANTS } from '../coordination/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
 import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
@@ -17,7 +17,7 @@ export const MUTANTS: readonly Mutant[] = [
 ];
 
 /** The algorithm whose runs can reveal the bug. */
-export function algorithmOfMutant(mutant: Mutant): Algorithm {
+export function algorithmOfMutant(mutant: Mutant): SimAlgorithm {
   const { registerRules, storedRegisters, lockRules, assembled } = mutant;
   if (mutant.patchTabs !== undefined) return mutant.runs ?? 'tabs';
   if (lockRules !== undefined || assembled !== undefined) return 'coordination';

@@ -8,7 +8,7 @@ import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { majorityOf } from '../../core/abd/epochs.ts';
 import { REGISTER_RULES } from '../../core/abd/rules.ts';
 import type { Disk } from '../../runtime/driver/disk.ts';
@@ -25,7 +25,7 @@ function keepTail(raft: Raft): void {
   const { log } = raft;
   const truncateFrom = log.truncateFrom.bind(log);
   const append = log.append.bind(log);
-  let tail: Entry[] = [];
+  let tail: LogEntry[] = [];
   log.truncateFrom = (index) => {
     tail = log.range(index + 1, log.lastIndex);
     truncateFrom(index);

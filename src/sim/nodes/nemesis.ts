@@ -10,7 +10,7 @@ import type { CrashOutcome } from '../disk/disk.ts';
 import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';
 import type { Scheduler } from '../common/scheduler.ts';
-import type { Fault, FaultKind } from '../common/schedule.ts';
+import type { ScheduledFault, ScheduledFaultKind } from '../common/schedule.ts';
 
 /** The parts of the world that the nemesis may change. */
 export interface NemesisDeps {
@@ -27,7 +27,7 @@ export interface NemesisDeps {
   readonly canLoseReplicas: (gone: ReadonlySet<MemberId>) => boolean;
   /** Whether the registers survive the removal of these members. */
   readonly canRemoveReplicas: (gone: ReadonlySet<MemberId>) => boolean;
-  onFault(kind: FaultKind | CrashOutcome): void;
+  onFault(kind: ScheduledFaultKind | CrashOutcome): void;
 }
 
 type Cut = (from: MemberId, to: MemberId) => boolean;
@@ -46,7 +46,7 @@ export class Nemesis {
 
   constructor(
     private readonly deps: NemesisDeps,
-    faults: readonly Fault[],
+    faults: readonly ScheduledFault[],
   ) {
     const { scheduler, network } = deps;
     network.isCut = (from, to) => {
@@ -73,12 +73,12 @@ export class Nemesis {
     this.#cuts.add(cut);
   }
 
-  #strike(fault: Fault): void {
+  #strike(fault: ScheduledFault): void {
     if (this.#begin(fault)) this.deps.onFault(fault.kind);
   }
 
   /** Returns false if the fault is impossible now, or would destroy the quorum permanently. */
-  #begin(fault: Fault): boolean {
+  #begin(fault: ScheduledFault): boolean {
     const members = this.deps.members();
     const node = members[fault.pick % Math.max(1, members.length)];
     if (node === undefined) return false;
@@ -120,7 +120,7 @@ export class Nemesis {
     }
   }
 
-  #during(fault: Fault, undo: () => void): boolean {
+  #during(fault: ScheduledFault, undo: () => void): boolean {
     const once = (): void => {
       if (this.#undo.delete(once)) undo();
     };
@@ -131,7 +131,12 @@ export class Nemesis {
 
   // ── The network ───────────────────────────────────────────────────────────────────────────────
 
-  #partition(fault: Fault, shape: PartitionKind, members: readonly SimNode[], node: SimNode): boolean {
+  #partition(
+    fault: ScheduledFault,
+    shape: PartitionKind,
+    members: readonly SimNode[],
+    node: SimNode,
+  ): boolean {
     const ids = members.map(({ id }) => id);
     const cut = SHAPES[shape](ids, ids.indexOf(node.id), fault.pick);
     this.#cuts.add(cut);
@@ -140,7 +145,7 @@ export class Nemesis {
   }
 
   /** A leader accepts writes while it is cut off. It campaigns with them when it returns. */
-  #isolateBusyLeader(fault: Fault, members: readonly SimNode[]): boolean {
+  #isolateBusyLeader(fault: ScheduledFault, members: readonly SimNode[]): boolean {
     const leader = leaderAmong(members);
     if (leader === undefined) return false;
     const cut = cutAround(leader.id);
@@ -158,7 +163,7 @@ export class Nemesis {
   }
 
   /** A follower campaigns while it is cut off, so that it returns with a newer term than its leader has. */
-  #isolateRival(fault: Fault, members: readonly SimNode[]): boolean {
+  #isolateRival(fault: ScheduledFault, members: readonly SimNode[]): boolean {
     const rivals = members.filter(
       ({ isUp, raft }) => isUp && raft.role !== 'leader' && ownKind(raft) === 'voter',
     );
@@ -174,7 +179,7 @@ export class Nemesis {
    * Makes a node campaign while it is cut off, so that it returns with a higher term than the others. Or makes it
    * campaign when it returns, with the entries that it appended alone.
    */
-  #stirUp(fault: Fault, node: SimNode): void {
+  #stirUp(fault: ScheduledFault, node: SimNode): void {
     const { scheduler } = this.deps;
     const delayMs = fault.strength < 0.2 ? fault.forMs / 2 : fault.forMs + 1;
     scheduler.at(scheduler.now + delayMs, () => {
@@ -184,7 +189,7 @@ export class Nemesis {
     });
   }
 
-  #addNetworkFault(fault: Fault): boolean {
+  #addNetworkFault(fault: ScheduledFault): boolean {
     const { network } = this.deps;
     const { kind, strength } = fault;
     if (kind === 'loss') network.faults.lossProbability = 0.05 + 0.4 * strength;
@@ -205,7 +210,7 @@ export class Nemesis {
   }
 
   /** Drops or delays some messages of one node, through the production proxy. */
-  #setRules(fault: Fault, node: SimNode): boolean {
+  #setRules(fault: ScheduledFault, node: SimNode): boolean {
     const rules: FaultRule[] = [
       { id: 'drop', kind: 'drop', probability: fault.strength / 2 },
       { id: 'delay', kind: 'delay', delayMs: [0, Math.round(200 * fault.strength)] },
@@ -216,7 +221,7 @@ export class Nemesis {
 
   // ── One node ──────────────────────────────────────────────────────────────────────────────────
 
-  #crash(fault: Fault, node: SimNode): boolean {
+  #crash(fault: ScheduledFault, node: SimNode): boolean {
     if (!node.isUp) return false;
     const outcome = node.crash();
     if (outcome !== 'no-write') this.deps.onFault(outcome);
@@ -226,7 +231,7 @@ export class Nemesis {
   }
 
   /** Crashes a node in the middle of its next write, and restarts it shortly after. */
-  #flicker(fault: Fault, node: SimNode): boolean {
+  #flicker(fault: ScheduledFault, node: SimNode): boolean {
     const { scheduler } = this.deps;
     const endsAt = scheduler.now + fault.forMs;
     const downMs = 1 + Math.round(40 * fault.strength);
@@ -257,7 +262,7 @@ export class Nemesis {
     return this.deps.members().includes(node);
   }
 
-  #pause(fault: Fault, node: SimNode): boolean {
+  #pause(fault: ScheduledFault, node: SimNode): boolean {
     if (!node.isUp || node.process.isFrozen) return false;
     const { process } = node;
     process.freeze();
@@ -268,7 +273,7 @@ export class Nemesis {
    * Freezes a leader while it confirms reads, for long enough that another leader replaces it. More reads arrive
    * meanwhile.
    */
-  #freezeReadingLeader(fault: Fault): boolean {
+  #freezeReadingLeader(fault: ScheduledFault): boolean {
     const { scheduler } = this.deps;
     const leader = leaderAmong(this.deps.members());
     if (leader === undefined) return false;
@@ -289,7 +294,7 @@ export class Nemesis {
   }
 
   /** Delays the read requests of followers until their leader is cut off and replaced. */
-  #delayQuestions(fault: Fault, members: readonly SimNode[]): boolean {
+  #delayQuestions(fault: ScheduledFault, members: readonly SimNode[]): boolean {
     const { scheduler, network } = this.deps;
     const leader = leaderAmong(members);
     const others = members.filter((other) => other !== leader && other.isUp && !other.process.isFrozen);
@@ -313,7 +318,7 @@ export class Nemesis {
     });
   }
 
-  #slowDisk(fault: Fault, node: SimNode): boolean {
+  #slowDisk(fault: ScheduledFault, node: SimNode): boolean {
     node.disk.slowMs = Math.round(20 + 1500 * fault.strength);
     return this.#during(fault, () => {
       node.disk.slowMs = 0;
@@ -321,7 +326,7 @@ export class Nemesis {
   }
 
   /** The failed write stops the node. Its page is reloaded a little later. */
-  #breakDisk(fault: Fault, node: SimNode): boolean {
+  #breakDisk(fault: ScheduledFault, node: SimNode): boolean {
     if (!node.isUp) return false;
     node.disk.failNext = true;
     return this.#during(fault, () => {
@@ -332,7 +337,7 @@ export class Nemesis {
 
   // ── Requests of people ────────────────────────────────────────────────────────────────────────
 
-  #command(fault: Fault, members: readonly SimNode[], node: SimNode): boolean {
+  #command(fault: ScheduledFault, members: readonly SimNode[], node: SimNode): boolean {
     const asked = members.filter(({ isUp, process }) => isUp && !process.isFrozen);
     const contact = asked[(fault.pick >> 4) % Math.max(1, asked.length)];
     if (contact === undefined) return false;
@@ -370,7 +375,7 @@ export class Nemesis {
   }
 
   /** Several nodes campaign at the same time, and again shortly after. */
-  #rival({ pick, strength }: Fault, asked: readonly SimNode[]): void {
+  #rival({ pick, strength }: ScheduledFault, asked: readonly SimNode[]): void {
     const { scheduler } = this.deps;
     for (let round = 0; round <= 3 * strength; round += 1) {
       const chosen = pick >> (4 + round);

@@ -12,7 +12,7 @@ export interface Parcel {
 }
 
 /** A message in flight. Messages are numbered within the run. */
-export interface Flight extends Parcel {
+export interface SimFlight extends Parcel {
   readonly id: number;
   readonly leftAt: number;
   arrivesAt: number;
@@ -49,7 +49,7 @@ export class SimNetwork {
   /** Selects messages that are always held. */
   isHeld: (message: Message) => boolean = () => false;
   /** The messages in flight, by number. Only a watched network keeps them. */
-  readonly flights = new Map<number, Flight>();
+  readonly flights = new Map<number, SimFlight>();
   #lastFlight = 0;
   #held: Parcel[] = [];
   /** The arrival time of the last message on each link. Links keep their order unless a fault reorders them. */

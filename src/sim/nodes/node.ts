@@ -3,7 +3,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { Message } from '../../core/message.ts';
 import type { Effect, RaftOptions } from '../../core/raft/interface.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import { nextInteger, type Random } from '../../core/common/random.ts';
 import type { SessionMachine } from '../../core/session/machine.ts';
@@ -74,7 +74,7 @@ export interface SimObserver {
   onApply(node: SimNode, applied: Applied): void;
   /** The state machine's snapshot after entry `index`. It is called at some indexes only. */
   onState(node: SimNode, index: number, snapshot: Uint8Array): void;
-  onAppend(node: SimNode, entry: Entry, prevTerm: number): void;
+  onAppend(node: SimNode, entry: LogEntry, prevTerm: number): void;
   onTruncated(node: SimNode, from: number): void;
   onReset(node: SimNode, index: number): void;
   onStop(node: SimNode, reason: string): void;

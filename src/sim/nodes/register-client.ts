@@ -4,7 +4,7 @@ import type { Tag } from '../../core/abd/register.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import type { SimNode } from './node.ts';
 import { askWithPatience } from '../common/patience.ts';
-import { Recorder, type Asked } from '../../check/history/recorder.ts';
+import { Recorder, type RecordedRequest } from '../../check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 
 export interface RegisterClientParts {
@@ -57,7 +57,7 @@ export class RegisterClient {
     const isRead = nextFraction(random) < 0.5;
     this.#nextValue += 1;
     const value = nextFraction(random) < 0.05 ? null : `${name}-${this.#nextValue}`;
-    const asked: Asked = isRead ? { f: 'get', key, value: null } : { f: 'put', key, value };
+    const asked: RecordedRequest = isRead ? { f: 'get', key, value: null } : { f: 'put', key, value };
     this.#recorder.record('invoke', asked);
     this.#ask(node, isRead ? { kind: 'read', key } : { kind: 'write', key, value }, (result) => {
       this.#finish(asked, result, node);
@@ -65,7 +65,7 @@ export class RegisterClient {
     });
   }
 
-  #finish(asked: Asked, result: RegisterResult, node: SimNode): void {
+  #finish(asked: RecordedRequest, result: RegisterResult, node: SimNode): void {
     if (result.outcome === 'ok') {
       this.acknowledged += 1;
       this.#recorder.record('ok', asked, asked.f === 'get' ? { value: result.value } : {});

@@ -1,17 +1,17 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { SimBrowser } from './device/browser.ts';
-import { SimTab, type TabOptions } from './tab.ts';
+import { SimTab, type SimTabOptions } from './tab.ts';
 import { Taps } from './taps.ts';
-import { VirtualTime, type Span } from './device/virtual-time.ts';
+import { VirtualTime, type DurationRange } from './device/virtual-time.ts';
 import { SimLinks } from './web/links.ts';
 
-export interface NetworkOptions extends TabOptions {
+export interface SimNetworkOptions extends SimTabOptions {
   readonly seed: number;
-  readonly networkMs: Span;
-  readonly diskMs: Span;
+  readonly networkMs: DurationRange;
+  readonly diskMs: DurationRange;
 }
 
-const DEFAULTS: NetworkOptions = {
+const DEFAULTS: SimNetworkOptions = {
   seed: 1,
   config: APP_DEFAULTS,
   portMs: [0, 2],
@@ -25,10 +25,10 @@ export class TabNetwork {
   readonly links: SimLinks;
   readonly taps = new Taps();
   /** A change applies to the clusters that are opened afterwards. */
-  readonly options: { -readonly [K in keyof NetworkOptions]: NetworkOptions[K] };
+  readonly options: { -readonly [K in keyof SimNetworkOptions]: SimNetworkOptions[K] };
 
   /** `nextTask`: as for `VirtualTime`. */
-  constructor(options: Partial<NetworkOptions> = {}, nextTask?: (callback: () => void) => unknown) {
+  constructor(options: Partial<SimNetworkOptions> = {}, nextTask?: (callback: () => void) => unknown) {
     this.options = { ...DEFAULTS, ...options };
     this.time = new VirtualTime(this.options.seed, nextTask);
     this.links = new SimLinks(this.time, this.options.networkMs);

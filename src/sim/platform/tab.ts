@@ -37,13 +37,13 @@ import { hintStorage, type SimBrowser } from './device/browser.ts';
 import { createChannel } from './device/port.ts';
 import type { Taps } from './taps.ts';
 import { Thread } from './device/thread.ts';
-import type { Span, VirtualTime } from './device/virtual-time.ts';
+import type { DurationRange, VirtualTime } from './device/virtual-time.ts';
 import type { SimLinks } from './web/links.ts';
 
-export interface TabOptions {
+export interface SimTabOptions {
   readonly config: NodeConfig;
   /** The delay of each message between page and worker. */
-  readonly portMs: Span;
+  readonly portMs: DurationRange;
   readonly limits?: RunningParts['limits'];
   /** Called for each node that starts. */
   readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string) => void;
@@ -56,7 +56,7 @@ interface TabWorld {
   readonly time: VirtualTime;
   readonly links: SimLinks;
   readonly taps: Taps;
-  readonly options: TabOptions;
+  readonly options: SimTabOptions;
 }
 
 interface SimWorker {
@@ -70,14 +70,14 @@ interface SimWorker {
 const BASE_URL = 'https://app.test/';
 /** How long a deletion waits for the cluster's nodes to end. */
 const CLOSING_MS = 8000;
-const WORKER_LOAD_MS: Span = [5, 150];
+const WORKER_LOAD_MS: DurationRange = [5, 150];
 const ITEMS_IN_A_TASK = 32;
 
 /** A browser tab. Its page and its workers run the production code of the library. */
 export class SimTab {
   /** Each reload brings a new page. */
   page: Thread;
-  portMs: Span;
+  portMs: DurationRange;
   /** What the library has written to the console. */
   readonly notices: string[] = [];
   /** A deploy has removed the worker's file, and the browser starts no copy of it. Lasts until the page ends. */

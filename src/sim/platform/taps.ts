@@ -9,7 +9,7 @@ import type {
 import type { Thread } from './device/thread.ts';
 
 /** Gets each text that the page `member` sends to one guest. */
-export type WireListener = (text: string, member: Thread) => void;
+export type WireTap = (text: string, member: Thread) => void;
 
 /** Where a run watches or disturbs the messages of pages, above their encryption. */
 export class Taps {
@@ -19,9 +19,9 @@ export class Taps {
   onPath: (path: PathKind, former: PathKind | undefined) => void = () => undefined;
   onGuestKeys: (guestKeys: GuestKeys) => void = () => undefined;
   /** Called when a guest dials. Null: nobody listens to the wires. */
-  onDial: ((guest: Thread) => WireListener) | null = null;
+  onDial: ((guest: Thread) => WireTap) | null = null;
   /** By the guest's first text. A member has nothing else by which to tell who has dialled it. */
-  readonly #listeners = new Map<string, WireListener>();
+  readonly #listeners = new Map<string, WireTap>();
 
   tapMesh(page: Thread, handlers: MeshHandlers, open: (handlers: MeshHandlers) => PageMesh): PageMesh {
     const paths = new Map<string, PathKind>();
@@ -85,7 +85,7 @@ export class Taps {
     const { onText } = wire;
     const send = wire.send.bind(wire);
     const early: string[] = [];
-    let listener: WireListener | undefined;
+    let listener: WireTap | undefined;
     wire.send = (text) => {
       if (listener === undefined) early.push(text);
       else listener(text, page);

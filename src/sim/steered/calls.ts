@@ -7,7 +7,7 @@ import type { Act } from './script.ts';
 type Outcome = 'ok' | 'failed' | 'unknown';
 
 /** A read or a write of the person's client. A transaction is recorded as its last write. */
-export interface Call {
+export interface SteeredCall {
   readonly at: string;
   readonly algorithm: 'raft' | 'abd';
   readonly kind: 'write' | 'read' | 'local-read';
@@ -28,11 +28,11 @@ const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
 /** The calls of a run, and their answers. A replay gives the same ones. */
 export class Calls {
   /** Oldest first. */
-  readonly all: Call[] = [];
+  readonly all: SteeredCall[] = [];
   /** The log entry of each acknowledged write. */
-  readonly entries = new Map<Call, { readonly index: number; readonly term: number }>();
+  readonly entries = new Map<SteeredCall, { readonly index: number; readonly term: number }>();
   /** Each call twice: when it was made, and when it was answered. */
-  readonly #order: Call[] = [];
+  readonly #order: SteeredCall[] = [];
   readonly #open = new Map<Done, Process | undefined>();
 
   constructor(private readonly now: () => number) {}
@@ -65,8 +65,8 @@ export class Calls {
   }
 
   /** The chosen calls, for the checker. Each has a client of its own, and a local read counts as a read. */
-  history(isChosen: (call: Call) => boolean): RegisterEvent[] {
-    const invoked = new Set<Call>();
+  history(isChosen: (call: SteeredCall) => boolean): RegisterEvent[] {
+    const invoked = new Set<SteeredCall>();
     return this.#order.filter(isChosen).map((call, index) => {
       const answer = invoked.has(call) ? call.answer : null;
       invoked.add(call);
@@ -83,7 +83,7 @@ export class Calls {
     });
   }
 
-  #answer(call: Call, response: OperationResponse): void {
+  #answer(call: SteeredCall, response: OperationResponse): void {
     const { outcome } = response;
     call.answer = { outcome: outcome === 'failed' || outcome === 'unknown' ? outcome : 'ok', ms: this.now() };
     if (call.kind !== 'write') call.value = valueIn(response);
@@ -93,7 +93,7 @@ export class Calls {
 }
 
 /** Null: the act is no call of a client. */
-function askedBy(act: Act): Omit<Call, 'askedMs' | 'answer'> | null {
+function askedBy(act: Act): Omit<SteeredCall, 'askedMs' | 'answer'> | null {
   switch (act[0]) {
     case 'write': {
       const { key = '', val = null } = act[2].findLast(({ op }) => op === 'SET') ?? {};

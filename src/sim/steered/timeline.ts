@@ -15,7 +15,7 @@ export interface TimelineHooks {
 }
 
 /** A run that can be rewound. It keeps all acts. Those after the present stay until a person acts differently. */
-export class Timeline {
+export class SteeredTimeline {
   run: SteeredRun;
   #steps: readonly Step[];
   /** How many of the steps the run has done. */
@@ -97,7 +97,7 @@ export class Timeline {
   /** Tells whether an advance would reach its milestone. It tries that in another world, which costs a replay. */
   async wouldReach(goal: Goal): Promise<boolean> {
     const [events, ms] = this.run.position;
-    const trial = new Timeline(this.setup, this.#steps);
+    const trial = new SteeredTimeline(this.setup, this.#steps);
     trial.run.traceFromMs = Infinity;
     await trial.advance({ events, ms });
     return trial.advance(goal);

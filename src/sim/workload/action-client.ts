@@ -4,7 +4,7 @@ import { ClusterError, type Cluster } from '../../cluster/index.ts';
 import { drawOne } from '../../core/common/random.ts';
 import type { App } from './app.ts';
 import type { Ledger, Run } from './ledger.ts';
-import { COUNTER, decide, NOTES, readIn, SEATS, type Deed } from './rules.ts';
+import { COUNTER, decide, NOTES, readIn, SEATS, type RuleCall } from './rules.ts';
 
 const TIMEOUT_MS = 15_000;
 /** With this timeout, many calls end as `unknown` while an executor still has them. */
@@ -24,7 +24,7 @@ interface Answer {
 }
 
 interface Call {
-  readonly deed: Deed;
+  readonly deed: RuleCall;
   readonly isAction: boolean;
   /** The ledger's positions at the start of the call, and at its end. */
   readonly from: number;
@@ -60,7 +60,7 @@ export class ActionClient {
       timeoutMs: this.#timeoutMs,
       // A frozen page must not fail an action: its timer would be deleted without firing.
       deadlineMs: 600_000,
-      actions: { act: (tx: ActionScope<string>, deed: Deed) => this.#execute(tx, deed) },
+      actions: { act: (tx: ActionScope<string>, deed: RuleCall) => this.#execute(tx, deed) },
       onTimerError: (error) => referee.check(false, 'fires', `a timer has failed: ${error.message}`),
     });
     this.#watchNotes();
@@ -91,12 +91,12 @@ export class ActionClient {
     return this.#update();
   }
 
-  #drawDeed(): Deed {
+  #drawDeed(): RuleCall {
     const { app } = this;
     const { time } = app.referee;
     const id = app.uniqueName();
     const from = time.draw([0, 2]);
-    const deeds: Deed[] = [
+    const deeds: RuleCall[] = [
       { id, kind: 'count' },
       { id, kind: app.chance(0.5) ? 'count' : 'audit' },
       { id, kind: 'transfer', from, to: (from + time.draw([1, 2])) % 3, amount: time.draw([1, 4]) },
@@ -128,7 +128,7 @@ export class ActionClient {
     );
   }
 
-  async #execute(tx: ActionScope<string>, deed: Deed): Promise<string> {
+  async #execute(tx: ActionScope<string>, deed: RuleCall): Promise<string> {
     if (deed.kind === 'arm') {
       const { id, timer, delayMs } = deed;
       if (delayMs === null) tx.cancel(timer);
@@ -141,7 +141,7 @@ export class ActionClient {
 
   async #perform(
     tx: Pick<ActionScope<string>, 'get' | 'entries' | 'put' | 'delete'>,
-    deed: Deed,
+    deed: RuleCall,
     executor: Run['executor'],
     isPrediction = false,
   ): Promise<string> {
@@ -157,7 +157,7 @@ export class ActionClient {
     return result;
   }
 
-  async #call(deed: Deed, isAction: boolean): Promise<void> {
+  async #call(deed: RuleCall, isAction: boolean): Promise<void> {
     const { app, deploy } = this;
     const call: Call = { deed, isAction, from: deploy.ledger.position, to: Infinity, end: null };
     const timeoutMs = isAction ? this.#timeoutMs : TIMEOUT_MS;

@@ -1,7 +1,7 @@
 import { ClusterError, type Shared } from '../../cluster/index.ts';
 import { nextFraction } from '../../core/common/random.ts';
 import type { Thread } from '../platform/device/thread.ts';
-import type { Span } from '../platform/device/virtual-time.ts';
+import type { DurationRange } from '../platform/device/virtual-time.ts';
 import type { Referee } from './referee.ts';
 
 /** The documented codes that a valid call can end with, among tabs of one release. */
@@ -53,7 +53,7 @@ export class App<C = Shared> {
     return nextFraction(this.referee.time.random) < share;
   }
 
-  pause(span: Span): Promise<void> {
+  pause(span: DurationRange): Promise<void> {
     return this.page.sleep(this.referee.time.draw(span));
   }
 
@@ -63,7 +63,7 @@ export class App<C = Shared> {
   }
 
   /** Runs `act` after each pause, while the app is open and the run is busy. */
-  async repeat(pauseMs: Span, act: () => unknown): Promise<void> {
+  async repeat(pauseMs: DurationRange, act: () => unknown): Promise<void> {
     for (;;) {
       await this.page.sleep(this.stretch(this.referee.time.draw(pauseMs)));
       if (!this.isOpen || !this.referee.isBusy) return;

@@ -1,14 +1,14 @@
 import { EXECUTOR_KEY } from '../../cluster/addon.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Referee } from './referee.ts';
-import { decide, readsOf, RULED, type Decision, type Deed } from './rules.ts';
+import { decide, readsOf, RULED, type RuleDecision, type RuleCall } from './rules.ts';
 
 /** Each run also writes a key with this prefix and its number. So the log shows which runs count. */
 const JOURNAL = 'ran/';
 
 /** One run of a rule. Of the runs of one deed, at most one may be committed. */
 export interface Run {
-  readonly deed: Deed;
+  readonly deed: RuleCall;
   readonly result: string;
   /** Null: a transaction has run the rule, and not an action. */
   readonly executor: {
@@ -52,7 +52,7 @@ export class Ledger {
   }
 
   /** What the deed would decide at a position. */
-  decideAt(position: number, deed: Deed): Decision {
+  decideAt(position: number, deed: RuleCall): RuleDecision {
     const reads = readsOf(deed);
     const all = [...(this.#states[position] ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
     if (!('prefix' in reads))
@@ -102,7 +102,7 @@ export class Ledger {
     if (deed.kind !== 'ring') this.effects.set(deed.id, { position: this.position, result });
   }
 
-  #arm({ id, timer, delayMs }: Extract<Deed, { kind: 'arm' }>, now: number): void {
+  #arm({ id, timer, delayMs }: Extract<RuleCall, { kind: 'arm' }>, now: number): void {
     if (this.timers.delete(timer)) this.referee.note(delayMs === null ? 'timer cancelled' : 'timer replaced');
     if (delayMs !== null) this.timers.set(timer, { id, at: now + delayMs });
   }

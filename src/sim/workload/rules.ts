@@ -12,7 +12,7 @@ const SEAT_COUNT = 2;
 const OPENING_BALANCE = 3;
 
 /** One call of a rule. */
-export type Deed = { readonly id: string } & (
+export type RuleCall = { readonly id: string } & (
   | { readonly kind: 'count' | 'audit' | 'sit' }
   | { readonly kind: 'transfer'; readonly from: number; readonly to: number; readonly amount: number }
   | { readonly kind: 'stand'; readonly reverse: boolean }
@@ -31,14 +31,14 @@ interface KeysRead {
 type Found = readonly (readonly [key: string, value: string])[];
 
 /** What a rule has decided. Null deletes a key. A rejection writes nothing. */
-export interface Decision {
+export interface RuleDecision {
   readonly result: string;
   readonly writes: Readonly<Record<string, string | null>>;
   readonly isRejected?: true;
 }
 
 /** The keys or the range that a rule reads. */
-export function readsOf(deed: Deed): readonly string[] | KeysRead {
+export function readsOf(deed: RuleCall): readonly string[] | KeysRead {
   switch (deed.kind) {
     case 'count':
       return [COUNTER];
@@ -60,7 +60,7 @@ export function readsOf(deed: Deed): readonly string[] | KeysRead {
 }
 
 /** Each result shows all that the rule has read, so any stale read changes it. */
-export function decide(deed: Deed, found: Found): Decision {
+export function decide(deed: RuleCall, found: Found): RuleDecision {
   const result = JSON.stringify(found);
   const values = new Map(found);
   const plus = (key: string, amount: number, absent = 0): Record<string, string> => ({
@@ -91,7 +91,10 @@ export function decide(deed: Deed, found: Found): Decision {
   }
 }
 
-export async function readIn(tx: Pick<ActionScope<string>, 'get' | 'entries'>, deed: Deed): Promise<Found> {
+export async function readIn(
+  tx: Pick<ActionScope<string>, 'get' | 'entries'>,
+  deed: RuleCall,
+): Promise<Found> {
   const reads = readsOf(deed);
   const entries = await ('prefix' in reads
     ? tx.entries(reads)

@@ -9,7 +9,7 @@ import type { SimNode } from '../nodes/node.ts';
 import { drawFaults, drawMix, SAFETY_MS, type Mix } from '../common/schedule.ts';
 import type { Steering } from '../nodes/steering.ts';
 import { nameOf, World } from './world.ts';
-import type { RunOptions, RunResult } from '../invariants/result.ts';
+import type { SeedOptions, RunResult } from '../invariants/result.ts';
 
 const EMPTY_TRANSACTION = encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) });
 
@@ -24,7 +24,7 @@ const OWNED_MS = 5000;
 
 /** The cluster of a seed, with its clients and faults, before anything has run. */
 export function createWorld(
-  options: RunOptions & { readonly algorithm: Mix['algorithm'] },
+  options: SeedOptions & { readonly algorithm: Mix['algorithm'] },
   steering?: Steering,
 ): World {
   const { seed, nodes, mutant } = options;

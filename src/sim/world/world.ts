@@ -25,7 +25,7 @@ import { ObserverInvariants } from '../invariants/observer-invariants.ts';
 import { SimNetwork, type Parcel } from '../nodes/network.ts';
 import { RegisterClient } from '../nodes/register-client.ts';
 import { SimNode, type SimObserver } from '../nodes/node.ts';
-import type { Fault, Mix } from '../common/schedule.ts';
+import type { ScheduledFault, Mix } from '../common/schedule.ts';
 import { Scheduler } from '../common/scheduler.ts';
 import { SizeInvariants } from '../invariants/size-invariants.ts';
 import type { Steering } from '../nodes/steering.ts';
@@ -36,7 +36,7 @@ import { VoterLinks } from '../nodes/voter-links.ts';
 export interface WorldOptions {
   readonly seed: number;
   readonly mix: Mix;
-  readonly faults: readonly Fault[];
+  readonly faults: readonly ScheduledFault[];
   readonly mutant: Mutant | null;
   /** Collects what the nodes record. Null: they record nothing. */
   readonly traces: SimTraces | null;

@@ -1,4 +1,4 @@
-import type { HeldSnapshot, Snapshot } from '../../core/raft/log-entry.ts';
+import type { HeldSnapshot, RaftSnapshot } from '../../core/raft/log-entry.ts';
 import { StorageError, type WriteBatch } from './storage.ts';
 
 /**
@@ -37,7 +37,7 @@ export function checkBatch(batch: WriteBatch, stored: LogExtent): LogExtent {
 }
 
 /** The snapshot of a batch, for a store that has no chunks. */
-export function wholeSnapshot({ metadata, data }: HeldSnapshot): Snapshot {
+export function wholeSnapshot({ metadata, data }: HeldSnapshot): RaftSnapshot {
   if (data === null) throw contractError('a snapshot without its data cannot be written here');
   return { metadata, data };
 }

@@ -1,5 +1,5 @@
 import type { Register, ReplicaState, StoredRegisters } from '../../core/abd/register.ts';
-import type { Entry, HardState, HeldSnapshot } from '../../core/raft/log-entry.ts';
+import type { LogEntry, HardState, HeldSnapshot } from '../../core/raft/log-entry.ts';
 
 /**
  * The member to which a store belongs. It is written when the store is created, and checked whenever the store is
@@ -16,7 +16,7 @@ export interface StoredState {
   /** A snapshot without data is stored in chunks, which `StagingStorage.read` returns. */
   readonly snapshot: HeldSnapshot | null;
   /** Contiguous. The first entry is at most the one right after the snapshot; without a snapshot it has index 1. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
 }
 
 /** One atomic change: either all of it becomes durable, or nothing. */
@@ -38,7 +38,7 @@ export interface WriteBatch {
    * Contiguous. The first entry follows the last stored one that is left. If none is left, the log starts anew, no
    * later than right after the snapshot. No entry after the snapshot may be missing.
    */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
   /** Each replaces the stored register of its key. Absent: no register changes. */
   readonly registers?: readonly Register[];
   /** Absent or null: unchanged. */

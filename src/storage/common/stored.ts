@@ -4,10 +4,10 @@ import { DecodeError } from '../../core/common/bytes.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { decodeEntries, decodeSnapshotMetadata, isUnknown } from '../../core/raft/entry-codec.ts';
 import type {
-  Entry,
+  LogEntry,
   HardState,
   HeldSnapshot,
-  Snapshot,
+  RaftSnapshot,
   SnapshotMetadata,
 } from '../../core/raft/log-entry.ts';
 import { corrupt, newerVersion } from './errors.ts';
@@ -29,7 +29,7 @@ export interface StoredSnapshot {
   readonly data: Uint8Array;
 }
 
-export function decodeSnapshot({ metadata: bytes, data }: StoredSnapshot): Snapshot {
+export function decodeSnapshot({ metadata: bytes, data }: StoredSnapshot): RaftSnapshot {
   const metadata = decodeMetadata(bytes);
   if (metadata.bytes === data.length && metadata.checksum === crc32(data)) return { metadata, data };
   throw corrupt('its snapshot cannot be decoded');
@@ -46,7 +46,7 @@ export function decodeStoredRegister(key: string, bytes: Uint8Array): Register {
   throw corrupt(what);
 }
 
-export function decodeRun({ first, last, bytes }: StoredRun): Entry[] {
+export function decodeRun({ first, last, bytes }: StoredRun): LogEntry[] {
   const what = `the run from entry ${first} is damaged`;
   const entries = parsed(what, () => decodeEntries(bytes));
   if (isUnknown(entries.at(-1)?.payload)) throw newerVersion();
@@ -63,7 +63,7 @@ export function hardStateOf(stored: HardState | undefined, runs: readonly Stored
 }
 
 /** The extent of a loaded log. Throws if an entry is missing between others, or right after the snapshot. */
-export function extentOf(snapshot: HeldSnapshot | null, entries: readonly Entry[]): LogExtent {
+export function extentOf(snapshot: HeldSnapshot | null, entries: readonly LogEntry[]): LogExtent {
   const snapshotIndex = snapshot?.metadata.index ?? 0;
   const firstIndex = entries[0]?.index ?? snapshotIndex + 1;
   const gap = entries.findIndex((entry, position) => entry.index !== firstIndex + position);

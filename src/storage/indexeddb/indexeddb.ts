@@ -4,7 +4,7 @@ import { NO_REGISTERS, type StoredRegisters } from '../../core/abd/register.ts';
 import { encodeEntries, encodeSnapshotMetadata } from '../../core/raft/entry-codec.ts';
 import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { storedVersion } from '../../core/raft/cluster-versions.ts';
-import type { Entry, HardState, HeldSnapshot } from '../../core/raft/log-entry.ts';
+import type { LogEntry, HardState, HeldSnapshot } from '../../core/raft/log-entry.ts';
 import { corrupt, databaseError } from '../common/errors.ts';
 import { checkBatch, type LogExtent } from '../common/extent.ts';
 import { stageWithSpace, writeWithSpace, type SpaceSources } from '../common/full-disk.ts';
@@ -150,7 +150,7 @@ class IndexedDbStorage implements Storage {
       transaction.done,
     ]);
     const snapshot = await this.#loadSnapshot();
-    const entries: Entry[] = [];
+    const entries: LogEntry[] = [];
     await inShortTasks(runs, (run) => {
       for (const entry of decodeRun(run)) entries.push(entry);
     });

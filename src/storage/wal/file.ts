@@ -1,6 +1,6 @@
 import { storageError } from '../common/errors.ts';
 import type { FilePlace } from './live.ts';
-import type { Source } from './format.ts';
+import type { ByteSource } from './format.ts';
 
 /** A file of the log. Nothing is durable before `flush` returns. */
 export type LogFile = FileSystemSyncAccessHandle;
@@ -11,7 +11,7 @@ const WINDOW_BYTES = 1_048_576;
  * Reads a file that does not change meanwhile. It reads a large window at once, because most records are small and
  * each call is slow.
  */
-export class FileReader implements Source {
+export class FileReader implements ByteSource {
   readonly size: number;
   #window = new Uint8Array();
   #windowAt = 0;

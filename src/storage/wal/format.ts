@@ -31,7 +31,7 @@ export interface Head {
 }
 
 /** Bytes with random access. Callers must stay within `size`. */
-export interface Source {
+export interface ByteSource {
   readonly size: number;
   read(at: number, length: number): Uint8Array;
 }
@@ -64,7 +64,7 @@ export function encodeHead({ version, generation, identity }: Head): Uint8Array<
  * Reads the head, and tells where the records start. `missing`: the file is too short for a head, because it was just
  * created or emptied. The identity in a head of another version is not read.
  */
-export function readHead(source: Source): { head: Head; end: number } | 'missing' | 'damaged' {
+export function readHead(source: ByteSource): { head: Head; end: number } | 'missing' | 'damaged' {
   if (source.size < HEAD_FRAME_BYTES) return 'missing';
   const frame = source.read(0, HEAD_FRAME_BYTES);
   const fields = viewOf(frame);
@@ -112,7 +112,7 @@ export function frameRecord(record: Uint8Array, generation: number, at: number):
  * after it is a torn write. Throws if a corrupt record has others after it.
  */
 export function readRecords(
-  source: Source,
+  source: ByteSource,
   from: number,
   generation: number,
   onRecord: (payload: Uint8Array, at: number) => void,
@@ -143,7 +143,7 @@ interface Frame {
   readonly checksum: number;
 }
 
-function readFrame(source: Source, at: number, generation: number): Frame | null {
+function readFrame(source: ByteSource, at: number, generation: number): Frame | null {
   if (at + FRAME_BYTES > source.size) return null;
   const bytes = source.read(at, FRAME_BYTES);
   if (!MARKER.every((byte, position) => bytes[position] === byte)) return null;
@@ -165,7 +165,7 @@ function frameChecksum({ length, checksum }: Frame, generation: number, at: numb
   return crc32(new Uint8Array(covered.buffer));
 }
 
-function hasFrameBehind(source: Source, at: number, generation: number): boolean {
+function hasFrameBehind(source: ByteSource, at: number, generation: number): boolean {
   const [first = 0] = MARKER;
   for (let from = at + 1; from + FRAME_BYTES <= source.size; from += SEARCH_BYTES) {
     const searched = source.read(from, Math.min(SEARCH_BYTES, source.size - from));

@@ -48,7 +48,7 @@ const COPIED_BYTES = 262_144;
  *
  * Every call is synchronous and throws if it fails. The log must not be used after a failure.
  */
-export class Log {
+export class WriteAheadLog {
   #live = new Live();
   #version: number;
   #generation: number;
@@ -63,7 +63,7 @@ export class Log {
   #lastChunks: { readonly id: number; readonly at: number }[] = [];
 
   /** Opens the log, or creates it. */
-  static open(files: LogFiles, options: LogOptions): Log {
+  static open(files: LogFiles, options: LogOptions): WriteAheadLog {
     const heads = files.map((file) => readHead(new FileReader(file)));
     const found = heads.flatMap((head, at) => (typeof head === 'object' ? [{ ...head, at }] : []));
     for (const { head } of found) checkHead(head, options.identity);
@@ -71,22 +71,22 @@ export class Log {
     if (newest === undefined) {
       if (heads.includes('damaged')) throw corrupt('its head cannot be decoded');
       if (options.mustExist) throw deleted();
-      return Log.#create(files, options);
+      return WriteAheadLog.#create(files, options);
     }
     if (newest.head.generation === older?.head.generation)
       throw corrupt('both of its files have the same generation');
     const [current, spare] = newest.at === 0 ? files : [files[1], files[0]];
-    return new Log(options, current, spare, newest.head, newest.end);
+    return new WriteAheadLog(options, current, spare, newest.head, newest.end);
   }
 
-  static #create(files: LogFiles, options: LogOptions): Log {
+  static #create(files: LogFiles, options: LogOptions): WriteAheadLog {
     const [current, spare] = files;
     const head = { version: LOG_VERSION, generation: 1, identity: options.identity };
     const bytes = encodeHead(head);
     empty(current);
     writeAll(current, bytes, 0);
     current.flush();
-    return new Log(options, current, spare, head, bytes.length);
+    return new WriteAheadLog(options, current, spare, head, bytes.length);
   }
 
   private constructor(

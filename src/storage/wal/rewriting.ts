@@ -1,6 +1,6 @@
 import { DecodeError } from '../../core/common/bytes.ts';
 import { encodeEntries } from '../../core/raft/entry-codec.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { corrupt } from '../common/errors.ts';
 import { writeAll } from '../common/private-files.ts';
 import type { StoreIdentity } from '../common/storage.ts';
@@ -89,7 +89,7 @@ export function applyTo(live: Live, payload: Uint8Array, at: number): void {
   }
 }
 
-export function entriesOf({ first, last, written, place }: LiveRun, source: FileReader): Entry[] {
+export function entriesOf({ first, last, written, place }: LiveRun, source: FileReader): LogEntry[] {
   const entries = decodeRun({ first, last: written, bytes: source.readPlace(place) });
   return last < written ? entries.slice(0, last - first + 1) : entries;
 }

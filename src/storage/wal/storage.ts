@@ -12,7 +12,7 @@ import {
 } from '../common/storage.ts';
 import { Tasks } from '../common/tasks.ts';
 import type { LogFile } from './file.ts';
-import { Log, type LogFiles, type LogOptions } from './log.ts';
+import { WriteAheadLog, type LogFiles, type LogOptions } from './log.ts';
 
 export interface LogHost {
   /** The storage was closed, or has failed. */
@@ -35,7 +35,7 @@ export function openLogStorage(
   host: Partial<LogHost> = {},
 ): LogStorage {
   try {
-    return new LogStorage(Log.open(files, options), files, { ...NO_HOST, ...host });
+    return new LogStorage(WriteAheadLog.open(files, options), files, { ...NO_HOST, ...host });
   } catch (error) {
     for (const file of files) file.close();
     throw storageError(error);
@@ -56,7 +56,7 @@ export class LogStorage implements Storage {
   };
 
   constructor(
-    private readonly log: Log,
+    private readonly log: WriteAheadLog,
     private readonly files: LogFiles,
     private readonly host: LogHost,
   ) {}

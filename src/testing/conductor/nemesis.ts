@@ -1,5 +1,5 @@
 import { createRandom, drawOne, mixSeed, type Random } from '../../core/common/random.ts';
-import { COMMON_FAULTS, type FaultKind, type MemberAction, type Undo } from '../../faults/kinds.ts';
+import { COMMON_FAULTS, type NemesisKind, type MemberAction, type Undo } from '../../faults/kinds.ts';
 import { runNemesis, type NemesisTarget } from '../../faults/nemesis.ts';
 import { presetRules } from '../../faults/presets.ts';
 import type { FaultRule } from '../../faults/rule.ts';
@@ -18,7 +18,7 @@ const OF_VOTERS = ['majorities-ring', 'swizzle'];
 const POLL_MS = 100;
 
 type TabTarget = NemesisTarget & Pick<TabNemesis, 'block' | 'leave' | 'appTabs'>;
-type TabFaultKind = FaultKind<TabTarget>;
+type TabFaultKind = NemesisKind<TabTarget>;
 
 /** Blocks the victim's direct paths: to all others, or to one. */
 const BLOCK_DIRECT: TabFaultKind = {

@@ -31,7 +31,7 @@ export interface SessionTab {
 }
 
 /** What differs between simulated and real tabs. */
-export interface SessionDeps {
+export interface TestSessionDeps {
   readonly seed: number;
   /** How far the clocks of two pages may differ. */
   readonly clockErrorMs: number;
@@ -55,7 +55,7 @@ export class TestSession {
   readonly traces = new Map<string, MemoryTrace>();
   #pages = 0;
 
-  constructor(readonly deps: SessionDeps) {}
+  constructor(readonly deps: TestSessionDeps) {}
 
   get openTabs(): SessionTab[] {
     return this.tabs.filter((tab) => tab.isOpen());

@@ -65,13 +65,13 @@ export interface InitialItem extends ItemView {
   readonly isEphemeral: boolean;
 }
 
-export type NodeReport =
+export type KitNodeReport =
   /** The rule has applied to a message for the first time, or the block to a pair of pages. */
   | { readonly type: 'hit'; readonly rule: string }
   | { readonly type: 'founded'; readonly cluster: string; readonly items: readonly InitialItem[] }
   | { readonly type: 'trace'; readonly member: string; readonly chunk: TraceChunk };
 
-export type Report = CallReport | NodeReport;
+export type Report = CallReport | KitNodeReport;
 
 /** The channel from a page or a worker to the conductor. */
 export interface Uplink {
@@ -82,14 +82,14 @@ export interface Uplink {
   report(report: Report): void;
 }
 
-export type NodeAction = 'pause' | 'resume' | 'campaign';
+export type KitNodeAction = 'pause' | 'resume' | 'campaign';
 /** `crash` ends the worker, and `restart` starts a new one. */
-export type TabAction = NodeAction | 'crash' | 'restart';
+export type TabAction = KitNodeAction | 'crash' | 'restart';
 
 /** What an agent can do to the node of a worker. */
 export interface NodeControl {
   setView(view: FaultView): unknown;
-  act(action: NodeAction): unknown;
+  act(action: KitNodeAction): unknown;
   /** Reports the rest of the trace. */
   flush(): unknown;
 }

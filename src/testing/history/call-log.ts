@@ -2,7 +2,7 @@ import { EXECUTOR_KEY } from '../../cluster/addon.ts';
 import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract/contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */
-export interface Moment {
+export interface CallMoment {
   readonly atMs: number;
   readonly order: number;
   readonly page: number;
@@ -11,12 +11,12 @@ export interface Moment {
 export interface RecordedCall {
   readonly tab: string;
   readonly call: Call;
-  readonly calledAt: Moment;
+  readonly calledAt: CallMoment;
   /** The clusters that may have got the call. A call can wait in its page while `startAnew` changes the cluster. */
   clusters: readonly string[];
   /** Null: there is no response yet. */
-  ending: { readonly answer: Answer; readonly at: Moment } | null;
-  releasedAt: Moment | null;
+  ending: { readonly answer: Answer; readonly at: CallMoment } | null;
+  releasedAt: CallMoment | null;
 }
 
 /** The calls of all pages of a test. */

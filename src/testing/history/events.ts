@@ -1,11 +1,11 @@
 import type { HistoryEvent } from '../../check/history/history.ts';
-import type { Moment } from './call-log.ts';
+import type { CallMoment } from './call-log.ts';
 import type { TimedOperation } from './operations.ts';
 
 interface Step {
   readonly operation: TimedOperation;
   readonly isCall: boolean;
-  readonly at: Moment;
+  readonly at: CallMoment;
 }
 
 /**
@@ -52,7 +52,7 @@ function byTime({ at: one }: Step, { at: other }: Step): number {
 /** A step that has no step of another page nearby keeps its time, and so its exact order within its page. */
 function widened(steps: Step[], errorMs: number): Step[] {
   if (errorMs === 0) return steps;
-  const hasNeighbour = ({ atMs, page }: Moment, from: number, direction: number): boolean => {
+  const hasNeighbour = ({ atMs, page }: CallMoment, from: number, direction: number): boolean => {
     for (let at = from + direction; ; at += direction) {
       const other = steps[at]?.at;
       if (other === undefined || Math.abs(other.atMs - atMs) > 2 * errorMs) return false;

@@ -1,29 +1,29 @@
 import type { HistoryEvent } from '../../check/history/history.ts';
-import type { Answer, Asked } from '../../check/history/recorder.ts';
-import type { Condition, RequestedChange, Transaction } from '../../check/history/store-request.ts';
+import type { RecordedAnswer, RecordedRequest } from '../../check/history/recorder.ts';
+import type { StoreCondition, RequestedChange, StoreTransaction } from '../../check/history/store-request.ts';
 import { originalName } from '../../cluster/platform.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { boundsOfPrefix, isWithin, type KeyRange } from '../../core/kv/range.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { Call, InitialItem } from '../contract/contract.ts';
-import type { Moment, RecordedCall } from './call-log.ts';
+import type { CallMoment, RecordedCall } from './call-log.ts';
 import type { KnownKeys } from './keys.ts';
 
 /** An operation in the checker's terms. */
 export interface TimedOperation {
   readonly client: string;
-  readonly asked: Asked;
-  readonly calledAt: Moment;
+  readonly asked: RecordedRequest;
+  readonly calledAt: CallMoment;
   /** Null: the outcome is unknown. */
   readonly ending: {
-    readonly at: Moment;
+    readonly at: CallMoment;
     readonly type: 'ok' | 'fail';
-    readonly answer?: Answer;
+    readonly answer?: RecordedAnswer;
   } | null;
 }
 
-const BEGINNING: Moment = { atMs: 0, order: 0, page: 0 };
+const BEGINNING: CallMoment = { atMs: 0, order: 0, page: 0 };
 
 type CallOf<F> = Extract<Call, { readonly f: F }>;
 
@@ -88,13 +88,17 @@ function ofWrite(
 }
 
 /** An ephemeral key may be deleted at any time after it was set. */
-function expiry(client: string, condition: Condition & { key: string }, calledAt: Moment): TimedOperation {
+function expiry(
+  client: string,
+  condition: StoreCondition & { key: string },
+  calledAt: CallMoment,
+): TimedOperation {
   const asked = transact({ if: [condition], then: [{ delete: condition.key }] });
   return { client: `${client}, expiry`, asked, calledAt, ending: null };
 }
 
-function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): Transaction {
-  const conditions: Condition[] = [];
+function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): StoreTransaction {
+  const conditions: StoreCondition[] = [];
   const then: RequestedChange[] = [];
   const otherwise: RequestedChange[] = [];
   let changes = then;
@@ -121,7 +125,7 @@ function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys)
   const { tab: client, calledAt, ending } = recorded;
   if (ending?.answer.outcome !== 'read') return [];
   const items = ending.answer.items.map((item) => ({ ...item, value: keys.valueOf(item.key, item.value) }));
-  const read = (asked: Asked, value?: HistoryEvent['value']): TimedOperation[] => [
+  const read = (asked: RecordedRequest, value?: HistoryEvent['value']): TimedOperation[] => [
     {
       client,
       asked,
@@ -174,6 +178,6 @@ function ofLock(recorded: RecordedCall, call: CallOf<'acquire'>, mayBeStolen: bo
   ];
 }
 
-function transact(parts: Partial<Transaction>): Asked {
+function transact(parts: Partial<StoreTransaction>): RecordedRequest {
   return { f: 'transact', key: '', value: { if: [], then: [], else: [], ...parts } };
 }

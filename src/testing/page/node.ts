@@ -13,7 +13,7 @@ import {
   NO_FAULTS,
   type FaultView,
   type InitialItem,
-  type NodeAction,
+  type KitNodeAction,
   type NodeControl,
   type Uplink,
 } from '../contract/contract.ts';
@@ -37,7 +37,7 @@ export class TestedNode implements NodeControl {
     this.#running?.plug.setRules(view.rules);
   }
 
-  act(action: NodeAction): void {
+  act(action: KitNodeAction): void {
     const driver = this.#running?.core.driver;
     if (driver?.stoppedReason === null) driver[action]();
   }

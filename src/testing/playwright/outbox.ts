@@ -5,7 +5,7 @@ import type { Report } from '../contract/contract.ts';
  * to the worker only after the test has confirmed its report. No write can then take effect without being in the
  * history.
  */
-export class Outbox {
+export class ReportOutbox {
   #reports: Report[] = [];
   #confirmed: Promise<unknown> = Promise.resolve();
   /** The number of writes and lock requests whose reports are not confirmed yet. */

@@ -3,7 +3,7 @@ import { TEST_HOOK, watchWorker, type NodeWorker, type TestHook } from '../../cl
 import type { AgentCalls, NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent } from '../page/agent.ts';
 import { AGENT, BINDING, WORKER_PATH, type Bridge, type WorkerCalls, type WorkerMessage } from './bridge.ts';
-import { Outbox } from './outbox.ts';
+import { ReportOutbox } from './outbox.ts';
 
 // Runs in each frame before the app's scripts.
 
@@ -11,7 +11,7 @@ const bridge = globalThis as unknown as Bridge;
 const documentId = crypto.getRandomValues(new Uint32Array(2)).join();
 /** Taken now, because a test may fake the clock later. All pages of a machine read the same date. */
 const now = Date.now.bind(Date);
-const outbox = new Outbox((reports) => bridge[BINDING]({ document: documentId, reports }));
+const outbox = new ReportOutbox((reports) => bridge[BINDING]({ document: documentId, reports }));
 const uplink: Uplink = {
   register: (member) => bridge[BINDING]({ document: documentId, member }),
   introduce: (page) => bridge[BINDING]({ document: documentId, page }),

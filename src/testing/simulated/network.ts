@@ -3,7 +3,7 @@ import type { ClusterOptions } from '../../cluster/index.ts';
 import { createRandom, mixSeed, nextFraction, type Random } from '../../core/common/random.ts';
 import { SimBrowser } from '../../sim/platform/device/browser.ts';
 import { TabNetwork } from '../../sim/platform/network.ts';
-import type { Span } from '../../sim/platform/device/virtual-time.ts';
+import type { DurationRange } from '../../sim/platform/device/virtual-time.ts';
 import { digestOf } from '../../sim/platform/web/cipher.ts';
 import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
 import { TestSession } from '../conductor/session.ts';
@@ -174,7 +174,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   }
 }
 
-function spanOf(given: number | Span): Span {
+function spanOf(given: number | DurationRange): DurationRange {
   const [min, max] = Array.isArray(given) ? (given as unknown[]) : [given, given];
   return [countOf('latencyMs', min), countOf('latencyMs', max, Number(min))];
 }

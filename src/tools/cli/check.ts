@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import type { Operation, ParsedHistory } from '../../check/history/history.ts';
+import type { HistoryOperation, ParsedHistory } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { describeOperation } from '../../check/describe.ts';
 import { explanationOf } from '../../check/explain.ts';
@@ -121,7 +121,7 @@ async function read(file: string): Promise<ParsedHistory> {
   }
 }
 
-function check(file: string, operations: readonly Operation[], timeLimitMs: number): CheckResult {
+function check(file: string, operations: readonly HistoryOperation[], timeLimitMs: number): CheckResult {
   const progress = new ProgressLine();
   const began = performance.now();
   // The search never yields, so no timer can show its progress. It does read the clock often.

@@ -7,7 +7,7 @@ import { mergeFiles, type MergeOutput, type MonitorReport } from './merge-files.
 import { describeReport } from './monitor-report.ts';
 import { AtomicFile, ProgressLine } from './output.ts';
 import { findTraceFiles } from './trace-files.ts';
-import { CORRECTED_EVENTS, TracePage } from './trace-page.ts';
+import { CORRECTED_EVENTS, TraceHtmlPage } from './trace-page.ts';
 import { exitStatusOf, UsageError, usageOf } from './usage.ts';
 
 const HELP = `${usageOf('monitor', '[--log-dir DIR] [--output FILE] [--format text|jsonl|shiviz|html] [--json]')}
@@ -80,7 +80,7 @@ async function monitor(
     if (target === null) process.stdout.write(text);
     else target.write(text);
   };
-  const page = format === 'html' ? new TracePage() : null;
+  const page = format === 'html' ? new TraceHtmlPage() : null;
   const progress = new ProgressLine();
   const report = await mergeFiles(files, outputOf(format), {
     write: (text) => {

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { algorithmOfMutant, findMutant, MUTANTS } from '../../sim/mutants/catalog.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
 import { run } from '../../sim/run.ts';
-import { ALGORITHMS, isOfTabs, type Algorithm, type Fault } from '../../sim/common/schedule.ts';
+import { ALGORITHMS, isOfTabs, type SimAlgorithm, type ScheduledFault } from '../../sim/common/schedule.ts';
 import {
   algorithmOf,
   MIN_SEEDS_FOR_FULL_COVERAGE,
@@ -72,7 +72,7 @@ interface Settings {
   readonly from: number;
   readonly seeds: number;
   readonly nodes: number | null;
-  readonly algorithm: Algorithm | null;
+  readonly algorithm: SimAlgorithm | null;
   readonly mutant: Mutant | null;
   readonly json: boolean;
 }
@@ -135,7 +135,7 @@ async function main(): Promise<number> {
 }
 
 /** Null: all of them. The default for a mutant is the algorithm that it belongs to. */
-function readAlgorithm(text: string | undefined, mutant: Mutant | null): Algorithm | null {
+function readAlgorithm(text: string | undefined, mutant: Mutant | null): SimAlgorithm | null {
   if (text === undefined) return mutant === null ? 'raft' : algorithmOfMutant(mutant);
   if (text === 'both') return null;
   const algorithm = ALGORITHMS.find((name) => name === text);
@@ -184,7 +184,7 @@ interface Explanation {
   /** The lab at the moment of the violation. Null: the lab cannot show whole tabs. */
   readonly link: string | null;
   readonly lastEvents: readonly string[];
-  readonly faults: readonly Fault[];
+  readonly faults: readonly ScheduledFault[];
 }
 
 /** Runs the seed again and keeps the last events. Then looks for fewer faults that cause the same violation. */

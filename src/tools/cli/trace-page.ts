@@ -13,7 +13,7 @@ export const CORRECTED_EVENTS: TraceFormat = {
 };
 
 /** A page with the space-time diagram of a merged trace and the report. It needs no other file and no network. */
-export class TracePage {
+export class TraceHtmlPage {
   #lines: string[] = [];
   #leftOut = 0;
 

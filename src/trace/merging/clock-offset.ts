@@ -12,7 +12,7 @@
  * A message that contradicts the bounds seems to arrive before it was sent. Its receiver's clock has then stopped for a
  * while, and only new messages count. Clocks that drift apart cause the same contradiction from time to time.
  */
-export class Lead {
+export class ClockLead {
   least = Number.NEGATIVE_INFINITY;
   most = Number.POSITIVE_INFINITY;
 

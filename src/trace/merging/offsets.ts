@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { RUN_LENGTH, runOf, type TraceEvent } from '../events/event.ts';
-import { Lead } from './clock-offset.ts';
+import { ClockLead } from './clock-offset.ts';
 
 /** For each sender and receiver, only the fastest message in each period of this length is kept. */
 const CELL_MS = 1000;
@@ -293,13 +293,13 @@ function noteSleep(
 /** The messages that seem to arrive before they were sent. */
 function* contradictions(one: Process, passages: readonly Passage[], jumps: Jumps): Generator<Passage> {
   /** How far the other clock is ahead of the first one, for each pair of stretches. */
-  const leads = new Map<string, Lead>();
+  const leads = new Map<string, ClockLead>();
   for (const passage of passages) {
     const { from, to, sent, received } = passage;
     const places = [placeIn(jumps.get(from), sent), placeIn(jumps.get(to), received)];
     const key = (from === one ? places : places.reverse()).join();
     let lead = leads.get(key);
-    if (lead === undefined) leads.set(key, (lead = new Lead()));
+    if (lead === undefined) leads.set(key, (lead = new ClockLead()));
     const delayMs = delayOf(passage);
     const isSame =
       from === one

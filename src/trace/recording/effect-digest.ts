@@ -1,7 +1,7 @@
 import type { RegisterEffect } from '../../core/abd/interface.ts';
 import { encodeMessage } from '../../core/message-codec.ts';
 import type { Effect } from '../../core/raft/interface.ts';
-import type { Entry, HeldSnapshot } from '../../core/raft/log-entry.ts';
+import type { LogEntry, HeldSnapshot } from '../../core/raft/log-entry.ts';
 import type { Message } from '../../core/message.ts';
 import { TraceHash } from '../events/hash.ts';
 import { toJson } from './plain.ts';
@@ -117,7 +117,7 @@ function addSnapshot(hash: TraceHash, { metadata, data }: HeldSnapshot): void {
  * Entries are contiguous and their terms never decrease. So if the first and the last have the same term, all have
  * it.
  */
-function addPlaces(hash: TraceHash, entries: readonly Entry[]): void {
+function addPlaces(hash: TraceHash, entries: readonly LogEntry[]): void {
   hash.number(entries.length);
   const [first] = entries;
   const last = entries.at(-1);
@@ -127,7 +127,7 @@ function addPlaces(hash: TraceHash, entries: readonly Entry[]): void {
   if (first.term !== last.term) entries.forEach((entry) => addPlace(hash, entry));
 }
 
-function addPlace(hash: TraceHash, { index, term }: Entry): void {
+function addPlace(hash: TraceHash, { index, term }: LogEntry): void {
   hash.number(index);
   hash.number(term);
 }

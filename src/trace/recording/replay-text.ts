@@ -6,7 +6,7 @@ import { RULES } from '../../core/raft/rules.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import { allMembers } from '../../core/raft/configuration.ts';
 import type { Effect, Input } from '../../core/raft/interface.ts';
-import type { Entry } from '../../core/raft/log-entry.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { messageFacts } from '../events/facts.ts';
 import type { ParsedRecording, ReplayedStep } from './replay.ts';
 
@@ -102,7 +102,7 @@ function factsOf(message: Message): string {
   return `(${facts.join(', ')})`;
 }
 
-function entriesText(entries: readonly Entry[]): string {
+function entriesText(entries: readonly LogEntry[]): string {
   const [first] = entries;
   const last = entries.at(-1);
   if (first === undefined || last === undefined) return 'no entries';

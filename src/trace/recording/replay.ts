@@ -28,7 +28,7 @@ export interface ParsedRecording {
   readonly rests: readonly RecordedRest[];
 }
 
-export type Parsed =
+export type ParseOutcome =
   | { readonly ok: true; readonly recording: ParsedRecording }
   /** `line` is counted from 1. */
   | { readonly ok: false; readonly line: number; readonly reason: string };
@@ -67,7 +67,7 @@ const LineSchema = v.variant(
 const LINE_END = /\r\n|\r|\n/;
 
 /** Checks only the structure of the file. Invalid states or inputs show when they are replayed. */
-export function parseRecording(text: string): Parsed {
+export function parseRecording(text: string): ParseOutcome {
   let header: RecordingHeader | null = null;
   const states = new Map<RecordedStep['core'], unknown>();
   const steps: RecordedStep[] = [];
@@ -75,7 +75,7 @@ export function parseRecording(text: string): Parsed {
   const lines = text.split(LINE_END);
   for (const [at, line] of lines.entries()) {
     if (line === '') continue;
-    const reject = (reason: string): Parsed => ({ ok: false, line: at + 1, reason });
+    const reject = (reason: string): ParseOutcome => ({ ok: false, line: at + 1, reason });
     const parsed = v.safeParse(LineSchema, jsonOf(line));
     if (!parsed.success) return reject(parsed.issues[0].message);
     const { output } = parsed;

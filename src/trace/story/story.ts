@@ -3,7 +3,7 @@ import { NOOP_DIGEST } from '../events/digest.ts';
 import type { TraceEvent } from '../events/event.ts';
 import type { Span } from '../merging/export.ts';
 import { entryIn, fateOf, type Stored } from './entry-fate.ts';
-import { SLACK_MS, type EventOf, type Story, type Telling } from './telling.ts';
+import { SLACK_MS, type EventOf, type TraceStory, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
 /** An operation without a response, as its client knows it. Times are by the clock of the events. */
@@ -22,7 +22,7 @@ export interface Unanswered {
 const CLOCK_MS = 20;
 
 /** Explains what happened to the operation. `events` has the events of all nodes, sorted by time. */
-export function storyOf(events: readonly TraceEvent[], asked: Unanswered, telling: Telling): Story {
+export function storyOf(events: readonly TraceEvent[], asked: Unanswered, telling: Telling): TraceStory {
   const { node, from, leader, term } = asked;
   const { nameOf } = telling;
   const result = events.find(
@@ -62,7 +62,7 @@ export function storyOfResult(
   events: readonly TraceEvent[],
   result: TraceEvent,
   telling: Telling,
-): Story | null {
+): TraceStory | null {
   if (result.kind !== 'result' || result.outcome !== 'unknown') return null;
   // Registers have no log that could explain the outcome.
   if (result.f.startsWith('register')) return null;

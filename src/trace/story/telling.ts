@@ -2,7 +2,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { TraceEvent } from '../events/event.ts';
 
 /** Why an operation ended as unknown. */
-export interface Story {
+export interface TraceStory {
   readonly sentences: readonly string[];
   /** The operation's event in the timeline. Null: none is known. */
   readonly event: { readonly node: MemberId; readonly seq: number } | null;

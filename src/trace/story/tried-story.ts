@@ -2,7 +2,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { TraceEvent } from '../events/event.ts';
 import { entryIn, fateOf, type Fate, type Stored } from './entry-fate.ts';
 import { isResultOf } from './story.ts';
-import { listOf, type Story, type Telling } from './telling.ts';
+import { listOf, type TraceStory, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
 /** A write that got no response, as its client knows it. Times are by the clock of the events. */
@@ -20,7 +20,7 @@ interface Try {
 }
 
 /** Explains what happened to the write's entry. If it has none, explains why the contacted nodes did not store it. */
-export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, telling: Telling): Story {
+export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, telling: Telling): TraceStory {
   const { tries, digest } = write;
   const { nameOf } = telling;
   const span = {
@@ -86,7 +86,7 @@ function choose(
 }
 
 /** The event in which a node reports that the write got no response. Null: there is none. */
-function resultOf(events: readonly TraceEvent[], { key, tries }: TriedWrite): Story['event'] {
+function resultOf(events: readonly TraceEvent[], { key, tries }: TriedWrite): TraceStory['event'] {
   for (const { node, from, to } of tries) {
     const found = events.find(
       (event) => event.node === node && event.time >= from && isResultOf(event, { key, to }),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { build, type Plugin } from 'vite';
-import type { Algorithm } from '../../../src/sim/common/schedule.ts';
+import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
 import { ROOT } from './fixtures.ts';
 
 const RULES = join(ROOT, 'src/instruments/rules.ts');
@@ -18,7 +18,7 @@ function replaceRules(): Plugin {
 
 /** Builds the page with mutants of the simulator in its nodes, at most one for each algorithm. No shipped page has them. */
 export async function buildMutants(
-  mutants: Readonly<Partial<Record<Algorithm, string>>>,
+  mutants: Readonly<Partial<Record<SimAlgorithm, string>>>,
   outDir: string,
 ): Promise<void> {
   await build({

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import type { RaftOptions } from '../../../src/core/raft/interface.ts';
-import type { Configuration, Entry, Payload } from '../../../src/core/raft/log-entry.ts';
+import type { Configuration, LogEntry, Payload } from '../../../src/core/raft/log-entry.ts';
 import type {
   AppendRequest,
   AppendResponse,
@@ -168,7 +168,7 @@ export function appendRequest(
   letters: string,
   term: number,
   previous: Place,
-  entries: readonly Entry[] = [],
+  entries: readonly LogEntry[] = [],
   commitIndex = 0,
 ): AppendRequest {
   const [prevIndex, prevTerm] = previous;
@@ -187,7 +187,7 @@ export function heartbeat(letters: string, term: number, commitIndex = 0, readRo
   return { type: 'heartbeat', ...way(letters), term, commitIndex, readRound };
 }
 
-export const entryOf = (index: number, term: number, payload: Payload = { kind: 'noop' }): Entry => ({
+export const entryOf = (index: number, term: number, payload: Payload = { kind: 'noop' }): LogEntry => ({
   index,
   term,
   payload,
@@ -208,7 +208,7 @@ export function terms(cluster: CoreCluster, name: string): number[] {
   return log.range(2, log.lastIndex).map(({ term }) => term);
 }
 
-export function logIn(cluster: CoreCluster, name: string): Entry[] {
+export function logIn(cluster: CoreCluster, name: string): LogEntry[] {
   const { log } = cluster.raft(name);
   return log.range(log.firstIndex, log.lastIndex);
 }

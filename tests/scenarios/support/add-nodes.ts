@@ -1,5 +1,5 @@
 import type { RaftOptions } from '../../../src/core/raft/interface.ts';
-import type { Entry } from '../../../src/core/raft/log-entry.ts';
+import type { LogEntry } from '../../../src/core/raft/log-entry.ts';
 import { configuration } from '../../support/core-cluster.ts';
 import { parseCount, type Arguments } from './arguments.ts';
 import { ScenarioError } from './parser.ts';
@@ -39,7 +39,7 @@ function readOptions(given: Arguments): Partial<RaftOptions> {
 }
 
 /** A log with the configuration at index 1, in term 1, and a command for each given term. */
-function firstLog(voters: string, learners: string, terms: readonly number[]): Entry[] {
+function firstLog(voters: string, learners: string, terms: readonly number[]): LogEntry[] {
   const payload = { kind: 'configuration' as const, configuration: configuration(voters, learners) };
   const commands = terms.map((term, offset) => ({
     index: offset + 2,

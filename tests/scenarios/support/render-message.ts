@@ -1,7 +1,7 @@
 import { unreachable } from '../../../src/core/common/assert.ts';
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import { electorates } from '../../../src/core/raft/configuration.ts';
-import type { Configuration, Entry, Payload } from '../../../src/core/raft/log-entry.ts';
+import type { Configuration, LogEntry, Payload } from '../../../src/core/raft/log-entry.ts';
 import type {
   AppendResult,
   Operation,
@@ -41,11 +41,11 @@ function renderPayload(payload: Payload): string {
   }
 }
 
-export function renderEntry({ index, term, payload }: Entry): string {
+export function renderEntry({ index, term, payload }: LogEntry): string {
   return `${index}@t${term} ${renderPayload(payload)}`;
 }
 
-export function renderEntries(entries: readonly Entry[]): string {
+export function renderEntries(entries: readonly LogEntry[]): string {
   return `[${entries.map(renderEntry).join(', ')}]`;
 }
 

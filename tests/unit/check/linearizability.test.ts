@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { operationsOf, type HistoryEvent, type Operation } from '../../../src/check/history/history.ts';
-import { checkOperations, type CheckOptions, type Failure } from '../../../src/check/linearizability.ts';
+import {
+  operationsOf,
+  type HistoryEvent,
+  type HistoryOperation,
+} from '../../../src/check/history/history.ts';
+import { checkOperations, type CheckOptions, type CheckFailure } from '../../../src/check/linearizability.ts';
 import { drawHistory } from '../../../bench/history.ts';
 import {
   faultOf,
@@ -14,7 +18,7 @@ import {
 const PATIENCE = { timeout: 120_000 };
 const LIMITS: CheckOptions = { timeLimitMs: 60_000, now: () => performance.now() };
 
-function operations(events: readonly HistoryEvent[]): readonly Operation[] {
+function operations(events: readonly HistoryEvent[]): readonly HistoryOperation[] {
   const parsed = operationsOf(events);
   if (!parsed.ok) throw new Error(`line ${parsed.line}: ${parsed.reason}`);
   return parsed.operations;
@@ -196,7 +200,7 @@ describe('the cost of a long history', () => {
 
 describe('limits', () => {
   /** Appends that all overlap, and then a read of what they cannot have left: every set of them is tried. */
-  function overlapping(appended: readonly string[], seen: string): readonly Operation[] {
+  function overlapping(appended: readonly string[], seen: string): readonly HistoryOperation[] {
     const events: HistoryEvent[] = [];
     const add = (process: string, type: HistoryEvent['type'], value: string | null): void => {
       const f = process === 'reader' ? 'get' : 'append';
@@ -209,7 +213,7 @@ describe('limits', () => {
     return operations(events);
   }
   /** Nothing but the length of what was read is wrong. */
-  const hopeless = (appends: number): readonly Operation[] =>
+  const hopeless = (appends: number): readonly HistoryOperation[] =>
     overlapping(
       Array.from({ length: appends }, (_, at) => 'a'.repeat(at + 1)),
       'a'.repeat((appends * (appends + 1)) / 2 + 1),
@@ -253,7 +257,7 @@ describe('limits', () => {
   it('an error that may not be the first is not called so', PATIENCE, () => {
     const writes = drawHistory({ ...ONE_CLIENT, operations: 5000, seed: 1 });
     const judged = operations([...writes, ...readOf(null)]);
-    const failure = (explainLimitMs: number): Failure | null | undefined =>
+    const failure = (explainLimitMs: number): CheckFailure | null | undefined =>
       checkOperations(judged, { ...LIMITS, explainLimitMs }).keys[0]?.failure;
     expect(failure(0)).toMatchObject({ error: { process: 'reader' }, isFirst: false });
     expect(failure(60_000)).toMatchObject({ error: { process: 'reader' }, isFirst: true });

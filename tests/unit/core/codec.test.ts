@@ -4,7 +4,7 @@ import { InvariantViolation } from '../../../src/core/common/assert.ts';
 import { DecodeError, Writer } from '../../../src/core/common/bytes.ts';
 import { MESSAGE_TYPES, type Message, type MessageType } from '../../../src/core/message.ts';
 import { decodeEntries, encodeEntries, isUnknown } from '../../../src/core/raft/entry-codec.ts';
-import type { Entry, Member, Payload } from '../../../src/core/raft/log-entry.ts';
+import type { LogEntry, Member, Payload } from '../../../src/core/raft/log-entry.ts';
 import {
   CHANGE_KINDS,
   FAILURE_CODES,
@@ -49,7 +49,7 @@ const payload: fc.Arbitrary<Payload> = fc.oneof(
 );
 
 /** A contiguous run from `first` on whose terms never decrease. */
-const runFrom = (first: number, firstTerm: number): fc.Arbitrary<Entry[]> =>
+const runFrom = (first: number, firstTerm: number): fc.Arbitrary<LogEntry[]> =>
   fc.array(fc.tuple(fc.nat(3), payload), { maxLength: 5 }).map((items) => {
     let current = firstTerm;
     return items.map(([more, content], offset) => {
@@ -385,8 +385,8 @@ describe('the form of messages', () => {
 });
 
 describe('what a message may not say', () => {
-  const noop = (index: number, at: number): Entry => ({ index, term: at, payload: { kind: 'noop' } });
-  const append = (entries: Entry[], prev: [number, number] = [0, 0], at = 5): Message => ({
+  const noop = (index: number, at: number): LogEntry => ({ index, term: at, payload: { kind: 'noop' } });
+  const append = (entries: LogEntry[], prev: [number, number] = [0, 0], at = 5): Message => ({
     type: 'appendRequest',
     from: id('A'),
     to: id('B'),
@@ -396,7 +396,7 @@ describe('what a message may not say', () => {
     entries,
     commitIndex: 0,
   });
-  const configuration = (...members: Member[]): Entry => ({
+  const configuration = (...members: Member[]): LogEntry => ({
     index: 1,
     term: 1,
     payload: { kind: 'configuration', configuration: { members, outgoing: null, namesAssigned: 2 } },
@@ -581,7 +581,7 @@ describe('what a message may not say', () => {
 });
 
 describe('runs of entries that are stored and sent several times', () => {
-  const entryAt = (index: number, text: string, onRead = (): void => undefined): Entry => ({
+  const entryAt = (index: number, text: string, onRead = (): void => undefined): LogEntry => ({
     index,
     term: 1,
     get payload() {
@@ -589,7 +589,7 @@ describe('runs of entries that are stored and sent several times', () => {
       return { kind: 'command' as const, command: new TextEncoder().encode(text), timeMs: 0 };
     },
   });
-  const append = (to: string, entries: readonly Entry[]): Message => ({
+  const append = (to: string, entries: readonly LogEntry[]): Message => ({
     type: 'appendRequest',
     from: id('A'),
     to: id(to),
@@ -599,7 +599,7 @@ describe('runs of entries that are stored and sent several times', () => {
     commitIndex: 0,
     entries,
   });
-  const plain = (entries: readonly Entry[]): Entry[] => entries.map((entry) => ({ ...entry }));
+  const plain = (entries: readonly LogEntry[]): LogEntry[] => entries.map((entry) => ({ ...entry }));
 
   it('a run is encoded once', () => {
     let reads = 0;

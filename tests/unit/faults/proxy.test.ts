@@ -9,16 +9,20 @@ import { createRandom } from '../../../src/core/common/random.ts';
 import { LESSON_RULE_PREFIX } from '../../../src/lab/learn/lessons/rule-prefix.ts';
 import { MessageProxy } from '../../../src/faults/proxy.ts';
 import { PRESETS, presetRules } from '../../../src/faults/presets.ts';
-import { concerns, judge, linkState, type Route } from '../../../src/faults/rules.ts';
+import { concerns, judge, linkState, type FaultRoute } from '../../../src/faults/rules.ts';
 import { id, nameOf } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const route = (from: string | null, to: string | null, type: Route['type'] = 'heartbeat'): Route => ({
+const route = (
+  from: string | null,
+  to: string | null,
+  type: FaultRoute['type'] = 'heartbeat',
+): FaultRoute => ({
   from,
   to,
   type,
 });
-const verdict = (rules: FaultRule[], on: Route): string => judge(rules, on, createRandom(1)).action;
+const verdict = (rules: FaultRule[], on: FaultRoute): string => judge(rules, on, createRandom(1)).action;
 
 /** The links that a preset cuts, among members named by letters. */
 function cutLinks(members: string, preset: string, ...names: string[]): string {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Call, Report } from '../../../src/testing/contract/contract.ts';
-import { Outbox } from '../../../src/testing/playwright/outbox.ts';
+import { ReportOutbox } from '../../../src/testing/playwright/outbox.ts';
 
 const reportOf = (call: Call): Report => ({ type: 'call', id: 1, cluster: 'c', atMs: 0, call });
 const WRITE = reportOf({ f: 'write', instructions: [] });
@@ -13,7 +13,7 @@ const idle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 /** An outbox whose batches the test confirms, and the messages that have left for the worker. */
 function rig() {
   const batches: { reports: readonly Report[]; confirm(): void; reject(): void }[] = [];
-  const outbox = new Outbox(
+  const outbox = new ReportOutbox(
     (reports) => new Promise<void>((confirm, reject) => batches.push({ reports, confirm, reject })),
   );
   const posted: unknown[] = [];

@@ -1,7 +1,12 @@
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
 import type { SessionPlace } from '../../../core/session/client.ts';
-import type { CallOf, OperationName, PageRequest, ResultOf } from '../../../node/contract/contract.ts';
+import type {
+  CallOf,
+  OperationName,
+  PageRequest,
+  OperationResultOf,
+} from '../../../node/contract/contract.ts';
 import { CallQueue } from '../../../runtime/calls/call-queue.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Failure, WriteResult } from '../../../base/results.ts';
@@ -26,7 +31,7 @@ const HELD: Failure = {
  * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
  * call at all, such as a guest's.
  */
-export type Place = 'last' | 'first' | 'apart';
+export type QueuePlace = 'last' | 'first' | 'apart';
 
 /**
  * The one path from a page to its node. Calls wait here in their order while the node restarts, and behind a write that
@@ -70,7 +75,7 @@ export class DataCalls {
     instructions: readonly Instruction[],
     timeoutMs: number,
     session: SessionPlace | null = null,
-    place: Place = 'last',
+    place: QueuePlace = 'last',
   ): Promise<WriteResult> {
     const needsOwner = instructions.some(({ op }) => op === 'OWN');
     const call = {
@@ -93,8 +98,8 @@ export class DataCalls {
   call<M extends OperationName>(
     call: CallOf<M>,
     timeoutMs: number,
-    place: Place = 'last',
-  ): Promise<ResultOf<M> | Failure> {
+    place: QueuePlace = 'last',
+  ): Promise<OperationResultOf<M> | Failure> {
     if (this.#node !== null && (place !== 'last' || this.#queue.isEmpty))
       return this.#node.call(call, timeoutMs, this.waits.begin('cluster'));
     return this.#enqueue(call, timeoutMs, () => true);
@@ -104,7 +109,7 @@ export class DataCalls {
     call: CallOf<M>,
     timeoutMs: number,
     mayStart: () => boolean,
-  ): Promise<ResultOf<M> | Failure> {
+  ): Promise<OperationResultOf<M> | Failure> {
     const endWait = this.waits.begin('cluster');
     return new Promise((resolve) => {
       const start = (leftMs: number): boolean => {

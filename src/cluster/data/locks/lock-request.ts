@@ -8,11 +8,11 @@ export interface LockRequestDeps {
   readonly clock: DeviceClock;
   readonly lease: LeaseGuard;
   /** Removes the request from the cluster. Resolves once that is confirmed, or cannot be. */
-  release(request: LockRequest): Promise<void>;
+  release(request: PageLockRequest): Promise<void>;
 }
 
 /** One call of `locks.request`: it waits, runs its callback at most once, and settles. */
-export class LockRequest {
+export class PageLockRequest {
   stage: 'waiting' | 'holding' | 'over' = 'waiting';
   readonly result: Promise<unknown>;
   #resolve: (value: unknown) => void = () => undefined;

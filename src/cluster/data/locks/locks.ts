@@ -7,7 +7,7 @@ import type { LockInfo, LockManager } from '../../api/types.ts';
 import type { DataCalls } from '../calls/data-calls.ts';
 import { LeaseGuard } from './lease-guard.ts';
 import { originalName, parseLockArguments, storedName } from './lock-arguments.ts';
-import { LockRequest } from './lock-request.ts';
+import { PageLockRequest } from './lock-request.ts';
 
 export interface LockDeps {
   readonly clock: DeviceClock;
@@ -21,7 +21,7 @@ export interface LockDeps {
 /** A request as one node knows it. A request that loses its place gets a new attempt. */
 interface Attempt {
   readonly id: number;
-  readonly request: LockRequest;
+  readonly request: PageLockRequest;
   readonly withdraw: () => boolean;
   /** The node has granted the lock with this token. The callback starts once the page knows that the lease is valid. */
   token: number | null;
@@ -32,7 +32,7 @@ interface Attempt {
 /** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
 export class ClusterLocks implements LockManager {
   /** In the order of the calls. */
-  readonly #attempts = new Map<LockRequest, Attempt>();
+  readonly #attempts = new Map<PageLockRequest, Attempt>();
   readonly #byId = new Map<number, Attempt>();
   /** Ends the wait for the confirmation of a release, by the attempt's id. */
   readonly #releasing = new Map<number, () => void>();
@@ -48,7 +48,7 @@ export class ClusterLocks implements LockManager {
     const given = parseLockArguments(name, second, third);
     if (calls.stop !== null) throw this.#errorOf(calls.stop);
     given.signal?.throwIfAborted();
-    const request = new LockRequest(given, {
+    const request = new PageLockRequest(given, {
       clock,
       lease: this.#lease,
       release: (over) => this.#release(over),
@@ -127,7 +127,7 @@ export class ClusterLocks implements LockManager {
     }
   }
 
-  #send(request: LockRequest): void {
+  #send(request: PageLockRequest): void {
     const { calls, waits, timeoutMs } = this.deps;
     const { name, wish } = request.given;
     this.#withdraw(request);
@@ -139,7 +139,7 @@ export class ClusterLocks implements LockManager {
   }
 
   /** Ends the request's attempt. Returns its id if a node will confirm that. */
-  #withdraw(request: LockRequest): number | null {
+  #withdraw(request: PageLockRequest): number | null {
     const attempt = this.#attempts.get(request);
     const { node } = this.deps.calls;
     if (attempt === undefined) return null;
@@ -155,7 +155,7 @@ export class ClusterLocks implements LockManager {
     return attempt.id;
   }
 
-  async #release(request: LockRequest): Promise<void> {
+  async #release(request: PageLockRequest): Promise<void> {
     const id = this.#withdraw(request);
     if (id === null) return;
     const endWait = this.deps.waits.begin('cluster');

@@ -2,7 +2,7 @@ import type { WatchResponse, WatchMessage, WatchScope } from '../../../node/cont
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 
 /** Asks a node to feed `port`. */
-export type Follow<P = MessagePort> = (scope: WatchScope, port: P, isResumed: boolean) => void;
+export type WatchSource<P = MessagePort> = (scope: WatchScope, port: P, isResumed: boolean) => void;
 
 /** The reader's end of the port to its source. */
 export interface ReaderPort extends Pick<MessagePort, 'onmessage' | 'close'> {
@@ -34,7 +34,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   ) {}
 
   /** Switches to another node as the source. */
-  follow<P>({ port1, port2 }: { port1: ReaderPort; port2: P }, node: Follow<P>): void {
+  follow<P>({ port1, port2 }: { port1: ReaderPort; port2: P }, node: WatchSource<P>): void {
     if (this.#errors !== null) return;
     this.#disconnect();
     this.#port = port1;

@@ -5,7 +5,7 @@ import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { RetryOptions, TransactionScope, Updated } from '../../api/types.ts';
 import { timeoutOf } from '../calls/call-options.ts';
 import type { Claim } from '../calls/claims.ts';
-import type { Place } from '../calls/data-calls.ts';
+import type { QueuePlace } from '../calls/data-calls.ts';
 import { ReadSet, type ReadCopy } from './read-set.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { openScope } from './transaction-scope.ts';
@@ -133,7 +133,7 @@ class Attempt<V> {
   /** The conditions and changes, once the callback has ended. */
   instructions: readonly Instruction[] = [];
   /** A retry has a claim, for which earlier calls of this tab may be waiting. */
-  readonly #place: Place;
+  readonly #place: QueuePlace;
   /** The linearizable read with which a retry begins. */
   #firstRead: Promise<unknown> | null = null;
   /** The node whose copy has everything that was committed before this attempt. */

@@ -19,7 +19,7 @@ import type {
   Written,
 } from '../../api/types.ts';
 import { check, checkOptions, consistencyOf, timeoutOf } from '../calls/call-options.ts';
-import { DataCalls, type Place } from '../calls/data-calls.ts';
+import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
 import { instructionsOf, instructionsOfChange } from './instructions.ts';
 import { ClusterLocks } from '../locks/locks.ts';
 import { ReadableData, SHOWN_WITHIN_MS, type ReadDeps } from '../reads/readable-data.ts';
@@ -89,7 +89,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   async items(
     of: readonly string[] | KeyRange,
     options: ReadOptions | undefined,
-    place: Place = options?.consistency === 'local' ? 'first' : 'last',
+    place: QueuePlace = options?.consistency === 'local' ? 'first' : 'last',
   ): Promise<readonly ItemView[]> {
     const call = {
       method: 'items',
@@ -135,7 +135,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   async commit(
     instructions: readonly Instruction[],
     timeoutMs: number,
-    place?: Place,
+    place?: QueuePlace,
   ): Promise<TransactionResult> {
     const deadline = this.deps.platform.clock.now() + timeoutMs;
     const result = await this.calls.write(instructions, timeoutMs, null, place);

@@ -1,4 +1,4 @@
-import type { NetworkOptions } from '../../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../../supervisor/node-handle.ts';
 import type { PathKind } from '../../net/path.ts';
 
 /** How guests reach members (docs/decisions/0064). */
@@ -25,7 +25,7 @@ export interface WireListener {
   close(): void;
 }
 
-export interface GuestNetworkOptions extends Omit<NetworkOptions, 'channel'> {
+export interface GuestNetworkOptions extends Omit<PageNetworkOptions, 'channel'> {
   /** The guests and members of different apps never meet. */
   readonly app: string;
 }

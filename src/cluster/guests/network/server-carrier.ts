@@ -1,6 +1,6 @@
 import { HOST_PREFIX } from '../../../../signaling/protocol/messages.ts';
 import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
-import { SignalingClient, type SignalingOptions } from '../../net/signaling-client.ts';
+import { SignalingClient, type SignalingClientOptions } from '../../net/signaling-client.ts';
 import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES, type PayloadCarrier, type CarrierHandlers } from './carrier.ts';
 import type { GuestNetworkOptions } from './network.ts';
@@ -28,7 +28,7 @@ export class ServerCarrier implements PayloadCarrier {
 
   constructor(
     web: Web,
-    place: Pick<SignalingOptions, 'url' | 'room' | 'peer' | 'key'>,
+    place: Pick<SignalingClientOptions, 'url' | 'room' | 'peer' | 'key'>,
     private readonly options: GuestNetworkOptions,
     private readonly handlers: CarrierHandlers,
   ) {

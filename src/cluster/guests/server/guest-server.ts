@@ -9,9 +9,9 @@ import { Mirror } from '../../data/reads/mirror.ts';
 import type { Source } from '../../data/transactions/layer.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
 import type { AppHandle } from '../../member/app-handle.ts';
-import type { ClusterTab } from '../../member/cluster-tab.ts';
+import type { MemberTab } from '../../member/cluster-tab.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
-import type { NetworkOptions } from '../../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../../supervisor/node-handle.ts';
 import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import { electionTimeoutOf } from '../../supervisor/votes.ts';
 import type { Channels } from '../../topics/channels.ts';
@@ -30,7 +30,7 @@ import type { ServingMember } from './session/serving-member.ts';
 export interface GuestServerSetup {
   /** Absent: this tab cannot serve guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
-  readonly network: NetworkOptions;
+  readonly network: PageNetworkOptions;
   readonly onNotice: (notice: NodeNotice) => void;
 }
 
@@ -65,7 +65,7 @@ export class GuestServer<V> implements ServingMember<V> {
   #ticksWithoutQuorum = 0;
 
   constructor(
-    readonly tab: ClusterTab<AppHandle, NodeConfig, V>,
+    readonly tab: MemberTab<AppHandle, NodeConfig, V>,
     private readonly setup: GuestServerSetup,
     readonly sharedClock: SharedClock,
     channels: Channels,

@@ -7,7 +7,7 @@ import type { PortMessage } from '../../../transport/port.ts';
 import type { Web } from '../../net/web.ts';
 import { CreditWindow } from '../../net/credit-window.ts';
 import { Path } from '../../net/path.ts';
-import { deriveCircuitKey, type ClusterKeys, type Envelope } from '../../net/secret.ts';
+import { deriveCircuitKey, type ClusterKeys, type SignalEnvelope } from '../../net/secret.ts';
 
 /**
  * The first byte of a payload. `open` and `answer` carry the nonces of the two ends. `sealed` and `last` carry a record,
@@ -31,7 +31,7 @@ export interface CircuitOptions {
   readonly web: Web;
   readonly keys: ClusterKeys;
   /** From this page to the other one. */
-  readonly envelope: Envelope;
+  readonly envelope: SignalEnvelope;
   /** The payload with which the other page has opened the circuit. Null: this page opens it. */
   readonly opening: Bytes | null;
   /** Hands a payload to the signaling server. An empty one closes the other end. */

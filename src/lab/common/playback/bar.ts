@@ -6,14 +6,14 @@ import * as text from '../texts/playback/bar.ts';
 import { controls } from '../controls.ts';
 import { label } from '../label.ts';
 import { timeLabel } from '../../inspect/timeline/scale.ts';
-import type { Span } from '../../view.ts';
+import type { TimelineSpan } from '../../view.ts';
 import { barStyles, timeButton } from './bar-parts.ts';
 import { electionIn } from './elections.ts';
 import { SPEEDS, type Playback } from './playback.ts';
 
 /** How often the shown time is updated while the view plays, in milliseconds. */
 const PERIOD_MS = 100;
-const EVER: Span = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
+const EVER: TimelineSpan = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
 
 /** Pauses and slows the view, and steps through what was recorded. */
 @customElement('tabraft-playback-bar')
@@ -26,7 +26,7 @@ export class PlaybackBar extends LitElement {
   /** Offers stepping and speeds too. */
   @property({ attribute: false }) showsDetails = false;
 
-  #election: Span | null = null;
+  #election: TimelineSpan | null = null;
   #unsubscribe: (() => void) | null = null;
   #timer: ReturnType<typeof setInterval> | null = null;
 

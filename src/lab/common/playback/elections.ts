@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import { firstAt } from '../../../trace/merging/first-at.ts';
-import type { Span } from '../../view.ts';
+import type { TimelineSpan } from '../../view.ts';
 
 /** What belongs to an election before its winner is known, and after it (milliseconds). */
 const MAX_BEFORE_MS = 3000;
@@ -11,7 +11,7 @@ const BEFORE_MS = 10;
  * The last election that was won in this part of the events: from the first candidate until the winner has told the
  * others. Null: none was won.
  */
-export function electionIn(events: readonly TraceEvent[], { from, to }: Span): Span | null {
+export function electionIn(events: readonly TraceEvent[], { from, to }: TimelineSpan): TimelineSpan | null {
   let won: number | null = null;
   let begun: number | null = null;
   for (let at = firstAt(events, ({ time }) => time, to + 1e-6) - 1; at >= 0; at -= 1) {

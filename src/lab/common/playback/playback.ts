@@ -1,7 +1,7 @@
 import { pageTime } from '../../page-time.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import { flightsAt, type Flight, type InFlight } from '../../diagram/stage/flights.ts';
-import type { Span } from '../../view.ts';
+import type { TimelineSpan } from '../../view.ts';
 
 /**
  * Events arrive a few times a second. The view shows them this much later, so that they move evenly (milliseconds).
@@ -101,7 +101,7 @@ export class Playback {
   }
 
   /** Plays this part slowly, and returns to the present. */
-  replay({ from, to }: Span): void {
+  replay({ from, to }: TimelineSpan): void {
     const lasts = (slowness: number): number => (to - from) * slowness;
     const slowness = SPEEDS.findLast((speed) => lasts(speed) <= REPLAY_MS) ?? 1;
     this.#change('playing', from, slowness);

@@ -100,7 +100,7 @@ function callsOf(cluster: Shared) {
 const isClusterError = (error: unknown): error is ClusterError =>
   error instanceof Error && error.name === 'ClusterError';
 
-export type AgentCalls = ReturnType<typeof callsOf>;
+export type LibraryAgentCalls = ReturnType<typeof callsOf>;
 export type Agent = (
   name: string,
   args: readonly unknown[],

@@ -1,13 +1,13 @@
 import type { HistoryEvent } from '../../../check/history/history.ts';
-import { Recorder, type Asked } from '../../../check/history/recorder.ts';
-import type { Transaction } from '../../../check/history/store-request.ts';
+import { Recorder, type RecordedRequest } from '../../../check/history/recorder.ts';
+import type { StoreTransaction } from '../../../check/history/store-request.ts';
 import type { TransactionResult } from '../../../cluster/index.ts';
 import type { TestRun } from '../test-run.ts';
-import type { AgentCalls } from './agent.ts';
+import type { LibraryAgentCalls } from './agent.ts';
 
-type Arguments<N extends keyof AgentCalls> =
-  Parameters<AgentCalls[N]> extends [number, ...infer A] ? A : never;
-export type Answer<V> =
+type Arguments<N extends keyof LibraryAgentCalls> =
+  Parameters<LibraryAgentCalls[N]> extends [number, ...infer A] ? A : never;
+export type LibraryAnswer<V> =
   { readonly outcome: 'ok'; readonly value: V } | { readonly outcome: 'failed' | 'unknown' };
 
 const TIMEOUT_MS = 2000;
@@ -34,22 +34,25 @@ export class Caller {
     return `${this.name}, ${this.#names}`;
   }
 
-  async call<N extends keyof AgentCalls>(
+  async call<N extends keyof LibraryAgentCalls>(
     member: string,
     name: N,
     ...args: Arguments<N>
-  ): Promise<Answer<Awaited<ReturnType<AgentCalls[N]>>>> {
+  ): Promise<LibraryAnswer<Awaited<ReturnType<LibraryAgentCalls[N]>>>> {
     const result = await this.run.cluster.member(member).agent(name, args, { timeoutMs: TIMEOUT_MS });
     if (result.outcome !== 'ok') return result;
-    return { outcome: 'ok', value: JSON.parse(result.value ?? 'null') as Awaited<ReturnType<AgentCalls[N]>> };
+    return {
+      outcome: 'ok',
+      value: JSON.parse(result.value ?? 'null') as Awaited<ReturnType<LibraryAgentCalls[N]>>,
+    };
   }
 
   /** Records a call and its outcome. `describe` gives what the history needs of an answer. */
   async recorded<V>(
-    asked: Asked,
-    call: () => Promise<Answer<V>>,
+    asked: RecordedRequest,
+    call: () => Promise<LibraryAnswer<V>>,
     describe: (value: V) => Parameters<Recorder['record']>[2],
-  ): Promise<Answer<V>> {
+  ): Promise<LibraryAnswer<V>> {
     this.recorder.record('invoke', asked);
     const response = await call();
     if (response.outcome === 'ok') this.recorder.record('ok', asked, describe(response.value));
@@ -57,7 +60,7 @@ export class Caller {
     return response;
   }
 
-  transact(member: string, transaction: Transaction): Promise<Answer<TransactionResult>> {
+  transact(member: string, transaction: StoreTransaction): Promise<LibraryAnswer<TransactionResult>> {
     return this.recorded(
       { f: 'transact', key: '', value: transaction },
       () => this.call(member, 'transact', transaction),

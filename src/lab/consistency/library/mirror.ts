@@ -4,7 +4,7 @@ import { balanceOf, describeChanges, TOTAL, type Bank } from './bank.ts';
 import type { Caller } from './caller.ts';
 
 /** The accounts as one reader sees them through a watch. If its page is gone, it resumes in another one. */
-export class Mirror {
+export class TestMirror {
   readonly batches: WatchBatch<string>[] = [];
   readonly #values = new Map<string, string>();
   #watch: { readonly member: string; readonly id: string; received: number } | null = null;

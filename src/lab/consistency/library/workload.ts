@@ -4,7 +4,7 @@ import type { TestRun } from '../test-run.ts';
 import { Bank, describeChanges } from './bank.ts';
 import { Caller } from './caller.ts';
 import { holdLock } from './lock-holder.ts';
-import { Mirror } from './mirror.ts';
+import { TestMirror } from './mirror.ts';
 
 const TELLERS = 2;
 const LOCKS = 2;
@@ -21,7 +21,7 @@ export class LibraryWorkload {
   readonly #history: HistoryEvent[] = [];
   readonly #bank: Bank;
   readonly #locks: readonly string[];
-  readonly #mirrors: readonly Mirror[];
+  readonly #mirrors: readonly TestMirror[];
   readonly #loops: Promise<void>[] = [];
   #grants = 0;
   #isStopped = false;
@@ -31,7 +31,7 @@ export class LibraryWorkload {
     for (const number of this.#bank.keys.keys()) run.key(`account/${number + 1}`);
     this.#locks = Array.from({ length: LOCKS }, (_, number) => run.key(`lock-${number + 1}`));
     this.#mirrors = run.members.map((member) => {
-      const mirror = new Mirror(this.#caller(`watcher at ${member}`), this.#bank);
+      const mirror = new TestMirror(this.#caller(`watcher at ${member}`), this.#bank);
       this.#repeat(WATCH_POLL_MS, () => mirror.update(member));
       return mirror;
     });

@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, type FaultKind } from '../../../faults/kinds.ts';
+import { COMMON_FAULTS, type NemesisKind } from '../../../faults/kinds.ts';
 import { TestFailure, type TestRun } from '../test-run.ts';
 import { reasonOf } from '../words.ts';
 
@@ -6,7 +6,7 @@ import { reasonOf } from '../words.ts';
  * A voter loses its storage for good. Its tab comes back as another member, and the lost member is removed. Other
  * members must be there meanwhile, because a second loss would be one too many.
  */
-const wipe: FaultKind<TestRun> = {
+const wipe: NemesisKind<TestRun> = {
   name: 'wipe',
   needs: ['wipe'],
   isAlone: true,
@@ -21,4 +21,4 @@ const wipe: FaultKind<TestRun> = {
   },
 };
 
-export const FAULT_KINDS: readonly FaultKind<TestRun>[] = [...COMMON_FAULTS, wipe];
+export const FAULT_KINDS: readonly NemesisKind<TestRun>[] = [...COMMON_FAULTS, wipe];

@@ -1,6 +1,6 @@
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../faults/nemesis.ts';
-import type { Client } from '../client.ts';
+import type { TestClient } from '../client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../test-run.ts';
 import { FAULT_KINDS } from './faults.ts';
@@ -178,7 +178,7 @@ class Workload {
     }
   }
 
-  async #operate(client: Client, key: string, value: string): Promise<void> {
+  async #operate(client: TestClient, key: string, value: string): Promise<void> {
     const chance = nextFraction(this.run.random);
     const hasCas = this.run.options.algorithm === 'raft';
     if (hasCas && chance < 0.3) {

@@ -1,4 +1,4 @@
-import type { Client } from '../client.ts';
+import type { TestClient } from '../client.ts';
 import type { TestRun } from '../test-run.ts';
 import { reasonOf } from '../words.ts';
 
@@ -52,7 +52,7 @@ class Sequence {
   }
 
   /** Appends the next number if there are `count` of them. False: there are not, and nothing changed. */
-  async append(client: Client, count: number): Promise<boolean> {
+  async append(client: TestClient, count: number): Promise<boolean> {
     const result = await client.transact([
       { op: 'ASSERT', key: this.#version, val: count === 0 ? null : String(count) },
       { op: 'SET', key: this.#item(count), val: fibonacci(count) },

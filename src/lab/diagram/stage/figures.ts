@@ -1,12 +1,12 @@
 import type { MemberStatus, Role } from '../../api.ts';
 import type { Moment } from '../../common/playback/moments.ts';
-import { isAway, stateOf, stopped, type LiveNode, type Marks, type NodeState } from '../../view.ts';
+import { isAway, stateOf, stopped, type LiveNode, type Marks, type ShownNodeState } from '../../view.ts';
 import type { Place } from './places.ts';
 
 /** A member as the stage draws it. */
 export interface Figure extends Pick<MemberStatus, 'id' | 'name' | 'kind'> {
   readonly place: Place;
-  readonly state: NodeState;
+  readonly state: ShownNodeState;
   readonly role: Role;
   /** Its last report. Of a member that is away, this is what its disk holds. Null: it has never reported. */
   readonly live: LiveNode | null;

@@ -8,10 +8,10 @@ import { Palette } from '../../common/palette.ts';
 import { pageTime } from '../../page-time.ts';
 import * as text from '../texts/curves/curves.ts';
 import * as views from '../../shell/texts/views.ts';
-import type { LiveView } from '../../view.ts';
+import type { LiveNodesView } from '../../view.ts';
 import type { Playback } from '../../common/playback/playback.ts';
 import type { Line, Plot } from './plot.ts';
-import { CurveCollector, SHOWN_S, type Curves as CurveData } from './series.ts';
+import { CurveCollector, SHOWN_S, type CurveSeries as CurveData } from './series.ts';
 
 const PERIOD_MS = 1000;
 const HEIGHT = 130;
@@ -52,7 +52,7 @@ const CURVES: readonly Curve[] = [
  */
 @customElement('tabraft-curves')
 export class Curves extends LitElement {
-  @property({ attribute: false }) live: LiveView | null = null;
+  @property({ attribute: false }) live: LiveNodesView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @state() private problem: string | null = null;
   /** The newest values in words, for people who cannot see the curves. */

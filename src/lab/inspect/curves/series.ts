@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import type { LiveNode, LiveView } from '../../view.ts';
+import type { LiveNode, LiveNodesView } from '../../view.ts';
 
 /** The time that the curves show, in seconds. */
 export const SHOWN_S = 120;
@@ -13,7 +13,7 @@ interface Second {
 }
 
 /** Values over the time in seconds since the epoch. Null: there was nothing to measure. */
-export interface Curves {
+export interface CurveSeries {
   readonly seconds: readonly number[];
   /** The time from the leader's append to its commit: the median and the longest, in milliseconds. */
   readonly medianMs: readonly (number | null)[];
@@ -34,7 +34,7 @@ export class CurveCollector {
   #seen: readonly TraceEvent[] = [];
 
   /** `now`: milliseconds since the epoch. */
-  take({ nodes, events }: LiveView, now: number): void {
+  take({ nodes, events }: LiveNodesView, now: number): void {
     const second = this.#at(now);
     const leader = leaderOf(nodes);
     this.#takeEvents(events, leader);
@@ -46,7 +46,7 @@ export class CurveCollector {
     if (lag !== null) second.lag = Math.max(second.lag ?? 0, lag);
   }
 
-  get curves(): Curves {
+  get curves(): CurveSeries {
     // The last second is not over yet.
     const over = this.#seconds.slice(0, -1);
     return {

@@ -18,7 +18,7 @@ import * as views from '../../shell/texts/views.ts';
 
 /** The rules that disturb messages, in all tabs, and a way to add one. */
 @customElement('tabraft-faults')
-export class Faults extends LitElement {
+export class FaultsPanel extends LitElement {
   @property({ attribute: false }) rules: FaultRule[] = [];
   @property({ attribute: false }) links: LinkCounters[] = [];
   @property({ attribute: false }) nodes: PageView['nodes'] = [];
@@ -112,6 +112,6 @@ export class Faults extends LitElement {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-faults': Faults;
+    'tabraft-faults': FaultsPanel;
   }
 }

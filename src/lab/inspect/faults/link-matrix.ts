@@ -1,14 +1,14 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { FaultRule, LinkCounters } from '../../api.ts';
-import { linkState, type LinkState } from '../../../faults/rules.ts';
+import { linkState, type LinkFaultState } from '../../../faults/rules.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
 import { icon, type IconName } from '../../common/icons.ts';
 import type { PageView } from '../../view.ts';
 import * as text from '../texts/link-matrix.ts';
 
-const ICONS: Record<LinkState, IconName> = {
+const ICONS: Record<LinkFaultState, IconName> = {
   open: 'open-link',
   cut: 'failed',
   holding: 'paused',

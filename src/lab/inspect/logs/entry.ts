@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-import type { Instruction, LogEntryView } from '../../api.ts';
+import type { LabInstruction, LogEntryView } from '../../api.ts';
 import { formatValue } from '../../common/texts/format.ts';
 import * as text from '../texts/logs/entry.ts';
 
@@ -13,13 +13,13 @@ const SHOWN_CHARACTERS = 600;
 /** The contents of an entry, in words. */
 export function entryContent({ kind, data }: LogEntryView): TemplateResult {
   if (kind === 'noop') return html`<p>${text.noop}</p>`;
-  if (kind === 'transaction' && Array.isArray(data)) return transaction(data as Instruction[]);
+  if (kind === 'transaction' && Array.isArray(data)) return transaction(data as LabInstruction[]);
   const json = JSON.stringify(data);
   const shown = json.length > SHOWN_CHARACTERS ? `${json.slice(0, SHOWN_CHARACTERS)}…` : json;
   return html`<p>${kind} <span class="mono">${shown}</span></p>`;
 }
 
-function transaction(rows: readonly Instruction[]): TemplateResult {
+function transaction(rows: readonly LabInstruction[]): TemplateResult {
   return html`
     ${rows
       .slice(0, SHOWN_ROWS)

@@ -1,10 +1,10 @@
 import { LitElement, css, html, nothing, unsafeCSS, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import type { Operation } from '../../../check/history/history.ts';
+import type { HistoryOperation } from '../../../check/history/history.ts';
 import type { CheckResult, KeyResult } from '../../../check/linearizability.ts';
 import { drawKey, ordersOf, PICTURE_STYLE } from '../../../check/picture.ts';
-import type { Story } from '../../../trace/story/telling.ts';
+import type { TraceStory } from '../../../trace/story/telling.ts';
 import * as text from '../texts/history-picture.ts';
 import { controls } from '../../common/controls.ts';
 import { RevealEvent, SearchForEvent, WhyEvent } from '../../common/reveal.ts';
@@ -12,7 +12,7 @@ import { timeLabel } from '../timeline/scale.ts';
 
 const MARKS = { linearizable: '✓', 'not linearizable': '✗', unknown: '?' } as const;
 interface Chosen {
-  readonly operation: Operation;
+  readonly operation: HistoryOperation;
   readonly why: string;
 }
 
@@ -31,7 +31,7 @@ export class HistoryPicture extends LitElement {
   @state() private chosen: Chosen | null = null;
   /** All tabs are asked what they have recorded. That can take seconds. */
   @state() private isAsking = false;
-  @state() private story: Story | null = null;
+  @state() private story: TraceStory | null = null;
 
   static override readonly styles = [
     controls,
@@ -191,7 +191,7 @@ export class HistoryPicture extends LitElement {
   readonly #ask = (): void => {
     const operation = this.chosen?.operation;
     if (operation === undefined) return;
-    const respond = (story: Story | null): void => {
+    const respond = (story: TraceStory | null): void => {
       if (this.chosen?.operation !== operation) return;
       this.isAsking = false;
       this.story = story;
@@ -200,7 +200,7 @@ export class HistoryPicture extends LitElement {
     this.dispatchEvent(new WhyEvent({ operation, answer: respond }));
   };
 
-  #renderStory({ sentences, event }: Story): unknown {
+  #renderStory({ sentences, event }: TraceStory): unknown {
     return html`<p class="small" role="status" aria-label=${text.story}>${sentences.join(' ')}</p>
       ${
         event === null

@@ -22,7 +22,7 @@ const ENDS = {
 
 /** The result of a consistency test: whether it passed, its figures, the checker's verdict and its picture. */
 @customElement('tabraft-test-result')
-export class TestResult extends LitElement {
+export class TestResultCard extends LitElement {
   @property({ attribute: false }) test: TestView | null = null;
 
   static override readonly styles = [
@@ -132,6 +132,6 @@ function figuresTable(figures: readonly TestFigure[]): unknown {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-test-result': TestResult;
+    'tabraft-test-result': TestResultCard;
   }
 }

@@ -19,7 +19,7 @@ const ALGORITHMS: readonly (readonly [Algorithm, string])[] = [
 
 /** Consistency tests on the running cluster: choose one, watch it, read what the checker says. */
 @customElement('tabraft-tests')
-export class Tests extends LitElement {
+export class TestsPanel extends LitElement {
   @property({ attribute: false }) test: TestView | null = null;
   @state() private name: string = TESTS[0].name;
   @state() private algorithm: Algorithm = 'raft';
@@ -211,6 +211,6 @@ export class Tests extends LitElement {
 
 declare global {
   interface HTMLElementTagNameMap {
-    'tabraft-tests': Tests;
+    'tabraft-tests': TestsPanel;
   }
 }

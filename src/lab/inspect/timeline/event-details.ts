@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { describeTraceEvent, type NameOf } from '../../../trace/events/describe.ts';
 import { countOf, runOf, type TraceEvent } from '../../../trace/events/event.ts';
 import { storyOfResult } from '../../../trace/story/story.ts';
-import type { Story } from '../../../trace/story/telling.ts';
+import type { TraceStory } from '../../../trace/story/telling.ts';
 import './event-entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { relationTo } from './groups.ts';
@@ -42,7 +42,7 @@ export function eventDetails(
   `;
 }
 
-function firstOf({ first, terms }: TraceEvent & { kind: 'append' }): Story['entry'] {
+function firstOf({ first, terms }: TraceEvent & { kind: 'append' }): TraceStory['entry'] {
   const [term] = terms;
   return term === undefined ? null : { index: first, term };
 }

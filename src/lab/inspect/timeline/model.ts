@@ -52,14 +52,14 @@ export interface TimelineModel {
 export type FirstRoles = ReadonlyMap<string, LaneRole>;
 
 /** The names of members, by node. Each has a lane even before its first event. */
-export type Members = ReadonlyMap<string, string>;
+export type TimelineMembers = ReadonlyMap<string, string>;
 
 /** `events` are in the order of time. `until`: the earliest end of the picture. */
 export function timelineModel(
   events: readonly TraceEvent[],
   firstRoles: FirstRoles,
   until = Number.NEGATIVE_INFINITY,
-  members: Members = new Map(),
+  members: TimelineMembers = new Map(),
 ): TimelineModel {
   const from = events[0]?.time ?? (Number.isFinite(until) ? until - 1000 : 0);
   const whole = { from, to: Math.max(until, events.at(-1)?.time ?? 0, from + 1) };

@@ -15,7 +15,7 @@ const MAX_ARROWS = 1200;
 const MAX_FLIGHT_MS = 10_000;
 const TICK_WIDTH = 120;
 
-export interface Picture {
+export interface TimelinePicture {
   readonly model: TimelineModel;
   readonly shown: Span;
   readonly groups: ReadonlySet<Group>;
@@ -40,7 +40,7 @@ export class Layout {
   readonly #rows: ReadonlyMap<string, number>;
 
   constructor(
-    readonly picture: Picture,
+    readonly picture: TimelinePicture,
     readonly width: number,
   ) {
     this.lanes = picture.model.lanes.filter(({ node }) => !picture.hidden.has(node));

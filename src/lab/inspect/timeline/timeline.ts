@@ -13,7 +13,7 @@ import './event-log.ts';
 import type { ChooseEvent } from './event-log.ts';
 import { filters } from './filters.ts';
 import { GROUPS, LANDMARKS, groupOf, type Group, type Landmark } from './groups.ts';
-import { timelineModel, type FirstRoles, type Members, type TimelineModel } from './model.ts';
+import { timelineModel, type FirstRoles, type TimelineMembers, type TimelineModel } from './model.ts';
 import { Layout, paint, type Painted } from './paint.ts';
 import { Pointing } from './pointing.ts';
 import type { Filter } from './rows.ts';
@@ -57,7 +57,7 @@ export class Timeline extends LitElement {
   /** In the order of time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) firstRoles: FirstRoles = new Map();
-  @property({ attribute: false }) members: Members = new Map();
+  @property({ attribute: false }) members: TimelineMembers = new Map();
   /**
    * The moment that the page shows. Null: the page shows none. The picture follows it until the reader looks
    * elsewhere.

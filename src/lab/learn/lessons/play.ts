@@ -1,5 +1,5 @@
 import { LESSONS, type LessonName } from './catalog.ts';
-import type { Script } from './run.ts';
+import type { LessonScript } from './run.ts';
 import { figure8 } from './scripts/figure-8.ts';
 import { leaderDies } from './scripts/leader-dies.ts';
 import { lostWrite } from './scripts/lost-write.ts';
@@ -12,7 +12,7 @@ import { twoLeaders } from './scripts/two-leaders.ts';
 export { hindranceOf } from './hindrance.ts';
 export { LessonRun } from './run.ts';
 
-const SCRIPTS: Readonly<Record<LessonName, Script>> = {
+const SCRIPTS: Readonly<Record<LessonName, LessonScript>> = {
   'one-value': oneValue,
   'leader-dies': leaderDies,
   'two-leaders': twoLeaders,
@@ -23,7 +23,7 @@ const SCRIPTS: Readonly<Record<LessonName, Script>> = {
 };
 
 /** Throws if there is no lesson of that name. */
-export function findScript(name: string): Script {
+export function findScript(name: string): LessonScript {
   const lesson = LESSONS.find((candidate) => candidate.name === name);
   if (lesson === undefined) throw new TypeError(`There is no lesson "${name}".`);
   return SCRIPTS[lesson.name];

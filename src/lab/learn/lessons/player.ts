@@ -18,7 +18,7 @@ export interface LessonsDeps {
 }
 
 /** Plays lessons in this page, one at a time. */
-export class Lessons {
+export class LessonPlayer {
   /** The last lesson, running or over. */
   view: LessonView | null = null;
   #run: LessonRun | null = null;

@@ -1,13 +1,13 @@
 import { messageOf } from '../../../core/common/error-text.ts';
-import type { LessonMoment, LessonView, Picture, Span } from '../../view.ts';
-import { NotSeen, Stage, type StageDeps } from './stage.ts';
+import type { LessonMoment, LessonView, Picture, TimelineSpan } from '../../view.ts';
+import { NotSeen, LessonStage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';
 
 /** The reader has left the lesson. */
 class Left extends Error {}
 
 /** One step: what is about to happen, and what was then seen. */
-export interface Step<T> {
+export interface LessonStep<T> {
   /** Explains the step to somebody who has never seen it. */
   readonly tell: string;
   /** The label of the button that starts the step. */
@@ -25,7 +25,7 @@ export interface Option {
 }
 
 /** A question that the reader answers first, and the cluster after that. */
-export interface Question<T> {
+export interface LessonQuestion<T> {
   readonly ask: string;
   readonly options: readonly Option[];
   /** Lets the cluster answer. Called once, after the reader's first answer. */
@@ -34,11 +34,11 @@ export interface Question<T> {
   readonly judge: (found: T) => { readonly right: number; readonly seen: string };
 }
 
-export type Script = (run: LessonRun) => Promise<void>;
+export type LessonScript = (run: LessonRun) => Promise<void>;
 
 interface Played<T> {
   readonly found: T;
-  readonly span: Span;
+  readonly span: TimelineSpan;
   /** The cluster at the end. */
   readonly picture: Picture;
 }
@@ -48,7 +48,7 @@ type Awaited = { readonly kind: 'go-on' | 'answer'; readonly done: (option: numb
 
 /** One lesson, told step by step at the reader's pace. */
 export class LessonRun {
-  readonly stage: Stage;
+  readonly stage: LessonStage;
   #view: LessonView;
   #awaited: Awaited = null;
   readonly #end = new AbortController();
@@ -59,7 +59,7 @@ export class LessonRun {
     private readonly onView: (view: LessonView) => void,
   ) {
     this.#view = { name, steps: [], now: { kind: 'busy', text: '' }, isAnswered: false };
-    this.stage = new Stage(deps, {
+    this.stage = new LessonStage(deps, {
       signal: this.#end.signal,
       onAwait: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
       onEnd: (reason) => this.#end.abort(reason),
@@ -67,7 +67,7 @@ export class LessonRun {
   }
 
   /** Plays the lesson to its end, and heals what it broke. */
-  async play(script: Script): Promise<void> {
+  async play(script: LessonScript): Promise<void> {
     const end = await this.#play(script);
     this.#show({ now: { kind: 'busy', text: text.healing } });
     const problems = [...(await this.stage.heal()), ...(await this.stage.restore())];
@@ -76,7 +76,7 @@ export class LessonRun {
     this.#show({ now: { kind: 'over', ...end, text: said } });
   }
 
-  async #play(script: Script): Promise<{ end: 'done' | 'missed' | 'left'; text: string }> {
+  async #play(script: LessonScript): Promise<{ end: 'done' | 'missed' | 'left'; text: string }> {
     const { signal } = this.#end;
     const playing = (async (): Promise<void> => {
       await this.stage.gather();
@@ -95,7 +95,7 @@ export class LessonRun {
     }
   }
 
-  async step<T>({ tell, button, play, seen }: Step<T>): Promise<T> {
+  async step<T>({ tell, button, play, seen }: LessonStep<T>): Promise<T> {
     this.#add(tell);
     await this.#reader('go-on', { kind: 'ready', button });
     this.#moment({ kind: 'busy', text: text.happens });
@@ -104,7 +104,7 @@ export class LessonRun {
     return played.found;
   }
 
-  async ask<T>({ ask, options, play, judge }: Question<T>): Promise<T> {
+  async ask<T>({ ask, options, play, judge }: LessonQuestion<T>): Promise<T> {
     this.#add(ask);
     const labels = options.map(({ label }) => label);
     let played: Played<T> | null = null;

@@ -1,14 +1,21 @@
 import type { LinkCounters, Status } from '../../api.ts';
 import { unsettled } from '../../consistency/cluster.ts';
-import { isAway, isInPreVote, stateOf, type LiveNode, type NodeState, type PageView } from '../../view.ts';
+import {
+  isAway,
+  isInPreVote,
+  stateOf,
+  type LiveNode,
+  type ShownNodeState,
+  type PageView,
+} from '../../view.ts';
 import type { LogSummary, ProgressView } from '../../node/contract.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import * as text from '../texts/lessons/scene.ts';
 
 /** A voter, as its own node last reported it. */
-export interface Actor {
+export interface SceneMember {
   readonly name: string;
-  readonly state: NodeState;
+  readonly state: ShownNodeState;
   readonly role: LiveNode['role'];
   readonly isInPreVote: boolean;
   readonly term: number;
@@ -27,14 +34,14 @@ export interface Scene {
   /** The status of this tab's node. */
   readonly status: Status;
   readonly learners: number;
-  readonly actors: readonly Actor[];
+  readonly actors: readonly SceneMember[];
   /** The counts since the tabs were opened, as the tabs last reported them. */
   readonly links: readonly LinkCounters[];
 }
 
 export function sceneOf({ status, nodes, live, links }: PageView, now: number): Scene {
   const voters = status.members.filter(({ kind }) => kind === 'voter');
-  const actors = voters.flatMap(({ id, name }): Actor[] => {
+  const actors = voters.flatMap(({ id, name }): SceneMember[] => {
     const node = live.nodes.find(({ memberId }) => memberId === id);
     if (node === undefined) return [];
     const { role, term, leader, at, detail } = node;
@@ -45,7 +52,7 @@ export function sceneOf({ status, nodes, live, links }: PageView, now: number): 
   return { now, status, learners: status.members.length - voters.length, actors, links };
 }
 
-export function actorIn({ actors }: Scene, name: string): Actor | null {
+export function actorIn({ actors }: Scene, name: string): SceneMember | null {
   return actors.find((actor) => actor.name === name) ?? null;
 }
 
@@ -55,7 +62,7 @@ export function heldBetween({ links }: Scene, from: string, to: string): number 
 }
 
 /** The running leader of the highest term. */
-export function leaderIn({ actors }: Scene): Actor | null {
+export function leaderIn({ actors }: Scene): SceneMember | null {
   const leaders = actors.filter(({ state, role }) => state === 'running' && role === 'leader');
   return leaders.sort((a, b) => b.term - a.term)[0] ?? null;
 }
@@ -67,7 +74,7 @@ export function termAt({ last, terms }: LogSummary, index: number): number | nul
 }
 
 /** The index of the first entry that this node does not know to be committed. Null: there is none. */
-export function uncommitted({ log }: Actor): number | null {
+export function uncommitted({ log }: SceneMember): number | null {
   return log.last > log.commitIndex ? log.commitIndex + 1 : null;
 }
 
@@ -101,7 +108,7 @@ export function disorderIn({ now, status, actors }: Scene): string | null {
   return isEqual ? null : text.logsDiffer;
 }
 
-function isHeard(actors: readonly Actor[], name: string, now: number): boolean {
+function isHeard(actors: readonly SceneMember[], name: string, now: number): boolean {
   const actor = actors.find((other) => other.name === name);
   return actor?.state === 'running' && now - actor.at < FRESH_MS;
 }

@@ -1,4 +1,4 @@
-import type { FaultRule, Failure, Instruction, NodeAction, ReadResult, WriteResult } from '../../api.ts';
+import type { FaultRule, Failure, LabInstruction, NodeAction, ReadResult, WriteResult } from '../../api.ts';
 import type { ClusterPort } from '../../consistency/cluster.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { systemClock, type Clock } from '../../../base/clock.ts';
@@ -56,7 +56,7 @@ type Route = Pick<FaultRule, 'from' | 'to' | 'messages'>;
 type Timed<R> = R & { readonly ms: number };
 
 /** An entry, and the members that have it on disk. */
-export interface Stored {
+export interface LessonWrite {
   readonly index: number;
   readonly term: number;
   readonly held: readonly string[];
@@ -70,7 +70,7 @@ const PATIENCE_MS = 600_000;
 /**
  * Does the lesson's work on the cluster, and watches it. At the end, also an early one, it repairs what it broke.
  */
-export class Stage {
+export class LessonStage {
   #cast: Cast | null = null;
   #rules: readonly string[] = [];
   /** Those of the rules that have been in force. */
@@ -313,7 +313,7 @@ export class Stage {
   async #forgetKeys(): Promise<string[]> {
     const { raft, abd } = this.#keys;
     const options = { timeoutMs: CALL_MS };
-    const instructions = [...raft].map((key): Instruction => ({ op: 'SET', key, val: null }));
+    const instructions = [...raft].map((key): LabInstruction => ({ op: 'SET', key, val: null }));
     const isGone = async (
       method: 'raft.transact' | 'abd.put',
       args: readonly unknown[],
@@ -335,7 +335,7 @@ export class Stage {
   }
 
   /** Writes, and waits until so many members have the entry on disk. By default, a majority. */
-  async store(at: string, key: string, value: string, disks = 2): Promise<Stored> {
+  async store(at: string, key: string, value: string, disks = 2): Promise<LessonWrite> {
     const { index, term } = expectOk(await this.put(at, key, value), text.theWrite);
     const what = disks === LESSON_VOTERS ? text.allToHave : text.majorityToHave;
     return this.until(what, (scene) => {
@@ -355,7 +355,7 @@ export class Stage {
   ): Promise<Timed<WriteResult>> {
     const key = LESSON_KEY + name;
     this.#keys.raft.add(key);
-    const instructions = values.map((val): Instruction => ({ op: 'SET', key, val }));
+    const instructions = values.map((val): LabInstruction => ({ op: 'SET', key, val }));
     const call = { at, algorithm: 'raft', kind: 'write', key, value: values.at(-1) ?? null } as const;
     return this.#call<WriteResult>(call, 'raft.transact', [instructions, { timeoutMs }]);
   }

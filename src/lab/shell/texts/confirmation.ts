@@ -1,4 +1,4 @@
-import type { Asked, Command } from '../../common/action.ts';
+import type { Asked, PageCommand } from '../../common/action.ts';
 
 export interface Confirmation {
   title: string;
@@ -7,7 +7,7 @@ export interface Confirmation {
 }
 
 /** The question to ask before an action that cannot simply be undone. */
-export function confirmationOf(command: Command & { kind: Asked }): Confirmation {
+export function confirmationOf(command: PageCommand & { kind: Asked }): Confirmation {
   switch (command.kind) {
     case 'promote':
       return {

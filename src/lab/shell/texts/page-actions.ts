@@ -1,4 +1,4 @@
-import type { Command } from '../../common/action.ts';
+import type { PageCommand } from '../../common/action.ts';
 import { plural } from '../../common/texts/format.ts';
 
 export const waitingToReload = 'Reload: waiting for the operations in flight …';
@@ -19,23 +19,23 @@ export function noTest(name: string, reason: string): string {
   return `Run ${name}: ${reason}`;
 }
 
-export function running(command: Command): string {
+export function running(command: PageCommand): string {
   return `${nameOf(command)} …`;
 }
 
-export function failed(command: Command, reason: string): string {
+export function failed(command: PageCommand, reason: string): string {
   return `${nameOf(command)}: ${reason}`;
 }
 
 /** Where the kind of a command is not its name. */
-const NAMES: Readonly<Partial<Record<Command['kind'], string>>> = {
+const NAMES: Readonly<Partial<Record<PageCommand['kind'], string>>> = {
   lead: 'make leader',
   promote: 'make voter',
   'clear-all-rules': 'heal',
   'clear-rule': 'heal',
 };
 
-function nameOf(command: Command): string {
+function nameOf(command: PageCommand): string {
   const words = NAMES[command.kind] ?? command.kind.replaceAll('-', ' ');
   const verb = words.charAt(0).toUpperCase() + words.slice(1);
   if (command.kind === 'preset') return [verb, command.preset, ...command.names].join(' ');

@@ -13,13 +13,13 @@ import {
   timeOut,
   write,
 } from '../cues.ts';
-import type { Step, Story } from '../story.ts';
+import type { StoryStep, Story } from '../story.ts';
 import * as text from '../texts/plots/commit-older-term.ts';
 
 /** Ends when A has heard that C and D store x=1. Entry 4 is then on its way to them. */
-const partC: Step = { words: text.partC, cues: [400] };
+const partC: StoryStep = { words: text.partC, cues: [400] };
 
-const partD: Step = {
+const partD: StoryStep = {
   words: text.partD,
   cues: [
     crash('A'),

@@ -1,13 +1,13 @@
-import type { Operation, Outcome } from '../operation.ts';
+import type { PageOperation, PageOutcome } from '../operation.ts';
 import { formatCount, formatValue, plural } from '../../common/texts/format.ts';
 
 /** The operation in a line: `cas x: "1" → "2"`. */
-export function describeOperation(operation: Operation): string {
+export function describeOperation(operation: PageOperation): string {
   const prefix = 'algorithm' in operation && operation.algorithm === 'abd' ? 'abd ' : '';
   return `${prefix}${describeRequest(operation)}`;
 }
 
-function describeRequest(operation: Operation): string {
+function describeRequest(operation: PageOperation): string {
   switch (operation.kind) {
     case 'get':
       return `get ${operation.key}${operation.consistency === 'local' ? ' (local)' : ''}`;
@@ -25,7 +25,7 @@ function describeRequest(operation: Operation): string {
 }
 
 /** The details of an outcome, beside its word. */
-export function describeOutcome(outcome: Outcome): string {
+export function describeOutcome(outcome: PageOutcome): string {
   if (outcome.outcome !== 'ok') return outcome.reason;
   if ('revision' in outcome) return `index ${formatCount(outcome.revision)}`;
   return 'index' in outcome

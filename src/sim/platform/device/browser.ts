@@ -1,7 +1,7 @@
 import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/platform.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
-import type { Span, VirtualTime } from './virtual-time.ts';
+import type { DurationRange, VirtualTime } from './virtual-time.ts';
 import type { SimBroadcast } from './broadcast.ts';
 import { WebLocks } from './web-locks.ts';
 
@@ -47,7 +47,7 @@ export class SimBrowser implements Device {
 
   constructor(
     private readonly time: VirtualTime,
-    diskMs: Span,
+    diskMs: DurationRange,
   ) {
     this.storage = new SiteStorage(time, diskMs);
     this.epochMs = 1e12 + time.draw([0, 3_600_000]);

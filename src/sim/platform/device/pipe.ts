@@ -1,6 +1,6 @@
 import type { VirtualTime } from './virtual-time.ts';
 
-export interface Route {
+export interface PipeRoute {
   /** When data that leaves now arrives. */
   arrivalAt(): number;
   /** Runs a task where the data arrives. */
@@ -17,7 +17,7 @@ export class Pipe {
 
   constructor(
     private readonly time: VirtualTime,
-    private readonly route: Route,
+    private readonly route: PipeRoute,
   ) {}
 
   /** The time at which the last message in flight arrives. */

@@ -2,15 +2,15 @@ import { assert } from '../../../core/common/assert.ts';
 import { totalBytes } from '../../../core/raft/log.ts';
 import type { WatchedSpace, WorkerPlatform } from '../../../node/platform/platform.ts';
 import { Space } from '../../../node/space/space.ts';
-import type { Identity, StoreHandlers } from '../../../node/platform/stores.ts';
+import type { StoredIdentity, StoreHandlers } from '../../../node/platform/stores.ts';
 import { deleted, takenAway } from '../../../storage/common/errors.ts';
 import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../storage/common/full-disk.ts';
 import type { Storage, StorageError, WriteBatch } from '../../../storage/common/storage.ts';
 import { SimDisk } from '../../disk/disk.ts';
 import type { Thread } from './thread.ts';
-import type { Span, VirtualTime } from './virtual-time.ts';
+import type { DurationRange, VirtualTime } from './virtual-time.ts';
 
-const nameOf = ({ clusterId, memberId }: Identity): string => `${clusterId}/${memberId}`;
+const nameOf = ({ clusterId, memberId }: StoredIdentity): string => `${clusterId}/${memberId}`;
 
 /** The databases of the members in one browser. */
 export class SiteStorage {
@@ -24,7 +24,7 @@ export class SiteStorage {
 
   constructor(
     private readonly time: VirtualTime,
-    private readonly diskMs: Span,
+    private readonly diskMs: DurationRange,
   ) {}
 
   get usedBytes(): number {

@@ -2,7 +2,7 @@ import { createRandom, nextInteger, type Random } from '../../../core/common/ran
 import { toBase64Url } from '../../../base/base64url.ts';
 import { Scheduler } from '../../common/scheduler.ts';
 
-export type Span = readonly [minMs: number, maxMs: number];
+export type DurationRange = readonly [minMs: number, maxMs: number];
 
 /** How much virtual time `until` and `run` allow by default. */
 const LIMIT_MS = 120_000;
@@ -26,7 +26,7 @@ export class VirtualTime {
     return this.scheduler.now;
   }
 
-  draw([min, max]: Span): number {
+  draw([min, max]: DurationRange): number {
     return nextInteger(this.random, min, max);
   }
 

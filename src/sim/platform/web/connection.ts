@@ -1,10 +1,10 @@
 import type { SimBrowser } from '../device/browser.ts';
 import type { Thread } from '../device/thread.ts';
-import type { Span } from '../device/virtual-time.ts';
+import type { DurationRange } from '../device/virtual-time.ts';
 import { SimDataChannel } from './data-channel.ts';
 import type { Paths } from './paths.ts';
 
-const GATHERING_MS: Span = [1, 5];
+const GATHERING_MS: DurationRange = [1, 5];
 /** ICE, DTLS and SCTP cross the path this often before the channels open. */
 const OPENING_WAYS = 6;
 /** After so long without a packet, ICE reports the connection as disconnected, and then as failed. */

@@ -1,6 +1,6 @@
 import { Transferred } from '../device/port.ts';
 import type { Thread } from '../device/thread.ts';
-import { Pipe, type Route } from '../device/pipe.ts';
+import { Pipe, type PipeRoute } from '../device/pipe.ts';
 
 type Listener = (event: { readonly data: unknown }) => void;
 
@@ -15,7 +15,7 @@ export class SimDataChannel extends Transferred {
   #listener: Listener | null = null;
 
   /** Events wait until the channel has a listener, because it may be on its way to a worker. */
-  constructor(page: Thread, route: Required<Omit<Route, 'run'>>) {
+  constructor(page: Thread, route: Required<Omit<PipeRoute, 'run'>>) {
     super(page);
     this.incoming = new Pipe(page.time, {
       arrivalAt: () => route.arrivalAt(),

@@ -1,7 +1,7 @@
 import type { MeshWeb, PathKind } from '../../../cluster/platform.ts';
 import type { SimBrowser } from '../device/browser.ts';
 import type { Thread } from '../device/thread.ts';
-import type { Span, VirtualTime } from '../device/virtual-time.ts';
+import type { DurationRange, VirtualTime } from '../device/virtual-time.ts';
 import { SimBroadcast } from '../device/broadcast.ts';
 import { createCipher } from './cipher.ts';
 import { SimConnection } from './connection.ts';
@@ -21,7 +21,7 @@ export class SimLinks {
 
   constructor(
     private readonly time: VirtualTime,
-    delayMs: Span,
+    delayMs: DurationRange,
   ) {
     this.paths = new Paths(time, delayMs);
     this.server = new SimServer(this.paths);

@@ -1,8 +1,8 @@
 import type { SimBrowser } from '../device/browser.ts';
-import type { Span, VirtualTime } from '../device/virtual-time.ts';
+import type { DurationRange, VirtualTime } from '../device/virtual-time.ts';
 
 /** A slow network does not delay the messages within one browser. */
-const LOCAL_MS: Span = [2, 20];
+const LOCAL_MS: DurationRange = [2, 20];
 
 interface Block {
   readonly one: SimBrowser;
@@ -19,7 +19,7 @@ export class Paths {
   /** `delayMs`: one way between two browsers, or between a browser and the server. */
   constructor(
     private readonly time: VirtualTime,
-    private readonly delayMs: Span,
+    private readonly delayMs: DurationRange,
   ) {}
 
   /**

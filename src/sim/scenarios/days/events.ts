@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../cluster/index.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import type { Judge } from './judge.ts';
-import type { Person, Room, Visit } from './room.ts';
+import type { DayPerson, DayRoom, Visit } from './room.ts';
 
 /** The ways in which a person leaves. A cut call is one whose page ends while it is in flight. */
 const WAYS = ['window', 'window', 'window', 'killed', 'lid', 'close', 'close', 'cut close'] as const;
@@ -30,7 +30,7 @@ export class Events {
   readonly #leavers = new Set<string>();
 
   constructor(
-    private readonly room: Room,
+    private readonly room: DayRoom,
     private readonly judge: Judge,
   ) {}
 
@@ -41,16 +41,16 @@ export class Events {
 
   // ── Arrivals ──────────────────────────────────────────────────────────────────────────────────
 
-  async arrive(people: readonly Person[]): Promise<void> {
+  async arrive(people: readonly DayPerson[]): Promise<void> {
     await this.openTabs(people);
     await this.judge.await(
       this.judge.isWriting || this.judge.table.canWrite(this.room.present) ? 'table' : null,
     );
   }
 
-  async openTabs(people: readonly Person[]): Promise<void> {
+  async openTabs(people: readonly DayPerson[]): Promise<void> {
     const { room } = this;
-    const arrive = async (person: Person): Promise<void> => {
+    const arrive = async (person: DayPerson): Promise<void> => {
       await room.sleep(room.draw([0, 2000]));
       if (person.browser.isAsleep) {
         person.browser.wake();
@@ -64,7 +64,7 @@ export class Events {
     await Promise.all(people.map(arrive));
   }
 
-  async #openTab(person: Person): Promise<void> {
+  async #openTab(person: DayPerson): Promise<void> {
     const { room } = this;
     const { closedTabs } = person;
     // The oldest tab's copy may not know where the browser's vote has moved since.
@@ -114,7 +114,7 @@ export class Events {
   // ── Departures ────────────────────────────────────────────────────────────────────────────────
 
   /** The people leave at about the same moment. */
-  async depart(people: readonly Person[]): Promise<void> {
+  async depart(people: readonly DayPerson[]): Promise<void> {
     const { room, judge } = this;
     const drawWay = (): Way => room.pick(judge.isWriting && room.chance(0.15) ? WAYS_FOR_GOOD : WAYS);
     const common = room.chance(0.5) ? drawWay() : null;
@@ -130,7 +130,7 @@ export class Events {
     const mustResolve = leavesTogether && people.length + staying.length > 1;
     if (judge.isWriting) judge.table.onDeparture(ways.some((way) => way.endsWith('leave')));
     const spreadMs = room.pick([0, 100, 3 * room.roundTripMs]);
-    const go = async (person: Person, at: number): Promise<void> => {
+    const go = async (person: DayPerson, at: number): Promise<void> => {
       await room.sleep(room.draw([0, spreadMs]));
       await this.go(person, ways[at] ?? 'window', mustResolve);
     };
@@ -138,7 +138,7 @@ export class Events {
     await judge.await(promise);
   }
 
-  async go(person: Person, way: Way, mustResolve = false): Promise<void> {
+  async go(person: DayPerson, way: Way, mustResolve = false): Promise<void> {
     this.count(way, person.name);
     if (way === 'lid') person.browser.sleep();
     else await Promise.all(person.visits.map((visit) => this.#endTab(visit, way, mustResolve)));

@@ -3,7 +3,7 @@ import { takeBootstrapState } from '../../../node/replica/bootstrap-state.ts';
 import { createState, type Replica } from '../../../node/replica/replica.ts';
 import type { Events } from './events.ts';
 import { isReady, isStuck, type Judge } from './judge.ts';
-import { APP, type Person, type Room, type Visit } from './room.ts';
+import { APP, type DayPerson, type DayRoom, type Visit } from './room.ts';
 import { keysOf } from './shown.ts';
 
 export const FRESH_START_KINDS = ['founded', 'joined', 'cut start', 'forced', 'ignored', 'fork'] as const;
@@ -18,7 +18,7 @@ export class FreshStarts {
   #hasPlayed = false;
 
   constructor(
-    private readonly room: Room,
+    private readonly room: DayRoom,
     private readonly judge: Judge,
     private readonly events: Events,
   ) {}
@@ -132,7 +132,7 @@ export class FreshStarts {
     await (this.#hasPlayed ? this.#checkForks() : this.judge.await('table'));
   }
 
-  async #openAll(person: Person): Promise<void> {
+  async #openAll(person: DayPerson): Promise<void> {
     const { room } = this;
     const openTab = (): ReturnType<typeof room.network.openTab> => room.network.openTab(person.browser);
     const { tab, cluster } = await room.open(person, openTab());

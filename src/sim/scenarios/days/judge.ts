@@ -1,8 +1,8 @@
 import { configurationInForce } from '../../../core/raft/state.ts';
-import { Shown } from './shown.ts';
+import { ShownData } from './shown.ts';
 import { Table } from './table.ts';
 import type { Invariant } from '../../workload/referee.ts';
-import type { Room, Visit } from './room.ts';
+import type { DayRoom, Visit } from './room.ts';
 
 /** A member that has come and gone waits up to 30 seconds for a vote. */
 const PROBATION_MS = 30_000;
@@ -11,13 +11,13 @@ const IDLE_MS = 1200;
 /** Waits for the result of each event, and compares it with the manual. */
 export class Judge {
   readonly table: Table;
-  readonly shown: Shown;
+  readonly shown: ShownData;
   /** The open tabs could write when they last tried. */
   isWriting = false;
 
-  constructor(private readonly room: Room) {
+  constructor(private readonly room: DayRoom) {
     this.table = new Table(room);
-    this.shown = new Shown(room);
+    this.shown = new ShownData(room);
   }
 
   /** A cluster that can write does so within this time. */

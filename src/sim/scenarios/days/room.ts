@@ -11,7 +11,7 @@ import { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { Thread } from '../../platform/device/thread.ts';
-import type { Span } from '../../platform/device/virtual-time.ts';
+import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { Referee } from '../../workload/referee.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
@@ -25,7 +25,7 @@ const ELECTION_TIMEOUTS = 7;
 export const APP = 'days';
 
 /** A person with one browser. */
-export interface Person {
+export interface DayPerson {
   readonly name: string;
   readonly browser: SimBrowser;
   /** The tabs that have the cluster open. */
@@ -37,16 +37,16 @@ export interface Person {
 /** One opening of the cluster in a tab. */
 export interface Visit {
   readonly name: string;
-  readonly person: Person;
+  readonly person: DayPerson;
   readonly tab: SimTab;
   readonly cluster: Cluster;
 }
 
 /** The people of one run, their tabs, and their acknowledged writes. */
-export class Room {
+export class DayRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
-  readonly people: readonly Person[];
+  readonly people: readonly DayPerson[];
   readonly policy: { readonly quorum: Quorum; readonly voters: 3 | 5 };
   readonly roundTripMs: number;
   /** The shortest election timeout on this network. */
@@ -56,7 +56,7 @@ export class Room {
   /** The invitation of the cluster that has acknowledged each key, and the key's revision. */
   readonly acknowledged = new Map<string, { readonly invitation: string; readonly revision: number }>();
   /** The person behind each member of the first cluster, by the member's name. */
-  readonly owners = new Map<string, Person>();
+  readonly owners = new Map<string, DayPerson>();
   /** The script draws from this, so that a change of the library's timing changes fewer of its events. */
   readonly #random: Random;
   #nodes: { readonly replica: Replica; readonly worker: Thread }[] = [];
@@ -69,7 +69,7 @@ export class Room {
     this.policy = { quorum: this.chance(0.4) ? 'dynamic' : 'fixed', voters: hasFive ? 5 : 3 };
     this.roundTripMs = this.pick(ROUND_TRIPS_MS);
     this.timeoutMs = Math.max(1000, 8 * this.roundTripMs);
-    const diskMs: Span = [1, this.draw([2, 30])];
+    const diskMs: DurationRange = [1, this.draw([2, 30])];
     const votes = new Map<string, VoteChecks>();
     this.network = new TabNetwork({
       // Any constant serves. With this one, the rare mutants show on the seeds that their test tries first.
@@ -93,11 +93,11 @@ export class Room {
     this.referee.note('room', `${size} people, ${JSON.stringify(this.policy)}, ${this.roundTripMs} ms`);
   }
 
-  get present(): Person[] {
+  get present(): DayPerson[] {
     return this.people.filter(({ visits, browser }) => visits.length > 0 && !browser.isAsleep);
   }
 
-  get absent(): Person[] {
+  get absent(): DayPerson[] {
     const { present } = this;
     return this.people.filter((person) => !present.includes(person));
   }
@@ -112,7 +112,7 @@ export class Room {
     return this.#nodes.flatMap(({ replica, worker }) => (worker.isAlive && isAwake(replica) ? replica : []));
   }
 
-  ownerOf(member: string): Person | undefined {
+  ownerOf(member: string): DayPerson | undefined {
     return this.people.find(({ browser }) => browser.storage.members.includes(member));
   }
 
@@ -122,7 +122,7 @@ export class Room {
     return nextFraction(this.#random) < share;
   }
 
-  draw([min, max]: Span): number {
+  draw([min, max]: DurationRange): number {
     return nextInteger(this.#random, min, max);
   }
 
@@ -172,7 +172,7 @@ export class Room {
 
   // ── Tabs ──────────────────────────────────────────────────────────────────────────────────────
 
-  async open(person: Person, tab: SimTab, invitation = this.invitation): Promise<Visit> {
+  async open(person: DayPerson, tab: SimTab, invitation = this.invitation): Promise<Visit> {
     const options = { app: APP, signaling: '/signaling', invitation, ...this.policy };
     const cluster = await tab.openCluster(options);
     this.invitation ||= cluster.invitation;

@@ -1,8 +1,8 @@
-import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import { EVENT_KINDS, Events } from './events.ts';
 import { FRESH_START_KINDS, FreshStarts } from './fresh-starts.ts';
 import { Judge } from './judge.ts';
-import { Room } from './room.ts';
+import { DayRoom } from './room.ts';
 
 const DAYS = 3;
 const NIGHT_MS = 14 * 3_600_000;
@@ -21,8 +21,8 @@ export const MUST_HAPPEN_IN_DAYS = [
 ];
 
 /** Runs one seed of several days: people come in the morning, go in the evening, and only some of them return. */
-export async function runDays({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
-  const room = new Room(seed, nodes, narrate);
+export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
+  const room = new DayRoom(seed, nodes, narrate);
   const { referee } = room;
   const judge = new Judge(room);
   const events = new Events(room, judge);
@@ -35,7 +35,7 @@ export async function runDays({ seed, nodes, mutant, narrate }: RunOptions): Pro
   });
 }
 
-async function playDays(room: Room, judge: Judge, events: Events): Promise<void> {
+async function playDays(room: DayRoom, judge: Judge, events: Events): Promise<void> {
   const { people } = room;
   const freshStarts = new FreshStarts(room, judge, events);
   const founder = room.pick(people.slice(0, 1));
@@ -56,7 +56,7 @@ async function playDays(room: Room, judge: Judge, events: Events): Promise<void>
   await freshStarts.checkCopies();
 }
 
-async function playDay(room: Room, judge: Judge, events: Events): Promise<void> {
+async function playDay(room: DayRoom, judge: Judge, events: Events): Promise<void> {
   if (!judge.isWriting && room.chance(0.5)) await events.disturb();
   while (!judge.isWriting && room.chance(0.8)) await events.followOutage();
   for (let left = room.draw([0, 2]); left > 0; left -= 1) {

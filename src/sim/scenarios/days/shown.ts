@@ -1,15 +1,15 @@
 import { ClusterError } from '../../../cluster/index.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import type { Room, Visit } from './room.ts';
+import type { DayRoom, Visit } from './room.ts';
 
 const LOCAL = { consistency: 'local', timeoutMs: 1500 } as const;
 const LIMIT_MS = 5000;
 
 /** Checks that a tab never shows less than it did when the cluster was last idle. */
-export class Shown {
+export class ShownData {
   readonly #keys = new Map<SimTab, readonly string[]>();
 
-  constructor(private readonly room: Room) {}
+  constructor(private readonly room: DayRoom) {}
 
   /** The cluster has been idle for a second. */
   async mark(): Promise<void> {

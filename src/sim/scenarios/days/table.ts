@@ -1,17 +1,17 @@
-import type { Person, Room } from './room.ts';
+import type { DayPerson, DayRoom } from './room.ts';
 
 /** The table "Which tabs must be open" of docs/library.md. It knows only what the tabs' statuses show. */
 export class Table {
   /** Any `needed` of these browsers can write. */
-  #promise: { readonly among: readonly Person[]; readonly needed: number } = { among: [], needed: 1 };
+  #promise: { readonly among: readonly DayPerson[]; readonly needed: number } = { among: [], needed: 1 };
   /** The browsers that had the votes when those last settled. Of two browsers, only the one with the majority counts. */
-  #voting: readonly Person[] = [];
+  #voting: readonly DayPerson[] = [];
   /** A browser has called `leave` since the votes last settled. */
   #hasLeaver = false;
 
-  constructor(private readonly room: Room) {}
+  constructor(private readonly room: DayRoom) {}
 
-  canWrite(people: readonly Person[]): boolean {
+  canWrite(people: readonly DayPerson[]): boolean {
     const { among, needed } = this.#promise;
     return among.filter((person) => people.includes(person)).length >= needed;
   }
@@ -55,13 +55,13 @@ export class Table {
       this.#promise = { among: present, needed: present.length };
   }
 
-  #ownersOfVotes(): (Person | undefined)[] {
+  #ownersOfVotes(): (DayPerson | undefined)[] {
     const members = this.room.visits[0]?.cluster.status.members ?? [];
     return members.filter(({ kind }) => kind === 'voter').map(({ id }) => this.room.ownerOf(id));
   }
 }
 
-function votingOf(owners: readonly (Person | undefined)[]): Person[] {
+function votingOf(owners: readonly (DayPerson | undefined)[]): DayPerson[] {
   const people = [...new Set(owners)].filter((owner) => owner !== undefined);
   const holder = people.find(
     (person) => 2 * owners.filter((owner) => owner === person).length > owners.length,

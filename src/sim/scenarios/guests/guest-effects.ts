@@ -18,7 +18,7 @@ interface Effect {
   readonly now: number;
 }
 
-export interface Deed {
+export interface GuestCall {
   readonly id: string;
   readonly stay: Stay;
   readonly isOrdered: boolean;
@@ -32,7 +32,7 @@ type Act = (tx: ActionScope<string>, id: string) => Promise<string>;
 /** The actions of a run. It checks what guests have caused in the log. */
 export class GuestEffects {
   readonly actions = { vote: this.#act('vote'), award: this.#act('award'), purge: this.#act('purge') };
-  readonly #effects = new Map<string, Deed>();
+  readonly #effects = new Map<string, GuestCall>();
   /** The position of the last call of each stay that has taken effect. */
   readonly #last = new Map<Stay, number>();
   /** The labels of the invitations that the log has deleted. Their `revoke` may resolve at any time from then on. */
@@ -52,13 +52,13 @@ export class GuestEffects {
   }
 
   /** The ids of one stay end with rising numbers. `isOrdered`: all its calls come from one tab. */
-  begin(stay: Stay, id: string, isOrdered = true): Deed {
+  begin(stay: Stay, id: string, isOrdered = true): GuestCall {
     const deed = { id, stay, isOrdered };
     this.#effects.set(id, deed);
     return deed;
   }
 
-  end(deed: Deed, end: NonNullable<Deed['end']>): void {
+  end(deed: GuestCall, end: NonNullable<GuestCall['end']>): void {
     deed.end = end;
     if (!('result' in end)) return;
     const { id, effect } = deed;

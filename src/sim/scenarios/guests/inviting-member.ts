@@ -1,7 +1,7 @@
 import { withActions } from '../../../actions/index.ts';
 import { ClusterError, type Channel, type Cluster, type Rights } from '../../../cluster/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
-import { Member } from '../tabs/member.ts';
+import { MemberPerson } from '../tabs/member.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { disturbPageMessages } from '../tabs/user.ts';
 import type { App } from '../../workload/app.ts';
@@ -14,7 +14,7 @@ const CLOCK_ERROR_MS = 1000;
 const LIFETIME_MS = [4000, 20_000] as const;
 
 /** A member. It writes to all areas, and makes and revokes invitations. */
-export class InvitingMember extends Member {
+export class InvitingMember extends MemberPerson {
   #channels: Channel<string>[] = [];
 
   constructor(

@@ -1,16 +1,16 @@
 import type { Cluster } from '../../../cluster/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
-import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
   drawFaults,
   GUEST_FAULT_KINDS,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
   type CUT_FAULT_KINDS,
-  type Fault,
+  type ScheduledFault,
 } from '../../common/schedule.ts';
 import { INJECT_ON_APPS } from '../tabs/app-faults.ts';
-import { INJECT, type Inject, type Stage } from '../tabs/nemesis.ts';
+import { INJECT, type Inject, type FaultTargets } from '../tabs/nemesis.ts';
 import { INJECT_ON_PATHS } from '../tabs/path-faults.ts';
 import type { Person } from '../tabs/person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
@@ -50,7 +50,7 @@ function ofGuest(event: string): string {
 }
 
 /** Runs one seed of members and guests: invitations come and go under faults, the faults end, and all must settle. */
-export async function runGuests(options: RunOptions): Promise<RunResult> {
+export async function runGuests(options: SeedOptions): Promise<RunResult> {
   const run = new GuestRun(options);
   await run.scenario.referee.watch(() => run.play(), options.mutant);
   return run.runner.resultOf(options.seed);
@@ -62,10 +62,10 @@ class GuestRun {
   readonly #network: TabNetwork;
   readonly #hosts: InvitingMember[] = [];
   readonly #visitors: Visitor[] = [];
-  readonly #schedule: readonly Fault[];
+  readonly #schedule: readonly ScheduledFault[];
   readonly #voters: number;
 
-  constructor(private readonly options: RunOptions) {
+  constructor(private readonly options: SeedOptions) {
     const { seed, nodes, narrate } = options;
     this.#voters = nodes ?? 3;
     this.#schedule = options.faults ?? drawFaults(seed, 'guests');
@@ -192,11 +192,11 @@ class GuestRun {
     visitor.reload(0);
   }
 
-  #inject(fault: Fault): void {
+  #inject(fault: ScheduledFault): void {
     const { kind, pick } = fault;
     const stage = this.#stageOf(fault);
     const person = stage.users[Math.floor(pick / 3) % stage.users.length];
-    const injects: Partial<Record<Fault['kind'], Inject>> = {
+    const injects: Partial<Record<ScheduledFault['kind'], Inject>> = {
       ...INJECT,
       ...INJECT_ON_PATHS,
       ...INJECT_ON_APPS,
@@ -209,7 +209,7 @@ class GuestRun {
   }
 
   /** A third of the faults hit guests. Members keep their data, because the runs of whole tabs cover its loss. */
-  #stageOf({ kind, pick }: Fault): Stage {
+  #stageOf({ kind, pick }: ScheduledFault): FaultTargets {
     const stage = { network: this.#network, gathering: this.scenario };
     const arrive = (browser?: SimBrowser): void => this.#addVisitor(browser);
     const isAlone = ({ tab }: Person): boolean =>

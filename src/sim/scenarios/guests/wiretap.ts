@@ -1,4 +1,4 @@
-import type { WireListener } from '../../platform/taps.ts';
+import type { WireTap } from '../../platform/taps.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
 import { CHANNELS, marksIn, mayUse, PRESENCES } from './areas.ts';
@@ -18,7 +18,7 @@ export class Wiretap {
     private readonly invitations: InvitationModel,
   ) {}
 
-  listenTo(guest: Thread): WireListener {
+  listenTo(guest: Thread): WireTap {
     const stay = this.stays.get(guest);
     const tails = new Map<Thread, string>();
     return (text, member) => {

@@ -4,7 +4,7 @@ import { partsOf } from '../../workload/tab-parts.ts';
 import { Person } from './person.ts';
 
 /** A person who opens the cluster as a member. */
-export abstract class Member extends Person<Cluster> {
+export abstract class MemberPerson extends Person<Cluster> {
   #openings = 0;
 
   /** Opens the cluster, and calls `start` if that succeeds. The referee follows the app's phases. */

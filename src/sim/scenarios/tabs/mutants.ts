@@ -1,6 +1,6 @@
 import { DataCalls } from '../../../cluster/data/calls/data-calls.ts';
 import { LeaseGuard } from '../../../cluster/data/locks/lease-guard.ts';
-import { LockRequest } from '../../../cluster/data/locks/lock-request.ts';
+import { PageLockRequest } from '../../../cluster/data/locks/lock-request.ts';
 import { ClusterLocks } from '../../../cluster/data/locks/locks.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
 import { Watch } from '../../../cluster/data/reads/watch.ts';
@@ -39,7 +39,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'lock-outlives-node',
     bug: 'a holder is not aborted when its node ends',
-    patchTabs: patch(LockRequest.prototype, 'lose', (lose) => (reason) => {
+    patchTabs: patch(PageLockRequest.prototype, 'lose', (lose) => (reason) => {
       if (!reason.includes('node')) lose(reason);
     }),
   },
@@ -54,7 +54,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'denied-callback-again',
     bug: 'a request that got null is repeated at the next node while its callback runs',
-    patchTabs: patch(LockRequest.prototype, 'deny', (deny, request) => async () => {
+    patchTabs: patch(PageLockRequest.prototype, 'deny', (deny, request) => async () => {
       const result = await request.given.callback(null);
       Object.assign(request.given, { callback: () => result });
       deny();

@@ -1,15 +1,15 @@
 import { configurationInForce } from '../../../core/raft/state.ts';
-import type { Fault, TAB_FAULT_KINDS } from '../../common/schedule.ts';
+import type { ScheduledFault, TAB_FAULT_KINDS } from '../../common/schedule.ts';
 import type { Person } from './person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import type { TabNetwork } from '../../platform/network.ts';
 import type { Gathering } from './user.ts';
 
 /** Starts a fault. Returns the function that ends it, or null if it needs no end. */
-export type Inject = (user: Person, fault: Fault, stage: Stage) => (() => void) | null;
+export type Inject = (user: Person, fault: ScheduledFault, stage: FaultTargets) => (() => void) | null;
 
 /** The whole run, for faults that concern more than one tab. */
-export interface Stage {
+export interface FaultTargets {
   readonly network: TabNetwork;
   readonly gathering: Pick<Gathering, 'messageDelays' | 'version'>;
   /** The users that have not left permanently. */

@@ -1,5 +1,5 @@
-import type { Fault, PATH_FAULT_KINDS } from '../../common/schedule.ts';
-import type { Inject, Stage } from './nemesis.ts';
+import type { ScheduledFault, PATH_FAULT_KINDS } from '../../common/schedule.ts';
+import type { Inject, FaultTargets } from './nemesis.ts';
 import type { Person } from './person.ts';
 
 /** How often `circuit-closed` cuts the sockets of its tab. */
@@ -9,8 +9,8 @@ const MAX_RESTART_MS = 3000;
 /** Blocks the direct paths of the user's browser: to all others, or to one. Returns the function that restores them. */
 function block(
   { tab: { browser } }: Person,
-  { pick, strength }: Fault,
-  { network, users }: Stage,
+  { pick, strength }: ScheduledFault,
+  { network, users }: FaultTargets,
 ): () => void {
   const others = users.filter(({ tab }) => tab.browser !== browser);
   const other = strength < 0.5 ? undefined : others[pick % others.length];
@@ -18,7 +18,7 @@ function block(
 }
 
 /** As `block`, but the pages notice at once, and lose what is in flight. */
-function breakDirect(user: Person, fault: Fault, stage: Stage): () => void {
+function breakDirect(user: Person, fault: ScheduledFault, stage: FaultTargets): () => void {
   stage.network.links.reset(user.tab.page, 'direct');
   return block(user, fault, stage);
 }

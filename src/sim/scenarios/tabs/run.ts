@@ -1,14 +1,14 @@
-import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
   APP_FAULT_KINDS,
   drawFaults,
   hasActions,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
-  type Fault,
+  type ScheduledFault,
 } from '../../common/schedule.ts';
 import { INJECT_ON_APPS } from './app-faults.ts';
-import { INJECT, type Stage } from './nemesis.ts';
+import { INJECT, type FaultTargets } from './nemesis.ts';
 import { INJECT_ON_PATHS } from './path-faults.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
@@ -27,14 +27,14 @@ const OVERDUE_MS = 1000;
 const LOCAL_MS = 20;
 
 /** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */
-export async function runTabs(options: RunOptions): Promise<RunResult> {
+export async function runTabs(options: SeedOptions): Promise<RunResult> {
   const run = new TabRun(options);
   const { referee } = run;
   await referee.watch(() => run.play(), options.mutant);
   return run.runner.resultOf(options.seed);
 }
 
-class TabRun implements Stage {
+class TabRun implements FaultTargets {
   readonly referee: Referee;
   readonly runner: ScenarioRunner;
   readonly network: TabNetwork;
@@ -42,11 +42,11 @@ class TabRun implements Stage {
   readonly gathering: Gathering;
   readonly #votes: VoteChecks;
   readonly #voters: number;
-  readonly #schedule: readonly Fault[];
+  readonly #schedule: readonly ScheduledFault[];
   /** Three browsers have voted in a fixed quorum, and none of them leaves it. */
   readonly #keepsVoters: boolean;
 
-  constructor(options: RunOptions) {
+  constructor(options: SeedOptions) {
     const { seed, nodes, narrate } = options;
     const hasBulk = seed % 5 === 0;
     const isOneBrowser = seed % 6 === 1;
@@ -150,7 +150,7 @@ class TabRun implements Stage {
     }
   }
 
-  #inject(fault: Fault): void {
+  #inject(fault: ScheduledFault): void {
     const { referee, users } = this;
     const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS, ...APP_FAULT_KINDS].find(
       (known) => known === fault.kind,

@@ -1,10 +1,10 @@
 import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
-import { TABS_BUSY_MS, type Fault } from '../../common/schedule.ts';
+import { TABS_BUSY_MS, type ScheduledFault } from '../../common/schedule.ts';
 import type { RunResult } from '../../invariants/result.ts';
-import type { NetworkOptions } from '../../platform/network.ts';
+import type { SimNetworkOptions } from '../../platform/network.ts';
 import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
-import type { Member } from './member.ts';
+import type { MemberPerson } from './member.ts';
 import type { Person } from './person.ts';
 
 export const MEMBER_NAMES = 'ABCDEFGH';
@@ -21,12 +21,12 @@ export class ScenarioRunner {
   constructor(
     private readonly referee: Referee,
     /** The members that have not quit. */
-    private readonly members: () => readonly Member[],
+    private readonly members: () => readonly MemberPerson[],
   ) {}
 
   async form(voters: number): Promise<void> {
     for (const member of this.members()) await this.referee.time.run(member.open());
-    const votersOf = ({ app }: Member): number =>
+    const votersOf = ({ app }: MemberPerson): number =>
       app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
     await this.#expect('the cluster does not form', () =>
       this.members().every((member) => votersOf(member) === voters),
@@ -34,7 +34,10 @@ export class ScenarioRunner {
   }
 
   /** Lets the clients work until all faults have ended. `inject` chooses whom a fault hits, and calls `strike`. */
-  async runFaults(schedule: readonly Fault[], inject: (fault: Fault) => void): Promise<void> {
+  async runFaults(
+    schedule: readonly ScheduledFault[],
+    inject: (fault: ScheduledFault) => void,
+  ): Promise<void> {
     for (const fault of schedule) this.referee.time.after(fault.atMs, () => inject(fault));
     const ends = schedule.map(({ atMs, forMs }) => atMs + forMs + AFTER_FAULTS_MS);
     await this.advance(Math.max(TABS_BUSY_MS, ...ends));
@@ -42,7 +45,7 @@ export class ScenarioRunner {
   }
 
   /** `begin` returns the function that ends the fault. Null: it ends by itself. */
-  strike({ kind, forMs }: Fault, victim: Person, begin: () => (() => void) | null): void {
+  strike({ kind, forMs }: ScheduledFault, victim: Person, begin: () => (() => void) | null): void {
     const { referee } = this;
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${victim.name} for ${forMs} ms`);
@@ -52,7 +55,7 @@ export class ScenarioRunner {
   }
 
   /** Reloads the tabs that have stopped, and `alsoReloaded`. Then all members must become ready. */
-  async recover(alsoReloaded?: Member): Promise<void> {
+  async recover(alsoReloaded?: MemberPerson): Promise<void> {
     for (const member of this.members()) {
       const isRunning = member.app !== null && member.app.cluster.status.phase !== 'stopped';
       if (isRunning && member !== alsoReloaded) continue;
@@ -85,7 +88,7 @@ export class ScenarioRunner {
   }
 }
 
-export function drawNetwork(seed: number, voters: number, hasBulk: boolean): NetworkOptions {
+export function drawNetwork(seed: number, voters: number, hasBulk: boolean): SimNetworkOptions {
   const random = createRandom(seed ^ 0x7ab5);
   const snapshots = {
     snapshotEntries: nextInteger(random, 60, 300),

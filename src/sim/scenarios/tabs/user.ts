@@ -6,7 +6,7 @@ import { BankClient, type Tally } from '../../workload/bank-client.ts';
 import { KeyClient, KEYS, stayPresent, writeBulk } from '../../workload/key-client.ts';
 import { LockClient } from '../../workload/lock-client.ts';
 import type { Tokens } from '../../workload/tokens.ts';
-import { Member } from './member.ts';
+import { MemberPerson } from './member.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { Referee } from '../../workload/referee.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
@@ -26,7 +26,7 @@ export interface Gathering extends Deploy {
 }
 
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
-export class User extends Member {
+export class User extends MemberPerson {
   /** The actions of the latest opening. */
   actions: ActionClient | null = null;
 

@@ -1,5 +1,5 @@
 import { ROUND_TRIPS, SILENCE, type CallKind, type Limit } from './limits.ts';
-import type { Person, Room } from './room.ts';
+import type { WaitingPerson, WaitRoom } from './room.ts';
 import { Stopwatch } from './stopwatch.ts';
 
 export const EPISODE_KINDS = [
@@ -25,7 +25,7 @@ export class Episodes {
   readonly counts = new Map<string, number>();
   readonly #stopwatch: Stopwatch;
 
-  constructor(private readonly room: Room) {
+  constructor(private readonly room: WaitRoom) {
     this.#stopwatch = new Stopwatch(room);
   }
 
@@ -47,7 +47,7 @@ export class Episodes {
     await this.#callEverywhere();
   }
 
-  readonly #faults: Record<Kind, (person: Person) => Promise<unknown>> = {
+  readonly #faults: Record<Kind, (person: WaitingPerson) => Promise<unknown>> = {
     'step-for-one': (person) => this.#step([person]),
     'step-for-all': () => this.#step(this.room.people),
     stall: (person) => {
@@ -94,7 +94,7 @@ export class Episodes {
     },
   };
 
-  async #step(people: readonly Person[]): Promise<void> {
+  async #step(people: readonly WaitingPerson[]): Promise<void> {
     const extraMs = this.room.pick(EXTRA_ROUND_TRIPS_MS);
     for (const { tab } of people) tab.browser.extraDelayMs = extraMs / 2;
     this.room.referee.note('extra round trip', `${extraMs} ms`);
@@ -113,22 +113,22 @@ export class Episodes {
     await this.#callEverywhere();
   }
 
-  #close(person: Person): void {
+  #close(person: WaitingPerson): void {
     person.tab.closeWithGoodbye();
     person.opening = null;
     this.#stopwatch.onFault();
   }
 
-  async #reopen(person: Person): Promise<void> {
+  async #reopen(person: WaitingPerson): Promise<void> {
     await this.room.open(person);
     this.#stopwatch.onFault();
     await this.#callEverywhere(person);
   }
 
   /** Each open tab makes two calls, one after the other. The `hasty` one begins at once. */
-  #callEverywhere(hasty?: Person): Promise<unknown> {
+  #callEverywhere(hasty?: WaitingPerson): Promise<unknown> {
     const { room } = this;
-    const callIn = async (person: Person): Promise<void> => {
+    const callIn = async (person: WaitingPerson): Promise<void> => {
       const kinds = (Object.keys(ROUND_TRIPS[person.role]) as CallKind[]).filter(
         (kind) => kind !== 'close' && kind !== 'leave',
       );

@@ -30,5 +30,7 @@ export const RECOVERY: Limit = { floorMs: 2000, roundTrips: 6 };
 /** The others miss a tab that has gone without a goodbye within this time. */
 export const SILENCE: Limit = { floorMs: 7000, roundTrips: 12 };
 
-export type Role = keyof typeof ROUND_TRIPS;
-export type CallKind<R extends Role = Role> = R extends Role ? keyof (typeof ROUND_TRIPS)[R] : never;
+export type CallerRole = keyof typeof ROUND_TRIPS;
+export type CallKind<R extends CallerRole = CallerRole> = R extends CallerRole
+  ? keyof (typeof ROUND_TRIPS)[R]
+  : never;

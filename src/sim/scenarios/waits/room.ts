@@ -3,29 +3,29 @@ import { createRandom, drawOne, nextInteger, type Random } from '../../../core/c
 import type { Replica } from '../../../node/replica/replica.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import type { Span } from '../../platform/device/virtual-time.ts';
+import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
 import { Referee } from '../../workload/referee.ts';
-import type { Role } from './limits.ts';
+import type { CallerRole } from './limits.ts';
 import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
 
 const GUESTS = 2;
 
-export interface Person {
+export interface WaitingPerson {
   readonly name: string;
-  readonly role: Role;
+  readonly role: CallerRole;
   tab: SimTab;
   /** Null: the tab is closed, or is opening the cluster. */
   opening: Opening | null;
 }
 
 /** Members and guests, each in a browser of its own. */
-export class Room {
+export class WaitRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
-  readonly people: Person[];
+  readonly people: WaitingPerson[];
   readonly replicas: Replica[] = [];
-  readonly #links: Partial<Record<Role, string>> = {};
+  readonly #links: Partial<Record<CallerRole, string>> = {};
   readonly #random: Random;
   #openings = 0;
 
@@ -37,7 +37,7 @@ export class Room {
       onReplica: (replica) => this.replicas.push(replica),
     });
     this.referee = new Referee(this.network.time, narrate);
-    const personAt = (role: Role, at: number): Person => ({
+    const personAt = (role: CallerRole, at: number): WaitingPerson => ({
       name: `${role} ${at + 1}`,
       role,
       tab: this.network.openTab(),
@@ -49,7 +49,7 @@ export class Room {
     ];
   }
 
-  get members(): Person[] {
+  get members(): WaitingPerson[] {
     return this.people.filter(({ role }) => role === 'member');
   }
 
@@ -63,7 +63,7 @@ export class Room {
     return Math.max(...this.replicas.map(({ raft }) => raft.term));
   }
 
-  draw([min, max]: Span): number {
+  draw([min, max]: DurationRange): number {
     return nextInteger(this.#random, min, max);
   }
 
@@ -82,7 +82,7 @@ export class Room {
     for (const person of this.people) await (await this.open(person)).cluster.ready();
   }
 
-  async open(person: Person): Promise<Opening> {
+  async open(person: WaitingPerson): Promise<Opening> {
     const name = `${person.name}.${(this.#openings += 1)}`;
     const opening = await this.#open(person, name);
     const { cluster } = opening;
@@ -96,7 +96,7 @@ export class Room {
     return opening;
   }
 
-  async #open({ tab, role }: Person, name: string): Promise<Opening> {
+  async #open({ tab, role }: WaitingPerson, name: string): Promise<Opening> {
     if (role === 'guest') return openGuest(tab, name, this.#links.guest ?? '');
     const opening = await openMember(tab, name, this.#links.member);
     this.#links.member ??= opening.cluster.invitation;

@@ -1,7 +1,7 @@
-import type { RunOptions, RunResult } from '../../invariants/result.ts';
+import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import { Episodes, EPISODE_KINDS } from './episodes.ts';
 import { ROUND_TRIPS } from './limits.ts';
-import { Room } from './room.ts';
+import { WaitRoom } from './room.ts';
 
 const EPISODES = 3;
 const LIMIT_MS = 3_600_000;
@@ -14,8 +14,8 @@ export const MUST_HAPPEN_IN_WAITS = [
 ];
 
 /** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a rest. */
-export async function runWaits({ seed, nodes, mutant, narrate }: RunOptions): Promise<RunResult> {
-  const room = new Room(seed, nodes, narrate);
+export async function runWaits({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
+  const room = new WaitRoom(seed, nodes, narrate);
   const { referee } = room;
   const episodes = new Episodes(room);
   const playAll = async (): Promise<void> => {

@@ -1,6 +1,6 @@
 import { FLOOR_MS, RECOVERY, ROUND_TRIPS, type CallKind, type Limit } from './limits.ts';
 import type { Opening } from './opening.ts';
-import type { Person, Room } from './room.ts';
+import type { WaitingPerson, WaitRoom } from './room.ts';
 
 const POLL_MS = 50;
 
@@ -13,7 +13,7 @@ export class Stopwatch {
   /** The longest round trip since the last recovery. The tabs may not have measured a shorter one yet. */
   #roundTripMs: number;
 
-  constructor(private readonly room: Room) {
+  constructor(private readonly room: WaitRoom) {
     this.#roundTripMs = room.roundTripMs;
   }
 
@@ -33,7 +33,7 @@ export class Stopwatch {
     this.#termBefore = null;
   }
 
-  async time({ opening, role, name }: Person, kind: CallKind): Promise<void> {
+  async time({ opening, role, name }: WaitingPerson, kind: CallKind): Promise<void> {
     const { referee } = this.room;
     const { time } = referee;
     const call = opening?.calls[kind];

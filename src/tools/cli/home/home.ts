@@ -17,11 +17,11 @@ export interface Home {
   page(): Promise<string>;
   /** Returns the path of a Chromium. Throws an error that says what to install. */
   browser(): Promise<string>;
-  timeline(): Promise<Timeline>;
+  timeline(): Promise<TimelineFiles>;
 }
 
 /** What a file needs to show a trace as the lab's timeline. */
-export interface Timeline {
+export interface TimelineFiles {
   readonly script: string;
   readonly style: string;
 }

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { findChromium } from '../../../../scripts/system-browsers.mjs';
 import { commandLine, installedCommand } from '../../../../scripts/start-options.mjs';
 import { loadPlaywright } from '../../drive/playwright.ts';
-import type { Home, Timeline } from './home.ts';
+import type { Home, TimelineFiles } from './home.ts';
 
 /** The package finds itself by its name, because the build decides which file this code is in. */
 const ROOT = dirname(createRequire(import.meta.url).resolve('tabraft/package.json'));
@@ -22,7 +22,7 @@ export const HOME: Home = {
   configFile: null,
   page: () => Promise.resolve(PAGE_DIR),
   browser: () => Promise.resolve().then(findBrowserOrThrow),
-  timeline: async () => JSON.parse(await readFile(join(ROOT, 'lib/timeline.json'), 'utf8')) as Timeline,
+  timeline: async () => JSON.parse(await readFile(join(ROOT, 'lib/timeline.json'), 'utf8')) as TimelineFiles,
 };
 
 function findBrowserOrThrow(): string {

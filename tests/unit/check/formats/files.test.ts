@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { checkOperations, type Verdict } from '../../../../src/check/linearizability.ts';
-import type { HistoryEvent, Operation } from '../../../../src/check/history/history.ts';
+import type { HistoryEvent, HistoryOperation } from '../../../../src/check/history/history.ts';
 import { HistoryReader, parseHistory } from '../../../../src/check/formats/read-history.ts';
 import { linearizableHistory } from '../../../support/brute-force.ts';
 
-function operationsIn(text: string): readonly Operation[] {
+function operationsIn(text: string): readonly HistoryOperation[] {
   const parsed = parseHistory(text);
   if (!parsed.ok) throw new Error(`${parsed.line}:${parsed.column}: ${parsed.reason}`);
   return parsed.operations;
@@ -21,7 +21,7 @@ function choiceIn(text: string): string | undefined {
 }
 
 /** Everything but where the events stand in the file. */
-function told(operations: readonly Operation[]): unknown[] {
+function told(operations: readonly HistoryOperation[]): unknown[] {
   return operations.map((operation) => ({ ...operation, line: 0, column: 0 }));
 }
 

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { operationsOf, type HistoryEvent, type Operation } from '../../../../src/check/history/history.ts';
+import {
+  operationsOf,
+  type HistoryEvent,
+  type HistoryOperation,
+} from '../../../../src/check/history/history.ts';
 import { checkOperations } from '../../../../src/check/linearizability.ts';
 import { parseHistory } from '../../../../src/check/formats/read-history.ts';
 import { isStoreLinearizableByBruteForce } from '../../../support/store-brute-force.ts';
@@ -8,7 +12,7 @@ import { mutatedStoreHistory, storeHistory } from '../../../support/store-histor
 const PATIENCE = { timeout: 120_000 };
 const LIMITS = { timeLimitMs: 60_000, now: () => performance.now() };
 
-function operations(events: readonly HistoryEvent[]): readonly Operation[] {
+function operations(events: readonly HistoryEvent[]): readonly HistoryOperation[] {
   const parsed = operationsOf(events);
   if (!parsed.ok) throw new Error(`line ${parsed.line}: ${parsed.reason}`);
   return parsed.operations;
@@ -27,7 +31,7 @@ it('agrees with brute force on thousands of small histories of locks and transac
     const good = storeHistory(shape);
     const judged = operations(seed % 4 === 0 ? good : mutatedStoreHistory(good, seed));
     const { verdict, keys } = checkOperations(judged, LIMITS);
-    const expected = (of: readonly Operation[]): string =>
+    const expected = (of: readonly HistoryOperation[]): string =>
       isStoreLinearizableByBruteForce(of) ? 'linearizable' : 'not linearizable';
     if (seed % 4 === 0) expect(verdict, `seed ${seed}`).toBe('linearizable');
     // Revisions are compared only among operations that are judged together.

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { boundsOfPrefix } from '../../../../src/core/kv/range.ts';
-import { decodeResult, type TransactionResult } from '../../../../src/core/kv/transaction.ts';
+import { decodeResult, type MachineResult } from '../../../../src/core/kv/transaction.ts';
 import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeInSession } from '../../../../src/core/session/client.ts';
 import { decodeReply, encodeEnvelope } from '../../../../src/core/session/envelope.ts';
@@ -25,7 +25,7 @@ class Store {
     this.machine.upgrade(1, CLUSTER_VERSION, this.revision);
   }
 
-  apply(...instructions: Instruction[]): TransactionResult {
+  apply(...instructions: Instruction[]): MachineResult {
     this.revision += 1;
     const at = entryAt(this.revision, CLUSTER_VERSION, this.sessions);
     return decodeResult(this.machine.apply(encodeTransaction(instructions), at));
@@ -388,7 +388,7 @@ describe('a lock', () => {
     const store = new Store();
     store.apply(lock('job', 1));
     const token = store.revision;
-    const write = (): TransactionResult =>
+    const write = (): MachineResult =>
       store.apply({ op: 'ASSERT_LOCK', key: 'job', token }, { op: 'SET', key: 'a', val: '1' });
     expect(write()).toMatchObject({ applied: true });
     store.apply(lock('job', 2));

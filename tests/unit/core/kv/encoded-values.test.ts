@@ -6,7 +6,7 @@ import { encodeTransaction, type Instruction } from '../../../../src/core/kv/ins
 import { ItemTable } from '../../../../src/core/kv/item-table.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { MAX_PACKED_BYTES } from '../../../../src/core/kv/record-block.ts';
-import { decodeResult, shortened, type TransactionResult } from '../../../../src/core/kv/transaction.ts';
+import { decodeResult, shortened, type MachineResult } from '../../../../src/core/kv/transaction.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 
 /** The table gives a value of this size a buffer of its own. */
@@ -16,7 +16,7 @@ function set(key: string, val: string | null): Instruction {
   return { op: 'SET', key, val };
 }
 
-function apply(machine: KeyValueMachine, instructions: Instruction[], revision = 1): TransactionResult {
+function apply(machine: KeyValueMachine, instructions: Instruction[], revision = 1): MachineResult {
   return decodeResult(machine.apply(encodeTransaction(instructions), entryAt(revision)));
 }
 

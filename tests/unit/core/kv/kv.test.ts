@@ -10,7 +10,7 @@ import {
   type Instruction,
   type ValueInstruction,
 } from '../../../../src/core/kv/instruction.ts';
-import { decodeResult, encodeResult, type TransactionResult } from '../../../../src/core/kv/transaction.ts';
+import { decodeResult, encodeResult, type MachineResult } from '../../../../src/core/kv/transaction.ts';
 import { bytes } from '../../../support/core-cluster.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 
@@ -25,7 +25,7 @@ function instructions(text: string): Instruction[] {
   });
 }
 
-function apply(machine: KeyValueMachine, text: string): TransactionResult {
+function apply(machine: KeyValueMachine, text: string): MachineResult {
   return decodeResult(machine.apply(encodeTransaction(instructions(text)), AT));
 }
 
@@ -193,7 +193,7 @@ describe('the form of transactions and results', () => {
     key: text,
     val: fc.option(text),
   });
-  const anyResult: fc.Arbitrary<TransactionResult> = fc.oneof(
+  const anyResult: fc.Arbitrary<MachineResult> = fc.oneof(
     fc.constant({ applied: true as const }),
     fc.record({ applied: fc.constant(false as const), malformed: text }),
     fc.record({

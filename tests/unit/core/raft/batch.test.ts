@@ -4,7 +4,7 @@ import { OFFER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/core/message-codec.ts';
 import { joinReplies, splitReplies } from '../../../../src/core/raft/batch.ts';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
-import type { Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { CommandOperation } from '../../../../src/core/raft/message.ts';
 import { takesBatches } from '../../../../src/core/raft/requests.ts';
 import { RULES } from '../../../../src/core/raft/rules.ts';
@@ -25,7 +25,7 @@ function led(overrides: Partial<RaftOptions> = {}, readers = 'ABC'): CoreCluster
     ...RULES,
     whyUnreadable: ([first]) => (first === 99 ? 'it is 99' : null),
   });
-  const entries: Entry[] = [
+  const entries: LogEntry[] = [
     ...logOf(configuration('ABC')),
     { index: 2, term: 1, payload: { kind: 'level', level: clusterVersion } },
   ];

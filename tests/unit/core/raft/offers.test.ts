@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { OFFER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import type { Input } from '../../../../src/core/raft/interface.ts';
-import type { Configuration, Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { Configuration, LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
 
 /** A leads, and has committed its first entry. From then on, the test makes each write durable. */
 function led(members: Configuration = configuration('ABC'), clusterVersion = OFFER_VERSION): CoreCluster {
   const cluster = new CoreCluster();
-  const entries: Entry[] = [
+  const entries: LogEntry[] = [
     ...logOf(members),
     { index: 2, term: 1, payload: { kind: 'level', level: clusterVersion } },
   ];

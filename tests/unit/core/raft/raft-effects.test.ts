@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { Effect, Input } from '../../../../src/core/raft/interface.ts';
-import type { Entry, HardState } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry, HardState } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
@@ -13,7 +13,7 @@ const B = id('B');
 const C = id('C');
 const TICK: Input = { type: 'tick' };
 
-function server(stored: Partial<{ hardState: HardState; entries: Entry[] }> = {}): Raft {
+function server(stored: Partial<{ hardState: HardState; entries: LogEntry[] }> = {}): Raft {
   const hardState = { term: 1, votedFor: null, commitIndex: 0 };
   return createRaft(options('A'), {
     hardState,
@@ -50,8 +50,8 @@ function leader(): Raft {
   return raft;
 }
 
-const noop = (index: number, term: number): Entry => ({ index, term, payload: { kind: 'noop' } });
-const entry = (index: number, term: number, value: number): Entry => ({
+const noop = (index: number, term: number): LogEntry => ({ index, term, payload: { kind: 'noop' } });
+const entry = (index: number, term: number, value: number): LogEntry => ({
   index,
   term,
   payload: { kind: 'command', command: bytes(value), timeMs: 0 },

@@ -11,7 +11,7 @@ import {
   voters,
 } from '../../../../src/core/raft/configuration.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import type { Configuration, Entry, Member } from '../../../../src/core/raft/log-entry.ts';
+import type { Configuration, LogEntry, Member } from '../../../../src/core/raft/log-entry.ts';
 import { entryBytes, RaftLog } from '../../../../src/core/raft/log.ts';
 import { CHANGE_KINDS } from '../../../../src/core/raft/message.ts';
 import { PackedEntries } from '../../../../src/core/raft/packed-entries.ts';
@@ -145,7 +145,7 @@ describe('the log', () => {
     fc.record({ do: fc.constant('pack' as const), at: fc.nat(20) }),
     fc.record({ do: fc.constant('reset' as const), ahead: fc.nat(5) }),
   );
-  const command = (length: number): Entry['payload'] => ({
+  const command = (length: number): LogEntry['payload'] => ({
     kind: 'command',
     command: new Uint8Array(length),
     timeMs: 0,
@@ -157,7 +157,7 @@ describe('the log', () => {
         const log = new RaftLog([]);
         let committed = 0;
         let base = { index: 0, term: 0 };
-        let model: Entry[] = [];
+        let model: LogEntry[] = [];
         let term = 1;
         const lastIndex = (): number => base.index + model.length;
         for (const one of steps) {
@@ -226,7 +226,7 @@ describe('the log', () => {
         }));
         const from = Math.min(skip, lengths.length - 1) + 1;
         const batch = new RaftLog(entries).batch(from, maxBytes);
-        const bytes = (list: readonly Entry[]): number =>
+        const bytes = (list: readonly LogEntry[]): number =>
           list.reduce(
             (sum, { payload }) => sum + 24 + (payload.kind === 'command' ? payload.command.length : 0),
             0,

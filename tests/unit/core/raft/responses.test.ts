@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { firstConfiguration } from '../../../../src/core/raft/configuration.ts';
 import type { Input } from '../../../../src/core/raft/interface.ts';
-import type { Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { Operation } from '../../../../src/core/raft/message.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft } from '../../../../src/core/raft/state.ts';
@@ -16,9 +16,9 @@ it.each([
   ['to a transfer commits nothing', { kind: 'transfer', to: id('B') }, { index: 2, term: 2 }, 0],
 ] as const)('a response %s', (_, operation, named, commitIndex) => {
   const configuration = firstConfiguration(id('A'), ['A']);
-  const entries: Entry[] = [
+  const entries: LogEntry[] = [
     { index: 1, term: 1, payload: { kind: 'configuration', configuration } },
-    ...[2, 3].map((index): Entry => ({ index, term: 2, payload: { kind: 'noop' } })),
+    ...[2, 3].map((index): LogEntry => ({ index, term: 2, payload: { kind: 'noop' } })),
   ];
   const raft = createRaft(options('B', { commitsOnResponses: true }), {
     hardState: null,

@@ -1,11 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { CHALLENGES, type ChallengeName, type Condition } from '../../../../src/lab/challenges/catalog.ts';
+import {
+  CHALLENGES,
+  type ChallengeName,
+  type ChallengeCondition,
+} from '../../../../src/lab/challenges/catalog.ts';
 import { Grader } from '../../../../src/lab/challenges/grader.ts';
 import { movesAt } from '../../../../src/lab/challenges/moves.ts';
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../../../src/sim/steered/script.ts';
-import { Timeline } from '../../../../src/sim/steered/timeline.ts';
+import { SteeredTimeline } from '../../../../src/sim/steered/timeline.ts';
 import { SOLUTIONS, WAIT_MS } from '../../../support/challenge-solutions.ts';
 import { linkOfNow, opened, runUntil } from '../simulated/support.ts';
 
@@ -73,7 +77,7 @@ describe.for(CHALLENGES)('the challenge $name', ({ name, setup }) => {
   });
 });
 
-test.for<[ChallengeName, string, string, Condition[]]>([
+test.for<[ChallengeName, string, string, ChallengeCondition[]]>([
   ['two-at-once', 'the first leader steps down', 'elect A, wait, elect B, wait', ['twoLeaders']],
   ['two-at-once', 'the first leader has crashed', 'elect A, wait, crash A, elect B, wait', ['twoLeaders']],
   [
@@ -156,7 +160,7 @@ test.for<[ChallengeName, string, string, Condition[]]>([
 /** Grades a run in any cluster, which the page refuses to do. */
 async function gradedAs(name: ChallengeName, { player }: SimulatedController) {
   const { setup, steps, at } = player.timeline.script;
-  const timeline = new Timeline(setup, steps);
+  const timeline = new SteeredTimeline(setup, steps);
   const grader = new Grader(challengeNamed(name), timeline.run);
   await timeline.advance({ events: at[0], ms: at[1] });
   return grader.grade(steps.map(([, act]) => act));

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
-import { parseToFollower, type Scene } from '../../../../src/lab/classroom/messages.ts';
+import { parseToFollower, type ClassScene } from '../../../../src/lab/classroom/messages.ts';
 import { pictureOf, sceneOf } from '../../../../src/lab/classroom/scene.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import type { LiveView } from '../../../../src/lab/view.ts';
+import type { LiveNodesView } from '../../../../src/lab/view.ts';
 import { readyView } from '../../../ui/fake-controller.ts';
 import { isolate, Played, SETTLE_MS, write } from '../node/played.ts';
 
-function sceneFrom(played: Played): Scene {
+function sceneFrom(played: Played): ClassScene {
   return sceneOf({ ...readyView(), live: played.view.picture().live }, 0, null);
 }
 
 /** What a follower draws after it has received this message. Null: it rejects the message. */
-function received(message: object): LiveView | null {
+function received(message: object): LiveNodesView | null {
   const parsed = parseToFollower(JSON.parse(JSON.stringify(message)) as object);
   return parsed?.type === 'scene' ? pictureOf(parsed).live : null;
 }

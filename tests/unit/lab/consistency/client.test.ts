@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Failure, Instruction, LinkCounters, Status } from '../../../../src/lab/api.ts';
+import type { Failure, LabInstruction, LinkCounters, Status } from '../../../../src/lab/api.ts';
 import type { HistoryEvent } from '../../../../src/check/history/history.ts';
-import { Client } from '../../../../src/lab/consistency/client.ts';
+import { TestClient } from '../../../../src/lab/consistency/client.ts';
 import type { OpenWrite } from '../../../../src/lab/consistency/open-write.ts';
-import { Cluster, type ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
+import { ClusterUnderTest, type ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
 import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
 import { TestRun } from '../../../../src/lab/consistency/test-run.ts';
 import { findTest, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
@@ -57,12 +57,12 @@ class FakeCluster implements ClusterPort {
     if (method === 'abd.put')
       return this.#apply([{ op: 'SET', key: String(first), val: second as string | null }]);
     const place = JSON.stringify((second as { session?: unknown }).session);
-    if (!this.#responses.has(place)) this.#responses.set(place, this.#apply(first as Instruction[]));
+    if (!this.#responses.has(place)) this.#responses.set(place, this.#apply(first as LabInstruction[]));
     return this.#responses.get(place);
   }
 
-  #apply(instructions: readonly Instruction[]): unknown {
-    const isHeld = ({ op, key, val }: Instruction): boolean =>
+  #apply(instructions: readonly LabInstruction[]): unknown {
+    const isHeld = ({ op, key, val }: LabInstruction): boolean =>
       op === 'SET' || (this.store.get(key) ?? null) === val;
     if (!instructions.every(isHeld)) return { outcome: 'failed', code: 'assertion', reason: 'another value' };
     for (const { op, key, val } of instructions) {
@@ -99,11 +99,11 @@ function clientOf(
   algorithm: 'raft' | 'abd',
   history: HistoryEvent[] = [],
   openWrites: OpenWrite[] = [],
-): Client {
-  return new Client({
+): TestClient {
+  return new TestClient({
     name: 'c',
     algorithm,
-    cluster: new Cluster(port),
+    cluster: new ClusterUnderTest(port),
     random: createRandom(1),
     members: () => MEMBERS,
     history,
@@ -150,9 +150,9 @@ describe('a client', () => {
 
   it('keeps of a write without a response whom it asked, and by which digest the logs know it', async () => {
     const { bug, cluster } = lateBug('raft.transact', ...Array<Failure>(5000).fill(unknown));
-    const places: { place: SessionPlace; instructions: Instruction[] }[] = [];
+    const places: { place: SessionPlace; instructions: LabInstruction[] }[] = [];
     const spy: Bug = (member, method, args, store) => {
-      const [instructions, options] = args as [Instruction[], { session: SessionPlace }];
+      const [instructions, options] = args as [LabInstruction[], { session: SessionPlace }];
       if (method === 'raft.transact') places.push({ place: options.session, instructions });
       return bug(member, method, args, store);
     };
@@ -237,7 +237,7 @@ function staleReads(): Bug {
   const overwritten = new Map<string, string | null>();
   return (member, method, [first], store) => {
     if (method === 'raft.transact')
-      for (const { key } of first as Instruction[]) overwritten.set(key, store.get(key) ?? null);
+      for (const { key } of first as LabInstruction[]) overwritten.set(key, store.get(key) ?? null);
     if (member !== 'C' || method !== 'raft.get') return undefined;
     return { outcome: 'ok', value: overwritten.get(String(first)) ?? null };
   };

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
-import type { Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { ignoredAmong } from '../../../../src/lab/node/ignored-entries.ts';
 
 /** `a2` is command 2 of session a, and waits for none. `a2>1` waits for command 1. A `!` makes it too long to decode. */
-function entryOf(word: string, at: number): Entry {
+function entryOf(word: string, at: number): LogEntry {
   const [sequence = 0, after] = (word.match(/\d+/g) ?? []).map(Number);
   const command = encodeTransaction([
     { op: 'SET', key: 'x', val: word.endsWith('!') ? 'v'.repeat(20_000) : 'v' },

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Traffic } from '../../../../src/lab/node/traffic.ts';
+import { NodeTraffic } from '../../../../src/lab/node/traffic.ts';
 import type { MemberId } from '../../../../src/core/common/ids.ts';
 
 const peer = (number: number): MemberId => String(number).padStart(16, '0') as MemberId;
 
 test('a joining node keeps the count of what it sent before it knew the members', () => {
-  const traffic = new Traffic();
+  const traffic = new NodeTraffic();
   traffic.onSent(peer(1));
   expect(traffic.views(new Set())).toEqual([]);
   traffic.onSent(peer(1));
@@ -13,7 +13,7 @@ test('a joining node keeps the count of what it sent before it knew the members'
 });
 
 test('a node forgets the oldest of many strangers, and no member', () => {
-  const traffic = new Traffic();
+  const traffic = new NodeTraffic();
   for (let number = 0; number < 100; number += 1) traffic.onSent(peer(number));
   traffic.views(new Set([peer(0)]));
   const kept = traffic.views(new Set([0, 1, 99].map(peer)));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Banner } from '../../../../src/lab/shell/banner.ts';
 import { bannersOf, marksOf } from '../../../../src/lab/shell/banners.ts';
 import { statusText } from '../../../../src/lab/shell/texts/status.ts';
-import type { NodeState, PageView } from '../../../../src/lab/view.ts';
+import type { ShownNodeState, PageView } from '../../../../src/lab/view.ts';
 import { member, readyView } from '../../../ui/fake-controller.ts';
 
 type Status = PageView['status'];
@@ -34,7 +34,7 @@ const voters = (text: string): Status['members'] =>
 
 describe('a state that the stage shows and mends', () => {
   const { status } = readyView();
-  const states = (...all: NodeState[]): PageView['nodes'] =>
+  const states = (...all: ShownNodeState[]): PageView['nodes'] =>
     all.map((state, at) => ({ name: 'ABC'.charAt(at), state }));
   const idsOf = (change: Partial<PageView>): string[] =>
     bannersOf({ ...readyView(), ...change }).map(({ id }) => id);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
 import type { Act, Setup } from '../../../../src/sim/steered/script.ts';
-import { Timeline } from '../../../../src/sim/steered/timeline.ts';
+import { SteeredTimeline } from '../../../../src/sim/steered/timeline.ts';
 
 const PLAIN = {
   kind: 'plain',
@@ -15,8 +15,8 @@ const PLAIN = {
 } as const;
 
 /** Each act has a second to settle. */
-async function played(acts: Act[], setup: Setup = PLAIN): Promise<Timeline> {
-  const timeline = new Timeline(setup, []);
+async function played(acts: Act[], setup: Setup = PLAIN): Promise<SteeredTimeline> {
+  const timeline = new SteeredTimeline(setup, []);
   await timeline.advance({ ms: 50 });
   for (const act of acts) {
     await timeline.perform(act);

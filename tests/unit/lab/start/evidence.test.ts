@@ -9,10 +9,16 @@ import {
   openTabsIn,
   verdictOf,
 } from '../../../../src/lab/start/evidence.ts';
-import type { ClientCall, LiveNode, LiveView, NodeState, PageView } from '../../../../src/lab/view.ts';
+import type {
+  ClientCall,
+  LiveNode,
+  LiveNodesView,
+  ShownNodeState,
+  PageView,
+} from '../../../../src/lab/view.ts';
 import { readyView, testReport } from '../../../ui/fake-controller.ts';
 
-function nodesIn(...states: NodeState[]): PageView['nodes'] {
+function nodesIn(...states: ShownNodeState[]): PageView['nodes'] {
   return states.map((state, at) => ({ name: 'ABCD'.charAt(at), state }));
 }
 
@@ -32,7 +38,7 @@ describe('three tabs', () => {
 });
 
 describe('a write', () => {
-  const counts = (live: Partial<LiveView>): boolean =>
+  const counts = (live: Partial<LiveNodesView>): boolean =>
     hasUserWrite({ live: { nodes: [], events: [], skipped: 0, verdicts: [], ...live } });
   const call: ClientCall = {
     at: 'A',
@@ -100,7 +106,7 @@ describe('a fault', () => {
   });
 
   it('is a crash or a pause, but no closed tab', () => {
-    const counts = (state: NodeState): boolean => hasUserFault({ nodes: nodesIn(state), rules: [] }, []);
+    const counts = (state: ShownNodeState): boolean => hasUserFault({ nodes: nodesIn(state), rules: [] }, []);
     expect((['stopped', 'paused', 'gone', 'asleep'] as const).filter(counts)).toEqual(['stopped', 'paused']);
   });
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeAction } from '../../../../src/lab/api.ts';
 import type { LabMessage } from '../../../../src/lab/tabs/messages.ts';
-import { linkCounters, RemoteNodes, type NodeReport } from '../../../../src/lab/tabs/remote-nodes.ts';
+import { linkCounters, RemoteNodes, type RemoteNodeReport } from '../../../../src/lab/tabs/remote-nodes.ts';
 import { NO_TRAFFIC } from '../../../../src/lab/node/traffic.ts';
 
 beforeEach(() => {
@@ -11,7 +11,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const RUNNING: NodeReport = {
+const RUNNING: RemoteNodeReport = {
   type: 'report',
   state: 'running',
   traffic: [],
@@ -24,7 +24,7 @@ const B = { id: 'B', name: 'B' };
 
 function rig(isResting = false): {
   nodes: RemoteNodes;
-  own: { state: NodeReport['state'] };
+  own: { state: RemoteNodeReport['state'] };
   connected: Set<string>;
   sent: [string, LabMessage][];
   called: string[];
@@ -32,7 +32,7 @@ function rig(isResting = false): {
   const connected = new Set(['page-B']);
   const sent: [string, LabMessage][] = [];
   const called: string[] = [];
-  const own: { state: NodeReport['state'] } = { state: 'running' };
+  const own: { state: RemoteNodeReport['state'] } = { state: 'running' };
   const nodes = new RemoteNodes({
     connectedPages: () => [...connected],
     pageOf: (memberId) => (memberId === 'B' ? 'page-B' : null),

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { contentOf } from '../../../../src/lab/node/content.ts';
-import type { KnownContent, LabStatus, Watched } from '../../../../src/lab/node/contract.ts';
+import type { KnownContent, LabStatus, WatchedByPages } from '../../../../src/lab/node/contract.ts';
 import { detailOf } from '../../../../src/lab/node/detail.ts';
 import { LiveFeed, type LiveDeps } from '../../../../src/lab/tabs/live.ts';
 import { parseLabMessage, type LabMessage } from '../../../../src/lab/tabs/messages.ts';
@@ -82,7 +82,7 @@ class Watcher {
     });
   }
 
-  #watched(name: string, after: number, limit: number, known: KnownContent | null): Watched {
+  #watched(name: string, after: number, limit: number, known: KnownContent | null): WatchedByPages {
     const { id, raft, values } = this.played.node(name);
     const { events } = this.played.view.picture().live;
     const unseen = events.filter(({ node, seq }) => node === id && seq > after);

@@ -1,13 +1,13 @@
 import type { ReactiveControllerHost } from 'lit';
 import { expect, test } from 'vitest';
-import { CallLog } from '../../../../src/lab/call-log.ts';
-import type { Operation } from '../../../../src/lab/use/operation.ts';
+import { LabCallLog } from '../../../../src/lab/call-log.ts';
+import type { PageOperation } from '../../../../src/lab/use/operation.ts';
 import { OperationRecords } from '../../../../src/lab/use/operation-records.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
 const SET = { op: 'SET', key: 'y', val: '2' } as const;
 
-test.each<[Operation, string]>([
+test.each<[PageOperation, string]>([
   [{ kind: 'put', algorithm: 'raft', key: 'x', value: '1' }, 'raft write x 1'],
   [{ kind: 'delete', algorithm: 'abd', key: 'x' }, 'abd write x null'],
   [{ kind: 'cas', key: 'x', expected: 'stored', value: '1' }, 'raft write x 1'],
@@ -16,7 +16,7 @@ test.each<[Operation, string]>([
   [{ kind: 'get', algorithm: 'raft', key: 'x', consistency: 'local' }, 'raft local-read x stored'],
   [{ kind: 'get', algorithm: 'raft', key: 'z', consistency: 'local' }, 'raft local-read z null'],
 ])('the diagram’s client shows %j as "%s"', async (operation, shown) => {
-  const log = new CallLog(() => undefined);
+  const log = new LabCallLog(() => undefined);
   const controller = Object.assign(new FakeController(readyView()), { follow: log.follow });
   controller.store.set('x', 'stored');
   const host = { requestUpdate: () => undefined } as ReactiveControllerHost;
@@ -30,7 +30,7 @@ test.each<[Operation, string]>([
 });
 
 test('the client keeps its newest calls, and an answer finds its own call', () => {
-  const log = new CallLog(() => undefined);
+  const log = new LabCallLog(() => undefined);
   const answers = Array.from({ length: 13 }, (_, key) =>
     log.follow({ at: 'A', algorithm: 'raft', kind: 'write', key: String(key), value: '1' }),
   );

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
-import { runOperation, type Operation } from '../../../../src/lab/use/operation.ts';
+import { runOperation, type PageOperation } from '../../../../src/lab/use/operation.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
-const CUT_OFF: Operation = { kind: 'put', algorithm: 'raft', key: 'x', value: '1', isCutOff: true };
+const CUT_OFF: PageOperation = { kind: 'put', algorithm: 'raft', key: 'x', value: '1', isCutOff: true };
 
 test('a write while cut off sets rules that go with its tab, and keeps those of a person', async () => {
   const controller = new FakeController({

@@ -7,7 +7,7 @@ import {
   CLUSTER_VERSION,
 } from '../../../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import type { Entry, Payload } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry, Payload } from '../../../../src/core/raft/log-entry.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { createReplica, createState } from '../../../../src/node/replica/replica.ts';
@@ -27,7 +27,7 @@ const UPGRADED = 20;
 const COMMITTED = 400;
 const LAST = 410;
 
-const LOG = Array.from({ length: LAST }, (_, at): Entry => ({
+const LOG = Array.from({ length: LAST }, (_, at): LogEntry => ({
   index: at + 1,
   term: 1,
   payload: payloadAt(at + 1),

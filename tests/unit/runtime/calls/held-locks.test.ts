@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { decodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { LockTable } from '../../../../src/core/kv/locks.ts';
-import { encodeResult, type TransactionResult } from '../../../../src/core/kv/transaction.ts';
+import { encodeResult, type MachineResult } from '../../../../src/core/kv/transaction.ts';
 import { CallQueue } from '../../../../src/runtime/calls/call-queue.ts';
 import { HeldLocks, LOCK_RULES, type RequestOptions } from '../../../../src/runtime/calls/held-locks.ts';
 import type { OrderedCalls, WriteCall } from '../../../../src/runtime/calls/ordered-calls.ts';
@@ -92,7 +92,7 @@ class Rig {
     this.clock.settle();
   }
 
-  answer(at: number, index: number, result: TransactionResult = { applied: true }, revision?: number): void {
+  answer(at: number, index: number, result: MachineResult = { applied: true }, revision?: number): void {
     this.sent[at]?.onResult({
       outcome: 'ok',
       index,
@@ -179,7 +179,7 @@ describe('a lock request at its node', () => {
     expect([log, rig.locks.isUsed]).toEqual([['unavailable'], false]);
   });
 
-  it.each<[CommandResult | TransactionResult, string]>([
+  it.each<[CommandResult | MachineResult, string]>([
     [failure('timed-out'), 'interrupted timed-out: the reason'],
     [failure('session-expired'), 'interrupted session-expired: the reason'],
     [failure('too-large'), 'failed too-large: the reason'],

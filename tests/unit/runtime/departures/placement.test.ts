@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberId } from '../../../../src/core/common/ids.ts';
-import { nextStep, wantedVoters, type Placed } from '../../../../src/runtime/departures/placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from '../../../../src/runtime/departures/placement.ts';
 import type { VotingPolicy } from '../../../../src/core/session/voting.ts';
 
-const TRAITS: Record<string, Partial<Placed>> = {
+const TRAITS: Record<string, Partial<PlacedMember>> = {
   leader: { isLeader: true },
   quiet: { presence: 'quiet' },
   silent: { presence: 'silent' },
@@ -16,10 +16,10 @@ const TRAITS: Record<string, Partial<Placed>> = {
 };
 
 /** `A1:gone b1`: a voter of browser a that is gone, and a learner of browser b. */
-function membersOf(text: string): Placed[] {
+function membersOf(text: string): PlacedMember[] {
   return text.split(' ').map((word) => {
     const [name = '', ...traits] = word.split(':');
-    return traits.reduce<Placed>((member, trait) => ({ ...member, ...TRAITS[trait] }), {
+    return traits.reduce<PlacedMember>((member, trait) => ({ ...member, ...TRAITS[trait] }), {
       id: name.toLowerCase() as MemberId,
       browser: name.charAt(0).toLowerCase(),
       isVoter: name !== name.toLowerCase(),
@@ -33,7 +33,7 @@ function membersOf(text: string): Placed[] {
   });
 }
 
-const wantedOf = (members: readonly Placed[], quorum: VotingPolicy['quorum']) =>
+const wantedOf = (members: readonly PlacedMember[], quorum: VotingPolicy['quorum']) =>
   wantedVoters(members, { quorum, voters: 3 });
 
 describe('the votes', () => {

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { Roster, type Presence } from '../../../../src/runtime/departures/roster.ts';
+import { Roster, type TabPresence } from '../../../../src/runtime/departures/roster.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 const B = id('B');
 const C = id('C');
-const STAYS: Presence = { wish: 'stay', ageMs: 0, stored: [], closed: [] };
+const STAYS: TabPresence = { wish: 'stay', ageMs: 0, stored: [], closed: [] };
 const isMember = (): boolean => true;
 
 function rig(): { clock: ManualClock; roster: Roster } {

@@ -3,7 +3,7 @@ import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { Effect, Input } from '../../../../src/core/raft/interface.ts';
-import type { Snapshot } from '../../../../src/core/raft/log-entry.ts';
+import type { RaftSnapshot } from '../../../../src/core/raft/log-entry.ts';
 import { step } from '../../../../src/core/raft/raft.ts';
 import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
@@ -13,7 +13,7 @@ import { settled } from '../../../support/held-storage.ts';
 
 const DATA = bytes(1, 2, 3, 4, 5, 6, 7, 8, 9);
 
-function snapshotAt(index: number, data = DATA): Snapshot {
+function snapshotAt(index: number, data = DATA): RaftSnapshot {
   const metadata = {
     index,
     term: 2,
@@ -43,18 +43,18 @@ class Follower {
     return step(this.raft, inputs);
   }
 
-  part({ metadata, data }: Snapshot, from: number, to: number, leader = 'A', term = 2): Effect[] {
+  part({ metadata, data }: RaftSnapshot, from: number, to: number, leader = 'A', term = 2): Effect[] {
     const envelope = { from: id(leader), to: id('C'), term };
     const chunk = data.subarray(from, to);
     const message = { type: 'snapshotRequest' as const, ...envelope, metadata, offset: from, part: chunk };
     return this.input({ type: 'message', message });
   }
 
-  staged({ metadata }: Snapshot, count: number): Effect[] {
+  staged({ metadata }: RaftSnapshot, count: number): Effect[] {
     return this.input({ type: 'partStaged', metadata, bytes: count });
   }
 
-  loaded({ metadata }: Snapshot, clusterVersion = FIRST_CLUSTER_VERSION): Effect[] {
+  loaded({ metadata }: RaftSnapshot, clusterVersion = FIRST_CLUSTER_VERSION): Effect[] {
     return this.input({ type: 'stateLoaded', metadata, level: clusterVersion });
   }
 }

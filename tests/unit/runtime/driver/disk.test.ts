@@ -2,18 +2,18 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { NO_REGISTERS, type StoredRegisters } from '../../../../src/core/abd/register.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import type { Entry, Snapshot } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry, RaftSnapshot } from '../../../../src/core/raft/log-entry.ts';
 import { Disk, mergeBatches } from '../../../../src/runtime/driver/disk.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
 import type { Storage, StoredState, WriteBatch } from '../../../../src/storage/common/storage.ts';
 import { bytes } from '../../../support/core-cluster.ts';
 
-const entry = (index: number, term: number): Entry => ({
+const entry = (index: number, term: number): LogEntry => ({
   index,
   term,
   payload: { kind: 'command', command: bytes(index % 256, term % 256), timeMs: 0 },
 });
-const run = (first: number, ...terms: number[]): Entry[] =>
+const run = (first: number, ...terms: number[]): LogEntry[] =>
   terms.map((term, offset) => entry(first + offset, term));
 const batch = (change: Partial<WriteBatch>): WriteBatch => ({
   hardState: null,
@@ -23,13 +23,13 @@ const batch = (change: Partial<WriteBatch>): WriteBatch => ({
   entries: [],
   ...change,
 });
-const snapshotAt = (index: number, term: number): Snapshot => {
+const snapshotAt = (index: number, term: number): RaftSnapshot => {
   const data = bytes(index % 256, term % 256);
   const configuration = { members: [], outgoing: null, namesAssigned: 0 };
   const metadata = { index, term, timeMs: 0, configuration, configurationIndex: 0 };
   return { metadata: { ...metadata, bytes: data.length, checksum: crc32(data) }, data };
 };
-const outline = (entries: readonly Entry[]): string =>
+const outline = (entries: readonly LogEntry[]): string =>
   entries.map(({ index, term }) => `${index}:${term}`).join(' ');
 
 // ── Merging ───────────────────────────────────────────────────────────────────────────────────

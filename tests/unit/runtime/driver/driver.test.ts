@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Input } from '../../../../src/core/raft/interface.ts';
-import type { Entry } from '../../../../src/core/raft/log-entry.ts';
+import type { LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { OperationResult, RaftMessage } from '../../../../src/core/raft/message.ts';
 import { createRaft } from '../../../../src/core/raft/state.ts';
 import { Driver, type DriverEvent } from '../../../../src/runtime/driver/driver.ts';
@@ -19,7 +19,7 @@ interface Rig {
 }
 
 function rig(
-  entries: Entry[] = logOf(configuration('ABC')),
+  entries: LogEntry[] = logOf(configuration('ABC')),
   onEvent: (event: DriverEvent, driver: Driver) => void = () => undefined,
   onStep: (inputs: readonly Input[]) => void = () => undefined,
 ): Rig {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberId } from '../../../../src/core/common/ids.ts';
-import { Log, type LogOptions } from '../../../../src/storage/wal/log.ts';
+import { WriteAheadLog, type LogOptions } from '../../../../src/storage/wal/log.ts';
 import { openLogStorage } from '../../../../src/storage/wal/storage.ts';
 import { fakeFiles, type FakeFile } from '../../../../src/sim/disk/fake-files.ts';
 import { batch, entries, snapshotAt } from '../../../contracts/storage-suite.ts';
@@ -31,7 +31,7 @@ function filesOn(disk: { freeBytes: number }): readonly [FakeFile, FakeFile] {
 }
 
 const reopened = (files: readonly FakeFile[]) =>
-  Log.open(fakeFiles(files.map(({ bytes }) => bytes)), { ...options, mustExist: true }).load();
+  WriteAheadLog.open(fakeFiles(files.map(({ bytes }) => bytes)), { ...options, mustExist: true }).load();
 
 describe('a log on a full disk', () => {
   it('writes a batch once the room that was kept is free', async () => {
@@ -120,7 +120,7 @@ describe('a log on a full disk', () => {
   it('stays in its file if it cannot be rewritten', () => {
     const disk = { freeBytes: 100_000 };
     const files = filesOn(disk);
-    const log = Log.open(files, { ...options, maxDeadBytes: 500 });
+    const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 500 });
     log.append(batch({ entries: entries(1, 50) }));
     disk.freeBytes = 900;
     for (let term = 1; term <= 25; term += 1)

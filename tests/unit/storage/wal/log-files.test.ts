@@ -5,7 +5,7 @@ import type { MemberId } from '../../../../src/core/common/ids.ts';
 import type { StoredRegisters } from '../../../../src/core/abd/register.ts';
 import { encodeHead, LOG_VERSION, CHUNKED_FORMAT_VERSION } from '../../../../src/storage/wal/format.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import { Log, type LogOptions } from '../../../../src/storage/wal/log.ts';
+import { WriteAheadLog, type LogOptions } from '../../../../src/storage/wal/log.ts';
 import type { StoredState, WriteBatch } from '../../../../src/storage/common/storage.ts';
 import { batch, entries, snapshotAt } from '../../../contracts/storage-suite.ts';
 import type { FakeFile } from '../../../../src/sim/disk/fake-files.ts';
@@ -40,12 +40,13 @@ const SCRIPT: readonly WriteBatch[] = [
 
 type Stored = readonly [StoredState, StoredRegisters];
 
-function contentOf(log: Log): Stored {
+function contentOf(log: WriteAheadLog): Stored {
   const { state, registers } = log.loadRegisters();
   return [log.load(), { state, registers: [...registers].sort((a, b) => (a.key < b.key ? -1 : 1)) }];
 }
 
-const reopened = (bytes: readonly Uint8Array[], as = existing): Log => Log.open(fakeFiles(bytes), as);
+const reopened = (bytes: readonly Uint8Array[], as = existing): WriteAheadLog =>
+  WriteAheadLog.open(fakeFiles(bytes), as);
 
 /** `bytes`: of the file, while it was never rewritten. `ends`: of its records; `states`: before each, and at the end. */
 interface Written {
@@ -56,7 +57,7 @@ interface Written {
 
 function write(script: readonly WriteBatch[]): Written {
   const files = fakeFiles();
-  const log = Log.open(files, options);
+  const log = WriteAheadLog.open(files, options);
   const states = [contentOf(log)];
   const ends = [files[0].getSize()];
   for (const change of script) {
@@ -83,7 +84,7 @@ describe('a log that ends too early', () => {
     const [headEnd = 0] = written.ends;
     for (let size = headEnd; size <= written.bytes.length; size += 1) {
       const files = fakeFiles([written.bytes.slice(0, size)]);
-      const log = Log.open(files, existing);
+      const log = WriteAheadLog.open(files, existing);
       expect(contentOf(log)).toEqual(stateAt(written, size));
       log.append(batch({ hardState: vote(99) }));
       const after = files[0].bytes;
@@ -97,7 +98,7 @@ describe('a log that ends too early', () => {
   it('is durable before anybody reads it, even if its last record was never flushed', () => {
     const files = fakeFiles();
     files[0].write(written.bytes, { at: 0 });
-    expect(contentOf(Log.open(files, existing))).toEqual(written.states.at(-1));
+    expect(contentOf(WriteAheadLog.open(files, existing))).toEqual(written.states.at(-1));
     for (let seed = 0; seed < 20; seed += 1)
       expect(contentOf(reopened(crashedFiles(files, seed)))).toEqual(written.states.at(-1));
   });
@@ -121,7 +122,7 @@ describe('a log with damaged bytes', () => {
   it('is rejected if records follow the damage, and cut there if none do', () => {
     const lastBegin = written.ends.at(-2) ?? 0;
     for (let at = 0; at < written.bytes.length; at += 1) {
-      const open = (): Log => reopened([flipped(written.bytes, at, at % 8)]);
+      const open = (): WriteAheadLog => reopened([flipped(written.bytes, at, at % 8)]);
       if (at < lastBegin) expect(open).toThrow(expect.objectContaining({ kind: 'corrupt' }) as Error);
       else expect(contentOf(open())).toEqual(written.states.at(-2));
     }
@@ -185,7 +186,7 @@ describe('a log in a process that dies', () => {
 
   /** Runs the script; `states` gets what is stored before each step that is begun, and at the end. */
   function run(files: readonly [FakeFile, FakeFile], as: LogOptions, states: Stored[] = []): Stored[] {
-    const log = Log.open(files, as);
+    const log = WriteAheadLog.open(files, as);
     states.push(contentOf(log));
     for (const change of SCRIPT) {
       log.append(change);
@@ -232,7 +233,7 @@ describe('a log in a process that dies', () => {
       for (let calls = 0; calls < 8; calls += 1) {
         const files = fakeFiles(found, new Countdown(calls));
         try {
-          Log.open(files, existing);
+          WriteAheadLog.open(files, existing);
         } catch (error) {
           if (!(error instanceof Crash)) throw error;
         }
@@ -249,7 +250,7 @@ describe('a log in a process that dies', () => {
     expect(() => reopened(heads)).toThrow(expect.objectContaining({ kind: 'corrupt' }) as Error);
     const newer = replaced.map(({ bytes }) => bytes).find(({ length }) => length > 0) ?? new Uint8Array();
     const files = fakeFiles([written.bytes, newer]);
-    Log.open(files, existing).append(batch({ hardState: vote(99) }));
+    WriteAheadLog.open(files, existing).append(batch({ hardState: vote(99) }));
     const [older, current] = files.map(({ bytes }) => bytes);
     const damaged = flipped(current ?? newer, 10, 0);
     expect(() => reopened([older ?? newer, damaged])).toThrow(
@@ -259,7 +260,7 @@ describe('a log in a process that dies', () => {
 
   it('takes and writes only a few times the bytes that it holds and receives', () => {
     const files = fakeFiles();
-    const log = Log.open(files, { ...options, maxDeadBytes: 10_000 });
+    const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 10_000 });
     let largest = 0;
     for (let index = 1; index <= 5000; index += 1) {
       const isDue = index % 200 === 0;
@@ -286,22 +287,22 @@ describe('a log with snapshots in chunks', () => {
   /** Stages a chunk for each letter. */
   const staged =
     (index: number, letters: string) =>
-    (log: Log): void => {
+    (log: WriteAheadLog): void => {
       Array.from(letters).forEach((letter, at) => log.stage(index, at * 300, chunk(letter), letter));
     };
   const named =
     (index: number, letters: string, changes: Partial<WriteBatch> = {}) =>
-    (log: Log): void => {
+    (log: WriteAheadLog): void => {
       const data = concatenate(Array.from(letters, chunk));
       const metadata = { ...snapshotAt(index).metadata, bytes: data.length, checksum: crc32(data) };
       log.append(batch({ snapshot: { metadata, data: null }, ...changes }));
     };
-  const one = (letter: string, index: number, at: number) => (log: Log) => {
+  const one = (letter: string, index: number, at: number) => (log: WriteAheadLog) => {
     log.stage(index, at * 300, chunk(letter), letter);
   };
 
   /** The index of the snapshot, and its letters. */
-  function lettersIn(log: Log): string {
+  function lettersIn(log: WriteAheadLog): string {
     const { snapshot } = log.load();
     if (snapshot === null) return '';
     const { index, bytes } = snapshot.metadata;
@@ -310,7 +311,7 @@ describe('a log with snapshots in chunks', () => {
     return `${index}: ${String.fromCharCode(...letters)}`;
   }
 
-  const STEPS: readonly ((log: Log) => void)[] = [
+  const STEPS: readonly ((log: WriteAheadLog) => void)[] = [
     (log) => log.append(batch({ entries: entries(1, 9) })),
     one('a', 4, 0),
     one('b', 4, 1),
@@ -329,7 +330,7 @@ describe('a log with snapshots in chunks', () => {
   ];
 
   it('stores a chunk of two snapshots once, and reads any part of them', () => {
-    const log = Log.open(fakeFiles(), options);
+    const log = WriteAheadLog.open(fakeFiles(), options);
     STEPS[0]?.(log);
     staged(4, 'aba')(log);
     named(4, 'aba')(log);
@@ -348,7 +349,7 @@ describe('a log with snapshots in chunks', () => {
   it('has the former snapshot or the new one, at whichever file operation the process dies', () => {
     for (const as of [options, { ...options, maxDeadBytes: 0, copiedBytes: 1 }]) {
       const run = (files: readonly [FakeFile, FakeFile], found: string[] = []): string[] => {
-        const log = Log.open(files, as);
+        const log = WriteAheadLog.open(files, as);
         found.push(lettersIn(log));
         for (const take of STEPS) {
           take(log);
@@ -377,7 +378,7 @@ describe('a log with snapshots in chunks', () => {
 
   it('moves to the other file over several calls, and none copies much', () => {
     const files = fakeFiles();
-    const log = Log.open(files, { ...options, maxDeadBytes: 2000, copiedBytes: 300 });
+    const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 2000, copiedBytes: 300 });
     log.append(batch({ entries: entries(1, 2) }));
     const letters = 'abcdefghijklmnopqrstuvwxyz';
     staged(1, letters)(log);
@@ -402,7 +403,7 @@ describe('a log with snapshots in chunks', () => {
 
   it('is rejected without one of its chunks, and a damaged one is not given away', () => {
     const files = fakeFiles();
-    const log = Log.open(files, options);
+    const log = WriteAheadLog.open(files, options);
     STEPS[0]?.(log);
     staged(4, 'ab')(log);
     named(4, 'ab')(log);

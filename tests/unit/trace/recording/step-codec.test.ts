@@ -4,7 +4,7 @@ import { Reader, Writer } from '../../../../src/core/common/bytes.ts';
 import type { MemberId } from '../../../../src/core/common/ids.ts';
 import { firstConfiguration } from '../../../../src/core/raft/configuration.ts';
 import type { Effect, Input } from '../../../../src/core/raft/interface.ts';
-import type { Snapshot } from '../../../../src/core/raft/log-entry.ts';
+import type { RaftSnapshot } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { effectDigest } from '../../../../src/trace/recording/effect-digest.ts';
 import { readInput, writeInput } from '../../../../src/trace/recording/step-codec.ts';
@@ -83,7 +83,7 @@ const WRITE = {
   hardState: { term: 3, votedFor: A, commitIndex: 4 },
   entries: [{ index: 5, term: 3, payload: { kind: 'command', timeMs: 6, command: BYTES } }],
 } as const satisfies Effect;
-const SNAPSHOT: Snapshot = {
+const SNAPSHOT: RaftSnapshot = {
   metadata: {
     index: 4,
     term: 2,

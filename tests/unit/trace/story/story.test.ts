@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceDetail, TraceEvent } from '../../../../src/trace/events/event.ts';
 import { storyOf, storyOfResult } from '../../../../src/trace/story/story.ts';
-import type { Story } from '../../../../src/trace/story/telling.ts';
+import type { TraceStory } from '../../../../src/trace/story/telling.ts';
 import { storyOfTries } from '../../../../src/trace/story/tried-story.ts';
 import { id, nameOf } from '../../../support/core-cluster.ts';
 
@@ -26,7 +26,7 @@ const UNKNOWN: Told = [
 const APPEND: TraceDetail = { kind: 'append', first: 12, prevTerm: 5, terms: [5], digests: [1] };
 const WRITTEN: Told = [1001, 'B', APPEND];
 
-function tell(...told: Told[]): Story {
+function tell(...told: Told[]): TraceStory {
   return tellFrom('B', ...told);
 }
 
@@ -39,7 +39,7 @@ function eventsOf(told: readonly Told[]): TraceEvent[] {
     });
 }
 
-function tellFrom(leader: string | null, ...told: Told[]): Story {
+function tellFrom(leader: string | null, ...told: Told[]): TraceStory {
   const asked = {
     node: id('B'),
     key: 'k',
@@ -165,7 +165,7 @@ describe('what became of a write that a client tried several times', () => {
     { node: id('B'), from: 1000, to: 3000 },
     { node: id('A'), from: 3100, to: 4000 },
   ];
-  const tellTries = (...told: Told[]): Story =>
+  const tellTries = (...told: Told[]): TraceStory =>
     storyOfTries(
       eventsOf(told),
       { key: 'k', digest: 7, tries: TRIES },

@@ -26,7 +26,7 @@ interface Span {
 }
 
 /** The same index of all logs, or a run of indexes that is folded into one narrow cell. */
-export type Column =
+export type LogColumn =
   | (Span & { readonly kind: 'entry'; /** One for each log. */ readonly boxes: readonly Box[] })
   /** `isOwn`: the run has only the cluster's own entries. Otherwise it has older ones for which there is no room. */
   | (Span & { readonly kind: 'fold'; readonly isOwn: boolean });
@@ -44,7 +44,7 @@ type Logs = readonly (LogSummary | null)[];
  * The columns that cover all indexes and fit into `room`, oldest first. The wanted indexes get their columns first, and
  * then the newest entries that are shown. An index at which two logs conflict is always shown.
  */
-export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: number): Column[] {
+export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: number): LogColumn[] {
   const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
   const oldestScanned = Math.max(1, last - MAX_SCANNED + 1);
   const known = new Map<number, Box[]>();
@@ -58,8 +58,8 @@ export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: 
       if (index < oldestScanned || !isOwnEntry(boxesAt(index))) return false;
     return true;
   };
-  const layOut = (indexes: readonly number[]): Column[] => {
-    const columns: Column[] = [];
+  const layOut = (indexes: readonly number[]): LogColumn[] => {
+    const columns: LogColumn[] = [];
     const add = (column: Omit<Span, 'left'>): Span => ({ ...column, left: widthOf(columns) });
     const foldUpTo = (to: number): void => {
       const from = (columns.at(-1)?.to ?? 0) + 1;
@@ -138,7 +138,7 @@ export interface Band {
   readonly width: number;
 }
 
-export function bandsOf(columns: readonly Column[], logs: Logs): Band[] {
+export function bandsOf(columns: readonly LogColumn[], logs: Logs): Band[] {
   const bands: Band[] = [];
   let before: number | null = null;
   for (const column of columns) {

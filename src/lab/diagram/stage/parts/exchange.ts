@@ -37,7 +37,7 @@ export interface Exchange {
 }
 
 /** What the events tell about one message. */
-export interface Fate {
+export interface MessageFate {
   /** Null: no event has them. */
   readonly facts: MessageFacts | null;
   readonly hasArrived: boolean;
@@ -51,7 +51,7 @@ export function fateOf(
   events: readonly TraceEvent[],
   moments: Moments | null,
   nameOf: (id: string) => string,
-): Fate {
+): MessageFate {
   const ofSender = events.filter(({ node }) => node === from);
   const ofReceiver = events.filter(({ node }) => node === to);
   const sending = ofSender.find(({ seq }) => seq === sent);

@@ -11,7 +11,7 @@ const REST_MS = 200;
 const MAX_MS = 7000;
 
 /** A new entry that a client has asked for. Members are given by their ids. */
-export interface Write {
+export interface DrawnWrite {
   readonly index: number;
   readonly term: number;
   readonly label: string;
@@ -49,7 +49,7 @@ export class FollowedWrite {
 
   /** `before`: the last moment without the entry. */
   constructor(
-    readonly write: Write,
+    readonly write: DrawnWrite,
     before: Moment,
     private readonly startedAt: number,
   ) {

@@ -14,7 +14,7 @@ import {
   termOf,
   widthOf,
   type Box,
-  type Column,
+  type LogColumn,
 } from './columns.ts';
 import type { Cells, Sight } from './sight.ts';
 import * as reports from '../../texts/ring/reports.ts';
@@ -47,7 +47,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
           >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
         >`
       : nothing;
-  const index = (column: Column): unknown =>
+  const index = (column: LogColumn): unknown =>
     html`<span class=${column.kind === 'entry' && named.indexes.includes(column.from) ? 'named' : ''}
       >${rangeOf(column)}</span
     >`;
@@ -68,7 +68,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
       const log = logs[at] ?? null;
       if (log === null) return nothing;
       const progress = progressOf(sight, figure);
-      const cell = (column: Column): unknown =>
+      const cell = (column: LogColumn): unknown =>
         column.kind === 'fold'
           ? foldOf(column, log, termOf(column, logs))
           : boxOf(sight, figure, log, column, at);
@@ -87,7 +87,7 @@ function isUnfolded({ host, topics }: Sight, { kind, text: label }: EntryLabel):
 }
 
 /** A cell keeps its node while the log scrolls, and moves by a transform. So nothing is laid out again. */
-function placed(columns: readonly Column[], content: (column: Column) => unknown): unknown {
+function placed(columns: readonly LogColumn[], content: (column: LogColumn) => unknown): unknown {
   return repeat(
     columns,
     ({ kind, from, width }) => `${kind} ${from} ${width}`,
@@ -106,14 +106,18 @@ function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefin
 }
 
 /** Says after a log that its end is not on disk, if there is room for that. */
-function memoryNote({ last, durableIndex }: LogSummary, columns: readonly Column[], room: number): unknown {
+function memoryNote(
+  { last, durableIndex }: LogSummary,
+  columns: readonly LogColumn[],
+  room: number,
+): unknown {
   const left = widthOf(columns.filter(({ from }) => from <= last));
   if (durableIndex >= last || left + NOTE_WIDTH > room) return nothing;
   return html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
 }
 
 /** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
-function foldOf(column: Column & { kind: 'fold' }, log: LogSummary, term: number | null): unknown {
+function foldOf(column: LogColumn & { kind: 'fold' }, log: LogSummary, term: number | null): unknown {
   if (log.last < column.from) return nothing;
   const isCommitted = log.commitIndex >= column.to;
   const isInMemory = log.durableIndex < Math.min(log.last, column.to);
@@ -129,7 +133,7 @@ function boxOf(
   sight: Sight,
   { name }: Figure,
   log: LogSummary,
-  column: Column & { kind: 'entry' },
+  column: LogColumn & { kind: 'entry' },
   at: number,
 ): unknown {
   const { picture, named, unfolded } = sight;
@@ -169,7 +173,7 @@ function entryText(index: number, box: Box, log: LogSummary, isMarked: boolean):
 }
 
 /** How far the newest write has got. */
-function noteOf(columns: readonly Column[], logs: readonly (LogSummary | null)[]): string {
+function noteOf(columns: readonly LogColumn[], logs: readonly (LogSummary | null)[]): string {
   const isWrite = ({ label }: Box): boolean => label.kind === 'write';
   const column = columns.findLast((one) => one.kind === 'entry' && one.boxes.some(isWrite));
   if (column?.kind !== 'entry') return text.noWrites;

@@ -9,7 +9,7 @@ import * as actions from '../../../common/texts/actions.ts';
 import type { Steer } from '../../../simulated/contract.ts';
 import type { Picture } from '../../../view.ts';
 import { isSameMessage, type Flight } from '../flights.ts';
-import { fateOf, type Fate } from './exchange.ts';
+import { fateOf, type MessageFate } from './exchange.ts';
 import * as text from '../../texts/ring/message-panel.ts';
 
 /** After a message has arrived, its receiver gets this long to answer, in milliseconds. */
@@ -145,7 +145,7 @@ function flyingAs(
   );
 }
 
-function fateText(view: Picture, message: Flight, { hasArrived, exchange }: Fate): string {
+function fateText(view: Picture, message: Flight, { hasArrived, exchange }: MessageFate): string {
   const nameOf = nameIn(view);
   const flying = flyingAs(view, message);
   const decided =

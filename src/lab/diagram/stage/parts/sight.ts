@@ -8,7 +8,7 @@ import { placesOf, type Place } from '../places.ts';
 import type { Choice } from './choice.ts';
 import type { StageHost } from './host.ts';
 import { namedIn, type Named } from '../../texts/ring/named.ts';
-import { topicsIn, type Topics } from '../../texts/stage/topics.ts';
+import { topicsIn, type TopicWords } from '../../texts/stage/topics.ts';
 
 interface Given {
   readonly host: StageHost;
@@ -37,7 +37,7 @@ export interface Sight extends Given {
   /** The indexes that any sentence of it names. */
   readonly unfolded: readonly number[];
   /** The details that are switched on. */
-  readonly topics: Topics;
+  readonly topics: TopicWords;
   /** The leader of the highest term. */
   readonly leader: Figure | null;
   readonly labelOf: LabelOf;

@@ -2,8 +2,8 @@ import { labelsOf, writeLabel } from '../../../common/entry-label.ts';
 import type { Moment } from '../../../common/playback/moments.ts';
 import { cellAt } from '../../../inspect/logs/grid.ts';
 import { pageTime } from '../../../page-time.ts';
-import type { ClientCall, LiveNode, LiveView } from '../../../view.ts';
-import { FollowedWrite, type Shown, type Write } from './followed-write.ts';
+import type { ClientCall, LiveNode, LiveNodesView } from '../../../view.ts';
+import { FollowedWrite, type Shown, type DrawnWrite } from './followed-write.ts';
 
 /** Writes that come closer together than this are a load. Nobody could follow one of them. */
 const LEAST_PAUSE_MS = 700;
@@ -48,7 +48,7 @@ export class SlowMotion {
     this.#previous = null;
   }
 
-  show(truth: Shown, live: Pick<LiveView, 'entries' | 'events'>): Shown {
+  show(truth: Shown, live: Pick<LiveNodesView, 'entries' | 'events'>): Shown {
     const now = this.now();
     const previous = this.#previous;
     this.#previous = truth.moment;
@@ -66,7 +66,12 @@ export class SlowMotion {
     return { moment, calls: calls.map((call) => (isEarly(call) ? { ...call, answer: null } : call)) };
   }
 
-  #choose(previous: Moment, { moment, calls }: Shown, live: Pick<LiveView, 'entries'>, now: number): void {
+  #choose(
+    previous: Moment,
+    { moment, calls }: Shown,
+    live: Pick<LiveNodesView, 'entries'>,
+    now: number,
+  ): void {
     const leader = leaderOf(moment);
     if (leader === undefined || rolesOf(previous) !== rolesOf(moment)) {
       this.followed = null;
@@ -108,7 +113,7 @@ function isLogged({ kind, algorithm }: ClientCall): boolean {
 }
 
 /** The call of this page that has asked for the entry with this label. */
-function callOf(label: string, calls: readonly ClientCall[], { members }: Moment): Write['call'] {
+function callOf(label: string, calls: readonly ClientCall[], { members }: Moment): DrawnWrite['call'] {
   const call = calls.findLast(
     (one) => isLogged(one) && one.answer?.outcome !== 'failed' && writeLabel(one.key, one.value) === label,
   );

@@ -1,7 +1,7 @@
 import type { FaultRule } from '../../../api.ts';
-import { linkState, type LinkState } from '../../../../faults/rules.ts';
+import { linkState, type LinkFaultState } from '../../../../faults/rules.ts';
 
-const STATES: Readonly<Record<LinkState, string>> = {
+const STATES: Readonly<Record<LinkFaultState, string>> = {
   open: 'works',
   cut: 'is cut',
   holding: 'holds messages back',

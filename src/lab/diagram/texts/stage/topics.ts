@@ -1,5 +1,5 @@
 /** What the words of a story or a lesson talk about. The stage shows each of these, although it is a detail. */
-export interface Topics {
+export interface TopicWords {
   /** Whom each member has voted for. */
   readonly votes: boolean;
   /** Which members each one takes for the voters. */
@@ -10,7 +10,7 @@ export interface Topics {
   readonly noOps: boolean;
 }
 
-export function topicsIn(words: string): Topics {
+export function topicsIn(words: string): TopicWords {
   return {
     votes: /\bvot(?:e|es|ed|ing)\b/i.test(words),
     voters: /\b(?:old|new) voters\b/i.test(words),

@@ -1,7 +1,15 @@
 import { toBase64Url } from '../../../../base/base64url.ts';
 import type { LessonRun } from '../run.ts';
-import { actorIn, heldBetween, leaderIn, termAt, uncommitted, type Actor, type Scene } from '../scene.ts';
-import { NotSeen, type Stage } from '../stage.ts';
+import {
+  actorIn,
+  heldBetween,
+  leaderIn,
+  termAt,
+  uncommitted,
+  type SceneMember,
+  type Scene,
+} from '../scene.ts';
+import { NotSeen, type LessonStage } from '../stage.ts';
 import * as actions from '../../../common/texts/actions.ts';
 import * as text from '../../texts/lessons/scripts/figure-8.ts';
 
@@ -74,7 +82,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
 }
 
 /** Values that the same entry overwrites. They make it larger than one append message, so that it travels alone. */
-function padding({ limits }: Stage): string[] {
+function padding({ limits }: LessonStage): string[] {
   const { appendBytes, valueBytes, transactionInstructions } = limits;
   const count = Math.floor(appendBytes / valueBytes) + 1;
   if (count >= transactionInstructions) throw new NotSeen(text.tooSmall);
@@ -111,7 +119,7 @@ async function electAnother(run: LessonRun, index: number, term: number): Promis
 }
 
 /** Figure 8 (c). */
-async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: Plot): Promise<Actor> {
+async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: Plot): Promise<SceneMember> {
   const { stage } = run;
   const answers = { from: s2, to: s1, messages: ['appendResponse'] };
   return run.step({

@@ -1,7 +1,7 @@
 import { LESSON_VOTERS } from '../catalog.ts';
 import type { LessonRun } from '../run.ts';
 import { actorIn, termAt } from '../scene.ts';
-import { expectOk, NotSeen, type Stored } from '../stage.ts';
+import { expectOk, NotSeen, type LessonWrite } from '../stage.ts';
 import { shownRead } from '../../texts/lessons/words.ts';
 import * as actions from '../../../common/texts/actions.ts';
 import * as text from '../../texts/lessons/scripts/one-value.ts';
@@ -54,7 +54,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
 async function ask(run: LessonRun, away: string): Promise<void> {
   const { stage } = run;
   const { leader } = stage.cast;
-  await run.ask<Stored>({
+  await run.ask<LessonWrite>({
     ask: text.howMany(away),
     options: [
       { label: text.one, no: text.butGoneWithIt(leader) },

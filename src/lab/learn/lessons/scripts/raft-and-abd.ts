@@ -1,6 +1,6 @@
 import type { WriteResult } from '../../../api.ts';
 import type { LessonRun } from '../run.ts';
-import { actorIn, leaderIn, type Actor } from '../scene.ts';
+import { actorIn, leaderIn, type SceneMember } from '../scene.ts';
 import { expectOk, NotSeen } from '../stage.ts';
 import { shownOutcome } from '../../texts/lessons/words.ts';
 import * as actions from '../../../common/texts/actions.ts';
@@ -18,7 +18,7 @@ interface Both {
 }
 
 interface Race extends Both {
-  readonly elected: Actor;
+  readonly elected: SceneMember;
 }
 
 export async function raftAndAbd(run: LessonRun): Promise<void> {

@@ -1,4 +1,4 @@
-import type { NodeState } from '../../../view.ts';
+import type { ShownNodeState } from '../../../view.ts';
 import { listed } from './words.ts';
 
 export const noCluster = 'Lessons begin once this tab is part of a cluster.';
@@ -16,7 +16,7 @@ export function noVote(voters: readonly string[]): string {
   return `Begin a lesson in the tab of ${listed(voters, 'or')}: this tab has no vote.`;
 }
 
-export function away(nodes: readonly { readonly name: string; readonly state: NodeState }[]): string {
+export function away(nodes: readonly { readonly name: string; readonly state: ShownNodeState }[]): string {
   const states = nodes.map(({ name, state }) => `${name} is ${state === 'gone' ? 'not open' : state}`);
   return `${listed(states)}. Lessons need all three tabs.`;
 }

@@ -6,7 +6,7 @@ import {
   columnsOf,
   rangeOf,
   widthOf,
-  type Column,
+  type LogColumn,
 } from '../../../../../src/lab/diagram/stage/parts/columns.ts';
 import type { LogSummary } from '../../../../../src/lab/node/contract.ts';
 import { logOf, noOp, written } from './support.ts';
@@ -21,8 +21,8 @@ function entriesOf(kinds: string): LogEntryView[] {
 }
 
 /** A fold of own entries is in round brackets, and any other in square ones. */
-function spelled(columns: readonly Column[]): string {
-  const spell = (column: Column): string =>
+function spelled(columns: readonly LogColumn[]): string {
+  const spell = (column: LogColumn): string =>
     column.kind === 'entry'
       ? rangeOf(column)
       : column.isOwn

@@ -4,7 +4,7 @@ import { figuresOf } from '../../../../../src/lab/diagram/stage/figures.ts';
 import { drawnLinks } from '../../../../../src/lab/diagram/stage/links.ts';
 import { placesOf } from '../../../../../src/lab/diagram/stage/places.ts';
 import type { LogSummary, NodeDetail } from '../../../../../src/lab/node/contract.ts';
-import type { LiveNode, NodeState } from '../../../../../src/lab/view.ts';
+import type { LiveNode, ShownNodeState } from '../../../../../src/lab/view.ts';
 
 export const ROOM = { width: 56, height: 25 };
 
@@ -32,7 +32,7 @@ export function noOp(index: number, term = 2): LogEntryView {
 }
 
 export interface Member extends Partial<Pick<LiveNode, 'role' | 'term' | 'at'>>, Partial<NodeDetail> {
-  readonly state?: NodeState;
+  readonly state?: ShownNodeState;
   readonly kind?: MemberStatus['kind'];
 }
 

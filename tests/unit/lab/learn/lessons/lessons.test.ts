@@ -4,7 +4,7 @@ import type { ClusterPort } from '../../../../../src/lab/consistency/cluster.ts'
 import { unreached } from '../../../../../src/lab/consistency/endpoint.ts';
 import { LESSONS, type LessonName } from '../../../../../src/lab/learn/lessons/catalog.ts';
 import { hindranceOf } from '../../../../../src/lab/learn/lessons/hindrance.ts';
-import { LessonRun, type Script } from '../../../../../src/lab/learn/lessons/run.ts';
+import { LessonRun, type LessonScript } from '../../../../../src/lab/learn/lessons/run.ts';
 import {
   describeScene,
   disorderIn,
@@ -251,7 +251,7 @@ describe('a run', () => {
   }
 
   /** Breaks things, and waits for what never comes. */
-  const hopeless: Script = async (run) => {
+  const hopeless: LessonScript = async (run) => {
     const { stage } = run;
     await run.step({
       tell: 'Nothing will come of it.',
@@ -307,7 +307,7 @@ describe('a run', () => {
   it('takes no answer of a tab that is not there for one of an algorithm, and tells which keys are left', async () => {
     const port = new StillCluster();
     port.answer = unreached('There is no connection to the tab of A.');
-    const script: Script = async ({ stage }) => {
+    const script: LessonScript = async ({ stage }) => {
       const { outcome } = await stage.put('A', 'key', 'value');
       throw new Error(`told as ${outcome}`);
     };
@@ -347,7 +347,7 @@ describe('a run', () => {
     const port = new StillCluster();
     const { members } = port.view.status;
     port.view = orderly({ members: [...members, member('D', { kind: 'learner' })] });
-    const script: Script = async (run) => {
+    const script: LessonScript = async (run) => {
       await run.stage.isolate('B');
       await run.step({ tell: '', button: 'Go on', play: () => Promise.resolve(), seen: () => '' });
     };
@@ -365,7 +365,7 @@ describe('a run', () => {
   it('lets the cluster answer once, and the reader as often as it takes', async () => {
     const port = new StillCluster();
     let plays = 0;
-    const script: Script = async (run) => {
+    const script: LessonScript = async (run) => {
       await run.ask({
         ask: 'How many?',
         options: ['One', 'Two'].map((label) => ({ label, no: `Not ${label}.` })),
