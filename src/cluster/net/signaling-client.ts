@@ -51,6 +51,8 @@ const OPEN = 1;
 
 /** Limits the time until the socket opens, and then until the server confirms the join. */
 const JOIN_TIMEOUT_MS = 10_000;
+/** A socket takes three round trips to open. After one has not opened in time, the next ones get this long. */
+const SLOW_OPEN_MS = 25_000;
 /** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
 const PING_PERIOD_MS = 10_000;
 const PONG_TIMEOUT_MS = 5000;
@@ -80,6 +82,7 @@ export class SignalingClient {
   /** The server has rejected the join. */
   #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
+  #openTimeoutMs = JOIN_TIMEOUT_MS;
   /** Something has arrived since the last ping. The pong may wait behind the frames of many guests. */
   #hasHeard = false;
   readonly #stopListening: () => void;
@@ -158,7 +161,10 @@ export class SignalingClient {
     this.#socket = socket;
     this.#lastRejection = null;
     this.#rejection = null;
-    this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
+    this.#setTimer(this.#openTimeoutMs, () => {
+      this.#openTimeoutMs = SLOW_OPEN_MS;
+      this.#abandon();
+    });
     socket.onopen = () => this.#join();
     socket.onmessage = ({ data }) => {
       if (socket === this.#socket) this.#onFrame(data);
@@ -221,6 +227,7 @@ export class SignalingClient {
         this.#joinedAt = this.web.clock.now();
         this.#onResponse();
         this.#pauseMs = this.options.reconnectMs[0];
+        this.#openTimeoutMs = JOIN_TIMEOUT_MS;
         this.#onIce(message.ice);
         this.handlers.onState({
           state: 'connected',

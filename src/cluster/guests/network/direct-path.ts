@@ -37,7 +37,7 @@ export class DirectPath {
 
   constructor(
     private readonly web: Web,
-    private readonly role: SignalingRole,
+    readonly role: SignalingRole,
     iceServers: IceServers,
     private readonly handlers: DirectHandlers,
   ) {

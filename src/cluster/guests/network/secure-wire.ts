@@ -87,6 +87,8 @@ export abstract class SecureWire implements Wire {
   /** Where each end sends. Each moves to the data channel once, and never back. */
   #sendsBy: Way = 'carrier';
   #otherSendsBy: Way = 'carrier';
+  /** Null: the data channel has not opened. */
+  #openKind: PathKind | null = null;
   #hasDirectEnded = false;
   /** Texts from the data channel wait until both ends have moved. */
   readonly #early: string[] = [];
@@ -167,7 +169,10 @@ export abstract class SecureWire implements Wire {
       onSignal: (signal) => {
         if (this.#sendsBy === 'carrier') this.#sendRecord(RecordType.signal + signal);
       },
-      onOpen: (kind) => this.#onDirectOpen(kind),
+      onOpen: (kind) => {
+        this.#openKind = kind;
+        this.#moveIfOpen();
+      },
       onText: (text) => {
         if (!this.#reserve(text.length)) return;
         this.#early.push(text);
@@ -182,8 +187,14 @@ export abstract class SecureWire implements Wire {
     return this.direct;
   }
 
-  /** It is called again when ICE chooses other candidates. */
-  #onDirectOpen(kind: PathKind): void {
+  /**
+   * The offerer moves first. Its limit for connecting ends first too, and it may have given up while the channel opened at the
+   * other end. This is called again when ICE chooses other candidates.
+   */
+  #moveIfOpen(): void {
+    const kind = this.#openKind;
+    if (kind === null || this.#hasDirectEnded) return;
+    if (this.direct?.role === 'answerer' && this.#otherSendsBy === 'carrier') return;
     if (this.#sendsBy === 'carrier') this.#sendRecord(RecordType.moved);
     this.#sendsBy = 'direct';
     if (kind !== this.path) {
@@ -205,6 +216,7 @@ export abstract class SecureWire implements Wire {
       this.onSignal(body);
     } else if (record === RecordType.moved && this.direct !== null) {
       this.#otherSendsBy = 'direct';
+      if (this.#sendsBy === 'carrier') this.#moveIfOpen();
       this.#flush();
     } else {
       this.fail();

@@ -78,3 +78,28 @@ it.each([
     expect(dials.slice(2, 4).map(({ second }) => second)).toEqual([5, next]);
   })(),
 );
+
+it(
+  'a guest dials a further member after a second and a half without a response, and at most three at once',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.1, 0.2, 0.3, 0.4], () => 60_000);
+    await tabs.sleep(9000);
+    dialer.close();
+    // The first attempt stops counting after seven seconds.
+    expect(dials.map(({ second }) => second)).toEqual([0, 2, 4, 7]);
+  }),
+);
+
+it(
+  'a guest stays with its member if a dial of one that it prefers fails',
+  inTabs(async (tabs) => {
+    // The best member fails at once, so the other one serves.
+    const { dialer, dials } = dial(tabs, [0.1, 0.5], (count) => (count === 2 ? 600_000 : 100), 2);
+    await tabs.sleep(1000);
+    const { stream } = dialer;
+    await tabs.sleep(30_000);
+    expect(dials.map(({ rank }) => rank).slice(0, 3)).toEqual([0.1, 0.5, 0.1]);
+    expect([stream === null, dialer.stream === stream]).toEqual([false, true]);
+    dialer.close();
+  }),
+);

@@ -185,3 +185,20 @@ it(
     { networkMs: [800, 900] },
   ),
 );
+
+it.each([1350, 1400, 1450, 1500, 1750, 2900])(
+  'a guest that is %i ms away is served, and stays so',
+  (oneWayMs) =>
+    inTabs(
+      async (tabs) => {
+        const { cluster } = await tabs.open();
+        const { guest } = await visit(tabs, await cluster.invite({}));
+        await guest.ready();
+        const phases = phasesOf(guest);
+        await tabs.sleep(90_000);
+        expect(phases).toEqual(['ready']);
+      },
+      // At about 1,400 ms, WebRTC opens just as the member gives it up. Beyond 1,700 ms, a socket takes over ten seconds.
+      { networkMs: [oneWayMs, oneWayMs] },
+    )(),
+);
