@@ -57,9 +57,8 @@ export class Executor {
 
   onRequest(request: CallRequest, page: string): void {
     const { seam, cluster } = this.context;
-    const now = timeOf(this.context);
-    // Until this tab knows the time, all timers go first.
-    const arrivedAt = now === 0 ? Infinity : now;
+    // Until this tab is sure of the time, all timers go first.
+    const arrivedAt = seam.isSureOfTime() ? timeOf(this.context) : Infinity;
     const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page);
     queue.add(request, page, { heardAt: seam.clock.now(), arrivedAt });
     this.#queues.set(request.opening, queue);
@@ -111,8 +110,8 @@ export class Executor {
   }
 
   get #canStartBatch(): boolean {
-    const knowsTime = timeOf(this.context) > 0;
-    return isExecutor(this.context) && knowsTime && this.#commits.size < MAX_COMMITS_IN_FLIGHT;
+    const { context } = this;
+    return isExecutor(context) && context.seam.isSureOfTime() && this.#commits.size < MAX_COMMITS_IN_FLIGHT;
   }
 
   /** Only the first setback counts. The later ones follow from it. */

@@ -28,6 +28,7 @@ export function createMemberSeam<V>(
   return {
     ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform.clock),
     kind: 'member',
+    isSureOfTime: () => guests.sharedClock.isSure,
     createId: () => platform.createSecret(),
     onStatus(listener) {
       listeners.add(listener);

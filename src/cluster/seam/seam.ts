@@ -73,6 +73,8 @@ export interface ViewParts extends ViewStore<unknown> {
 export interface MemberSeam extends CommonSeam {
   readonly kind: 'member';
   createId(): string;
+  /** False: this tab does not know the cluster's time yet, or its device has just woken and may be behind. */
+  isSureOfTime(): boolean;
   /** The listener is called after a change of the status or the connections. Returns a function that removes it. */
   onStatus(listener: () => void): () => void;
   /** The listener is called when a page has greeted over a new path. What was sent to it just before may be lost. */

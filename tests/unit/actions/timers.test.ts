@@ -174,3 +174,26 @@ it(
     { networkMs: [100, 100] },
   ),
 );
+
+it(
+  'a call does not overtake a timer that became due while the executor’s device slept',
+  inTabs(
+    async (tabs) => {
+      const actions = {
+        open: (tx: Tx) => tx.schedule('lot', { action: 'close', at: tx.now + 2000 }),
+        close: (tx: Tx) => tx.put('closed', true),
+        bid: async (tx: Tx) => ((await tx.get('closed')) === null ? 'accepted' : 'too late'),
+      };
+      const [executor, bidder] = await threeWith(tabs, () => ({ version: 1, actions }));
+      await tabs.sleep(5000);
+      await bidder.run('open');
+      executor.tab.browser.sleep();
+      await tabs.sleep(3000);
+      const bid = bidder.run('bid');
+      await tabs.sleep(500);
+      executor.tab.browser.wake();
+      expect(await bid).toBe('too late');
+    },
+    { networkMs: [250, 250] },
+  ),
+);
