@@ -209,3 +209,18 @@ it(
     expect(await run('where')).toBe(0);
   }),
 );
+
+it(
+  'a tab makes one attempt at a time to take over',
+  inTabs(
+    async (tabs) => {
+      const [leader] = await tabs.openThree();
+      const commit = vi.spyOn(partsOf(leader.cluster).data, 'commit');
+      withActions(leader.cluster as Cluster<unknown>, where(0));
+      // The commit takes longer than a tick.
+      await tabs.sleep(6000);
+      expect(commit).toHaveBeenCalledOnce();
+    },
+    { networkMs: [600, 600] },
+  ),
+);

@@ -9,7 +9,7 @@ const RANGE = { from: 'public/', to: 'public0', limit: 9, isReversed: false };
 /** A session whose member is the test. No read, write or watch of that member ever ends. */
 function open(rights = RIGHTS) {
   const never = () => new Promise<never>(() => undefined);
-  const time = { now: 0 };
+  const time = { now: 5000 };
   const member = {
     data: {
       deps: { config: APP_DEFAULTS, platform: { clock: { now: () => time.now } } },
@@ -105,7 +105,7 @@ describe('the calls of a guest', () => {
     session.calls.resend();
     handle(calls(1, 1));
     handle(calls(1));
-    for (time.now of [1999, 2000]) session.calls.resend();
+    for (time.now of [6999, 7000]) session.calls.resend();
     const counts = member.calls.forward.mock.calls.map(
       ([request]) => (request as { calls: [] }).calls.length,
     );
@@ -155,4 +155,17 @@ test('a member tells a guest the time only while it is sure of it', () => {
   member.sharedClock.isSure = false;
   handle({ type: 'clock', body: [3, 4] });
   expect(stream.send.mock.calls).toEqual([[{ type: 'topic', topic: 'clock', body: [1, 2, 77] }]]);
+});
+
+test('a response keeps its turn until the guest has taken it', async () => {
+  const { session, member, stream } = open();
+  let drain = (): void => undefined;
+  stream.drained = () => new Promise((resolve) => (drain = resolve));
+  Object.assign(member, { confirmer: { confirm: () => Promise.resolve(true) } });
+  const onSent = vi.fn();
+  const sent = session.send({ type: 'result', id: 1, items: [] }).then(onSent);
+  await vi.waitFor(() => expect(stream.send).toHaveBeenCalled());
+  expect(onSent).not.toHaveBeenCalled();
+  drain();
+  await sent;
 });

@@ -556,6 +556,16 @@ describe('a page that leaves', () => {
     ]);
   });
 
+  it('has sent the types of payload that earlier releases know', async () => {
+    const [a] = await relayed();
+    a.mesh.setLastWords(note(0));
+    await web.pass(50);
+    a.mesh.leaveRoom();
+    await web.pass(50);
+    const types = web.payloads.flatMap(({ payload }) => payload[0] ?? []);
+    expect([...new Set(types)]).toEqual([0, 1, 2, 3]);
+  });
+
   it('leaves no timer or link, and the other page forgets it at once', async () => {
     const [a, b] = await relayed();
     a.mesh.close();

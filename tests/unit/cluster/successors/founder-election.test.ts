@@ -1,0 +1,41 @@
+import { expect, test, vi } from 'vitest';
+import { FounderElection } from '../../../../src/cluster/successors/founder-election.ts';
+
+/** The tab `m` has no quorum, and no other tab to ask. */
+function lonelyTab() {
+  const time = { now: 0 };
+  const send = vi.fn<(page: string, message: { isAhead?: boolean }) => boolean>(() => true);
+  const mesh = { self: 'm', peers: () => [], connectedPages: () => [], reads: () => true, send };
+  const run = {
+    status: {
+      hasQuorum: false,
+      members: [
+        { id: 'm', kind: 'voter', reachable: true },
+        { id: 'gone', kind: 'voter', reachable: false },
+      ],
+    },
+    isRunning: true,
+    signaling: { state: 'connected' },
+    lineage: { successor: null },
+    refresh: () => Promise.resolve(),
+    bootstrapState: () => Promise.resolve(null),
+    until: () => Promise.resolve(true),
+  };
+  const election = new FounderElection({ clock: { now: () => time.now }, mesh, run } as never, null as never);
+  const isAheadOf = async (page: string) => {
+    send.mockClear();
+    election.onMessage(page, { type: 'survey' });
+    await vi.waitFor(() => expect(send).toHaveBeenCalled());
+    return send.mock.calls[0]?.[1].isAhead;
+  };
+  return { election, time, isAheadOf };
+}
+
+test('a tab that has begun to found the successor is ahead of every other one, until it gives up', async () => {
+  const { election, time, isAheadOf } = lonelyTab();
+  time.now = 5000;
+  await election.agree(() => false, true);
+  expect([await isAheadOf('a'), await isAheadOf('z')]).toEqual([true, true]);
+  election.giveUp();
+  expect(await isAheadOf('z')).toBe(false);
+});
