@@ -23,6 +23,7 @@ const HEAVY = [
   'tests/sim/{guest-fuzz,tabs}.test.ts',
   'tests/unit/check/{linearizability,store/store}.test.ts',
   'tests/unit/cluster/{net/cut-sockets,app/five-voters}.test.ts',
+  'tests/unit/{actions/large,cluster/guests/server/classroom}.test.ts',
   'tests/unit/cluster/data/{writes/full-disk,locks/lock-faults}.test.ts',
   'tests/unit/cluster/{member/departures,member/next-day,successors/successors}.test.ts',
   'tests/unit/core/raft/raft-random.test.ts',

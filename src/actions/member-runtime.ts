@@ -17,14 +17,15 @@ import {
   isExecutor,
   standingOf,
   TICK_MS,
+  timeOf,
   type AnyActionsOptions,
   type MemberContext,
 } from './common/context.ts';
 import type { ExecutorRecord } from './common/stored-state.ts';
+import { TimerIndex } from './common/timers.ts';
 import { ExecutorElection } from './executor/election.ts';
 import { Executor } from './executor/executor.ts';
 import { TimerFailureReporter } from './executor/timer-failures.ts';
-import { dueTimers } from './executor/timers.ts';
 
 /** A member whose guests wait says so each second. This is how long that counts. */
 const GUESTS_WAIT_MS = 2500;
@@ -34,6 +35,7 @@ const FIXED_SCOPES = [{ prefix: BACKED_UP_PREFIX }];
 /** The actions of one member's opening. It connects their parts with the mirror, the other pages and the time. */
 export class MemberRuntime implements MemberContext {
   readonly mirror: Mirror;
+  readonly timers = new TimerIndex();
   readonly caller: ActionCaller;
   readonly views: ActionViews;
   readonly #executor = new Executor(this);
@@ -60,7 +62,11 @@ export class MemberRuntime implements MemberContext {
     });
     this.mirror = seam.mirror(
       { prefix: TRANSIENT_PREFIX, also: FIXED_SCOPES },
-      { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: (error) => this.#end(error) },
+      {
+        onMessage: (hasChanged) => this.#onMirror(hasChanged),
+        onEnd: (error) => this.#end(error),
+        table: this.timers,
+      },
     );
     this.#listenToPages();
   }
@@ -118,13 +124,14 @@ export class MemberRuntime implements MemberContext {
     if (isWaiting) caller.ask();
     if (this.#executorPage !== null && isExecutor(this)) election.collectReceipts(this.#executorPage);
     election.review();
-    this.#executor.review();
+    this.#executor.tick();
   }
 
   get #isWaitingForExecutor(): boolean {
     if (standingOf(this) === 'outdated') return false;
     const doGuestsWait = this.seam.clock.now() < this.#guestsWaitUntil;
-    return this.caller.pending.size > 0 || doGuestsWait || dueTimers(this).length > 0;
+    const isTimerDue = (this.timers.inOrder[0]?.at ?? Infinity) <= timeOf(this);
+    return this.caller.pending.size > 0 || doGuestsWait || isTimerDue;
   }
 
   #end(error: ClusterError | null): void {

@@ -13,10 +13,11 @@ export { ClusterError } from './api/cluster-error.ts';
 
 // Keys
 export type { Instruction } from '../core/kv/instruction.ts';
-export { boundsOfPrefix, isWithin, type KeyRange } from '../core/kv/range.ts';
+export { boundsOfPrefix, isInside, isWithin, type Bounds, type KeyRange } from '../core/kv/range.ts';
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
 export type { ItemView } from '../node/contract/item-view.ts';
 export { contains, covers, scopeId, type KeyScope } from '../node/contract/key-scope.ts';
 export type { Claim } from './data/calls/claims.ts';
-export type { Mirror } from './data/reads/mirror.ts';
+export type { Mirror, MirrorTable } from './data/reads/mirror.ts';
+export type { ReadSet } from './data/transactions/read-set.ts';
 export { inRangeOrder, type Layer, type Source, type Write } from './data/transactions/layer.ts';

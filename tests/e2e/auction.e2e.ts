@@ -124,6 +124,8 @@ test('five browsers sell a lot by sealed bids over 200 ms, although the host is 
   expect([bob.workers(), projector.workers()]).toEqual([[], []]);
   expect(await pry(eve)).toEqual(['forbidden', 'forbidden', 'ok']);
   const bookmark = host.url();
+  expect([bookmark, coHost.url()]).toEqual([server.resolvedUrls?.local[0], bookmark]);
+  await expect(host.getByLabel('Co-host link')).toBeHidden();
   const reopened = await tabraft.openTab(host, 'about:blank');
   const morning = await tabraft.openTab(host, 'about:blank');
   await tabraft.delay(100);
@@ -139,12 +141,13 @@ test('five browsers sell a lot by sealed bids over 200 ms, although the host is 
   await coHost.getByRole('button', { name: 'Throw out Eve' }).click();
   // Bob's last bid waits for the host, who has the only vote. It either arrives in time, or finds the lot closed.
   const lastBid = bid(bob, 150, 0.5);
-  await expect(eve.getByRole('alert')).toContainText('no longer valid');
+  await expect(eve.getByRole('alert')).toHaveText('A host has removed you from this room.');
   await eve.reload();
-  await expect(eve.getByRole('alert')).toContainText('no longer valid');
+  await expect(eve.getByRole('alert')).toHaveText('A host has removed you from this room.');
   const [answer] = await Promise.all([lastBid, killed]);
-  expect(['You have bid $150 for lot 1.', 'This lot is not open.']).toContain(answer);
-  const price = answer.startsWith('You') ? 150 : 120;
+  // The page shows no bid once the next lot is up.
+  expect(['You have bid $150 for lot 1.', '', 'This lot is not open.']).toContain(answer);
+  const price = answer.startsWith('This') ? 120 : 150;
   // A second close would have ended the next lot.
   const results = [`Sold to <b>Bob</b> for $${price}`];
   for (const page of [reopened, coHost, bob, projector])

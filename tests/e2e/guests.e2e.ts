@@ -181,7 +181,7 @@ test('a guest with relay: false is served only over WebRTC', async ({ otherBrows
   await page.reload();
   await page.evaluate(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
   const guest = await GuestTab.invite(member, page, { relay: false });
-  const message = 'There is no direct connection to a host, and the relay is switched off.';
+  const message = 'No host can be reached from this network. Try another one.';
   await guest.until({ phase: 'waiting', path: null, message });
   await guest.untilWatched([]);
 });

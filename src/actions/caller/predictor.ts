@@ -69,7 +69,8 @@ export class Predictor {
     const { seam, cluster } = this.context;
     const invitation = seam.kind === 'guest' ? seam.invitation() : null;
     if (seam.kind === 'guest' && invitation === null) return null;
-    return { caller: cluster.self.id, invitation, now: call.calledAt, timer: null, isPrediction: true };
+    const times = { now: call.calledAt, arrivedAt: call.calledAt };
+    return { caller: cluster.self.id, invitation, ...times, timer: null, isPrediction: true };
   }
 }
 

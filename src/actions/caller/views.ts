@@ -79,6 +79,7 @@ export class ActionViews {
   /** Tells the mirror which scopes it needs. */
   updateScopes(): void {
     const { seam, mirror } = this.context;
+    const { readScopes } = this.#predictor;
     if (seam.kind === 'guest') {
       // One forbidden scope would end the mirror's watch. So a guest first has to know its rights.
       if (seam.invitation() === null) return;
@@ -88,8 +89,8 @@ export class ActionViews {
         this.#open.delete(view);
         view.publish({ error });
       }
+      for (const [id, scope] of readScopes) if (seam.refusal(scope) !== null) readScopes.delete(id);
     }
-    const { readScopes } = this.#predictor;
     if (this.#open.size === 0) readScopes.clear();
     const viewScopes = [...this.#open].map(({ scope }) => scope);
     mirror.watch.watchAlso([...this.fixedScopes, ...viewScopes, ...readScopes.values()]);

@@ -10,7 +10,10 @@ import type { ActionScope, Timer } from './types.ts';
 const MAX_TIMER_ID_BYTES = 1000;
 
 /** What an action can learn about its run. */
-export type RunFacts = Pick<ActionScope, 'caller' | 'invitation' | 'now' | 'timer' | 'isPrediction'>;
+export type RunFacts = Pick<
+  ActionScope,
+  'caller' | 'invitation' | 'now' | 'arrivedAt' | 'timer' | 'isPrediction'
+>;
 
 export interface OpenActionScope {
   readonly tx: ActionScope<unknown>;

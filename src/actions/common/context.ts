@@ -8,6 +8,7 @@ import {
 } from '../../cluster/addon.ts';
 import type { Cluster } from '../../cluster/index.ts';
 import { executorIn, versionIn, type ExecutorRecord } from './stored-state.ts';
+import type { TimerIndex } from './timers.ts';
 import type { ActionMap, ActionsOptions } from './types.ts';
 
 /** A member may have this many pending calls. */
@@ -33,6 +34,8 @@ export interface ActionContext {
 export interface MemberContext extends ActionContext {
   readonly cluster: Pick<Cluster, 'status' | 'self'>;
   readonly seam: MemberSeam;
+  /** The mirror keeps the timers here, and not among its items. */
+  readonly timers: TimerIndex;
 }
 
 /** This tab's version of the app, compared with the highest one that has executed. */

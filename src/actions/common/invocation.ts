@@ -1,7 +1,7 @@
 /** The name and the arguments of an action, on their way from the caller to the action's function. */
 
 import type { Invocation } from '../../cluster/addon.ts';
-import type { Schema } from '../../cluster/index.ts';
+import type { Schema, SchemaResult } from '../../cluster/index.ts';
 import type { ActionContext, AnyActionsOptions } from './context.ts';
 import { check, failed, invalid, storedError } from './errors.ts';
 
@@ -24,10 +24,11 @@ export function functionOf({ options }: ActionContext, action: string): ActionFu
   return found.bind(actions);
 }
 
-/** What the action's function gets after `tx`: the outputs of its schemas, if it has any. */
+/** What the action's function gets after `tx`: the outputs of its schemas, if it has any. `rethrow` gets what a schema throws. */
 export async function argumentsOf(
   { options }: ActionContext,
   { action, args }: Invocation,
+  rethrow: (thrown: unknown) => never,
 ): Promise<unknown[]> {
   const given = JSON.parse(args) as unknown[];
   const allSchemas: Readonly<Record<string, readonly Schema[] | undefined>> = options.args ?? {};
@@ -37,7 +38,8 @@ export async function argumentsOf(
     throw invalid(`The arguments of "${action}"`, `expected at most ${schemas.length}`);
   const outputs: unknown[] = [];
   for (const [at, schema] of schemas.entries()) {
-    const result = await schema['~standard'].validate(given[at]);
+    const validate = async (): Promise<SchemaResult<unknown>> => schema['~standard'].validate(given[at]);
+    const result = await validate().catch(rethrow);
     if (result.issues)
       throw invalid(`Argument ${at + 1} of "${action}"`, result.issues[0]?.message ?? 'invalid');
     outputs.push(result.value);

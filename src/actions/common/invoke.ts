@@ -6,6 +6,9 @@ import type { ActionContext } from './context.ts';
 import { errorForGuest, failed, invalid, storedError } from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
 
+/** Timers count too. */
+const MAX_CHANGES = 4096;
+
 /** Only an action that has returned has writes. `late`: it has not ended within its limit, and may still run. */
 export type InvokeResult =
   | { readonly kind: 'returned'; readonly value: unknown; readonly writes: readonly Write[] }
@@ -62,16 +65,18 @@ async function run(
   { tx, writes }: OpenActionScope,
 ): Promise<InvokeResult> {
   const { action } = invocation;
-  const { maxChanges } = context.seam;
   const body = functionOf(context, action);
-  const args = await argumentsOf(context, invocation);
+  const rethrow = (thrown: unknown): never => {
+    throw goesToGuest(facts) ? errorForGuest(thrown, action) : thrown;
+  };
+  const args = await argumentsOf(context, invocation, rethrow);
   try {
     const value = await body(tx, ...args);
-    if (writes.size > maxChanges)
-      throw invalid(`The action "${action}"`, `expected at most ${maxChanges} changes`);
+    if (writes.size > MAX_CHANGES)
+      throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
     return { kind: 'returned', value: copyOfResult(context, action, value), writes: [...writes.values()] };
   } catch (thrown) {
-    throw goesToGuest(facts) ? errorForGuest(thrown, action) : thrown;
+    return rethrow(thrown);
   }
 }
 

@@ -36,6 +36,8 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly invitation: { readonly id: string; readonly label: string | null } | null;
   /** The cluster's time when this run began. */
   readonly now: number;
+  /** The cluster's time when the call reached the executor. For a timer, its `at`. */
+  readonly arrivedAt: number;
   /** The id of the timer that runs the action. Null: a tab has called it. */
   readonly timer: string | null;
   /** This run only shows the caller what will probably happen. Nothing of it is stored. */

@@ -1,47 +1,61 @@
-import {
-  RECEIPTS_PREFIX,
-  type Instruction,
-  type Invocation,
-  type InvitationAt,
-  type ItemView,
-  type Layer,
-  type Write,
-} from '../../cluster/addon.ts';
+import type { Instruction, Invocation, InvitationAt, Layer, ReadSet, Write } from '../../cluster/addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
-import { timeOf, type MemberContext } from '../common/context.ts';
+import { executorOf, timeOf, type MemberContext } from '../common/context.ts';
+import { invalid, storedError } from '../common/errors.ts';
 import { invoke } from '../common/invoke.ts';
 import {
   deletionOf,
   FAILURES_KEY,
   failuresIn,
-  receiptIn,
   timerIn,
   TIMERS_PREFIX,
-  writeOf,
   writeOfFailures,
   type CallOutcome,
   type FailedTimer,
 } from '../common/stored-state.ts';
-import type { CallerQueue, ArrivedCall } from './caller-queue.ts';
-import { TimerTimes } from './timers.ts';
+import { BatchTimers, type TimerPlace } from '../common/timers.ts';
+import { BatchReader } from './batch-reader.ts';
+import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
+import type { CallerQueue } from './caller-queue.ts';
+import { EMPTY_COMMIT, grown, MAX_INSTRUCTIONS, MAX_MEBIBYTES } from './commit-size.ts';
+import type { ReceiptQuota } from './receipt-quota.ts';
+import type { CallSchedule, ScheduledCall } from './schedule.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
-/** A batch takes no further action beyond any of these. */
+/** A batch takes no further action beyond any of these. Its time does not include the trips of its reads. */
 const MAX_ACTIONS = 256;
 const MAX_MS = 20;
+const MAX_TRIPS = 32;
 const MAX_CHARS = 64 * 1024;
+/** One trip reads the receipts and grants of this many callers, or this many timers. */
+const READ_TOGETHER = 64;
 const MAX_STORED_FAILURES = 20;
+
+/** What outlives a batch. */
+export interface ExecutorState {
+  readonly schedule: CallSchedule;
+  readonly quota: ReceiptQuota;
+  /** The writes of earlier batches whose commits have not ended. */
+  readonly inFlight: ReadonlyMap<string, Write>;
+}
 
 /** A caller whose calls this batch may run. */
 interface BatchCaller {
-  readonly queue: CallerQueue;
-  readonly rights: CallerRights;
-  /** The stored receipt, with the calls of this batch. */
-  readonly receipt: { last: number; at: number; outcomes: Record<number, CallOutcome> };
+  readonly receipt: BatchReceipt;
+  /** Null: the caller is a member. */
+  readonly invitationAt: InvitationAt | null;
 }
 
-type CallerRights =
-  { readonly kind: 'member' } | { readonly kind: 'guest'; readonly invitationAt: InvitationAt };
+interface ActionRun {
+  readonly outcome: CallOutcome;
+  readonly writes: readonly Write[];
+}
+
+/**
+ * `full`: the batch takes no further action. `needs-room`: the same, and the next action is so large that it must not build
+ * on other writes.
+ */
+type BatchState = 'open' | 'full' | 'needs-room';
 
 /** Some actions that run one after the other, and commit as one transaction. */
 export class ActionBatch {
@@ -51,28 +65,40 @@ export class ActionBatch {
   readonly writes: Map<string, Write>;
   /** The number of each queue's last call in this batch. */
   readonly served = new Map<CallerQueue, number>();
-  /** A read has failed. An action may have caught that error, so no outcome of this batch counts. */
-  isBroken = false;
+  /** The queues with a call for whose outcome its invitation has no room. That call has no effect. */
+  readonly rejected = new Set<CallerQueue>();
+  state: BatchState = 'open';
+  readonly #reader: BatchReader;
+  readonly #reads: ReadSet;
   /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
   readonly #layer: Layer;
-  readonly #timers: TimerTimes;
-  readonly #endsAt: number;
-  #openReads = 0;
+  readonly #hasWritesInFlight: boolean;
+  readonly #timers: BatchTimers;
+  readonly #callers = new Map<CallerQueue, BatchCaller>();
+  /** The queues of which no further call may run in this batch. They do not put off a timer. */
+  readonly #skipped = new Set<CallerQueue>();
+  readonly #startedAt: number;
+  #size = EMPTY_COMMIT;
+  /** The number of conditions that `#size` includes. */
+  #measuredConditions = 0;
   #actions = 0;
   #chars = 0;
 
-  /** `inFlight` has the writes of earlier batches whose commits have not ended. */
   constructor(
     private readonly context: MemberContext,
-    inFlight: Map<string, Write>,
+    private readonly executor: ExecutorState,
   ) {
     const { seam } = context;
-    const reads = seam.readSet((of) => this.#track(seam.read(of, { consistency: 'local' })), inFlight);
-    this.conditions = reads.conditions;
-    this.#layer = seam.layer(reads);
+    // The batch keeps these writes after their commits, because its reader may have the keys from before.
+    const inFlight = new Map(executor.inFlight);
+    this.#hasWritesInFlight = inFlight.size > 0;
+    this.#reader = new BatchReader(seam);
+    this.#reads = seam.readSet(this.#reader, inFlight);
+    this.conditions = this.#reads.conditions;
+    this.#layer = seam.layer(this.#reads);
     this.writes = this.#layer.writes;
-    this.#endsAt = seam.clock.now() + MAX_MS;
-    this.#timers = new TimerTimes(context);
+    this.#startedAt = seam.clock.now();
+    this.#timers = new BatchTimers(context.timers);
     for (const write of inFlight.values()) {
       // If a timer's commit fails, nothing that came after it may succeed.
       if (write.key.startsWith(TIMERS_PREFIX))
@@ -81,113 +107,130 @@ export class ActionBatch {
     }
   }
 
-  /**
-   * Runs one call of each queue in turn, after the timers that were due when it arrived. `deletedReceiptsUpTo` is the highest
-   * revision of a receipt that was deleted.
-   */
-  async runCalls(queues: readonly CallerQueue[], deletedReceiptsUpTo: number): Promise<void> {
-    const callers = await this.#readCallers(queues, deletedReceiptsUpTo);
-    const waiting = [...callers];
-    for (let caller = waiting.shift(); caller !== undefined; caller = waiting.shift()) {
-      const call = caller.queue.next;
-      if (call === null) continue;
-      if (this.#timers.mayHaveDue(call.arrivedAt)) await this.fireTimers(call.arrivedAt);
-      if (this.#isFull) break;
-      const facts = this.#factsIfInvited(caller);
-      if (facts === null) continue;
-      const outcome = await this.#run(call.invocation, facts);
-      this.#noteOutcome(caller, call, facts.now, outcome);
-      waiting.push(caller);
-    }
-    for (const { queue, receipt } of callers)
-      if (this.served.has(queue)) this.#write(writeOf(receiptKeyOf(queue), receipt));
+  /** A read has failed. An action may have caught that error, so no outcome of this batch counts. */
+  get isBroken(): boolean {
+    return this.#reader.hasFailed;
   }
 
-  /** Fires the timers up to a time, in order. A timer is deleted even if its action fails, so that it does not fire again. */
-  async fireTimers(until: number): Promise<void> {
-    while (!this.#isFull) {
-      const key = this.#timers.firstDue(Math.min(until, timeOf(this.context)));
-      if (key === null) return;
-      // The mirror may be behind the copy, so the timer may have been moved or deleted.
-      const item = await this.#layer.item(key);
-      const timer = item === undefined ? null : timerIn(item);
-      const now = timeOf(this.context);
-      this.#timers.set(key, timer?.at ?? null);
-      if (timer === null || timer.at > now) continue;
-
-      this.#write(deletionOf(key));
-      const id = key.slice(TIMERS_PREFIX.length);
-      const { invocation, caller, invitation } = timer;
-      const { error } = await this.#run(invocation, {
-        caller,
-        invitation,
-        now,
-        timer: id,
-        isPrediction: false,
-      });
-      if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
+  /** Runs the waiting calls and the timers that are due, until the batch is full. */
+  async run(): Promise<void> {
+    while (this.#takesMore) {
+      const timer = this.#timers.firstDue(timeOf(this.context));
+      const next = this.executor.schedule.next(timer, this.#skipped);
+      if (next !== null) await this.#serve(next, timer !== null);
+      else if (timer !== null) await this.#fire(timer);
+      else break;
     }
+    for (const [queue, { receipt }] of this.#callers) if (this.served.has(queue)) this.#write(receipt.write);
   }
 
-  get #isFull(): boolean {
+  get #takesMore(): boolean {
+    const { seam } = this.context;
+    if (this.state !== 'open' || this.isBroken || !seam.isSureOfTime()) return false;
     // The first action always runs, however long the reads before it took.
-    const isLong = this.#actions > 0 && this.context.seam.clock.now() > this.#endsAt;
-    return isLong || this.isBroken || this.#actions >= MAX_ACTIONS || this.#chars >= MAX_CHARS;
+    if (this.#actions === 0) return true;
+    const { trips, waitedMs } = this.#reader;
+    const ownMs = seam.clock.now() - this.#startedAt - waitedMs;
+    return ownMs <= MAX_MS && trips < MAX_TRIPS && this.#actions < MAX_ACTIONS && this.#chars < MAX_CHARS;
   }
 
-  #track<T>(read: Promise<T>): Promise<T> {
-    this.#openReads += 1;
-    const onFailure = (): void => {
-      this.isBroken = true;
-    };
-    void read.catch(onFailure).then(() => {
-      this.#openReads -= 1;
-    });
-    return read;
-  }
+  async #serve(next: ScheduledCall, delaysTimer: boolean): Promise<void> {
+    const { queue, call, arrivedAt } = next;
+    const caller = this.#callers.get(queue);
+    // The receipt may show that this call was executed, so the schedule then chooses again.
+    if (caller === undefined) return this.#readCaller(queue);
+    const facts = this.#factsIfInvited(queue, caller, arrivedAt);
+    if (facts === null) {
+      this.#skipped.add(queue);
+      return;
+    }
+    const { clock } = this.context.seam;
+    const startedAt = clock.now();
+    const run = await this.#runAction(call.invocation, facts);
+    if (run === null) return;
+    this.executor.schedule.noteRun(next, delaysTimer ? clock.now() - startedAt : 0);
 
-  /** Reads the receipt and the rights of each caller. It leaves out those whose receipt forbids a further call now. */
-  async #readCallers(queues: readonly CallerQueue[], deletedReceiptsUpTo: number): Promise<BatchCaller[]> {
-    const read = async (queue: CallerQueue): Promise<BatchCaller[]> => {
-      const [item, rights] = await Promise.all([
-        this.#layer.item(receiptKeyOf(queue)),
-        this.#readRights(queue),
-      ]);
-      queue.continueAfter(receiptIn(item).last);
-      const receipt = startingReceipt(queue, item, deletedReceiptsUpTo);
-      return receipt === null ? [] : [{ queue, rights, receipt }];
-    };
-    return (await Promise.all(queues.map(read))).flat();
+    const { receipt } = caller;
+    const growth = receipt.growthBy(run.outcome, !this.served.has(queue));
+    if (facts.invitation !== null && growth > 0 && !this.executor.quota.take(facts.invitation.id, growth)) {
+      queue.rejected = call.number;
+      this.rejected.add(queue);
+      return;
+    }
+    for (const write of run.writes) this.#write(write);
+    const charsBefore = this.served.has(queue) ? receipt.chars : 0;
+    receipt.add(call.number, facts.now, run.outcome);
+    this.#chars += receipt.chars - charsBefore;
+    queue.continueAfter(call.number);
+    this.served.set(queue, call.number);
   }
 
   /** The read of a grant becomes a condition of the commit. So no call of a guest takes effect after its revocation. */
-  async #readRights({ header }: CallerQueue): Promise<CallerRights> {
-    if (header.grant === undefined) return { kind: 'member' };
-    return { kind: 'guest', invitationAt: await this.context.seam.readGrant(header.grant, this.#layer) };
+  async #readCaller(queue: CallerQueue): Promise<void> {
+    const { seam } = this.context;
+    const { grant } = queue.header;
+    const upcoming = this.#reader.hasRead(receiptKeyOf(queue)) ? null : this.#readUpcomingCallers();
+    const [item, invitationAt] = await Promise.all([
+      this.#layer.item(receiptKeyOf(queue)),
+      grant === undefined ? null : seam.readGrant(grant, this.#layer),
+      upcoming,
+    ]);
+    const receipt = new BatchReceipt(queue, item, executorOf(this.context)?.collected ?? 0);
+    queue.continueAfter(receipt.last);
+    this.#callers.set(queue, { receipt, invitationAt });
+    if (!receipt.isUsable) this.#skipped.add(queue);
+  }
+
+  /** These reads become no conditions, because the batch may end before it serves their callers. */
+  #readUpcomingCallers(): Promise<unknown> {
+    const reader = this.#reader;
+    const queues = this.executor.schedule.upcoming(
+      READ_TOGETHER,
+      (each) => !reader.hasRead(receiptKeyOf(each)),
+    );
+    const readsOf = (queue: CallerQueue): unknown[] => {
+      const { grant } = queue.header;
+      const invitationAt = grant === undefined ? null : this.context.seam.readGrant(grant, reader);
+      return [reader.item(receiptKeyOf(queue)), invitationAt];
+    };
+    return Promise.all(queues.flatMap(readsOf));
   }
 
   /** Null: the caller is a guest that is not invited any more. */
-  #factsIfInvited({ queue, rights }: BatchCaller): RunFacts | null {
+  #factsIfInvited(
+    { header }: CallerQueue,
+    { invitationAt }: BatchCaller,
+    arrivedAt: number,
+  ): RunFacts | null {
     const now = timeOf(this.context);
-    const invitation = rights.kind === 'guest' ? rights.invitationAt(now) : null;
-    if (rights.kind === 'guest' && invitation === null) return null;
-    return { caller: queue.header.caller, invitation, now, timer: null, isPrediction: false };
+    const invitation = invitationAt?.(now) ?? null;
+    if (invitationAt !== null && invitation === null) return null;
+    // The cluster's time may have been corrected since the arrival.
+    const times = { now, arrivedAt: Math.min(arrivedAt, now) };
+    return { caller: header.caller, invitation, ...times, timer: null, isPrediction: false };
   }
 
-  #noteOutcome(
-    { queue, receipt }: BatchCaller,
-    { number }: ArrivedCall,
-    at: number,
-    outcome: CallOutcome,
-  ): void {
-    if (outcome.value !== undefined || outcome.error !== undefined) {
-      receipt.outcomes[number] = outcome;
-      this.#chars += JSON.stringify(outcome).length;
+  /** A timer is deleted even if its action fails, so that it does not fire again. */
+  async #fire({ key, at }: TimerPlace): Promise<void> {
+    const reader = this.#reader;
+    const upcoming = reader.hasRead(key) ? [] : this.#timers.dueKeys(timeOf(this.context), READ_TOGETHER);
+    const [item] = await Promise.all([this.#layer.item(key), ...upcoming.map((each) => reader.item(each))]);
+    const timer = item === undefined ? null : timerIn(item);
+    const now = timeOf(this.context);
+    // The mirror may be behind the copy, so the timer may have been moved or deleted.
+    if (timer?.at !== at || at > now) {
+      this.#timers.set(key, timer?.at ?? null);
+      return;
     }
-    receipt.last = number;
-    receipt.at = at;
-    queue.continueAfter(number);
-    this.served.set(queue, number);
+
+    const id = key.slice(TIMERS_PREFIX.length);
+    const { invocation, caller, invitation } = timer;
+    const facts = { caller, invitation, now, arrivedAt: at, timer: id, isPrediction: false };
+    const run = await this.#runAction(invocation, facts);
+    if (run === null) return;
+    for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
+    const { error } = run.outcome;
+    if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
   }
 
   async #storeFailure(failure: Omit<FailedTimer, 'number'>): Promise<void> {
@@ -196,16 +239,39 @@ export class ActionBatch {
     this.#write(writeOfFailures([...earlier, { number, ...failure }].slice(-MAX_STORED_FAILURES)));
   }
 
-  async #run(invocation: Invocation, facts: RunFacts): Promise<CallOutcome> {
+  /** Null: the action does not fit into this batch, and has to run again. */
+  async #runAction(invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const reader = this.#reader;
+    const conditionsBefore = this.conditions.length;
+    reader.beginAction();
     const result = await invoke(this.context, invocation, facts, {
       source: this.#layer,
       limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
-      isReading: () => this.#openReads > 0,
+      isReading: () => reader.isReading,
     });
+    // A read that the action has not awaited still adds a condition.
+    if (reader.isReading) await this.#reads.settled();
     this.#actions += 1;
-    if (result.kind !== 'returned') return { error: result.error };
-    for (const write of result.writes) this.#write(write);
-    return { value: result.value };
+
+    const writes = result.kind === 'returned' ? result.writes : [];
+    const size = grown(this.#size, [...this.conditions.slice(this.#measuredConditions), ...writes]);
+    if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);
+    this.#size = size;
+    this.#measuredConditions = this.conditions.length;
+    return {
+      outcome: result.kind === 'returned' ? { value: result.value } : { error: result.error },
+      writes,
+    };
+  }
+
+  /** The batch ends, because a later read of the same keys would add no condition. The action fails only if it was alone. */
+  #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
+    const wasAlone = this.#actions === 1 && !this.#hasWritesInFlight;
+    this.conditions.length = conditionsBefore;
+    this.state = wasAlone ? 'full' : 'needs-room';
+    if (!wasAlone) return null;
+    const problem = `expected at most ${MAX_INSTRUCTIONS} reads and changes, with ${MAX_MEBIBYTES} MiB together`;
+    return { outcome: { error: storedError(invalid(`The action "${action}"`, problem)) }, writes: [] };
   }
 
   #write(write: Write): void {
@@ -213,23 +279,4 @@ export class ActionBatch {
     this.writes.set(write.key, write);
     this.#timers.noteWrite(write);
   }
-}
-
-function receiptKeyOf({ header }: CallerQueue): string {
-  return RECEIPTS_PREFIX + header.opening;
-}
-
-/** The stored receipt, without the outcomes that the caller has taken. Null: no call of this queue may run now. */
-function startingReceipt(
-  { header }: CallerQueue,
-  item: ItemView | undefined,
-  deletedReceiptsUpTo: number,
-): BatchCaller['receipt'] | null {
-  // A deleted receipt may have shown that the call was executed.
-  if (item === undefined && header.since < deletedReceiptsUpTo) return null;
-  const { last, at, outcomes } = receiptIn(item);
-  const needed = Object.entries(outcomes).filter(([number]) => Number(number) >= header.first);
-  // A caller must take its results before it gets more.
-  if (JSON.stringify(needed).length >= MAX_CHARS) return null;
-  return { last, at, outcomes: Object.fromEntries(needed) };
 }

@@ -4,8 +4,12 @@ import { MAX_PENDING_CALLS } from '../common/context.ts';
 export interface ArrivedCall {
   readonly number: number;
   readonly invocation: Invocation;
-  /** The cluster's time at which it first arrived. */
-  readonly arrivedAt: number;
+  /** When it first arrived, by the monotonic clock. */
+  readonly heardAt: number;
+  /** The same by the cluster's time. Null: no batch has looked at the call yet. Only a batch is sure of that time. */
+  arrivedAt: number | null;
+  /** It has run before, so its batch may have been lost. */
+  hasRun: boolean;
 }
 
 /** The calls of one opening, as the executor has them. Requests may come late, twice, or not at all. */
@@ -16,6 +20,8 @@ export class CallerQueue {
   page: string;
   /** When that request came, by the monotonic clock. */
   heardAt = 0;
+  /** The call with this number does not run again. Later ones wait until the caller has given it up. -1: there is none. */
+  rejected = -1;
   readonly #calls = new Map<number, ArrivedCall>();
   /** The calls up to this number are in a batch, or were executed. Only the receipt is certain, and each batch reads it. */
   #takenUpTo = 0;
@@ -27,25 +33,28 @@ export class CallerQueue {
 
   /** Null: the next call has not arrived. Calls run in the order of their numbers, so later ones wait for it. */
   get next(): ArrivedCall | null {
-    return this.#calls.get(Math.max(this.#takenUpTo + 1, this.header.first)) ?? null;
+    const number = Math.max(this.#takenUpTo + 1, this.header.first);
+    return number === this.rejected ? null : (this.#calls.get(number) ?? null);
   }
 
-  add(
-    request: CallRequest,
-    page: string,
-    times: { readonly heardAt: number; readonly arrivedAt: number },
-  ): void {
+  add(request: CallRequest, page: string, heardAt: number): void {
     const { calls, ...header } = request;
     if (header.first >= this.header.first) {
       this.header = header;
       this.page = page;
-      this.heardAt = times.heardAt;
+      this.heardAt = heardAt;
     }
     const { first } = this.header;
     for (const number of this.#calls.keys()) if (number < first) this.#calls.delete(number);
     for (const { number, action, args } of calls.map(decodeCall)) {
       if (number >= first + MAX_PENDING_CALLS || this.#calls.has(number)) continue;
-      this.#calls.set(number, { number, invocation: { action, args }, arrivedAt: times.arrivedAt });
+      this.#calls.set(number, {
+        number,
+        invocation: { action, args },
+        heardAt,
+        arrivedAt: null,
+        hasRun: false,
+      });
     }
   }
 

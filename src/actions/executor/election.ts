@@ -24,6 +24,7 @@ const REPLACED_MS = 10_000;
 /** A receipt is stale after this time. A takeover deletes up to `MAX_STALE` of them. */
 const STALE_MS = 2 * 3_600_000;
 const MAX_STALE = 100;
+const MAX_STALE_CHARS = 256 * 1024;
 
 /** `blocked`: the executor's node responds, and its page does not. An action may be the cause. */
 type TakeoverReason = 'blocked' | 'other';
@@ -63,9 +64,12 @@ export class ExecutorElection {
     this.#silentTicks = 0;
   }
 
-  /** Once `MAX_STALE` receipts are stale, the executor takes over from itself to delete them. */
+  /** Once the stale receipts are many or large, the executor takes over from itself to delete them. */
   collectReceipts(page: string): void {
-    if (this.#mayTakeOver && this.#staleReceipts().length === MAX_STALE) void this.#takeOver(page, 'other');
+    const stale = this.#staleReceipts();
+    const chars = stale.reduce((sum, { value }) => sum + value.length, 0);
+    const isWorthIt = stale.length === MAX_STALE || chars >= MAX_STALE_CHARS;
+    if (this.#mayTakeOver && isWorthIt) void this.#takeOver(page, 'other');
   }
 
   get #mayTakeOver(): boolean {

@@ -10,20 +10,20 @@ import {
   type Instruction,
   type Write,
 } from '../../cluster/addon.ts';
-import { executorOf, isExecutor, itemsUnder, timeOf, type MemberContext } from '../common/context.ts';
-import { isLasting, storedError } from '../common/errors.ts';
-import { timeOfTimer, TIMERS_PREFIX } from '../common/stored-state.ts';
+import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
+import { failed, isLasting, storedError } from '../common/errors.ts';
 import { ActionBatch } from './batch.ts';
-import { CallerQueue } from './caller-queue.ts';
-import { dueTimers } from './timers.ts';
+import type { CallerQueue } from './caller-queue.ts';
+import { ReceiptQuota } from './receipt-quota.ts';
+import { CallSchedule } from './schedule.ts';
 
 const MAX_COMMITS_IN_FLIGHT = 32;
 /** The pause after a commit has failed for another reason than a conflict. */
 const RETRY_MS = 250;
-/** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
-const SILENT_MS = 5000;
 /** The worker wakes the executor at least this often while there are timers. */
 const MAX_ALARM_MS = 5000;
+
+const NO_ROOM = 'The cluster keeps too many results for the guests of this invitation. Try again later.';
 
 /**
  * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write has
@@ -41,9 +41,11 @@ type Pipeline =
  * Every tab queues the calls that it gets, because a caller may learn first that this tab is the executor.
  */
 export class Executor {
-  /** By opening. The queue that was served longest ago is first. */
-  readonly #queues = new Map<string, CallerQueue>();
+  readonly #schedule: CallSchedule;
+  readonly #quota: ReceiptQuota;
   readonly #commits = new Set<Promise<void>>();
+  /** It is 1 while a large action waits for the commits to end. */
+  #maxCommits = MAX_COMMITS_IN_FLIGHT;
   /** The newest write of each key in those commits. */
   readonly #inFlight = new Map<string, Write>();
   #pipeline: Pipeline = { state: 'healthy' };
@@ -53,44 +55,42 @@ export class Executor {
   /** Something has changed since the last look for work. */
   #isWoken = false;
 
-  constructor(private readonly context: MemberContext) {}
+  constructor(private readonly context: MemberContext) {
+    this.#schedule = new CallSchedule(context);
+    this.#quota = new ReceiptQuota(context);
+  }
 
   onRequest(request: CallRequest, page: string): void {
-    const { seam, cluster } = this.context;
-    // Until this tab is sure of the time, all timers go first.
-    const arrivedAt = seam.isSureOfTime() ? timeOf(this.context) : Infinity;
-    const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page);
-    queue.add(request, page, { heardAt: seam.clock.now(), arrivedAt });
-    this.#queues.set(request.opening, queue);
-    if (request.wantsResponse && cluster.status.hasQuorum) this.#respond(queue, page, {});
+    const queue = this.#schedule.add(request, page);
+    if (queue.rejected >= request.first) this.#tellRejected(queue);
+    if (request.wantsResponse && this.context.cluster.status.hasQuorum) this.#respond(queue, page, {});
     this.#wake();
   }
 
-  /** Call this after each message of the mirror, and each second. */
+  /** Call this each second. */
+  tick(): void {
+    this.#schedule.forgetSilent();
+    this.#quota.forget();
+    this.review();
+  }
+
+  /** Call this after each message of the mirror. */
   review(): void {
-    const now = this.context.seam.clock.now();
-    for (const [opening, { heardAt }] of this.#queues)
-      if (now - heardAt > SILENT_MS) this.#queues.delete(opening);
     if (isExecutor(this.context)) this.#setAlarm();
     this.#wake();
   }
 
   /** Drops the queued calls. Callers that still want theirs send them again. */
   forgetCalls(): void {
-    this.#queues.clear();
+    this.#schedule.forgetAll();
   }
 
   /** The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a `review`. */
   #setAlarm(): void {
-    const timers = itemsUnder(this.context, TIMERS_PREFIX);
-    if (timers.length === 0) return;
+    const { timers, mirror } = this.context;
+    if (timers.inOrder.length === 0) return;
     const now = timeOf(this.context);
-    let delayMs = MAX_ALARM_MS;
-    for (const timer of timers) {
-      const leftMs = timeOfTimer(timer) - now;
-      if (leftMs > 0) delayMs = Math.min(delayMs, leftMs);
-    }
-    this.context.mirror.watch.ask(delayMs);
+    mirror.watch.ask(Math.min(MAX_ALARM_MS, (timers.firstAfter(now) ?? Infinity) - now));
   }
 
   #wake(): void {
@@ -111,7 +111,7 @@ export class Executor {
 
   get #canStartBatch(): boolean {
     const { context } = this;
-    return isExecutor(context) && context.seam.isSureOfTime() && this.#commits.size < MAX_COMMITS_IN_FLIGHT;
+    return isExecutor(context) && context.seam.isSureOfTime() && this.#commits.size < this.#maxCommits;
   }
 
   /** Only the first setback counts. The later ones follow from it. */
@@ -130,46 +130,51 @@ export class Executor {
       this.#claim ??= seam.takeClaim();
       await this.#claim.turn(pipeline.instructions);
     }
-    for (const queue of this.#queues.values()) queue.rewind();
+    this.#schedule.rewind();
     this.#pipeline = { state: 'healthy' };
   }
 
   async #runBatch(): Promise<void> {
     const { context } = this;
-    const isRunnable = ({ header, next }: CallerQueue): boolean =>
-      header.version === context.options.version && next !== null;
-    const queues = [...this.#queues.values()].filter(isRunnable);
-    const hasDueTimer = dueTimers(context).some(({ key }) => !this.#inFlight.has(key));
-    if (queues.length === 0 && !hasDueTimer) return;
+    const firstTimer = context.timers.inOrder.find(({ key }) => !this.#inFlight.has(key));
+    const hasDueTimer = firstTimer !== undefined && firstTimer.at <= timeOf(context);
+    if (!this.#schedule.hasCalls && !hasDueTimer) return;
 
     // The commit fails if another tab has taken over by then.
     const revision = context.mirror.items.get(EXECUTOR_KEY)?.revision ?? 0;
     const fence: Instruction = { op: 'ASSERT_REVISION', key: EXECUTOR_KEY, revision };
-    const batch = new ActionBatch(context, this.#inFlight);
-    try {
-      await batch.runCalls(queues, executorOf(context)?.collected ?? 0);
-      await batch.fireTimers(timeOf(context));
-    } catch (error) {
-      batch.isBroken = true;
-      // A `ClusterError`: the node has not responded to a read. Anything else is a bug, which the page reports.
-      if (!(error instanceof ClusterError))
-        context.seam.clock.soon(() => {
-          throw error;
-        });
-    }
+    const state = { schedule: this.#schedule, quota: this.#quota, inFlight: this.#inFlight };
+    const batch = new ActionBatch(context, state);
+    const hasEnded = await this.#runToEnd(batch);
+    this.#maxCommits = batch.state === 'needs-room' ? 1 : MAX_COMMITS_IN_FLIGHT;
+    for (const queue of batch.rejected) this.#tellRejected(queue);
 
-    if (!batch.isBroken && batch.writes.size === 0) return;
-    if (batch.isBroken) this.#interrupt({ state: 'failed' });
-    else this.#commit(batch, fence);
+    if (!hasEnded || batch.isBroken) this.#interrupt({ state: 'failed' });
+    else if (batch.writes.size > 0) this.#commit(batch, fence);
+    else if (batch.state === 'open' && batch.rejected.size === 0) return;
     // Calls may be left.
     this.#isWoken = true;
+  }
+
+  /** False: the batch has thrown. */
+  async #runToEnd(batch: ActionBatch): Promise<boolean> {
+    try {
+      await batch.run();
+      return true;
+    } catch (error) {
+      // A `ClusterError`: the node has not responded to a read. Anything else is a bug, which the page reports.
+      if (!(error instanceof ClusterError))
+        this.context.seam.clock.soon(() => {
+          throw error;
+        });
+      return false;
+    }
   }
 
   #commit({ conditions, writes, served }: ActionBatch, fence: Instruction): void {
     const { seam } = this.context;
     const instructions = [fence, ...conditions, ...writes.values()];
     for (const [key, write] of writes) this.#inFlight.set(key, write);
-    for (const queue of served.keys()) this.#moveToEnd(queue);
 
     const onResult = ({ applied }: { readonly applied: boolean }): void => {
       if (applied) this.#releaseClaim();
@@ -193,9 +198,11 @@ export class Executor {
     this.#commits.add(commit);
   }
 
-  #moveToEnd(queue: CallerQueue): void {
-    const { opening } = queue.header;
-    if (this.#queues.delete(opening)) this.#queues.set(opening, queue);
+  #tellRejected(queue: CallerQueue): void {
+    this.#respond(queue, queue.page, {
+      last: queue.rejected,
+      error: storedError(failed('overloaded', NO_ROOM)),
+    });
   }
 
   #respond({ header }: CallerQueue, page: string, response: Omit<ExecutorResponse, 'opening'>): void {

@@ -9,6 +9,7 @@ export type { ClusterProviderProps, KindSettings, ProviderSettings } from './pro
 export type { Library } from './shared-openings.ts';
 export {
   useEntries,
+  useInvitations,
   useKey,
   usePredictedEntries,
   usePredictedKey,

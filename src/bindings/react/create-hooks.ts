@@ -23,6 +23,7 @@ import { useClient, useCluster, type Client, type ClientKind } from './context.t
 import type { ClusterProviderProps, KindSettings, ProviderSettings } from './provider.ts';
 import {
   useEntries,
+  useInvitations,
   useKey,
   usePredictedEntries,
   usePredictedKey,
@@ -63,6 +64,7 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
     name: N,
     value?: Writable<ValueUnder<V, S, `${N}/`>>,
   ) => PresenceState<ValueUnder<V, S, `${N}/`>>;
+  readonly useInvitations: typeof useInvitations;
   readonly useActions: () => Actions<A, V, S>;
   readonly useAction: <N extends keyof A & string>(name: N) => ActionState<ArgumentsOf<A[N]>, ResultOf<A[N]>>;
   readonly usePredictedEntries: <P extends string>(
@@ -124,6 +126,7 @@ export function bindHooks(
     useEntries,
     useKey,
     usePresence,
+    useInvitations,
     useActions,
     useAction,
     usePredictedEntries,

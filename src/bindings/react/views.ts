@@ -1,8 +1,15 @@
 import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import type { ActionSnapshot } from '../../actions/index.ts';
-import type { Cluster, Json, LiveScope, Presence, Snapshot } from '../../cluster/index.ts';
+import type {
+  Cluster,
+  InvitationsSnapshot,
+  Json,
+  LiveScope,
+  Presence,
+  Snapshot,
+} from '../../cluster/index.ts';
 import { useActions } from './actions.ts';
-import { useClient, type Client } from './context.ts';
+import { useClient, useCluster, type Client } from './context.ts';
 import { useRefusal } from './refusal.ts';
 
 export interface KeyState<V> {
@@ -30,6 +37,7 @@ interface View<T> {
 
 const LOADING: Snapshot<never> = { loaded: false, revision: 0, entries: [], error: null };
 const PREDICTING: ActionSnapshot<never> = { ...LOADING, pending: false };
+const NO_INVITATIONS: InvitationsSnapshot = { loaded: false, invitations: [], error: null };
 
 export function useStatus(): Client['status'] {
   const cluster: Pick<Client, 'status'> & EventTarget = useClient();
@@ -54,6 +62,12 @@ export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
 export function useKey<V = Json>(key: string): KeyState<V> {
   const { loaded, entries, error } = useEntries<V>({ key });
   return useMemo(() => ({ loaded, value: entries[0]?.value, error }), [loaded, entries, error]);
+}
+
+/** The invitations and their guests. Only a member has them. */
+export function useInvitations(): InvitationsSnapshot {
+  const cluster = useCluster();
+  return useView(() => cluster.liveInvitations(), NO_INVITATIONS, [cluster]);
 }
 
 /** Like `useEntries`, with the predicted writes of this tab's pending actions. */

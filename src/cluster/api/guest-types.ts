@@ -15,8 +15,23 @@ export interface GuestOptions<V = string, S extends Schemas = NoSchemas> extends
  */
 export type GuestPhase = 'joining' | 'waiting' | 'no-quorum' | 'ready' | 'revoked' | 'closed';
 
+/** The cause of a guest's `status.message`. The codes stay the same in later releases, and further ones may come. */
+export type GuestCode =
+  | 'offline'
+  | 'no-host'
+  | 'host-silent'
+  | 'no-quorum'
+  | 'full'
+  | 'no-path'
+  | 'version'
+  | 'slow'
+  | 'revoked'
+  | 'removed';
+
 export interface GuestStatus {
   readonly phase: GuestPhase;
+  /** The cause of `message`, for an app that words it itself. Null: there is no problem. */
+  readonly code: GuestCode | null;
   /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
   /** The phase is `ready`. */

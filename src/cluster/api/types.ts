@@ -284,6 +284,8 @@ export interface StartAnewOptions {
 export interface Rights {
   /** It may read and watch the keys that start with one of these. */
   readonly read: readonly string[];
+  /** It may read and watch the keys that start with one of these and then its own `self.id`. */
+  readonly readOwn?: readonly string[];
   /** The names of the actions that it may run. */
   readonly actions: readonly string[];
   /** The names of the channels on which it may send and listen. */
@@ -293,6 +295,8 @@ export interface Rights {
 }
 
 export interface InviteOptions extends Partial<Rights>, CallOptions {
+  /** The same name and terms give the same link, until it is revoked or expires. Other terms are `invalid`. The guest sees it. */
+  readonly name?: string | undefined;
   /** For your own use. Actions and the guest see it. */
   readonly label?: string | undefined;
   /** By the cluster's `now()`. Absent: the invitation holds until it is revoked. */
@@ -302,6 +306,8 @@ export interface InviteOptions extends Partial<Rights>, CallOptions {
 export interface InvitationTerms extends Rights {
   /** It is no secret, and lets nobody in. */
   readonly id: string;
+  readonly name: string | null;
+  readonly readOwn: readonly string[];
   readonly label: string | null;
   readonly expiresAt: number | null;
 }
@@ -313,6 +319,24 @@ export interface Invitation extends InvitationTerms {
   readonly guests: readonly { readonly id: string; readonly tabs: number }[];
   /** The ids of the guests that were removed from this invitation. */
   readonly removed: readonly string[];
+}
+
+export interface InvitationsSnapshot {
+  /** False: the view has not read this tab's copy yet. */
+  readonly loaded: boolean;
+  /** The invitations that are neither revoked nor expired, oldest first. */
+  readonly invitations: readonly Invitation[];
+  /** Why the view has ended. */
+  readonly error: ClusterError | null;
+}
+
+/** A live view of the invitations and their guests. Its functions need no `this`. */
+export interface InvitationsView {
+  /** The same object until something changes. */
+  readonly getSnapshot: () => InvitationsSnapshot;
+  /** Calls the listener at once, and after each change. Returns a function that removes it. */
+  readonly subscribe: (listener: (snapshot: InvitationsSnapshot) => void) => () => void;
+  readonly close: () => void;
 }
 
 export interface RevokeOptions extends CallOptions {
@@ -362,6 +386,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   invite(options: InviteOptions): Promise<string>;
   /** The invitations that are neither revoked nor expired, oldest first. */
   invitations(options?: ReadOptions): Promise<Invitation[]>;
+  /** Follows the invitations and their guests, until the view is closed. */
+  liveInvitations(): InvitationsView;
   /**
    * Takes a link or an invitation's `id`. Once this has resolved, no later write reaches its guests, and none of their
    * actions takes effect. False: there was no such invitation.

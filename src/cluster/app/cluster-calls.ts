@@ -130,6 +130,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#invitations.list(options);
   }
 
+  liveInvitations(): T.InvitationsView {
+    return this.#invitations.live();
+  }
+
   async revoke(invitation: string, options?: T.RevokeOptions): Promise<boolean> {
     return this.#invitations.revoke(invitation, options).finally(this.#deps.data.waits.begin('cluster'));
   }

@@ -47,7 +47,7 @@ export function createMemberSeam<V>(
       return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
     },
 
-    readSet: (read, inFlight) => new ReadSet(read, inFlight),
+    readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
     commit: (instructions, place) => data.commit(instructions, data.ownTimeoutMs, place),
     takeClaim: () => data.calls.claims.take(),
     pushCommitTo(page) {

@@ -17,6 +17,11 @@ export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
 /** An opening's receipt is under this prefix and the opening's id. A guest may read only its own. */
 export const RECEIPTS_PREFIX = `${TRANSIENT_PREFIX}receipts/`;
 
+/** The id of the invitation in a guest's opening, as `tabOf` names it. Null: the opening is a member's. */
+export function invitationOfOpening(opening: string): string | null {
+  return opening.split('.')[1] ?? null;
+}
+
 /** The topic of a `CallRequest`. */
 export const REQUEST_TOPIC = 'actions';
 /** The topic of an `ExecutorResponse` to a caller. */

@@ -47,7 +47,6 @@ export function createCommonSeam(
 
     layer: (below, writes) => new Layer(below, writes),
     openScope: (source) => openScope(data, source),
-    maxChanges: limits.transactionInstructions,
     toJson,
     checkText: (text, maxBytes = limits.valueBytes) =>
       typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a text',

@@ -15,7 +15,7 @@ import type { Claim } from '../data/calls/claims.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
 import type { ViewStore } from '../data/reads/view-store.ts';
 import type { Layer, Source, Write } from '../data/transactions/layer.ts';
-import type { ReadCopy, ReadSet } from '../data/transactions/read-set.ts';
+import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope } from '../data/transactions/transaction-scope.ts';
 
 /**
@@ -56,8 +56,6 @@ export interface CommonSeam {
   layer(below: Source, writes?: Map<string, Write>): Layer;
   /** A `tx` with the app's codec and schemas, as `runTransaction` has it. */
   openScope(source: Source): OpenScope<unknown>;
-  /** The most changes of one transaction. */
-  readonly maxChanges: number;
   /** Throws for a value that JSON would change. */
   toJson(value: unknown): string;
   /** Why a text cannot be stored. Null: it can. The default limit is that of a value. */
@@ -85,7 +83,7 @@ export interface MemberSeam extends CommonSeam {
   patienceMs(): number;
 
   /** Reads for a transaction, and collects its conditions. */
-  readSet(read: ReadCopy, inFlight: Map<string, Write>): ReadSet;
+  readSet(copy: Source, inFlight: Map<string, Write>): ReadSet;
   /** `first`: the commit does not wait for the claims of transactions. */
   commit(instructions: readonly Instruction[], place: 'first' | 'last'): Promise<TransactionResult>;
   /** For a transaction that has lost a conflict. */

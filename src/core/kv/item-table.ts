@@ -2,7 +2,7 @@ import { broken } from '../common/assert.ts';
 import { lendEncoded, type Reader } from '../common/bytes.ts';
 import { countedBytes, readEncodedItem, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { compareKeys, OrderedKeys } from './ordered-keys.ts';
-import type { KeyRange } from './range.ts';
+import { keyAfter, type KeyRange } from './range.ts';
 import { isHidden } from './reserved.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
@@ -88,15 +88,33 @@ export class ItemTable {
     if (this.size > 0) this.#firstRevision = revision;
   }
 
-  range({ from, to, limit, isReversed }: KeyRange): (readonly [string, Item])[] {
+  range({ from, to, limit, isReversed, maxChars = Infinity }: KeyRange): (readonly [string, Item])[] {
     const found: (readonly [string, Item])[] = [];
+    let chars = 0;
     for (const id of isReversed ? this.#keys.downwards(to) : this.#keys.upwards(from)) {
       const key = this.#keyOf(id);
       const isPast = isReversed ? key < from : to !== null && key >= to;
-      if (isPast || found.length >= limit) break;
-      if (!isHidden(key, from)) found.push([key, this.#itemOf(id)]);
+      if (isPast || found.length >= limit || chars >= maxChars) break;
+      if (isHidden(key, from)) continue;
+      const item = this.#itemOf(id);
+      found.push([key, item]);
+      chars += key.length + item.value.length;
     }
     return found;
+  }
+
+  /** The keys directly under a prefix that ends with a slash. It skips each deeper folder at once, and reads no values. */
+  keysIn(folder: string): string[] {
+    const found: string[] = [];
+    for (let from = folder; ;) {
+      const [id] = this.#keys.upwards(from);
+      const key = id === undefined ? '' : this.#keyOf(id);
+      if (!key.startsWith(folder)) return found;
+      const slash = key.indexOf('/', folder.length);
+      if (slash === -1) found.push(key);
+      // '0' is the character after the slash.
+      from = slash === -1 ? keyAfter(key) : `${key.slice(0, slash)}0`;
+    }
   }
 
   /** Reads no values. */

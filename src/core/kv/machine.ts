@@ -188,6 +188,10 @@ export class KeyValueMachine {
     return this.#items.range(range);
   }
 
+  keysIn(folder: string): string[] {
+    return this.#items.keysIn(folder);
+  }
+
   /** All changes from `revision` on, in the order of the log. Null: some of them are no longer known. */
   changesFrom(revision: number): readonly StoredChange[] | null {
     return this.#history.from(revision);

@@ -12,6 +12,8 @@ export interface KeyRange extends Bounds {
   readonly limit: number;
   /** Begins with the last key. */
   readonly isReversed: boolean;
+  /** The read ends with the item with which its keys and values reach this length. */
+  readonly maxChars?: number;
 }
 
 /** The bounds of all keys that start with `prefix`. */
@@ -24,8 +26,18 @@ export function boundsOfPrefix(prefix: string): Bounds {
   return { from: prefix, to: null };
 }
 
+/** All keys that start with `prefix`, in order. */
+export function rangeOfPrefix(prefix: string): KeyRange {
+  return { ...boundsOfPrefix(prefix), limit: Number.MAX_SAFE_INTEGER, isReversed: false };
+}
+
 export function isWithin({ from, to }: Bounds, key: string): boolean {
   return key >= from && (to === null || key < to) && !isHidden(key, from);
+}
+
+export function isInside(inner: Bounds, outer: Bounds): boolean {
+  if (inner.from < outer.from) return false;
+  return outer.to === null || (inner.to !== null && inner.to <= outer.to);
 }
 
 /** The first possible key after this one. */

@@ -9,6 +9,7 @@ import type { TabPresence } from '../../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { ItemView } from './item-view.ts';
+import type { KeyFilter } from './key-filter.ts';
 import type { KeyScope } from './key-scope.ts';
 import type { BootstrapState } from '../replica/bootstrap-state.ts';
 import type { StopCode } from '../../runtime/driver/stop-code.ts';
@@ -311,6 +312,8 @@ export type WatchScope = KeyScope & {
   readonly from?: number;
   /** Further scopes. The first message has their state. */
   readonly also?: readonly KeyScope[];
+  /** The watch leaves out the keys that its reader may not see. */
+  readonly filter?: KeyFilter;
 };
 
 /** A message from a watch to its page. The worker waits for a response before it sends the next one. */

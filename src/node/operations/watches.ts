@@ -1,9 +1,10 @@
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { KeyValueListener, KeyValueMachine } from '../../core/kv/machine.ts';
-import { boundsOfPrefix } from '../../core/kv/range.ts';
+import { rangeOfPrefix } from '../../core/kv/range.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
+import { hidesKeysUnder, passes, type KeyFilter } from '../contract/key-filter.ts';
 import { covers, scopeId, withoutOverlaps, type KeyScope } from '../contract/key-scope.ts';
 
 /** The node's end of the port to a reader. */
@@ -188,18 +189,42 @@ class Watch {
   }
 
   #covers(key: string): boolean {
-    return covers(this.scope, key) || this.#also.some((scope) => covers(scope, key));
+    const shows = (scope: KeyScope): boolean => {
+      if (!covers(scope, key)) return false;
+      const filter = this.#filterOf(scope);
+      return filter === null || passes(filter, key);
+    };
+    return shows(this.scope) || this.#also.some(shows);
+  }
+
+  /** Null: the reader may see all keys of the scope. */
+  #filterOf(scope: KeyScope): KeyFilter | null {
+    const { filter } = this.scope;
+    return filter !== undefined && 'prefix' in scope && hidesKeysUnder(filter, scope.prefix) ? filter : null;
+  }
+
+  /** The parts of a scope that the reader may see. Finding them reads no hidden value. */
+  #visibleParts(scope: KeyScope): KeyScope[] {
+    const filter = this.#filterOf(scope);
+    if (filter === null) return [scope];
+    const isInScope = (start: string): boolean => covers(scope, start);
+    const prefixes = withoutOverlaps(filter.prefixes.filter(isInScope).map((prefix) => ({ prefix })));
+    const keys = filter.folders.filter(isInScope).flatMap((folder) => this.values.keysIn(folder));
+    const otherKeys = keys.filter((key) => !prefixes.some((prefix) => covers(prefix, key)));
+    return [...otherKeys.map((key) => ({ key })), ...prefixes];
   }
 
   #itemsOf(scopes: readonly KeyScope[]): ItemView[] {
     const { values } = this;
-    return withoutOverlaps(scopes).flatMap((scope) => {
+    const parts = withoutOverlaps(scopes).flatMap((scope) => this.#visibleParts(scope));
+    return parts.flatMap((scope) => {
       if ('key' in scope) {
         const item = values.item(scope.key);
         return item === null ? [] : [itemView(scope.key, item, values.hasRevisions)];
       }
-      const all = { ...boundsOfPrefix(scope.prefix), limit: Number.POSITIVE_INFINITY, isReversed: false };
-      return values.range(all).map(([key, item]) => itemView(key, item, values.hasRevisions));
+      return values
+        .range(rangeOfPrefix(scope.prefix))
+        .map(([key, item]) => itemView(key, item, values.hasRevisions));
     });
   }
 }

@@ -47,6 +47,7 @@ export const INVARIANTS = {
   guestOnce: 'the actions of a guest take effect once, in order',
   guestId: 'a guest keeps its id, and nobody else has it',
   readRights: 'no hidden key reaches a guest',
+  ownKeys: 'a guest reads its own keys, and those of no other guest',
   actionRights: 'no forbidden action takes effect',
   channelRights: 'a guest uses only its channels',
   presenceRights: 'a guest uses only its presences',

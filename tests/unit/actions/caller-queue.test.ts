@@ -10,17 +10,16 @@ function requestOf(first: number, ...numbers: number[]) {
 /** Each request comes from its own page, at the time of its position from 1. */
 function queueOf(...requests: ReturnType<typeof requestOf>[]) {
   const queue = new CallerQueue(requests[0] ?? expect.unreachable(), 'page 1');
-  for (const [at, request] of requests.entries())
-    queue.add(request, `page ${at + 1}`, { heardAt: at + 1, arrivedAt: at + 1 });
+  for (const [at, request] of requests.entries()) queue.add(request, `page ${at + 1}`, at + 1);
   return queue;
 }
 
 test('a call waits for the one before it, and keeps the time of its first arrival', () => {
   expect(queueOf(requestOf(1, 2)).next).toBeNull();
   const queue = queueOf(requestOf(1, 2), requestOf(1, 1, 2));
-  expect(queue.next).toMatchObject({ number: 1, arrivedAt: 2 });
+  expect(queue.next).toMatchObject({ number: 1, heardAt: 2 });
   queue.continueAfter(1);
-  expect(queue.next).toMatchObject({ number: 2, arrivedAt: 1 });
+  expect(queue.next).toMatchObject({ number: 2, heardAt: 1 });
 });
 
 test('a late request brings back no call that has ended, and does not change the page', () => {

@@ -213,7 +213,7 @@ describe('bad input fails with `invalid`', () => {
         [['echo', NaN], 'JSON cannot hold the NaN'],
         [['echo', 'x'.repeat(70_000)], 'at most 65536 bytes'],
         [['map'], 'The result of "map"'],
-        [['many', 129], 'at most 128 changes'],
+        [['many', 4097], 'at most 4096 changes'],
         [['ephemeral'], 'no ephemeral keys'],
         [['timer', 't', { action: 'none', at: 1 }], 'There is no action "none".'],
         [['timer', 't', { action: 'add', at: 'soon' }], 'expected a time'],
@@ -236,7 +236,7 @@ describe('bad input fails with `invalid`', () => {
       expect(await run('echo', null, undefined, 0, undefined)).toEqual([null, null, 0]);
       expect(await run('add', ' n ', undefined)).toBe(1);
       expect(await cluster.entries()).toMatchObject([{ key: 'n' }]);
-      await run('many', 128);
+      await run('many', 4096);
     }),
   );
 

@@ -188,3 +188,13 @@ test.each([
 ])('createHooks rejects the wrong configuration %#', (config, message) => {
   expect(() => createHooks(config as never)).toThrow(message);
 });
+
+test('useInvitations follows the invitations that another member makes and revokes', async () => {
+  const { network, host, last } = await inGuest(hooks.useInvitations);
+  await network.until(() => last().loaded);
+  const link = await host.invite({ name: 'pupils' });
+  await network.until(() => last().invitations.length === 1);
+  expect(last()).toMatchObject({ invitations: [{ name: 'pupils', link, guests: [] }], error: null });
+  await host.revoke(link);
+  await network.until(() => last().invitations.length === 0);
+});

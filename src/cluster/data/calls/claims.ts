@@ -50,6 +50,24 @@ export class Claims {
     return isHeld() ? isHeld : null;
   }
 
+  /** Resolves once a write need not wait for the claims from before this call, or after `maxMs`. */
+  untilFree(instructions: readonly Instruction[], maxMs: number): Promise<void> {
+    const isHeld = this.holding(instructions);
+    if (isHeld === null) return Promise.resolve();
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel();
+        this.listeners.delete(check);
+        resolve();
+      };
+      const check = (): void => {
+        if (!isHeld()) end();
+      };
+      const cancel = this.clock.after(maxMs, end);
+      this.listeners.add(check);
+    });
+  }
+
   take(): Claim {
     const ticket = (this.#lastTicket += 1);
     const id = `${this.topics?.page ?? ''}/${ticket}`;

@@ -9,7 +9,16 @@ type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & 
   readonly deps: Pick<ReadableData<unknown>['deps'], 'platform'>;
 };
 
+/** Takes the keys under a prefix, which are then not among the mirror's items. */
+export interface MirrorTable {
+  readonly prefix: string;
+  clear(): void;
+  set(key: string, item: ItemView): void;
+  delete(key: string): void;
+}
+
 export interface MirrorListener {
+  readonly table?: MirrorTable;
   /** `hasChanged` is false if only the revision has advanced. A promise resolves once the views show the message. */
   onMessage(hasChanged: boolean): Promise<void> | undefined;
   /** Null: the mirror or the cluster was closed. */
@@ -86,19 +95,23 @@ export class Mirror {
   /** Returns whether the keys or the scopes have changed. */
   #apply(message: WatchMessage): boolean {
     const { also } = message;
+    const { table } = this.listener;
     const before = this.items;
+    const placeOf = (key: string): Omit<MirrorTable, 'prefix'> =>
+      table !== undefined && key.startsWith(table.prefix) ? table : this.items;
     const set = (item: ItemView): void => {
       const old = before.get(item.key);
-      this.items.set(item.key, old !== undefined && isSame(old, item) ? old : item);
+      placeOf(item.key).set(item.key, old !== undefined && isSame(old, item) ? old : item);
     };
     this.revision = message.revision;
     if (message.type === 'state') {
       this.items = new Map();
+      table?.clear();
       message.items.forEach(set);
     }
     for (const { key, value, revision } of message.type === 'state' ? [] : message.changes) {
       const { createdRevision = revision, version = 0 } = before.get(key) ?? {};
-      if (value === null) before.delete(key);
+      if (value === null) placeOf(key).delete(key);
       else set({ key, value, revision, createdRevision, version: version + 1 });
     }
     if (also !== undefined || this.scopes.length === 0) this.scopes = [this.scope, ...(also?.scopes ?? [])];

@@ -14,13 +14,23 @@ export interface ViewStore<V> extends Omit<LiveView<V>, 'close'> {
   readonly publish: (changes: Partial<Snapshot<V>>) => void;
 }
 
+interface SnapshotStore<T> {
+  readonly getSnapshot: () => T;
+  readonly subscribe: (listener: (snapshot: T) => void) => () => void;
+  readonly publish: (changes: Partial<T>) => void;
+}
+
 export function createViewStore<V>(clock: Clock): ViewStore<V> {
-  const listeners = new Set<(snapshot: Snapshot<V>) => void>();
-  let snapshot: Snapshot<V> = LOADING;
+  return createStore<Snapshot<V>>(clock, LOADING);
+}
+
+export function createStore<T extends object>(clock: Clock, first: T): SnapshotStore<T> {
+  const listeners = new Set<(snapshot: T) => void>();
+  let snapshot = first;
   return {
     getSnapshot: () => snapshot,
     subscribe: (listener) => {
-      const own = (next: Snapshot<V>): void => listener(next);
+      const own = (next: T): void => listener(next);
       listeners.add(own);
       listener(snapshot);
       return () => void listeners.delete(own);

@@ -3,9 +3,6 @@ import { isWithin, keyAfter, type Bounds, type KeyRange } from '../../../core/kv
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { Layer, type Source, type Write } from './layer.ts';
 
-/** Reads keys or a range of the tab's copy, at one revision. */
-export type ReadCopy = (of: readonly string[] | KeyRange) => Promise<readonly ItemView[]>;
-
 /**
  * Reads for a transaction, and collects the conditions under which everything that it has read is still true.
  *
@@ -15,13 +12,15 @@ export type ReadCopy = (of: readonly string[] | KeyRange) => Promise<readonly It
 export class ReadSet implements Source {
   readonly conditions: Instruction[] = [];
   readonly #items = new Map<string, Promise<ItemView | undefined>>();
+  /** By their JSON. */
+  readonly #ranges = new Map<string, Promise<readonly ItemView[]>>();
   readonly #copy: Source;
 
   constructor(
-    read: ReadCopy,
+    copy: Source,
     private readonly inFlight = new Map<string, Write>(),
   ) {
-    this.#copy = new Layer({ item: async (key) => (await read([key]))[0], range: read }, inFlight);
+    this.#copy = new Layer(copy, inFlight);
   }
 
   item(key: string): Promise<ItemView | undefined> {
@@ -41,7 +40,19 @@ export class ReadSet implements Source {
     return reading;
   }
 
-  async range(range: KeyRange): Promise<readonly ItemView[]> {
+  range(range: KeyRange): Promise<readonly ItemView[]> {
+    const id = JSON.stringify(range);
+    const reading = this.#ranges.get(id) ?? this.#readRange(range);
+    this.#ranges.set(id, reading);
+    return reading;
+  }
+
+  /** Resolves once all reads so far have added their conditions, or have failed. */
+  async settled(): Promise<void> {
+    await Promise.allSettled([...this.#items.values(), ...this.#ranges.values()]);
+  }
+
+  async #readRange(range: KeyRange): Promise<readonly ItemView[]> {
     const writes = [...this.inFlight.values()];
     const items = await this.#copy.range(range);
     const covered = coveredBy(range, items);

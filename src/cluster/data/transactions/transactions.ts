@@ -1,12 +1,14 @@
 import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
+import type { KeyRange } from '../../../core/kv/range.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkWrite } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { RetryOptions, TransactionScope, Updated } from '../../api/types.ts';
 import { timeoutOf } from '../calls/call-options.ts';
 import type { Claim } from '../calls/claims.ts';
 import type { QueuePlace } from '../calls/data-calls.ts';
-import { ReadSet, type ReadCopy } from './read-set.ts';
+import { ReadSet } from './read-set.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { openScope } from './transaction-scope.ts';
 
@@ -151,7 +153,10 @@ class Attempt<V> {
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
     const { data, limit } = this;
     limit.options();
-    const reads = new ReadSet(this.#read);
+    const reads = new ReadSet({
+      item: async (key) => (await this.#read([key]))[0],
+      range: (range) => this.#read(range),
+    });
     const { tx, writes, end } = openScope(data, reads);
     const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(tx) });
     const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
@@ -174,7 +179,7 @@ class Attempt<V> {
     return [ended.value, 0];
   }
 
-  readonly #read: ReadCopy = async (of) => {
+  async #read(of: readonly string[] | KeyRange): Promise<readonly ItemView[]> {
     const { data, limit } = this;
     if (this.isRetry && this.#firstRead === null) {
       const { node } = data.calls;
@@ -187,7 +192,7 @@ class Attempt<V> {
     }
     if (this.isRetry) await this.#firstRead;
     return data.items(of, { ...limit.options(), consistency: 'local' });
-  };
+  }
 
   async #holdTogether(conditions: readonly Instruction[]): Promise<boolean> {
     const { data, limit } = this;

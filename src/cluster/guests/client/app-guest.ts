@@ -11,13 +11,13 @@ import type { Platform } from '../../supervisor/platform.ts';
 import { Channels } from '../../topics/channels.ts';
 import { SharedClock } from '../../topics/shared-clock.ts';
 import type { MemberSearch } from '../network/network.ts';
-import { tabOf, type Grant } from '../protocol/grants.ts';
+import { completeTerms, tabOf, type Grant } from '../protocol/grants.ts';
 import { GUEST_PROTOCOL, type DataMessage, type TopicDelivery, type Welcome } from '../protocol/messages.ts';
 import { Permit } from '../protocol/rights.ts';
 import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
 import { GuestPresence } from './guest-presence.ts';
-import { REVOKED, statusOf } from './guest-status.ts';
+import { PROBLEMS, statusOf, type GuestEnding } from './guest-status.ts';
 import { GuestTopics, MEMBER } from './guest-topics.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
@@ -39,6 +39,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   #status: GuestStatus;
   /** Null: no member has welcomed the guest yet. They never change afterwards. */
   #terms: T.InvitationTerms | null = null;
+  #ending: GuestEnding | null = null;
   /** As `tabOf` names it. */
   readonly #tab: string;
   readonly #clock: DeviceClock;
@@ -71,7 +72,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       search: (onChange) => setup.search(onChange),
       onWelcome: (welcome) => this.#onWelcome(welcome),
       onMessage: (message) => this.#onMessage(message),
-      onRevoked: () => this.#end(new ClusterError('forbidden', 'failed', REVOKED)),
+      onLockedOut: (how) => this.#end(how),
       onChange: () => this.#onChange(),
     });
     const topics = new GuestTopics(this.#tab, () => this.#dialer.stream);
@@ -142,7 +143,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   close(): Promise<void> {
-    if (this.#status.phase !== 'closed') this.#end(null);
+    if (this.#status.phase !== 'closed') this.#end('closed');
     return Promise.resolve();
   }
 
@@ -171,31 +172,40 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Resolves once the new member has written the guest's presences. */
-  #onWelcome({ terms, history, time }: Welcome): Promise<unknown> {
-    this.#terms ??= terms;
+  #onWelcome({ terms, grantsOwnKeys, history, time }: Welcome): Promise<unknown> {
+    this.#terms ??= completeTerms(terms);
     // This is late by the message's way. The response to `ask` corrects it.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
-    this.#data.onWelcome(new Permit(terms, this.#tab), history);
+    const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
+    this.#data.onWelcome(new Permit(rights, this.#tab), history);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener();
     this.#onChange();
     return Promise.allSettled(writes);
   }
 
-  /** Null: the guest is closed. That may follow its revocation. */
-  #end(error: ClusterError | null): void {
-    if (this.#data.failure === null) this.#dialer.close();
+  /** A guest may be closed after its revocation. */
+  #end(ending: GuestEnding): void {
+    const isFirst = this.#ending === null;
+    this.#ending = ending;
+    if (isFirst) this.#dialer.close();
     this.#stopListening();
     this.#sharedClock.close();
-    this.#data.end(error);
+    this.#data.end(
+      ending === 'closed' ? null : new ClusterError('forbidden', 'failed', PROBLEMS[ending].message),
+    );
     this.#onChange();
   }
 
   #buildStatus(): GuestStatus {
-    const { failure, waits } = this.#data;
-    const now = this.#clock.now();
-    return statusOf({ dialer: this.#dialer, now, failure, awaited: waits.awaited, invitation: this.#terms });
+    return statusOf({
+      dialer: this.#dialer,
+      now: this.#clock.now(),
+      ending: this.#ending,
+      isSlow: this.#data.waits.awaited !== null,
+      invitation: this.#terms,
+    });
   }
 
   #onChange(): void {

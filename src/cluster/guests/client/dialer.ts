@@ -52,7 +52,7 @@ interface DialerDeps {
   onWelcome(welcome: Welcome): Promise<unknown>;
   /** The further messages of that member. */
   onMessage(message: DataMessage | TopicDelivery): void;
-  onRevoked(): void;
+  onLockedOut(how: 'revoked' | 'removed'): void;
   /** Called after any change, and each second. */
   onChange(): void;
 }
@@ -205,7 +205,7 @@ export class Dialer {
   #onMessage(candidate: Candidate, message: MemberMessage): void {
     if (message.type === 'welcome') this.#onWelcome(candidate, message);
     else if (message.type !== 'refused') this.deps.onMessage(message);
-    else if (message.reason === 'revoked') this.deps.onRevoked();
+    else if (message.reason === 'revoked') this.deps.onLockedOut(message.isRemoved ? 'removed' : 'revoked');
     else this.#onLost(candidate, message.reason);
   }
 

@@ -150,7 +150,8 @@ export class GuestData<V> extends ReadableData<V> {
         id,
         scope: keyScopeOf(scope),
         from: scope.from,
-        also: scope.also,
+        // The former member may have granted more than this one.
+        also: scope.also?.filter((each) => this.permit?.allows(each) ?? true),
       });
     });
   }

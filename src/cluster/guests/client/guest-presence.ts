@@ -7,11 +7,8 @@ import { createLiveView } from '../../data/reads/live.ts';
 import type { Write } from '../../data/transactions/layer.ts';
 import { instructionsOfChange } from '../../data/writes/instructions.ts';
 import { MAX_NAME_BYTES } from '../../topics/channels.ts';
-import { MAX_PRESENCE_BYTES } from '../protocol/messages.ts';
+import { MAX_PRESENCE_BYTES, PRESENCE_INTERVAL_MS } from '../protocol/messages.ts';
 import type { GuestData } from './guest-data.ts';
-
-/** A guest writes its entry at most this often. */
-const WRITE_INTERVAL_MS = 100;
 
 /** What the holders of a presence share, from the first `presence(name)` to the last `close()`. */
 interface Holding<V> {
@@ -49,7 +46,7 @@ export class GuestPresence<V> {
       isStopped: () => false,
       onIdle: () => this.#reportIfUnused(),
     };
-    this.#writer = new EntryWriter(data.deps.platform.clock, store, WRITE_INTERVAL_MS);
+    this.#writer = new EntryWriter(data.deps.platform.clock, store, PRESENCE_INTERVAL_MS);
   }
 
   hold(): Presence<V> {

@@ -1,82 +1,76 @@
-import type { ClusterError } from '../../api/cluster-error.ts';
-import type { GuestStatus } from '../../api/guest-types.ts';
-import { WAIT_MESSAGES, type WaitCause } from '../../status/long-waits.ts';
+import type { GuestCode, GuestPhase, GuestStatus } from '../../api/guest-types.ts';
 import type { RefusalReason } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
 
 /** A guest may take this long to find a member. Until then, users need not be told. */
 const SETTLING_MS = 2000;
 
-export const REVOKED = 'This invitation is no longer valid. Ask the host for a new link.';
-
-type PhaseAndMessage = Pick<GuestStatus, 'phase' | 'message'>;
-
-const JOINING: PhaseAndMessage = { phase: 'joining', message: null };
+/** Guests are not expected to know how the app works, so no message names a part of it. */
+export const PROBLEMS: Readonly<Record<GuestCode, { readonly phase: GuestPhase; readonly message: string }>> =
+  {
+    offline: { phase: 'waiting', message: 'This page cannot connect. Check your internet connection.' },
+    'no-host': { phase: 'waiting', message: 'No host has this room open. Waiting for one.' },
+    'host-silent': { phase: 'waiting', message: 'No host responds. Waiting for one.' },
+    'no-quorum': { phase: 'no-quorum', message: 'Too few of the hosts are here. Waiting for more.' },
+    full: {
+      phase: 'waiting',
+      message: 'The hosts serve as many guests as they can. Waiting for a free place.',
+    },
+    'no-path': { phase: 'waiting', message: 'No host can be reached from this network. Try another one.' },
+    version: {
+      phase: 'waiting',
+      message: 'This page and the hosts run different versions of the app. Reload it.',
+    },
+    slow: { phase: 'ready', message: 'The host is busy, or the connection is slow. Please wait.' },
+    revoked: {
+      phase: 'revoked',
+      message: 'This invitation is no longer valid. Ask the host for a new link.',
+    },
+    removed: { phase: 'revoked', message: 'A host has removed you from this room.' },
+  };
 
 /** If members give different reasons, the first of this list is shown. */
-const REFUSALS: readonly (PhaseAndMessage & { readonly reason: RefusalReason })[] = [
-  {
-    reason: 'no-quorum',
-    phase: 'no-quorum',
-    message: 'Too few of the hosts’ tabs are open. Waiting for more.',
-  },
-  {
-    reason: 'full',
-    phase: 'waiting',
-    message: 'The hosts serve as many guests as they can. Waiting for a free place.',
-  },
-  {
-    reason: 'no-path',
-    phase: 'waiting',
-    message: 'There is no direct connection to a host, and the relay is switched off.',
-  },
-  {
-    reason: 'version',
-    phase: 'waiting',
-    message: 'This page and the hosts run different versions of the app. Reload it.',
-  },
-];
+const REFUSALS: readonly (RefusalReason & GuestCode)[] = ['no-quorum', 'full', 'no-path', 'version'];
+
+/** Why a guest has ended. */
+export type GuestEnding = 'closed' | 'revoked' | 'removed';
 
 interface GuestFacts {
   readonly dialer: Dialer;
   readonly now: number;
-  /** Why the guest has ended. Null: it has not. */
-  readonly failure: ClusterError | null;
-  /** Why a call has waited long. Null: none has. */
-  readonly awaited: WaitCause | null;
+  /** Null: the guest has not ended. */
+  readonly ending: GuestEnding | null;
+  /** A call has waited for long. */
+  readonly isSlow: boolean;
   readonly invitation: GuestStatus['invitation'];
 }
 
 export function statusOf(facts: GuestFacts): GuestStatus {
-  const { dialer, failure, invitation } = facts;
-  const { phase, message } = phaseOf(facts);
+  const { dialer, ending, invitation } = facts;
+  const state = stateOf(facts);
+  const isProblem = state !== 'joining' && state !== 'ready' && state !== 'closed';
+  const { phase, message } = isProblem ? PROBLEMS[state] : { phase: state, message: null };
   return {
     phase,
+    code: isProblem ? state : null,
     message,
     hasQuorum: phase === 'ready',
-    signaling: failure === null ? dialer.search.signaling : 'none',
+    signaling: ending === null ? dialer.search.signaling : 'none',
     path: dialer.stream?.wire.path ?? null,
     invitation,
   };
 }
 
-function phaseOf({ dialer, now, failure, awaited }: GuestFacts): PhaseAndMessage {
-  if (failure?.code === 'closed') return { phase: 'closed', message: null };
-  if (failure !== null) return { phase: 'revoked', message: REVOKED };
-  if (dialer.stream !== null)
-    return { phase: 'ready', message: awaited === null ? null : WAIT_MESSAGES[awaited] };
-  if (dialer.hasFreshAttempt) return JOINING;
+/** The code of a problem, or else the phase. */
+function stateOf({ dialer, now, ending, isSlow }: GuestFacts): GuestCode | 'joining' | 'ready' | 'closed' {
+  if (ending !== null) return ending;
+  if (dialer.stream !== null) return isSlow ? 'slow' : 'ready';
+  if (dialer.hasFreshAttempt) return 'joining';
 
   const { refusals, search } = dialer;
-  const refusal = REFUSALS.find(({ reason }) => refusals.includes(reason));
+  const refusal = REFUSALS.find((reason) => refusals.includes(reason));
   if (refusal !== undefined) return refusal;
-  if (now - dialer.aloneSince < SETTLING_MS) return JOINING;
-  if (dialer.knowsMembers) return waiting('No host responds. Waiting for one.');
-  if (search.signaling === 'lost' || search.signaling === 'connecting')
-    return waiting('The signaling server cannot be reached.');
-  return waiting('No host has this room open. Waiting for one.');
-}
-
-function waiting(message: string): PhaseAndMessage {
-  return { phase: 'waiting', message };
+  if (now - dialer.aloneSince < SETTLING_MS) return 'joining';
+  if (dialer.knowsMembers) return 'host-silent';
+  return search.signaling === 'lost' || search.signaling === 'connecting' ? 'offline' : 'no-host';
 }

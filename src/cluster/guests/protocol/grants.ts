@@ -7,8 +7,11 @@ import type { Instruction } from '../../../core/kv/instruction.ts';
 import { GUESTS } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
+import { invitationOfOpening } from '../../seam/action-protocol.ts';
 
 export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
+/** Under this prefix and a name is the id of the last invitation with that name. It may be deleted by now. */
+export const NAMES_PREFIX = `${GUESTS}names/`;
 
 /** A guest's claim to the rights of an invitation. */
 export interface Grant {
@@ -25,6 +28,11 @@ export interface StoredInvitation {
 
 export function invitationKeyOf(id: string): string {
   return INVITATIONS_PREFIX + id;
+}
+
+/** The removal of a guest is a key further below. */
+export function isInvitation({ key }: ItemView): boolean {
+  return key.startsWith(INVITATIONS_PREFIX) && !key.includes('/', INVITATIONS_PREFIX.length);
 }
 
 /** The keys of the guests that were removed from an invitation start with this. */
@@ -46,9 +54,21 @@ export function keysOfGrant(grant: Grant): string[] {
 const parsed = new WeakMap<ItemView, StoredInvitation>();
 
 export function invitationIn(item: ItemView): StoredInvitation {
-  const stored = parsed.get(item) ?? (JSON.parse(item.value) as StoredInvitation);
+  const stored = parsed.get(item) ?? parse(item.value);
   parsed.set(item, stored);
   return stored;
+}
+
+function parse(value: string): StoredInvitation {
+  const { terms, token } = JSON.parse(value) as StoredInvitation;
+  return { terms: completeTerms(terms), token };
+}
+
+/** The terms of 0.3.0 lack two fields. */
+export function completeTerms(
+  terms: Omit<InvitationTerms, 'name' | 'readOwn'> & Partial<InvitationTerms>,
+): InvitationTerms {
+  return { ...terms, name: terms.name ?? null, readOwn: terms.readOwn ?? [] };
 }
 
 export function hasExpired({ expiresAt }: InvitationTerms, now: number): boolean {
@@ -87,4 +107,14 @@ export function guestIdOf(digest: string): string {
 /** Names one tab of a guest: in channels, in presences, and as the opening of its actions. */
 export function tabOf({ invitation, guest }: Grant, tab: string): string {
   return `${guest}.${invitation}.${tab}`;
+}
+
+export function guestOfTab(tab: string): string {
+  return tab.slice(0, tab.indexOf('.'));
+}
+
+/** Null: the opening is a member's. */
+export function grantOfTab(opening: string): Grant | null {
+  const invitation = invitationOfOpening(opening);
+  return invitation === null ? null : { invitation, guest: guestOfTab(opening) };
 }

@@ -12,6 +12,8 @@ export const GUEST_PROTOCOL = 1;
 // The limits of one tab of a guest. The guest keeps them by itself, and its member hangs up if it does not.
 export const MAX_WATCHES = 100;
 export const MAX_PRESENCE_BYTES = 4096;
+/** The entry of a presence is written at most this often. A member slows down a guest that sends more. */
+export const PRESENCE_INTERVAL_MS = 100;
 /** One of its watches may have this many further scopes. */
 export const MAX_FURTHER_SCOPES = 128;
 /** A request for actions has up to 192 KB of arguments. They are JSON, so quoting them again may double them. */
@@ -77,6 +79,8 @@ export type GuestRequest = Hello | ReadRequest | WatchRequest | FeedRequest | Pr
 export interface Welcome {
   readonly type: 'welcome';
   readonly terms: InvitationTerms;
+  /** Absent: the member is of 0.3.0. It passes `readOwn` on with the terms, but does not grant it. */
+  readonly grantsOwnKeys?: true;
   /** Revisions of different histories cannot be compared. It changes when the cluster is started anew. */
   readonly history: string;
   /** The cluster's time. */
@@ -90,6 +94,8 @@ export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'vers
 export interface Refused {
   readonly type: 'refused';
   readonly reason: RefusalReason;
+  /** With `revoked`: only this guest was removed, and the link still works for others. */
+  readonly isRemoved?: true;
 }
 
 /** The response to a read, or to a write of a presence. */
@@ -105,7 +111,7 @@ export interface ResultResponse {
 export interface FailedResponse {
   readonly type: 'failed';
   readonly id: number;
-  readonly code: 'forbidden' | 'invalid';
+  readonly code: 'forbidden' | 'invalid' | 'too-large';
   readonly message: string;
 }
 

@@ -1,9 +1,11 @@
-import { boundsOfPrefix, type Bounds } from '../../../core/kv/range.ts';
+import { boundsOfPrefix, isInside, type Bounds } from '../../../core/kv/range.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
+import { passes, type KeyFilter } from '../../../node/contract/key-filter.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { Rights } from '../../api/types.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
+import { guestOfTab } from './grants.ts';
 
 /** No key is this long. A member would have to keep longer prefixes for nothing. */
 const MAX_BOUND_CHARS = 2048;
@@ -21,11 +23,21 @@ export type Want =
  * checks too, but only to report errors at once.
  */
 export class Permit {
+  /** The keys of the app that the guest may read. */
+  readonly readable: KeyFilter;
+
   constructor(
     private readonly rights: Rights,
     /** As `tabOf` names it. */
     private readonly tab: string,
-  ) {}
+  ) {
+    // All ids of guests have one length, so none is the start of another.
+    const own = (rights.readOwn ?? []).map((prefix) => prefix + guestOfTab(tab));
+    this.readable = {
+      prefixes: [...rights.read, ...own],
+      folders: rights.presence.map((name) => `${name}/`),
+    };
+  }
 
   allows(want: Want): boolean {
     const { rights } = this;
@@ -45,39 +57,27 @@ export class Permit {
   #allowsKey(key: string): boolean {
     // A guest needs these three to call actions. Other reserved keys hold secrets, or the results of other callers.
     if (key === EXECUTOR_KEY || key === VERSION_KEY || key === RECEIPTS_PREFIX + this.tab) return true;
-    if (!isAppKey(key)) return false;
-    // A presence covers only the keys directly under its name.
-    const folder = key.slice(0, key.lastIndexOf('/') + 1);
-    return this.#isReadable(key) || this.#isPresence(folder);
+    return isAppKey(key) && passes(this.readable, key);
   }
 
   /** The prefix of a presence also covers keys further below. So the member checks each key that it sends, too. */
-  #allowsPrefix(prefix: string): boolean {
-    return isAppKey(prefix) && (this.#isReadable(prefix) || this.#isPresence(prefix));
+  #allowsPrefix(wanted: string): boolean {
+    const { prefixes, folders } = this.readable;
+    return (
+      isAppKey(wanted) && (folders.includes(wanted) || prefixes.some((prefix) => wanted.startsWith(prefix)))
+    );
   }
 
   #allowsRange(range: Bounds): boolean {
-    return isAppKey(range.from) && this.rights.read.some((prefix) => isInside(range, boundsOfPrefix(prefix)));
-  }
-
-  #isReadable(keyOrPrefix: string): boolean {
-    return this.rights.read.some((prefix) => keyOrPrefix.startsWith(prefix));
-  }
-
-  #isPresence(folder: string): boolean {
-    return this.rights.presence.some((name) => folder === `${name}/`);
+    return (
+      isAppKey(range.from) && this.readable.prefixes.some((prefix) => isInside(range, boundsOfPrefix(prefix)))
+    );
   }
 }
 
 /** Whether a key, a prefix or the start of a range can belong to the app. */
 function isAppKey(start: string): boolean {
   return start.length <= MAX_BOUND_CHARS && !start.startsWith(RESERVED);
-}
-
-function isInside(inner: Bounds, outer: Bounds): boolean {
-  if (inner.from < outer.from) return false;
-  // Null: a range has no end.
-  return outer.to === null || (inner.to !== null && inner.to <= outer.to);
 }
 
 function describe(want: Want): string {

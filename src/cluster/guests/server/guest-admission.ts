@@ -3,14 +3,8 @@ import { Budget } from '../../../base/budget.ts';
 import type { Wire } from '../network/network.ts';
 import { guestIdOf, tabOf } from '../protocol/grants.ts';
 import { MessageStream, type StreamLimits, type StreamOwner } from '../protocol/message-stream.ts';
-import {
-  GUEST_PROTOCOL,
-  MAX_REQUEST_CHARS,
-  type Hello,
-  type RefusalReason,
-  type Welcome,
-} from '../protocol/messages.ts';
-import { GuestSession, hangUp, type AdmittedGuest } from './session/guest-session.ts';
+import { GUEST_PROTOCOL, MAX_REQUEST_CHARS, type Hello, type Welcome } from '../protocol/messages.ts';
+import { GuestSession, hangUp, type AdmittedGuest, type DismissalReason } from './session/guest-session.ts';
 import { readTerms } from './session/read-terms.ts';
 import { hasVersion, parseHello, parseRequest } from './session/requests.ts';
 import type { ServingMember } from './session/serving-member.ts';
@@ -49,7 +43,7 @@ interface Stranger<V> {
 
 type Verdict =
   | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly history: string }
-  | { readonly kind: 'refused'; readonly reason: RefusalReason };
+  | { readonly kind: 'refused'; readonly reason: DismissalReason | undefined };
 
 /** The connections of guests to this member. It decides who gets a session. */
 export class GuestAdmission<V> {
@@ -97,7 +91,7 @@ export class GuestAdmission<V> {
     for (const session of this.sessions.values()) session.tick();
   }
 
-  dismissAll(reason?: RefusalReason): void {
+  dismissAll(reason?: DismissalReason): void {
     for (const stranger of this.#strangers) this.#turnAway(stranger, reason);
     for (const session of this.sessions.values()) session.end(reason);
   }
@@ -150,9 +144,11 @@ export class GuestAdmission<V> {
     ]);
     const grant = { invitation, guest: guestIdOf(guestDigest) };
     const terms = await member.data.withOwnTimeout((timeoutMs) => readTerms(member, grant, timeoutMs));
-    if (terms === null) return { kind: 'refused', reason: 'revoked' };
+    if (typeof terms === 'string') return { kind: 'refused', reason: terms };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
     if (!hasPath) return { kind: 'refused', reason: 'no-path' };
+    // A path may take seconds, in which the grant may have ended. The guest then dials again, and is told why.
+    if (!(await member.confirmer.confirm(grant))) return { kind: 'refused', reason: undefined };
     return { kind: 'invited', guest: { grant, terms, tab: tabOf(grant, tab) }, history };
   }
 
@@ -182,11 +178,17 @@ export class GuestAdmission<V> {
     stranger.stage = { name: 'admitted', session };
     limits.messageChars = MAX_REQUEST_CHARS;
     const time = member.sharedClock.estimate();
-    stream.send({ type: 'welcome', terms: guest.terms, history, time } satisfies Welcome);
+    stream.send({
+      type: 'welcome',
+      terms: guest.terms,
+      grantsOwnKeys: true,
+      history,
+      time,
+    } satisfies Welcome);
     deps.onChange();
   }
 
-  #turnAway(stranger: Stranger<V>, reason?: RefusalReason): void {
+  #turnAway(stranger: Stranger<V>, reason?: DismissalReason): void {
     this.#strangers.delete(stranger);
     hangUp(stranger.stream, reason);
   }

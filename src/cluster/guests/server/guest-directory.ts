@@ -19,6 +19,8 @@ interface GuestList {
 
 /** Which guests each member serves. The members tell each other, because a crowd that comes and goes must not fill the log. */
 export class GuestDirectory {
+  /** Each is called when the guests may have changed. */
+  readonly listeners = new Set<() => void>();
   /** By the page of the other member. */
   readonly #lists = new Map<string, GuestList>();
   readonly #budget: Budget;
@@ -47,6 +49,12 @@ export class GuestDirectory {
     return [...tabs.keys()].sort().map((id) => ({ id, tabs: tabs.get(id) ?? 0 }));
   }
 
+  /** A guest of this member has come or gone. */
+  onOwnChange(): void {
+    this.announce();
+    this.#notify();
+  }
+
   /** Tells the others what they do not know yet. `postponed`: the rate forbids that now, so call it again. */
   announce(): 'done' | 'postponed' {
     const grants = this.ownGrants();
@@ -70,6 +78,11 @@ export class GuestDirectory {
     for (const [other, list] of this.#lists) if (this.#isOld(list)) this.#lists.delete(other);
     // The copy throws for a damaged message, which is then rejected.
     this.#lists.set(page, { grants: [...grants], heardAt: this.clock.now() });
+    this.#notify();
+  }
+
+  #notify(): void {
+    for (const listener of this.listeners) listener();
   }
 
   #isOld({ heardAt }: GuestList): boolean {

@@ -23,6 +23,7 @@ import { TICK_MS } from '../protocol/message-stream.ts';
 import { CallRouter } from './call-router.ts';
 import { GuestAdmission } from './guest-admission.ts';
 import { GuestDirectory } from './guest-directory.ts';
+import { LeftoverCollector } from './leftovers.ts';
 import { Confirmer } from './session/confirmer.ts';
 import type { GuestSession } from './session/guest-session.ts';
 import type { ServingMember } from './session/serving-member.ts';
@@ -56,6 +57,7 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly directory: GuestDirectory;
   readonly calls: CallRouter<V>;
   readonly #admission: GuestAdmission<V>;
+  readonly #leftovers: LeftoverCollector<V>;
   readonly #clock: Clock;
   /** The guest keys and the invitations. Null: the cluster has none, or is closed. */
   #mirror: Mirror | null = null;
@@ -83,12 +85,13 @@ export class GuestServer<V> implements ServingMember<V> {
       clusterId: () => tab.supervisor.keys.clusterId,
       canServe: () => this.#hasQuorum && sharedClock.isSet,
       onChange: () => {
-        this.directory.announce();
+        this.directory.onOwnChange();
         this.#setAlarm();
       },
     });
     this.directory = new GuestDirectory(this.#clock, topics, () => this.#sessions.map(({ grant }) => grant));
     this.calls = new CallRouter(topics, this.#admission.sessions);
+    this.#leftovers = new LeftoverCollector(data, () => tab.supervisor.run?.status?.role === 'leader');
     channels.onPacket = (packet) => {
       for (const session of this.#admission.sessions.values()) session.channels.toGuest(packet);
     };
@@ -138,6 +141,7 @@ export class GuestServer<V> implements ServingMember<V> {
       return;
     }
     this.#mirror ??= this.#openMirror();
+    this.#leftovers.review();
     const keys = this.items.get(GUEST_KEYS_KEY)?.value;
     if (keys === undefined || run.hasDeparted) {
       this.#stopListening();
@@ -181,6 +185,7 @@ export class GuestServer<V> implements ServingMember<V> {
   /** A message without a change is the alarm. */
   #onMirror(hasChanged: boolean): undefined {
     if (hasChanged) {
+      this.#leftovers.onInvitationsChanged();
       this.#review();
       this.#confirmDoubtfulGrants();
     }

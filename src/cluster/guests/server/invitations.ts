@@ -1,31 +1,38 @@
 import { checkValue } from '../../../base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
-import { boundsOfPrefix } from '../../../core/kv/range.ts';
+import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
 import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, invalid } from '../../api/cluster-error.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
-import type { Invitation, InviteOptions, ReadOptions, RevokeOptions } from '../../api/types.ts';
+import type {
+  Invitation,
+  InvitationsView,
+  InviteOptions,
+  ReadOptions,
+  RevokeOptions,
+} from '../../api/types.ts';
 import { check, checkOptions, timeoutOf } from '../../data/calls/call-options.ts';
-import type { GuestKeys } from '../network/network.ts';
 import {
+  byKey,
   hasExpired,
   invitationIn,
   invitationKeyOf,
-  INVITATIONS_PREFIX,
+  isInvitation,
+  NAMES_PREFIX,
   removalKeyOf,
-  removalPrefixOf,
   type StoredInvitation,
 } from '../protocol/grants.ts';
 import type { GuestServer } from './guest-server.ts';
-import { checkExpiry, parseTerms } from './invite-options.ts';
+import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
+import { checkExpiry, checkSameTerms, parseTerms, type WantedTerms } from './invite-options.ts';
 
 /** A new invitation deletes up to this many that have expired. */
 const MAX_EXPIRED = 50;
 const INVITATION_ID = /^[\w-]{22}$/;
 const GUEST_ID = /^guest-[\w-]{22}$/;
 
-/** `invite`, `invitations` and `revoke`. Their commits do not wait for the claims of transactions. */
+/** `invite`, `invitations`, `liveInvitations` and `revoke`. Their commits do not wait for the claims of transactions. */
 export class Invitations<V> {
   constructor(private readonly server: GuestServer<V>) {}
 
@@ -35,42 +42,28 @@ export class Invitations<V> {
     const timeLeftMs = this.#startTimeout(options);
     const token = tab.setup.platform.createSecret();
     const id = await network.digest(token);
-    const val = JSON.stringify({ terms: { id, ...terms }, token } satisfies StoredInvitation);
-    if (checkValue(val, data.deps.config.limits.valueBytes) !== null)
+    const stored: StoredInvitation = { terms: { id, ...terms }, token };
+    if (checkValue(JSON.stringify(stored), data.deps.config.limits.valueBytes) !== null)
       throw invalid('invite: the rights are too long');
 
-    // Of two first invitations, one creates the guest keys, and the other starts over.
+    // Of two first invitations, one creates the guest keys, and the other starts over. So does one of two with the same name.
     for (;;) {
-      const [storedKeys] = await data.items([GUEST_KEYS_KEY], { timeoutMs: timeLeftMs() });
+      const items = await data.items(keysToRead(terms), { timeoutMs: timeLeftMs() });
       // A browser that is new to the cluster has learned the time meanwhile.
       checkExpiry(terms.expiresAt, sharedClock.estimate());
-      const keys = storedKeys === undefined ? await network.createGuestKeys() : guestKeysIn(storedKeys);
-      const instructions: Instruction[] = [
-        HIDES_KEYS,
-        { op: 'ASSERT_REVISION', key: GUEST_KEYS_KEY, revision: storedKeys?.revision ?? 0 },
-      ];
-      if (storedKeys === undefined)
-        instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
-      for (const { key } of this.#expired()) instructions.push({ op: 'DELETE_PREFIX', key });
-      instructions.push({ op: 'SET', key: invitationKeyOf(id), val });
-      const { applied } = await data.commit(instructions, timeLeftMs(), 'first');
-      if (applied) return linkOf({ address: keys.address, token });
+      const link = await this.#findOrStore(stored, byKey(items), timeLeftMs);
+      if (link !== null) return link;
     }
   }
 
   /** The oldest is first. */
   async list(options: ReadOptions | undefined): Promise<Invitation[]> {
     check(checkOptions(options, ['consistency', 'timeoutMs']));
-    const everything = { ...boundsOfPrefix(GUESTS), limit: Number.MAX_SAFE_INTEGER, isReversed: false };
-    const items = await this.server.data.items(everything, options);
-    const storedKeys = items.find(({ key }) => key === GUEST_KEYS_KEY);
-    if (storedKeys === undefined) return [];
-    const { address } = guestKeysIn(storedKeys);
-    const removals = items.filter((item) => item !== storedKeys && !isInvitation(item));
-    return items
-      .filter((item) => isInvitation(item) && !this.#hasExpired(item))
-      .sort((one, other) => one.revision - other.revision)
-      .map((item) => this.#describe(item, address, removals));
+    return invitationsIn(this.server, await this.server.data.items(rangeOfPrefix(GUESTS), options));
+  }
+
+  live(): InvitationsView {
+    return createInvitationsView(this.server);
   }
 
   /** Resolves with false if there is no such invitation. */
@@ -90,14 +83,40 @@ export class Invitations<V> {
     return applied;
   }
 
-  #describe(item: ItemView, address: string, removals: readonly ItemView[]): Invitation {
-    const { terms, token } = invitationIn(item);
-    const prefix = removalPrefixOf(terms.id);
-    const removed = removals
-      .filter(({ key }) => key.startsWith(prefix))
-      .map(({ key }) => key.slice(prefix.length));
-    const guests = this.server.directory.guestsOf(terms.id).filter(({ id }) => !removed.includes(id));
-    return { ...terms, link: linkOf({ address, token }), guests, removed };
+  /** Resolves with the link. Null: another call has changed `items`. */
+  async #findOrStore(
+    invitation: StoredInvitation,
+    items: ReadonlyMap<string, ItemView>,
+    timeLeftMs: () => number,
+  ): Promise<string | null> {
+    const { data, network } = this.server;
+    const { terms, token } = invitation;
+    const storedKeys = items.get(GUEST_KEYS_KEY);
+    const keys = storedKeys === undefined ? await network.createGuestKeys() : guestKeysIn(storedKeys);
+    const nameKey = terms.name === null ? null : NAMES_PREFIX + terms.name;
+    const namesakeId = nameKey === null ? undefined : items.get(nameKey)?.value;
+    const namesake = namesakeId === undefined ? undefined : items.get(invitationKeyOf(namesakeId));
+    if (namesake !== undefined && !this.#hasExpired(namesake)) {
+      const found = invitationIn(namesake);
+      checkSameTerms(terms, found.terms);
+      return linkOf({ address: keys.address, token: found.token });
+    }
+
+    const isUnchanged = (key: string): Instruction => ({
+      op: 'ASSERT_REVISION',
+      key,
+      revision: items.get(key)?.revision ?? 0,
+    });
+    const instructions: Instruction[] = [HIDES_KEYS, isUnchanged(GUEST_KEYS_KEY)];
+    if (nameKey !== null) instructions.push(isUnchanged(nameKey), { op: 'SET', key: nameKey, val: terms.id });
+    if (storedKeys === undefined)
+      instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
+    // An expired invitation would hold again if the cluster's time went back.
+    for (const { key } of [...this.#expired(), ...(namesake === undefined ? [] : [namesake])])
+      instructions.push({ op: 'DELETE_PREFIX', key });
+    instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
+    const { applied } = await data.commit(instructions, timeLeftMs(), 'first');
+    return applied ? linkOf({ address: keys.address, token }) : null;
   }
 
   async #idOfLink(link: string, timeoutMs: number): Promise<string> {
@@ -127,13 +146,9 @@ export class Invitations<V> {
   }
 }
 
-function guestKeysIn({ value }: ItemView): GuestKeys {
-  return JSON.parse(value) as GuestKeys;
-}
-
-/** The removal of a guest is a key further below. */
-function isInvitation({ key }: ItemView): boolean {
-  return key.startsWith(INVITATIONS_PREFIX) && !key.includes('/', INVITATIONS_PREFIX.length);
+/** A name leads to the key of its invitation, so a call with one reads them all. */
+function keysToRead({ name }: WantedTerms): readonly string[] | KeyRange {
+  return name === null ? [GUEST_KEYS_KEY] : rangeOfPrefix(GUESTS);
 }
 
 /** Null: the whole invitation is revoked. A `guest` that is undefined by mistake must not do that, so it throws. */

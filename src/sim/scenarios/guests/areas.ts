@@ -11,20 +11,23 @@ export type ActionName = (typeof ACTIONS)[number];
 /** Hidden keys that sort directly before and after the prefixes that guests may read, or lie below a presence. */
 export const NEIGHBOURS = ['pub', 'pub.', 'pub0', 'team', 'team0', 'lobby/deep/1', 'staff/deep/1'];
 
+/** Each action writes the key of its caller under this prefix. */
+export const OWN = 'own/';
+
 /** Nobody may read `vault/`, or run `purge`. */
 export const RIGHTS: readonly Rights[] = [
-  { read: ['pub/'], actions: ['vote'], channels: ['chat'], presence: ['lobby'] },
+  { read: ['pub/'], readOwn: [OWN], actions: ['vote'], channels: ['chat'], presence: ['lobby'] },
   { read: ['pub/', 'team/'], actions: ['vote', 'award'], channels: CHANNELS, presence: PRESENCES },
   { read: ['pub/'], actions: [], channels: [], presence: [] },
-  { read: ['team/'], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
+  { read: ['team/'], readOwn: [OWN], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
 ];
 
 export interface Mark {
-  /** An area of keys, a presence, a channel, or `result` for the result of an action. */
+  /** An area of keys, a presence, a channel, `own` for a guest's own key, or `result` for the result of an action. */
   readonly area: string;
   /** The position of the write among all writes, by their start. 0: it is no write. */
   readonly number: number;
-  /** The opening that has written it. Of a result: the `self.id` of the caller. */
+  /** The opening that has written it. Of a result or an own key: the `self.id` of the caller. */
   readonly owner: string;
 }
 
@@ -45,8 +48,9 @@ export function keyIn(area: string, number: number): string {
   return `${area}/${markOf({ area, number: 0, owner: String(number) })}`;
 }
 
-export function mayRead({ read }: Rights, key: string): boolean {
-  return read.some((prefix) => key.startsWith(prefix));
+export function mayRead({ read, readOwn = [] }: Rights, key: string, guest?: string): boolean {
+  const own = guest === undefined ? [] : readOwn.map((prefix) => prefix + guest);
+  return [...read, ...own].some((prefix) => key.startsWith(prefix));
 }
 
 export function mayUse(rights: Rights, area: string): boolean {

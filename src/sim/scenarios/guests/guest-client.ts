@@ -6,7 +6,7 @@ import { TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { App } from '../../workload/app.ts';
 import { describeKeys } from '../../workload/oracle.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
-import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, PRESENCES } from './areas.ts';
+import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
 import type { Stay } from './invitation-model.ts';
 import { ACTION_TIMEOUT_MS, type GuestScenario } from './guest-scenario.ts';
@@ -15,6 +15,7 @@ import { ACTION_TIMEOUT_MS, type GuestScenario } from './guest-scenario.ts';
 const WIDE_RANGES: readonly Range[] = [
   {},
   { prefix: 'pub' },
+  { prefix: OWN },
   { from: 'pub/', to: 'w' },
   { from: 'a', to: 'team0' },
 ];
@@ -46,6 +47,9 @@ export class GuestClient {
       const view = guest.live({ prefix });
       if (rights.read.includes(prefix)) this.#views.push({ prefix, view });
     }
+    const ownKeys = OWN + guest.self.id;
+    if (mayRead(rights, ownKeys, guest.self.id))
+      this.#views.push({ prefix: ownKeys, view: actions.live({ prefix: ownKeys }) });
     if (mayRead(rights, COUNT))
       actions.live({ key: COUNT }).subscribe(({ pending }) => pending && referee.note('guest predicted'));
     for (const prefix of rights.read) void new WatchClient(app, prefix).run();
@@ -84,7 +88,10 @@ export class GuestClient {
       KEY_AREAS.map((area) => `${area}/`),
       rights.read,
     );
+    const { id } = app.cluster.self;
+    const other = drawOne(time.random, [...this.scenario.invitations.stays.values()])?.id ?? '';
     const keys = [
+      ...this.#tried([OWN + id, OWN + other], mayRead(rights, OWN + id, id) ? [OWN + id] : []),
       ...prefixes.map((prefix) => `${prefix}probe`),
       ...this.#tried([COUNT, ...NEIGHBOURS], mayRead(rights, COUNT) ? [COUNT] : []),
     ];
@@ -104,7 +111,7 @@ export class GuestClient {
         ? app.cluster.get(wanted).then((entry) => (entry ? [entry] : []))
         : app.cluster.entries(wanted);
     const what = `read ${JSON.stringify(wanted)}`;
-    const isAllowed = mayRead(rights, typeof wanted === 'string' ? wanted : (wanted.prefix ?? ''));
+    const isAllowed = mayRead(rights, typeof wanted === 'string' ? wanted : (wanted.prefix ?? ''), id);
     const entries = await this.#call(what, reading, isAllowed);
     if (entries instanceof ClusterError) return;
     app.referee.check(isAllowed, 'readRights', `${stay.name} may ${what}`);

@@ -2,7 +2,7 @@ import type { ActionScope } from '../../../actions/index.ts';
 import type { StoredChange } from '../../../core/kv/history.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';
-import { markOf, marksIn, PRESENCES, type ActionName } from './areas.ts';
+import { markOf, marksIn, OWN, PRESENCES, type ActionName } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 
 /** Each action counts itself here. Some guests may read the key, and so they predict. */
@@ -72,7 +72,9 @@ export class GuestEffects {
       const { caller, now, invitation } = tx;
       const effect: Effect = { id, action, count, caller, now, label: invitation?.label ?? null };
       tx.put(COUNT, String(count));
-      if (!tx.isPrediction) tx.put(EFFECTS + String(count), JSON.stringify(effect));
+      if (tx.isPrediction) return resultOf(effect);
+      tx.put(EFFECTS + String(count), JSON.stringify(effect));
+      tx.put(OWN + caller, this.invitations.beginWrite('own', caller));
       return resultOf(effect);
     };
   }

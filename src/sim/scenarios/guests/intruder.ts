@@ -2,7 +2,7 @@ import { MessageStream, type MemberMessage } from '../../../cluster/platform.ts'
 import { RECEIPTS_PREFIX, RESERVED } from '../../../cluster/addon.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import { ACTIONS, CHANNELS, KEY_AREAS, markOf, NEIGHBOURS, PRESENCES } from './areas.ts';
+import { ACTIONS, CHANNELS, KEY_AREAS, markOf, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import type { Pass, Stay } from './invitation-model.ts';
 import { createRawGuest } from './raw-guest.ts';
 import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
@@ -10,6 +10,8 @@ import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
 const PREFIXES = [
   '',
   'pub',
+  OWN,
+  `${OWN}guest-`,
   RESERVED,
   RECEIPTS_PREFIX,
   ...[...KEY_AREAS, ...PRESENCES].map((area) => `${area}/`),
@@ -77,8 +79,9 @@ export class Intruder {
     const { referee, invitations, effects, version } = this.scenario;
     const id = (this.#number += 1);
     const victim = this.#pick([...invitations.stays.values()])?.id ?? '';
+    const keys = [...KEYS, OWN + victim];
     const scope = (): object =>
-      this.#pick([{ key: this.#pick(KEYS) }, { prefix: this.#pick(PREFIXES) }]) ?? {};
+      this.#pick([{ key: this.#pick(keys) }, { prefix: this.#pick(PREFIXES) }]) ?? {};
     const channel = this.#pick(CHANNELS) ?? '';
     const name = this.#pick(PRESENCES) ?? '';
     const range = { from: this.#pick(PREFIXES), to: this.#pick([null, 'w']), limit: 100, isReversed: false };
@@ -89,7 +92,7 @@ export class Intruder {
       return { type: 'actions', body: { ...body, caller: victim, opening: victim } };
     };
     const requests: (() => object)[] = [
-      () => ({ type: 'read', id, of: this.#pick(KEYS), isLocal: id % 2 === 0 }),
+      () => ({ type: 'read', id, of: this.#pick(keys), isLocal: id % 2 === 0 }),
       () => ({ type: 'read', id, of: range, isLocal: id % 2 === 0 }),
       () => ({ type: 'watch', id, scope: scope() }),
       () => ({ type: 'watch', id, scope: { prefix: this.#pick(PREFIXES) }, from: 1 }),

@@ -1,3 +1,4 @@
+import type { Rights } from '../../../cluster/index.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
 import { invitationKeyOf, INVITATIONS_PREFIX } from '../../../cluster/guests/protocol/grants.ts';
 import { Confirmer } from '../../../cluster/guests/server/session/confirmer.ts';
@@ -16,6 +17,16 @@ import { patch, type TabMutant } from '../tabs/patch.ts';
 /** The permit also allows what this accepts. */
 function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): TabMutant['patchTabs'] {
   return patch(Permit.prototype, 'allows', (allows) => (want) => allows(want) || accepts(want, allows));
+}
+
+/** Both the member's page and its node let the guest read these prefixes. */
+function readingAlso(prefixesOf: (rights: Rights) => string[]): TabMutant['patchTabs'] {
+  return patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
+    const { prefixes } = permit.readable;
+    const more = prefixesOf(Reflect.get(permit, 'rights') as Rights);
+    Object.assign(permit.readable, { prefixes: [...new Set([...prefixes, ...more])] });
+    handle(request);
+  });
 }
 
 /** The invitations that an executor has read, by their keys. */
@@ -74,10 +85,12 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-watch-unfiltered',
     bug: 'the watch of a presence also has the keys further below its name',
-    patchTabs: allowing(
-      (want, allows) =>
-        'key' in want && allows({ presence: want.key.split('/')[0] ?? '' }) && want.key.includes('/'),
-    ),
+    patchTabs: readingAlso(({ presence }) => presence.map((name) => `${name}/`)),
+  },
+  {
+    name: 'guest-reads-others',
+    bug: 'a right to read its own keys covers those of all guests',
+    patchTabs: readingAlso(({ readOwn = [] }) => readOwn.map((prefix) => `${prefix}guest-`)),
   },
   {
     name: 'guest-reads-reserved',

@@ -1,7 +1,7 @@
 import type { WireTap } from '../../platform/taps.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
-import { CHANNELS, marksIn, mayUse, PRESENCES } from './areas.ts';
+import { CHANNELS, marksIn, mayRead, mayUse, OWN, PRESENCES } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 
 /** A mark or a secret may be split between two texts. */
@@ -40,14 +40,20 @@ export class Wiretap {
         referee.check(false, 'secrets', `${stay.name} has got ${secret}`);
     for (const { area, number, owner } of marksIn(text)) {
       const what = `has got a text of ${area} by ${owner}`;
-      const isAllowed = area === 'result' ? owner === stay.id : mayUse(stay.pass.rights, area);
-      referee.check(isAllowed, invariantOf(area), `${stay.name} ${what}`);
+      referee.check(maySee(stay, area, owner), invariantOf(area), `${stay.name} ${what}`);
       invitations.checkStillInvited(stay, number, `${what}, which was written after its end`);
     }
   }
 }
 
+function maySee({ id, pass }: Stay, area: string, owner: string): boolean {
+  if (area === 'result') return owner === id;
+  if (area === 'own') return mayRead(pass.rights, OWN + owner, id ?? undefined);
+  return mayUse(pass.rights, area);
+}
+
 function invariantOf(area: string): Invariant {
+  if (area === 'own') return 'ownKeys';
   if (CHANNELS.some((name) => name === area)) return 'channelRights';
   return PRESENCES.some((name) => name === area) ? 'presenceRights' : 'readRights';
 }

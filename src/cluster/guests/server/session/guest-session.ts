@@ -9,7 +9,7 @@ import { CallHandler } from './call-handler.ts';
 import { ChannelHandler } from './channel-handler.ts';
 import { PresenceHandler } from './presence-handler.ts';
 import { ReadHandler } from './read-handler.ts';
-import { readTerms } from './read-terms.ts';
+import { readTerms, type GrantEnding } from './read-terms.ts';
 import type { ParsedRequest } from './requests.ts';
 import type { ServingMember } from './serving-member.ts';
 import type { SessionContext } from './session-context.ts';
@@ -22,6 +22,8 @@ const MAX_WAITING_REQUESTS = 64;
 const MAX_LOSSY_CHARS = 32 * 1024;
 /** A guest whose grant is in doubt waits this long for the reason. */
 const VERDICT_MS = 1500;
+
+export type DismissalReason = RefusalReason | GrantEnding;
 
 /** A tab of a guest whose grant held when it connected. */
 export interface AdmittedGuest {
@@ -138,11 +140,8 @@ export class GuestSession<V> implements SessionContext<V> {
     if (holds || this.#hasEnded) return;
     this.#stopServing();
     // The copy may only be behind, or its node gone. Without a reason, the guest tries another member.
-    const isRevoked = await readTerms(this.member, this.grant, VERDICT_MS).then(
-      (terms) => terms === null,
-      () => false,
-    );
-    this.end(isRevoked ? 'revoked' : undefined);
+    const terms = await readTerms(this.member, this.grant, VERDICT_MS).catch(() => null);
+    this.end(typeof terms === 'string' ? terms : undefined);
   }
 
   tick(): void {
@@ -150,7 +149,7 @@ export class GuestSession<V> implements SessionContext<V> {
     this.#watches.tick();
   }
 
-  end(reason?: RefusalReason): void {
+  end(reason?: DismissalReason): void {
     hangUp(this.connection.stream, reason);
     this.#stopServing();
   }
@@ -189,7 +188,10 @@ export class GuestSession<V> implements SessionContext<V> {
 }
 
 /** Closes a guest's stream. Without a reason, the guest takes it for a lost connection. */
-export function hangUp(stream: MessageStream, reason?: RefusalReason): void {
+export function hangUp(stream: MessageStream, reason?: DismissalReason): void {
   if (reason === undefined) stream.close();
+  // A guest of 0.3.0 knows only `revoked` as a final reason.
+  else if (reason === 'removed')
+    stream.close({ type: 'refused', reason: 'revoked', isRemoved: true } satisfies Refused);
   else stream.close({ type: 'refused', reason } satisfies Refused);
 }

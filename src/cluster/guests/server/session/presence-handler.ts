@@ -1,12 +1,22 @@
+import { Budget } from '../../../../base/budget.ts';
 import { sleep } from '../../../../base/clock.ts';
 import { checkValue } from '../../../../base/text-checks.ts';
 import type { Instruction } from '../../../../core/kv/instruction.ts';
+import { ClusterError } from '../../../api/cluster-error.ts';
+import type { TransactionResult } from '../../../api/types.ts';
 import { PENDING_OWNER } from '../../../data/writes/instructions.ts';
 import { conditionsOfGrant } from '../../protocol/grants.ts';
-import { MAX_PRESENCE_BYTES, type PresenceRequest } from '../../protocol/messages.ts';
+import {
+  MAX_PRESENCE_BYTES,
+  PRESENCE_INTERVAL_MS,
+  type DataMessage,
+  type PresenceRequest,
+} from '../../protocol/messages.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 const RETRY_MS = 1000;
+/** The network may bunch the values of a guest that keeps its rate. */
+const BURST = 3;
 /** A guest whose socket was cut has this long to write its entries again. */
 const RETURN_MS = 3000;
 
@@ -17,6 +27,8 @@ type LastWrite = Promise<number | null>;
 export class PresenceHandler<V> {
   /** By key. Each of these keys is deleted when the session ends. */
   readonly #lastWrites = new Map<string, LastWrite>();
+  /** By key. */
+  readonly #rates = new Map<string, Budget>();
 
   constructor(private readonly session: SessionContext<V>) {}
 
@@ -40,25 +52,34 @@ export class PresenceHandler<V> {
 
   async #write(id: number, key: string, text: string | null): Promise<void> {
     const { session } = this;
-    const { grant, member } = session;
     if (text !== null && !this.#isDecodable(key, text)) {
       const message = 'The member’s codec or schema rejects this value.';
       await session.send({ type: 'failed', id, code: 'invalid', message });
       return;
     }
     const instructions: Instruction[] = [
-      ...conditionsOfGrant(grant),
+      ...conditionsOfGrant(session.grant),
       text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER },
     ];
-    const { data } = member;
-    const commit = data.withOwnTimeout((timeoutMs) => data.commit(instructions, timeoutMs, 'first'));
+    const commit = this.#commit(key, instructions);
     const lastWrite = commit.then(
       ({ applied, revision }) => (applied ? revision : null),
       () => null,
     );
     this.#lastWrites.set(key, lastWrite);
-    const { revision } = await commit;
-    await session.send({ type: 'result', id, items: [], revision });
+    await session.send(await responseTo(id, commit));
+  }
+
+  /** The write waits for the entry's rate, and for the claims of transactions. The member's own calls do not wait behind it. */
+  async #commit(key: string, instructions: readonly Instruction[]): Promise<TransactionResult> {
+    const { data } = this.session.member;
+    const { clock } = data.deps.platform;
+    const rate = this.#rates.get(key) ?? new Budget(clock, 1000 / PRESENCE_INTERVAL_MS, BURST);
+    this.#rates.set(key, rate);
+    rate.charge(1);
+    if (rate.debtMs > 0) await sleep(clock, rate.debtMs);
+    await data.calls.claims.untilFree(instructions, data.ownTimeoutMs / 2);
+    return data.withOwnTimeout((timeoutMs) => data.commit(instructions, timeoutMs, 'first'));
   }
 
   /** A value that does not decode would put an error into everybody's view. */
@@ -81,11 +102,22 @@ export class PresenceHandler<V> {
     const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
     while (data.failure === null) {
       try {
-        await data.commit([...conditions, { op: 'SET', key, val: null }], data.ownTimeoutMs, 'first');
+        await this.#commit(key, [...conditions, { op: 'SET', key, val: null }]);
         return;
       } catch {
         await sleep(data.deps.platform.clock, RETRY_MS);
       }
     }
+  }
+}
+
+/** Another member could not store the value either if the cluster is full. Any other failure ends the session. */
+async function responseTo(id: number, commit: Promise<TransactionResult>): Promise<DataMessage> {
+  try {
+    const { revision } = await commit;
+    return { type: 'result', id, items: [], revision };
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== 'too-large') throw error;
+    return { type: 'failed', id, code: 'too-large', message: 'The cluster’s data has reached its limit.' };
   }
 }

@@ -5,25 +5,29 @@ import {
   invitationIn,
   invitationKeyOf,
   keysOfGrant,
+  removalKeyOf,
   termsOf,
   type Grant,
 } from '../../protocol/grants.ts';
 import type { ServingMember } from './serving-member.ts';
 
+/** How a grant has ended. `revoked` includes an expiry. */
+export type GrantEnding = 'revoked' | 'removed';
+
 /**
- * Null: the grant has ended for good, and the guest may be told so. The read is linearizable, because a copy that is behind
+ * With a `GrantEnding`, the grant has ended for good, and the guest may be told so. The read is linearizable, because a copy that is behind
  * would also lack a new invitation. An expired invitation is deleted first, because the cluster's time can go back.
  */
 export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,
   grant: Grant,
   timeoutMs: number,
-): Promise<InvitationTerms | null> {
+): Promise<InvitationTerms | GrantEnding> {
   const items = byKey(await data.items(keysOfGrant(grant), { timeoutMs }, 'apart'));
   const now = sharedClock.estimate();
   const key = invitationKeyOf(grant.invitation);
   const stored = items.get(key);
   if (stored !== undefined && hasExpired(invitationIn(stored).terms, now))
     await data.commit([{ op: 'DELETE_PREFIX', key }], timeoutMs, 'first');
-  return termsOf(grant, items, now);
+  return termsOf(grant, items, now) ?? (items.has(removalKeyOf(grant)) ? 'removed' : 'revoked');
 }

@@ -11,6 +11,8 @@ export const REQUEST_COST = {
   keyRead: 512,
   rangeRead: 8192,
   watch: 8192,
+  /** For each character of a message that the node has made, and the guest has not waited for. Sending would take as long. */
+  droppedChar: 0.25,
   presence: 8192,
   callRequest: 512,
   newCall: 4096,

@@ -22,6 +22,8 @@ interface GuestWatch {
 /** Serves one guest's watches and views. Each has one message on its way, as between a page and its node. */
 export class WatchHandler<V> {
   readonly #watches = new Map<number, GuestWatch>();
+  /** The sources of ended watches, whose node may be making a message. The guest pays for that one. */
+  readonly #ending = new Set<Watch<WatchMessage>>();
 
   constructor(private readonly session: SessionContext<V>) {}
 
@@ -45,6 +47,7 @@ export class WatchHandler<V> {
 
   feed({ id, response }: FeedRequest): void {
     if (typeof response !== 'string') this.session.charge(REQUEST_COST.watch);
+    else if (response === 'now') this.session.charge(REQUEST_COST.keyRead);
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
     if (response === 'more') this.#sendMore(watch);
@@ -67,6 +70,7 @@ export class WatchHandler<V> {
 
   close(): void {
     for (const watch of this.#watches.values()) this.#end(watch);
+    for (const source of this.#ending) void source.return();
   }
 
   #sendMore(watch: GuestWatch): void {
@@ -87,8 +91,14 @@ export class WatchHandler<V> {
   }
 
   #end(watch: GuestWatch): void {
+    const { source } = watch;
     this.#watches.delete(watch.id);
-    void watch.source?.return();
+    if (source === null || watch.reader.state === 'holding') {
+      void source?.return();
+      return;
+    }
+    this.#ending.add(source);
+    source.ask();
   }
 
   #isOpen(watch: GuestWatch): boolean {
@@ -100,7 +110,8 @@ export class WatchHandler<V> {
     const { session } = this;
     session.enqueue(async () => {
       if (!this.#isOpen(watch)) return;
-      const source = session.member.data.open(watch.scope, function* (message) {
+      const scope = { ...watch.scope, filter: session.permit.readable };
+      const source = session.member.data.open(scope, function* (message) {
         yield message;
       });
       watch.source = source;
@@ -114,13 +125,17 @@ export class WatchHandler<V> {
     const { session } = this;
     await session.drained();
     const { value: message } = await source.next();
+    if (this.#ending.delete(source)) {
+      void source.return();
+      session.charge(JSON.stringify(message ?? '').length * REQUEST_COST.droppedChar);
+    }
     if (message === undefined || !this.#isOpen(watch)) return;
     watch.scope = { ...watch.scope, from: Math.max(message.revision + 1, watch.scope.from ?? 0) };
     watch.reader = { state: 'holding', ticks: 0 };
     await session.send({ type: 'watch', id: watch.id, message: this.#withoutForbiddenKeys(message) });
   }
 
-  /** An allowed scope can cover forbidden keys: those further below the name of a presence. */
+  /** The node has left them out. Each key is checked again, so that a flaw in one check reveals nothing. */
   #withoutForbiddenKeys(message: WatchMessage): WatchMessage {
     const isAllowed = ({ key }: { readonly key: string }): boolean => this.session.permit.allows({ key });
     const filtered: WatchMessage =

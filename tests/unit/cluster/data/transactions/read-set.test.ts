@@ -52,7 +52,10 @@ it('a range’s conditions hold after the writes in flight, and fail if another 
     fc.asyncProperty(writes, writes, writes, writes, ranges, async (stored, inFlight, own, others, range) => {
       const store = createStore();
       for (const write of stored) store.apply([write]);
-      const reads = new ReadSet((of) => Promise.resolve(store.range(of as KeyRange)), byKey(inFlight));
+      const reads = new ReadSet(
+        { item: () => expect.unreachable(), range: (range) => Promise.resolve(store.range(range)) },
+        byKey(inFlight),
+      );
       const seen = contentOf(await new Layer(reads, byKey(own)).range(range));
       store.apply(inFlight);
       expect(store.apply(reads.conditions)).toBe(true);
@@ -72,7 +75,10 @@ it('a range that has reached its limit does not depend on the keys beyond it', a
   ] as const) {
     const store = createStore();
     store.apply([{ op: 'SET', key: 'b', val: '' }]);
-    const reads = new ReadSet((of) => Promise.resolve(store.range(of as KeyRange)));
+    const reads = new ReadSet({
+      item: () => expect.unreachable(),
+      range: (range) => Promise.resolve(store.range(range)),
+    });
     await reads.range({ from: '', to: null, limit: 1, isReversed });
     store.apply([{ op: 'SET', key: beyond, val: '' }]);
     expect(store.apply(reads.conditions)).toBe(true);

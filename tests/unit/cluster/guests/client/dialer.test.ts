@@ -27,7 +27,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
     search: () => ({ members, signaling: 'connected', dial: open, close: () => undefined }),
     onWelcome: () => Promise.resolve(),
     onMessage: () => undefined,
-    onRevoked: () => undefined,
+    onLockedOut: () => undefined,
     onChange: () => undefined,
   });
   return { dialer, dials, members };

@@ -1,27 +1,58 @@
 import { expect, test } from 'vitest';
 import type { Dialer } from '../../../../../src/cluster/guests/client/dialer.ts';
-import { statusOf } from '../../../../../src/cluster/guests/client/guest-status.ts';
+import { PROBLEMS, statusOf } from '../../../../../src/cluster/guests/client/guest-status.ts';
 
 const ALONE = { stream: null, hasFreshAttempt: false, knowsMembers: false, refusals: [], aloneSince: 1000 };
 
-test.each([
-  [{ aloneSince: 1001 }, 'joining', null],
-  [{}, 'waiting', 'No host has this room open'],
-  [{ search: { signaling: 'none' } }, 'waiting', 'No host has this room open'],
-  [{ search: { signaling: 'lost' } }, 'waiting', 'signaling server cannot be reached'],
-  [{ search: { signaling: 'connecting' } }, 'waiting', 'signaling server cannot be reached'],
-  [{ knowsMembers: true, search: { signaling: 'lost' } }, 'waiting', 'No host responds'],
-  [{ refusals: ['version'], aloneSince: 3000 }, 'waiting', 'different versions'],
-  [{ refusals: ['version', 'no-path'] }, 'waiting', 'relay is switched off'],
-  [{ refusals: ['no-path', 'full'] }, 'waiting', 'as many guests'],
-  [{ refusals: ['full', 'no-quorum'] }, 'no-quorum', 'Too few'],
-  [{ refusals: ['no-quorum'], hasFreshAttempt: true }, 'joining', null],
-])('after three seconds, a guest with %j is %s, and says: %s', (facts, phase, text) => {
+const statusWith = (facts: object) => {
   const dialer = { ...ALONE, search: { signaling: 'connected' }, ...facts } as unknown as Dialer;
-  expect(statusOf({ dialer, now: 3000, failure: null, awaited: null, invitation: null })).toMatchObject({
-    phase,
-    message: text === null ? null : (expect.stringContaining(text) as unknown),
-    hasQuorum: false,
-    path: null,
+  return statusOf({ dialer, now: 3000, ending: null, isSlow: false, invitation: null, ...facts });
+};
+
+test.each([
+  [{ aloneSince: 1001 }, 'joining', null, null],
+  [{}, 'waiting', 'no-host', 'No host has this room open'],
+  [{ search: { signaling: 'none' } }, 'waiting', 'no-host', 'No host has this room open'],
+  [{ search: { signaling: 'lost' } }, 'waiting', 'offline', 'internet connection'],
+  [{ search: { signaling: 'connecting' } }, 'waiting', 'offline', 'internet connection'],
+  [{ knowsMembers: true, search: { signaling: 'lost' } }, 'waiting', 'host-silent', 'No host responds'],
+  [{ refusals: ['version'], aloneSince: 3000 }, 'waiting', 'version', 'different versions'],
+  [{ refusals: ['version', 'no-path'] }, 'waiting', 'no-path', 'from this network'],
+  [{ refusals: ['no-path', 'full'] }, 'waiting', 'full', 'as many guests'],
+  [{ refusals: ['full', 'no-quorum'] }, 'no-quorum', 'no-quorum', 'Too few'],
+  [{ refusals: ['no-quorum'], hasFreshAttempt: true }, 'joining', null, null],
+  [{ ending: 'revoked' }, 'revoked', 'revoked', 'a new link'],
+  [{ ending: 'removed' }, 'revoked', 'removed', 'removed you'],
+  [{ ending: 'closed' }, 'closed', null, null],
+])(
+  'after three seconds, a guest with %j is %s with the code %s, and says: %s',
+  (facts, phase, code, text) => {
+    expect(statusWith(facts)).toMatchObject({
+      phase,
+      code,
+      message: text === null ? null : (expect.stringContaining(text) as unknown),
+      hasQuorum: false,
+      path: null,
+    });
+  },
+);
+
+test('a guest that is served has a code only while a call waits for long', () => {
+  const stream = { wire: { path: 'direct' } };
+  expect(statusWith({ stream })).toMatchObject({
+    phase: 'ready',
+    code: null,
+    message: null,
+    hasQuorum: true,
   });
+  expect(statusWith({ stream, isSlow: true })).toMatchObject({
+    phase: 'ready',
+    code: 'slow',
+    hasQuorum: true,
+  });
+});
+
+test('no message has a technical term', () => {
+  for (const { message } of Object.values(PROBLEMS))
+    expect(message).not.toMatch(/signaling|server|relay|tab|quorum|member|execut/i);
 });

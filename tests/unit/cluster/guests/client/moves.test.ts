@@ -85,7 +85,7 @@ describe('guests', () => {
       tab.browser.blocked.add(c.tab.browser);
       await tabs.until(() => guest.status.message === 'No host responds. Waiting for one.');
       tabs.links.paths.isServerDown = true;
-      await tabs.until(() => guest.status.message === 'The signaling server cannot be reached.');
+      await tabs.until(() => guest.status.code === 'offline');
       await expect(guest.ready({ signal: AbortSignal.abort('enough') })).rejects.toBe('enough');
       tabs.links.paths.isServerDown = false;
       tab.browser.blocked.delete(a.tab.browser);
@@ -95,7 +95,7 @@ describe('guests', () => {
       const direct = await visit(tabs, link, undefined, { relay: false });
       tabs.links.paths.blockDirect(direct.tab.browser);
       c.tab.close();
-      await tabs.until(() => direct.guest.status.message?.includes('the relay is switched off') === true);
+      await tabs.until(() => direct.guest.status.code === 'no-path');
     }),
   );
 });

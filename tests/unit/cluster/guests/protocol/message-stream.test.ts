@@ -117,3 +117,17 @@ it('a message that does not parse ends the stream, and is reported only if the p
   expect(trusted.state.ends).toBe(1);
   expect(trusted.state.thrown[0]).toThrow(SyntaxError);
 });
+
+it('`drained` resolves only once the last text has left', async () => {
+  const { stream, wire } = open();
+  let isDrained = false;
+  stream.send('x'.repeat(200_000));
+  void stream.drained().then(() => (isDrained = true));
+  for (let acks = 0; stream.queuedChars > 0 && acks < 100; acks += 1) {
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(isDrained).toBe(false);
+    wire.onText('!');
+  }
+  await new Promise((resolve) => setImmediate(resolve));
+  expect([isDrained, stream.isClosed]).toEqual([true, false]);
+});

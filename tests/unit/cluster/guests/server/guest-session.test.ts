@@ -46,7 +46,7 @@ test('each request costs a guest what it makes the member do', () => {
     [read(RANGE), 8192],
     [{ type: 'watch', id: 2, scope: { key: 'public/a' }, also: [] }, 8192],
     [{ type: 'feed', id: 2, response: [{ key: 'public/b' }] }, 8192],
-    [{ type: 'feed', id: 2, response: 'now' }, 0],
+    [{ type: 'feed', id: 2, response: 'now' }, 512],
     [{ type: 'presence', id: 3, name: 'people', text: '1' }, 8192],
     // The calls before the first were paid at another member.
     [calls(50, 50, 51), 512 + 2 * 4096],

@@ -43,7 +43,9 @@ describe('invitations', () => {
         ).toEqual(links.sort());
         expect(all[3]).toEqual({
           id: guest.status.invitation?.id,
+          name: null,
           read: ['a'],
+          readOwn: [],
           actions: [],
           channels: ['c'],
           presence: [],

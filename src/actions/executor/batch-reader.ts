@@ -1,0 +1,155 @@
+import {
+  boundsOfPrefix,
+  inRangeOrder,
+  isInside,
+  isWithin,
+  RESERVED,
+  type Bounds,
+  type ItemView,
+  type KeyRange,
+  type MemberSeam,
+  type Source,
+} from '../../cluster/addon.ts';
+
+/** A batch reads ahead only after it has waited this long. On an idle page, single reads are cheaper. */
+const SLOW_MS = 5;
+/** A batch reads at most so many prefixes ahead, and this much of each. */
+const MAX_PREFIXES = 8;
+const MAX_ITEMS = 1024;
+const MAX_CHARS = 256 * 1024;
+/** The first reads of an action predict those of the next one. */
+const MAX_NOTED_READS = 32;
+
+/** All keys within some bounds, as one read has found them. */
+interface Region {
+  readonly bounds: Bounds;
+  readonly items: ReadonlyMap<string, ItemView>;
+}
+
+interface KeysRequest {
+  readonly keys: string[];
+  readonly found: Promise<ReadonlyMap<string, ItemView>>;
+}
+
+/**
+ * Reads the tab's copy for one batch, in few trips to the worker, because a trip takes a whole frame on a busy page. Keys
+ * that are wanted together share a trip. If two actions read `players/a` and `players/b`, it reads `players/` ahead for the rest.
+ *
+ * What it has read may be outdated. The conditions of the batch's commit reveal that.
+ */
+export class BatchReader implements Source {
+  trips = 0;
+  /** For how long any trip was under way. */
+  waitedMs = 0;
+  hasFailed = false;
+  #openTrips = 0;
+  #waitingSince = 0;
+  readonly #items = new Map<string, Promise<ItemView | undefined>>();
+  /** Null: no key waits for its trip. */
+  #nextRequest: KeysRequest | null = null;
+  readonly #regions: Region[] = [];
+  readonly #prefixes = new Set<string>();
+  /** The keys for which the running action has needed a trip, and those of the last action that needed any. */
+  #misses: string[] = [];
+  #earlierMisses: string[] = [];
+
+  constructor(private readonly seam: Pick<MemberSeam, 'read' | 'clock'>) {}
+
+  get isReading(): boolean {
+    return this.#openTrips > 0;
+  }
+
+  /** The reads from now on are those of another action. */
+  beginAction(): void {
+    if (this.#misses.length > 0) this.#earlierMisses = this.#misses;
+    this.#misses = [];
+  }
+
+  hasRead(key: string): boolean {
+    return this.#items.has(key);
+  }
+
+  item(key: string): Promise<ItemView | undefined> {
+    const reading = this.#items.get(key) ?? this.#readItem(key);
+    this.#items.set(key, reading);
+    return reading;
+  }
+
+  async range(range: KeyRange): Promise<readonly ItemView[]> {
+    const region = this.#regions.find(({ bounds }) => isInside(range, bounds));
+    if (region === undefined) {
+      this.#onMiss(range.from);
+      return this.#trip(range);
+    }
+    const items = [...region.items.values()].filter(({ key }) => isWithin(range, key));
+    return inRangeOrder(items, range);
+  }
+
+  async #readItem(key: string): Promise<ItemView | undefined> {
+    const region = this.#regions.find(({ bounds }) => isWithin(bounds, key));
+    if (region !== undefined) return region.items.get(key);
+    this.#onMiss(key);
+    this.#nextRequest ??= this.#planRequest();
+    const { keys, found } = this.#nextRequest;
+    keys.push(key);
+    return (await found).get(key);
+  }
+
+  #planRequest(): KeysRequest {
+    const keys: string[] = [];
+    const found = Promise.resolve().then(async () => {
+      this.#nextRequest = null;
+      return byKey(await this.#trip(keys));
+    });
+    return { keys, found };
+  }
+
+  #onMiss(key: string): void {
+    if (key.startsWith(RESERVED) || this.#misses.length >= MAX_NOTED_READS) return;
+    this.#misses.push(key);
+    if (this.waitedMs < SLOW_MS || this.#prefixes.size >= MAX_PREFIXES) return;
+    const shared = this.#earlierMisses.map((earlier) => commonPrefix(earlier, key));
+    const [prefix = ''] = shared.sort((one, other) => other.length - one.length);
+    if (prefix === '' || this.#prefixes.has(prefix)) return;
+    this.#prefixes.add(prefix);
+    // `hasFailed` reports a failure.
+    this.#readAhead(prefix).catch(() => undefined);
+  }
+
+  async #readAhead(prefix: string): Promise<void> {
+    const { from, to } = boundsOfPrefix(prefix);
+    const items = await this.#trip({ from, to, limit: MAX_ITEMS, maxChars: MAX_CHARS, isReversed: false });
+    const chars = items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    const isComplete = items.length < MAX_ITEMS && chars < MAX_CHARS;
+    const end = isComplete ? to : (items.at(-1)?.key ?? from);
+    this.#regions.push({ bounds: { from, to: end }, items: byKey(items) });
+  }
+
+  async #trip(of: readonly string[] | KeyRange): Promise<readonly ItemView[]> {
+    const { clock } = this.seam;
+    if (this.#openTrips === 0) {
+      this.#waitingSince = clock.now();
+      this.trips += 1;
+    }
+    this.#openTrips += 1;
+    try {
+      return await this.seam.read(of, { consistency: 'local' });
+    } catch (error) {
+      this.hasFailed = true;
+      throw error;
+    } finally {
+      this.#openTrips -= 1;
+      if (this.#openTrips === 0) this.waitedMs += clock.now() - this.#waitingSince;
+    }
+  }
+}
+
+function byKey(items: readonly ItemView[]): Map<string, ItemView> {
+  return new Map(items.map((item) => [item.key, item]));
+}
+
+function commonPrefix(one: string, other: string): string {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length += 1;
+  return one.slice(0, length);
+}

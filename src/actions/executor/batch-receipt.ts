@@ -1,0 +1,68 @@
+import { RECEIPTS_PREFIX, type ItemView, type Write } from '../../cluster/addon.ts';
+import { receiptIn, writeOf, type CallOutcome } from '../common/stored-state.ts';
+import type { CallerQueue } from './caller-queue.ts';
+import { EMPTY_RECEIPT_CHARS } from './receipt-quota.ts';
+
+/** A caller must take its results before it gets more than this. */
+const MAX_OUTCOME_CHARS = 64 * 1024;
+
+export function receiptKeyOf({ header }: CallerQueue): string {
+  return RECEIPTS_PREFIX + header.opening;
+}
+
+/** A caller's stored receipt, with its calls of one batch, and without the outcomes that it has taken. */
+export class BatchReceipt {
+  /** The number of the last call that was executed. */
+  last: number;
+  /** False: no call of this queue may run now. */
+  readonly isUsable: boolean;
+  /** Roughly what the receipt takes in the state. */
+  chars: number;
+  readonly #storedChars: number;
+  readonly #outcomes: Record<number, CallOutcome>;
+  #at: number;
+
+  /** `deletedReceiptsUpTo` is the highest revision of a receipt that was deleted. */
+  constructor(
+    private readonly queue: CallerQueue,
+    item: ItemView | undefined,
+    deletedReceiptsUpTo: number,
+  ) {
+    const { first, since } = queue.header;
+    const { last, at, outcomes } = receiptIn(item);
+    this.last = last;
+    this.#at = at;
+    this.#outcomes = Object.fromEntries(
+      Object.entries(outcomes).filter(([number]) => Number(number) >= first),
+    );
+    const outcomeChars = JSON.stringify(this.#outcomes).length;
+    this.chars = EMPTY_RECEIPT_CHARS + outcomeChars;
+    this.#storedChars = item === undefined ? 0 : EMPTY_RECEIPT_CHARS + item.value.length;
+    // A deleted receipt may have shown that the call was executed.
+    const isInDoubt = item === undefined && since < deletedReceiptsUpTo;
+    this.isUsable = !isInDoubt && outcomeChars < MAX_OUTCOME_CHARS;
+  }
+
+  get write(): Write {
+    return writeOf(receiptKeyOf(this.queue), { last: this.last, at: this.#at, outcomes: this.#outcomes });
+  }
+
+  /** How much more the state would hold with this outcome. `isFirst`: the batch has not changed this receipt yet. */
+  growthBy(outcome: CallOutcome, isFirst: boolean): number {
+    const before = isFirst ? this.#storedChars : Math.max(this.#storedChars, this.chars);
+    return this.chars + charsOf(outcome) - before;
+  }
+
+  add(number: number, at: number, outcome: CallOutcome): void {
+    const chars = charsOf(outcome);
+    if (chars > 0) this.#outcomes[number] = outcome;
+    this.chars += chars;
+    this.last = number;
+    this.#at = at;
+  }
+}
+
+/** 0: the call has returned nothing, so the receipt leaves it out. */
+function charsOf(outcome: CallOutcome): number {
+  return outcome.value === undefined && outcome.error === undefined ? 0 : JSON.stringify(outcome).length;
+}

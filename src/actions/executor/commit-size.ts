@@ -1,0 +1,35 @@
+import type { Instruction } from '../../cluster/addon.ts';
+
+/** A node takes 65,536 instructions and 16 MiB in one command. The rest is for the receipts. */
+export const MAX_INSTRUCTIONS = 65_000;
+export const MAX_MEBIBYTES = 12;
+
+/** The tag and the numbers of an instruction take at most this. */
+const FIXED_BYTES = 24;
+
+/** The size of a commit so far. */
+export interface CommitSize {
+  readonly instructions: number;
+  readonly bytes: number;
+}
+
+export const EMPTY_COMMIT: CommitSize = { instructions: 0, bytes: 0 };
+
+/** The size with further instructions. Null: the commit would be too large. */
+export function grown(size: CommitSize, more: readonly Instruction[]): CommitSize | null {
+  const instructions = size.instructions + more.length;
+  const bytes = more.reduce((sum, instruction) => sum + bytesOf(instruction), size.bytes);
+  return instructions <= MAX_INSTRUCTIONS && bytes <= MAX_MEBIBYTES * 2 ** 20
+    ? { instructions, bytes }
+    : null;
+}
+
+function bytesOf(instruction: Instruction): number {
+  let bytes = FIXED_BYTES;
+  for (const field of Object.values(instruction)) if (typeof field === 'string') bytes += utf8Length(field);
+  return bytes;
+}
+
+function utf8Length(text: string): number {
+  return /\P{ASCII}/u.test(text) ? new TextEncoder().encode(text).length : text.length;
+}

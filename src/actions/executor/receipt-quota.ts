@@ -1,0 +1,39 @@
+import { invitationOfOpening, RECEIPTS_PREFIX } from '../../cluster/addon.ts';
+import { itemsUnder, type MemberContext } from '../common/context.ts';
+
+/** The receipts of all guests of one invitation may have about this many characters. */
+const MAX_CHARS = 2 * 1024 * 1024;
+/** What a receipt takes besides its outcomes: its key, and its other fields. */
+export const EMPTY_RECEIPT_CHARS = 150;
+
+/** Bounds what the guests of an invitation can leave in the replicated state, whatever their actions write. */
+export class ReceiptQuota {
+  /** By the invitation's id. Null: they have to be counted. */
+  #usedChars: Map<string, number> | null = null;
+
+  constructor(private readonly context: MemberContext) {}
+
+  /** False: the invitation's receipts may not grow by this much. */
+  take(invitation: string, chars: number): boolean {
+    this.#usedChars ??= this.#count();
+    const used = (this.#usedChars.get(invitation) ?? 0) + chars;
+    if (used > MAX_CHARS) return false;
+    this.#usedChars.set(invitation, used);
+    return true;
+  }
+
+  /** Call this each second. Receipts also shrink, and are deleted. */
+  forget(): void {
+    this.#usedChars = null;
+  }
+
+  #count(): Map<string, number> {
+    const usedChars = new Map<string, number>();
+    for (const { key, value } of itemsUnder(this.context, RECEIPTS_PREFIX)) {
+      const invitation = invitationOfOpening(key.slice(RECEIPTS_PREFIX.length));
+      if (invitation !== null)
+        usedChars.set(invitation, (usedChars.get(invitation) ?? 0) + key.length + value.length);
+    }
+    return usedChars;
+  }
+}

@@ -1,0 +1,113 @@
+import type { CallRequest } from '../../cluster/addon.ts';
+import { isExecutor, type MemberContext } from '../common/context.ts';
+import type { TimerPlace } from '../common/timers.ts';
+import { CallerQueue, type ArrivedCall } from './caller-queue.ts';
+
+/** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
+const SILENT_MS = 5000;
+/** The executor keeps calls for longer, because one that has arrived in time must count. */
+const EXECUTOR_SILENT_MS = 30_000;
+/** The calls of one caller may put off the timers that are due for this long. */
+const MAX_DELAY_MS = 1000;
+
+/** A call that may run now. */
+export interface ScheduledCall {
+  readonly queue: CallerQueue;
+  readonly call: ArrivedCall;
+  readonly arrivedAt: number;
+}
+
+/** Decides which call runs next. Openings take turns, and a timer goes after the calls that arrived before its time. */
+export class CallSchedule {
+  /** By opening. */
+  readonly #queues = new Map<string, CallerQueue>();
+  /** It has each queue whose next call has arrived. The one that was served longest ago is first. */
+  readonly #turns = new Set<CallerQueue>();
+  /** How long each caller has put off the timers up to the time `#delayedUpTo`, by its id. */
+  readonly #delaysMs = new Map<string, number>();
+  #delayedUpTo = -Infinity;
+
+  constructor(private readonly context: MemberContext) {}
+
+  get hasCalls(): boolean {
+    return this.#waiting().next().done !== true;
+  }
+
+  add(request: CallRequest, page: string): CallerQueue {
+    const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page);
+    queue.add(request, page, this.context.seam.clock.now());
+    this.#queues.set(request.opening, queue);
+    this.#turns.add(queue);
+    return queue;
+  }
+
+  /** Null: no call goes before the timer, which is due. Without a timer, no call waits. */
+  next(timer: TimerPlace | null, skipped: ReadonlySet<CallerQueue>): ScheduledCall | null {
+    if (timer !== null && timer.at > this.#delayedUpTo) {
+      this.#delaysMs.clear();
+      this.#delayedUpTo = this.context.seam.clusterTime();
+    }
+    for (const { queue, call } of this.#waiting()) {
+      if (skipped.has(queue)) continue;
+      const arrivedAt = this.#arrivalOf(call);
+      const hasTimeLeft = call.hasRun || (this.#delaysMs.get(queue.header.caller) ?? 0) < MAX_DELAY_MS;
+      if (timer === null || (arrivedAt < timer.at && hasTimeLeft)) return { queue, call, arrivedAt };
+    }
+    return null;
+  }
+
+  /** Up to `limit` queues that are served soon, and that `isWanted` accepts. */
+  upcoming(limit: number, isWanted: (queue: CallerQueue) => boolean): CallerQueue[] {
+    const queues: CallerQueue[] = [];
+    for (const { queue } of this.#waiting()) {
+      if (queues.length === limit) break;
+      if (isWanted(queue)) queues.push(queue);
+    }
+    return queues;
+  }
+
+  /** `delayMs`: how long the call has put off a timer. A caller pays only for the first run, because conflicts are not its fault. */
+  noteRun({ queue, call }: ScheduledCall, delayMs: number): void {
+    const { caller } = queue.header;
+    if (delayMs > 0 && !call.hasRun) this.#delaysMs.set(caller, (this.#delaysMs.get(caller) ?? 0) + delayMs);
+    call.hasRun = true;
+    if (this.#turns.delete(queue)) this.#turns.add(queue);
+  }
+
+  /** Batches have been lost, so any call may have to run again. */
+  rewind(): void {
+    for (const queue of this.#queues.values()) {
+      queue.rewind();
+      this.#turns.add(queue);
+    }
+  }
+
+  forgetSilent(): void {
+    const limitMs = isExecutor(this.context) ? EXECUTOR_SILENT_MS : SILENT_MS;
+    const now = this.context.seam.clock.now();
+    for (const [opening, queue] of this.#queues) {
+      if (now - queue.heardAt <= limitMs) continue;
+      this.#queues.delete(opening);
+      this.#turns.delete(queue);
+    }
+  }
+
+  forgetAll(): void {
+    this.#queues.clear();
+    this.#turns.clear();
+  }
+
+  *#waiting(): Generator<Pick<ScheduledCall, 'queue' | 'call'>, void> {
+    for (const queue of this.#turns) {
+      const call = queue.next;
+      if (call === null) this.#turns.delete(queue);
+      else if (queue.header.version === this.context.options.version) yield { queue, call };
+    }
+  }
+
+  #arrivalOf(call: ArrivedCall): number {
+    const { seam } = this.context;
+    call.arrivedAt ??= Math.floor(seam.clusterTime() - (seam.clock.now() - call.heardAt));
+    return call.arrivedAt;
+  }
+}

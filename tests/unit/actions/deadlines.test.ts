@@ -1,0 +1,94 @@
+import { expect, it } from 'vitest';
+import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
+import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
+
+/** `order` has the name of each action that has taken effect. */
+function appOf(tabs: SimTabs) {
+  const note = async (tx: Tx, name: string, takesMs = 0) => {
+    if (takesMs > 0 && !tx.isPrediction) await tabs.sleep(takesMs);
+    tx.put('order', [...(((await tx.get('order'))?.value ?? []) as string[]), name]);
+    return { now: tx.now, arrivedAt: tx.arrivedAt };
+  };
+  const set = (tx: Tx, inMs: number, id = 'timer') => {
+    tx.schedule(id, { action: 'ring', args: [id], at: tx.now + inMs });
+    return tx.now + inMs;
+  };
+  const ring = async (tx: Tx, id: string) => tx.put(`rung/${id}`, await note(tx, id));
+  return { version: 1, actions: { add, note, set, ring } };
+}
+
+it(
+  'a timer runs after the calls that arrived before its time, and before the later ones',
+  inTabs(async (tabs) => {
+    const [a, b, c] = await threeWith(tabs, () => appOf(tabs));
+    const at = await a.run('set', 1000);
+    await tabs.sleep(at - a.cluster.now() - 200);
+    const early = [b.run('note', 'b1', 300), b.run('note', 'b2', 300), b.run('note', 'b3', 300)];
+    await tabs.sleep(300);
+    const late = await c.run('note', 'late');
+    expect(await a.valueOf('order')).toEqual(['b1', 'b2', 'b3', 'timer', 'late']);
+
+    const [first, , last] = await Promise.all(early);
+    expect(last?.arrivedAt).toBe(first?.arrivedAt);
+    expect(last?.arrivedAt).toSatisfy((time: number) => time >= at - 200 && time < at - 150);
+    expect(last?.now).toBeGreaterThan(at + 400);
+    expect(late.arrivedAt).toSatisfy((time: number) => time >= at + 100 && time < at + 150);
+    expect(await a.valueOf('rung/timer')).toMatchObject({ arrivedAt: at });
+  }),
+);
+
+it(
+  'one caller puts off a timer for a second, each time, and the calls of others still count',
+  inTabs(async (tabs) => {
+    const [a, b, c] = await threeWith(tabs, () => appOf(tabs));
+    for (const round of [1, 2]) {
+      await a.cluster.delete('order');
+      const at = await a.run('set', 1000);
+      await tabs.sleep(at - a.cluster.now() - 100);
+      const many = Array.from({ length: 20 }, () => b.run('note', 'b', 400));
+      await tabs.sleep(20);
+      await Promise.all([...many, c.run('note', 'c1', 600), c.run('note', 'c2', 600), c.run('note', 'c3')]);
+      // The first call has begun before the timer was due.
+      const order = ((await a.valueOf('order')) as string[]).slice(0, 7);
+      expect(order.toSorted(), `round ${round}`).toEqual(['b', 'b', 'b', 'b', 'c1', 'c2', 'timer']);
+      expect(order.at(-1)).toBe('timer');
+    }
+  }),
+);
+
+it(
+  'a call that has arrived in time counts although its tab has closed, and the executor is busy for long',
+  inTabs(async (tabs) => {
+    const [a, b, c] = await threeWith(tabs, () => ({ ...appOf(tabs), deadlineMs: 20_000 }));
+    await a.run('set', 1000);
+    const busy = b.run('note', 'busy', 10_000);
+    await tabs.sleep(100);
+    c.run('note', 'gone').catch(() => undefined);
+    await tabs.sleep(100);
+    c.tab.close();
+    await busy;
+    await tabs.sleep(1000);
+    expect(await a.valueOf('order')).toEqual(['busy', 'gone', 'timer']);
+  }),
+);
+
+it(
+  'timers with the same time fire in the order in which they were set, and thousands fire once each',
+  inTabs(async (tabs) => {
+    const fired: number[] = [];
+    const actions = {
+      setAll: (tx: Tx, count: number) => {
+        for (let id = 0; id < count; id += 1)
+          tx.schedule(String(id), { action: 'ring', args: [id], at: tx.now + 5000 - 1000 * (id % 3) });
+      },
+      cancel: (tx: Tx, id: number) => tx.cancel(String(id)),
+      ring: (tx: Tx, id: number) => void fired.push(id),
+    };
+    const { run } = await openWith(tabs, { version: 1, actions });
+    await run('setAll', 3000);
+    await run('cancel', 7);
+    await tabs.sleep(10_000);
+    const ids = Array.from({ length: 3000 }, (_, id) => id).filter((id) => id !== 7);
+    expect(fired).toEqual(ids.toSorted((one, other) => (other % 3) - (one % 3)));
+  }),
+);
