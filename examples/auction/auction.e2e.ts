@@ -16,6 +16,9 @@ test('a bidder’s reaction and bid reach the host, until the host replaces the 
   await bob.keyboard.press('Enter');
   await expect(host.getByLabel('Bids')).toHaveText('Bob $50');
 
+  await bob.reload();
+  await expect(bob.getByRole('status')).toHaveText('You have bid $50 for lot 1.');
+
   const oldLink = bob.url();
   await bidders.getByRole('button', { name: 'Replace the link' }).click();
   await expect(bob.getByRole('alert')).toContainText('no longer valid');

@@ -1,5 +1,6 @@
 import { useState, type ChangeEvent, type SyntheticEvent } from 'react';
 import { auction, useSale } from './auction.ts';
+import { bidKey } from './rules.ts';
 import { Stage } from './stage.tsx';
 
 /** The page of a guest who may bid. */
@@ -8,6 +9,8 @@ export function Bidder() {
   const name = typedName.trim() || 'Anonymous';
   const lot = useSale().winners.length;
   const bid = auction.useAction('bid');
+  // A bidder may read their own key, so the page also shows the bid after a reload.
+  const ownBid = auction.useKey(bidKey(lot, auction.useClient().self.id)).value;
 
   // The hosts see this name in their list of guests.
   auction.usePresence('people', name);
@@ -20,11 +23,11 @@ export function Bidder() {
   function submitBid(event: SyntheticEvent<HTMLFormElement>) {
     event.preventDefault();
     const price = Number(new FormData(event.currentTarget).get('price'));
-    // The hook keeps the result or the error, so nothing is awaited here.
+    // The hook keeps the error, so nothing is awaited here.
     void bid.run({ lot, name, price });
   }
 
-  const answer = bid.error?.message ?? bid.result;
+  const answer = bid.error?.message ?? (ownBid && `You have bid $${ownBid.price} for lot ${lot + 1}.`);
   return (
     <Stage className="bidder">
       <form onSubmit={submitBid}>

@@ -1,4 +1,3 @@
-import { useEffect, useState } from 'react';
 import type { Invitation } from 'tabraft';
 import { auction, useSale } from './auction.ts';
 import { CopyableLink, GuestLink } from './links.tsx';
@@ -11,7 +10,7 @@ export default function Host() {
   const room = auction.useCluster();
   const { winners, endsAt } = useSale();
   const open = auction.useAction('open');
-  const invitations = useInvitations();
+  const { invitations } = auction.useInvitations();
 
   function openLot() {
     void open.run();
@@ -32,30 +31,17 @@ export default function Host() {
         <SealedBids />
         <GuestLink label="Bidders" invitations={invitations} />
         <GuestLink label="Projector" invitations={invitations} />
-        <h2>Co-host: all rights, for ever</h2>
-        <CopyableLink label="Co-host" fragment={room.invitation} />
+        {/* This link cannot be revoked, so it stays hidden from a room that looks at the screen. */}
+        <details>
+          <summary>Co-host: all rights, for ever</summary>
+          <CopyableLink label="Co-host" fragment={room.invitation} />
+        </details>
         <small>
-          Bookmark this page to see the results later. <a href=".">Start a new auction</a>
+          This browser returns to this auction. <a href="?new">Start a new auction</a>
         </small>
       </aside>
     </>
   );
-}
-
-/** Invitations have no live view, so this reads them from the tab's own copy each second. */
-function useInvitations(): Invitation[] {
-  const room = auction.useCluster();
-  const second = auction.useNow();
-  const [invitations, setInvitations] = useState<Invitation[]>([]);
-
-  useEffect(() => {
-    room
-      .invitations({ consistency: 'local' })
-      .then(setInvitations)
-      .catch(() => setInvitations([]));
-  }, [room, second]);
-
-  return invitations;
 }
 
 function SealedBids() {
@@ -72,7 +58,7 @@ function SealedBids() {
   );
 }
 
-function GuestList({ invitations }: { invitations: Invitation[] }) {
+function GuestList({ invitations }: { invitations: readonly Invitation[] }) {
   return (
     <ol aria-label="Guests">
       {invitations.map((invitation) =>

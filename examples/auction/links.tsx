@@ -8,7 +8,7 @@ import { useTask } from './use-task.ts';
 
 interface GuestLinkProps {
   label: keyof typeof RIGHTS;
-  invitations: Invitation[];
+  invitations: readonly Invitation[];
 }
 
 /** The link for one kind of guest, with its QR code. */
@@ -17,10 +17,9 @@ export function GuestLink({ label, invitations }: GuestLinkProps) {
   const link = invitations.findLast((invitation) => invitation.label === label)?.link;
 
   const replace = useTask(async () => {
-    for (const invitation of await room.invitations()) {
-      if (invitation.label === label) await room.revoke(invitation.id);
-    }
-    await room.invite({ ...RIGHTS[label], label });
+    if (link !== undefined) await room.revoke(link);
+    // With a name, two hosts who click at once get the same link.
+    await room.invite({ ...RIGHTS[label], name: label, label });
   });
 
   return (

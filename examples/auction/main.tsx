@@ -2,6 +2,7 @@ import { lazy } from 'react';
 import { createRoot } from 'react-dom/client';
 import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
+import { findLink, keepHostLink } from './find-link.ts';
 import { Stage } from './stage.tsx';
 
 // Guests never load the hosts' page.
@@ -18,11 +19,6 @@ function Room() {
   return <Stage className="projector" />;
 }
 
-/** The host can bookmark this address, and returns to the same auction. */
-function showLinkInAddress(invitation: string) {
-  history.replaceState(null, '', invitation);
-}
-
 function showError(error: Error) {
   return <p role="alert">{error.message}</p>;
 }
@@ -30,13 +26,18 @@ function showError(error: Error) {
 // A guest may paste a new link into the address bar.
 addEventListener('hashchange', () => location.reload());
 
-createRoot(document.querySelector('main') ?? document.body).render(
-  <auction.ClusterProvider
-    options={{ invitation: location.hash }}
-    create={location.hash === ''}
-    onCreate={showLinkInAddress}
-    errorFallback={showError}
-  >
-    <Room />
-  </auction.ClusterProvider>,
-);
+async function start() {
+  const invitation = await findLink();
+  createRoot(document.querySelector('main') ?? document.body).render(
+    <auction.ClusterProvider
+      options={{ invitation }}
+      create={invitation === ''}
+      onCreate={keepHostLink}
+      errorFallback={showError}
+    >
+      <Room />
+    </auction.ClusterProvider>,
+  );
+}
+
+void start();

@@ -13,9 +13,15 @@ export const LOTS = [
 
 export const COUNTDOWN_MS = 15_000;
 
-/** The rights of each kind of guest. None may read `sealed/`, or run any action but `bid`. */
+/** The rights of each kind of guest. None may read the sealed bid of another, or run any action but `bid`. */
 export const RIGHTS = {
-  Bidders: { read: ['sale'], actions: ['bid'], channels: ['reactions'], presence: ['people'] },
+  Bidders: {
+    read: ['sale'],
+    readOwn: LOTS.map((_, lot) => bidKey(lot, '')),
+    actions: ['bid'],
+    channels: ['reactions'],
+    presence: ['people'],
+  },
   Projector: { read: ['sale'], channels: ['reactions'] },
 };
 
@@ -55,7 +61,7 @@ async function readSale(tx: Tx): Promise<Sale> {
 }
 
 /** Each bidder has one key for a lot, so a new bid replaces their last one. */
-function bidKey(lot: number, bidder: string) {
+export function bidKey(lot: number, bidder: string) {
   return `sealed/${lot}/${bidder}` as const;
 }
 
@@ -80,10 +86,9 @@ export const actions = {
     const sale = await readSale(tx);
     if (sale.endsAt === null || bid.lot !== sale.winners.length) throw new Error('This lot is not open.');
     // A guest cannot choose `tx.caller`, so it cannot replace the bid of another.
-    tx.put(bidKey(bid.lot, tx.caller), { ...bid, at: tx.now });
+    tx.put(bidKey(bid.lot, tx.caller), { ...bid, at: tx.arrivedAt });
     const bids = await readBids(tx, bid.lot);
     tx.put('sale', { ...sale, bids: bids.length });
-    return `You have bid $${bid.price} for lot ${bid.lot + 1}.`;
   },
 
   /** Takes back the bid of a guest whom a host has thrown out. */
