@@ -13,6 +13,7 @@ import { core } from './core.ts';
 import { failover } from './failover.ts';
 import { form } from './form.ts';
 import { frames } from './frames.ts';
+import { guestBurst } from './guest-burst.ts';
 import { guestCrowd } from './guest-crowd.ts';
 import { guests } from './guests.ts';
 import { idle } from './idle.ts';
@@ -55,6 +56,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   channels,
   guests,
   guestCrowd,
+  guestBurst,
   badNetwork,
   relayed,
   failover,

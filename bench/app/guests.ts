@@ -99,11 +99,16 @@ async function arrive(as: 'guest' | 'member', link: Link): Promise<Arrival> {
   return { readyMs, loadedMs };
 }
 
-async function openWatcher(link: Link): Promise<Watcher> {
+/** Opens a guest with an id of its own. */
+export function openNewGuest(link: Link): Promise<Guest> {
   // A browser is one guest of a cluster, until it forgets its secret.
   for (const key of Object.keys(localStorage))
     if (key.startsWith(SECRET_KEYS)) localStorage.setItem(key, createId());
-  const guest = await openGuest({ ...link, signaling: '/signaling' });
+  return openGuest({ ...link, signaling: '/signaling' });
+}
+
+async function openWatcher(link: Link): Promise<Watcher> {
+  const guest = await openNewGuest(link);
   const view = guest.live({ prefix: KEYS.covered });
   const shown: Watcher['shown'] = [];
   view.subscribe(() =>

@@ -9,6 +9,7 @@ import { openCursors, type Cursors } from './cursors.ts';
 import { timeEchoes } from './echo.ts';
 import { ElectionCounter } from './elections.ts';
 import type { Guests, Link } from './guests.ts';
+import type { Quiz } from './quiz.ts';
 import { observeConnections, type Traffic } from './traffic.ts';
 
 /** The time at which each of several things happened, in milliseconds. All tabs of a cluster have the same clock. */
@@ -50,6 +51,8 @@ declare global {
     cursors: Cursors;
     /** Exists after `app.openGuests()`. */
     guests: Guests;
+    /** Exists after `app.openQuiz()`. */
+    quiz: Quiz;
   }
 }
 
@@ -170,6 +173,10 @@ const api = {
 
   async openGuests(): Promise<void> {
     window.guests = (await import('./guests.ts')).createGuests(theCluster);
+  },
+
+  async openQuiz(): Promise<void> {
+    window.quiz = (await import('./quiz.ts')).createQuiz(theCluster);
   },
 
   /** What a new member needs to join the cluster of `open`. */
