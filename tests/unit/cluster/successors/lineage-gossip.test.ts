@@ -1,0 +1,26 @@
+import { expect, test, vi } from 'vitest';
+import { LineageGossip } from '../../../../src/cluster/successors/lineage-gossip.ts';
+
+test('only a live successor replaces a reported one, and the news goes on as a report', () => {
+  const send = vi.fn<(page: string, message: object) => boolean>(() => true);
+  const lineage = {
+    successor: null as object | null,
+    fork: null,
+    setSuccessor: (successor: object) => (lineage.successor = successor),
+  };
+  const mesh = { connectedPages: () => ['other'], reads: () => true, send };
+  const gossip = new LineageGossip({ clock: { now: () => 0 }, mesh, run: { lineage } } as never);
+  const hear = (secret: string, isLive: boolean) => {
+    gossip.onMessage({ type: 'successor', secret, base: null, isLive } as never);
+    return lineage.successor;
+  };
+  expect([hear('a', false), hear('b', false), hear('c', true)]).toMatchObject([
+    { secret: 'a' },
+    { secret: 'a' },
+    { secret: 'c' },
+  ]);
+  expect(send.mock.calls.map(([, message]) => message)).toMatchObject([
+    { secret: 'a', isLive: false },
+    { secret: 'c', isLive: false },
+  ]);
+});
