@@ -30,7 +30,8 @@ reads. A busy page draws frames of 30 ms. The guests share one page in another b
 that of the main thread of the member's page, which also serves the guests.`,
   run: async (context) => {
     const { testbed } = context;
-    const [browser, url] = [await testbed.browser(), await testbed.urlOf('app')];
+    const browser = await testbed.browser();
+    const url = await testbed.urlOf('app');
     await using tabs = new AppTabs(browser, url, true);
     await tabs.load(2);
     const [host, phones] = tabs.pages as [Page, Page];

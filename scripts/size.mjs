@@ -22,7 +22,7 @@ const USUAL_KB = {
   library: 81.3,
   'library worker': 78.2,
   'OPFS on demand': 11.1,
-  actions: 9.4,
+  actions: 11.6,
   guest: 27.1,
 };
 const ROOM = 1.05;

@@ -6,8 +6,9 @@ import { isGuestLink } from 'tabraft/guest';
 export async function findLink(): Promise<string> {
   if (isGuestLink(location.hash)) return location.hash;
   if (location.search === '?new') return '';
-  const link = location.hash || (history.state as string | null) || (await lastAuction());
-  keepHostLink(link);
+  const kept = history.state as string | null;
+  const link = location.hash === '' ? (kept ?? (await lastAuction())) : location.hash;
+  if (link !== '') keepHostLink(link);
   return link;
 }
 

@@ -82,7 +82,7 @@ it(
           tx.schedule(String(id), { action: 'ring', args: [id], at: tx.now + 5000 - 1000 * (id % 3) });
       },
       cancel: (tx: Tx, id: number) => tx.cancel(String(id)),
-      ring: (tx: Tx, id: number) => void fired.push(id),
+      ring: (_: Tx, id: number) => void fired.push(id),
     };
     const { run } = await openWith(tabs, { version: 1, actions });
     await run('setAll', 3000);

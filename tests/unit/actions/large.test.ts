@@ -1,4 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { ClusterError } from '../../../src/cluster/api/cluster-error.ts';
+import { SharedData } from '../../../src/cluster/data/writes/shared-data.ts';
 import { add, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { inTabs } from '../../support/sim-tabs.ts';
 
@@ -64,4 +66,42 @@ it(
     },
     { networkMs: [100, 100] },
   ),
+);
+
+it(
+  'long results end a batch',
+  inTabs(async (tabs) => {
+    const actions = {
+      long(tx: Tx, key: string) {
+        tx.put(key, 1);
+        return 'x'.repeat(40_000);
+      },
+    };
+    const [a] = await threeWith(tabs, () => ({ version: 1, actions }));
+    await Promise.all(['a', 'b', 'c'].map((key) => a.run('long', key)));
+    const revisions = (await a.cluster.entries()).map(({ revision }) => revision);
+    expect(revisions.map((revision) => revision === revisions[0])).toEqual([true, true, false]);
+  }),
+);
+
+it(
+  'an action that catches the failure of a read runs again',
+  inTabs(async (tabs) => {
+    const actions = {
+      peek(tx: Tx) {
+        if (items.mock.calls.every(([of]) => JSON.stringify(of) !== '["n"]'))
+          items.mockRejectedValueOnce(new ClusterError('not-running', 'failed', 'Gone.'));
+        return tx.get('n').then(
+          (entry) => entry?.value,
+          () => 'caught',
+        );
+      },
+    };
+    const [a] = await threeWith(tabs, () => ({ version: 1, actions }));
+    await a.cluster.put('n', 7);
+    const items = vi.spyOn(SharedData.prototype, 'items');
+    expect(await a.run('peek')).toBe(7);
+    expect(items.mock.settledResults.filter(({ type }) => type === 'rejected')).toHaveLength(1);
+    items.mockRestore();
+  }),
 );

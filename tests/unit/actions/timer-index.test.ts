@@ -10,7 +10,9 @@ const itemOf = (key: string, at: number) => ({
   version: 1,
 });
 const time = fc.integer({ min: 0, max: 9 });
-const changes = fc.array(fc.tuple(fc.constantFrom(...'abcdef'), fc.option(time), time), { maxLength: 30 });
+const changes = fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), fc.option(time), time), {
+  maxLength: 30,
+});
 
 test('the index and a batch on top of it agree with a plain map', () => {
   const check = (stored: [string, number | null, number][], written: [string, number | null, number][]) => {

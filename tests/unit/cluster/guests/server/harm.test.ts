@@ -2,6 +2,9 @@ import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import type { Cluster } from '../../../../../src/cluster/index.ts';
 import { RECEIPTS_PREFIX } from '../../../../../src/cluster/seam/action-protocol.ts';
+import { ClusterError } from '../../../../../src/cluster/api/cluster-error.ts';
+import { SharedData } from '../../../../../src/cluster/data/writes/shared-data.ts';
+import { MemberWire } from '../../../../../src/cluster/guests/network/member-wire.ts';
 import { KeyValueMachine } from '../../../../../src/core/kv/machine.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
@@ -43,10 +46,8 @@ describe('hidden keys', () => {
         tabs,
         await cluster.invite({ presence: ['people', 'people/team'], read }),
       );
-      const [range, item] = [
-        vi.spyOn(KeyValueMachine.prototype, 'range'),
-        vi.spyOn(KeyValueMachine.prototype, 'item'),
-      ];
+      const range = vi.spyOn(KeyValueMachine.prototype, 'range');
+      const item = vi.spyOn(KeyValueMachine.prototype, 'item');
       stream.send({ type: 'watch', id: 1, scope: { prefix: 'people/' } });
       await tabs.until(() => received.length === 2);
       const touched = JSON.stringify([range.mock.results, item.mock.calls]);
@@ -149,10 +150,8 @@ describe('receipts', () => {
     'go with their guest and with their invitation, and others stay',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, () => APP);
-      const [one, two] = [
-        await a.cluster.invite({ actions: ['add'] }),
-        await a.cluster.invite({ actions: ['add'] }),
-      ];
+      const one = await a.cluster.invite({ actions: ['add'] });
+      const two = await a.cluster.invite({ actions: ['add'] });
       const guests = await Promise.all([one, one, two].map((link) => visitWith(tabs, link, APP)));
       await Promise.all([b, ...guests].map(({ run }) => run('add', 'n')));
       const [ann = '', bob, eve] = guests.map(({ guest }) => guest.self.id);
@@ -212,5 +211,36 @@ it(
     await expect(guest.run('add', 'n')).rejects.toThrow('A member’s console says why.');
     await expect(run('add', 'n')).rejects.toThrow('hidden');
     logged.mockRestore();
+  }),
+);
+
+it(
+  'a guest whose invitation is revoked while it looks for a path is not welcomed',
+  inTabs(async (tabs) => {
+    const { cluster } = await openWith(tabs, APP);
+    const link = await cluster.invite({ channels: ['chat'] });
+    const admit = vi.spyOn(MemberWire.prototype, 'admit').mockImplementationOnce(() => cluster.revoke(link));
+    const { guest } = await visit(tabs, link);
+    await tabs.until(() => guest.status.phase === 'revoked');
+    expect(admit).toHaveBeenCalledOnce();
+    admit.mockRestore();
+    expect(guest.status.invitation).toBeNull();
+  }),
+);
+
+it(
+  'a guest is told that the cluster has no room for its presence, and stays',
+  inTabs(async (tabs) => {
+    const { cluster } = await openWith(tabs, APP);
+    const { guest } = await visitWith(tabs, await cluster.invite({ presence: ['people'] }), APP);
+    const changes = vi.fn();
+    await tabs.sleep(5000);
+    guest.addEventListener('change', changes);
+    const full = new ClusterError('too-large', 'failed', 'Full.');
+    const commit = vi.spyOn(SharedData.prototype, 'commit').mockRejectedValueOnce(full);
+    await expect(guest.presence('people').set(1)).rejects.toMatchObject({ code: 'too-large' });
+    commit.mockRestore();
+    await guest.presence('people').set(2);
+    expect(changes).not.toHaveBeenCalled();
   }),
 );

@@ -19,8 +19,10 @@ it(
     async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       const link = await cluster.invite(RIGHTS);
-      const [ann, bob] = [await visitWith(tabs, link, APP), await visitWith(tabs, link, APP)];
-      const [own, other] = [`answers/${ann.guest.self.id}`, `answers/${bob.guest.self.id}`];
+      const ann = await visitWith(tabs, link, APP);
+      const bob = await visitWith(tabs, link, APP);
+      const own = `answers/${ann.guest.self.id}`;
+      const other = `answers/${bob.guest.self.id}`;
       const shown: string[] = [];
       ann
         .live({ prefix: own })
