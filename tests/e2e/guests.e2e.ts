@@ -8,6 +8,7 @@ import { createSignalingServer } from '../../signaling/index.ts';
 import type * as AddOn from '../../src/actions/index.ts';
 import type * as GuestLibrary from '../../src/cluster/guest.ts';
 import type { Guest, GuestOptions, GuestStatus } from '../../src/cluster/guest.ts';
+import type * as Library from '../../src/cluster/index.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { startTurnServer, TURN_SERVER } from '../support/turn-server.ts';
 import { addActions } from './support/app-rules.ts';
@@ -158,6 +159,46 @@ for (const [title, memberFolder, guestFolder] of [
     await expectVisit(member, await GuestTab.invite(member, page, {}, guestFolder), 'direct');
   });
 }
+
+test('a member of 0.3.0 serves a named invitation with own keys, and grants the rest of it', async ({
+  otherBrowser,
+  site,
+}) => {
+  test.skip(!hasReleases(), 'this copy of the repository has no history');
+  await buildReleaseLibrary('0.3.0', join(site.folder, '0.3.0'));
+  const old = await openMember(await visit(await otherBrowser(), site.url), {}, '/0.3.0');
+  const oldLink = await old.page.evaluate(() => appCluster.invite({ read: ['count'] }), null);
+  const invitation = await old.page.evaluate(() => appCluster.invitation, null);
+  const page = await visit(await otherBrowser(), site.url);
+  const seen = await page.evaluate(
+    async ({ paths, link }) => {
+      const options = { app: 'test', signaling: '/signaling' };
+      const { openCluster } = (await import(paths.library)) as typeof Library;
+      const { openGuest } = (await import(paths.guest)) as typeof GuestLibrary;
+      const cluster = await openCluster({ ...options, invitation: link });
+      await cluster.ready();
+      const named = await cluster.invite({ name: 'pupils', read: ['count'], readOwn: ['own/'] });
+      const invitations = await cluster.invitations();
+      await cluster.leave();
+      const guest = await openGuest({ ...options, invitation: named });
+      const reads = ['count', `own/${guest.self.id}`, 'own/other'].map((key) =>
+        guest.get(key, { timeoutMs: 60_000 }),
+      );
+      const results = await Promise.allSettled(reads);
+      return { invitations, statuses: results.map(({ status }) => status), phase: guest.status.phase };
+    },
+    { paths: { library: '/lib/index.js', guest: '/lib/guest.js' }, link: invitation },
+  );
+  expect(seen).toMatchObject({
+    invitations: [{ link: oldLink, name: null, readOwn: [] }, { name: 'pupils' }],
+    statuses: ['fulfilled', 'rejected', 'rejected'],
+    phase: 'ready',
+  });
+  expect(await old.page.evaluate(() => appCluster.invitations(), null)).toMatchObject([
+    { removed: [] },
+    { removed: [] },
+  ]);
+});
 
 test('a guest without a WebRTC path uses the server', async ({ otherBrowser, site }) => {
   const member = await openMember(await visit(await otherBrowser(), site.url));

@@ -87,7 +87,7 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'watch-forgets-history': 4,
   'watch-tells-again': 3,
   'lease-only-in-worker': 28,
-  'lease-ignores-sleep': 284,
+  'lease-ignores-sleep': 308,
   'denied-callback-again': 32,
   'lock-needs-leader': 8,
   'lock-not-requeued': 2,

@@ -1,4 +1,12 @@
-import type { Instruction, Invocation, InvitationAt, Layer, ReadSet, Write } from '../../cluster/addon.ts';
+import {
+  RECEIPTS_PREFIX,
+  type Instruction,
+  type Invocation,
+  type InvitationAt,
+  type Layer,
+  type ReadSet,
+  type Write,
+} from '../../cluster/addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
 import { executorOf, timeOf, type MemberContext } from '../common/context.ts';
 import { invalid, storedError } from '../common/errors.ts';
@@ -72,7 +80,8 @@ export class ActionBatch {
   readonly #reads: ReadSet;
   /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
   readonly #layer: Layer;
-  readonly #hasWritesInFlight: boolean;
+  /** The batch keeps these writes after their commits, because its reader may have the keys from before. */
+  readonly #inFlight: Map<string, Write>;
   readonly #timers: BatchTimers;
   readonly #callers = new Map<CallerQueue, BatchCaller>();
   /** The queues of which no further call may run in this batch. They do not put off a timer. */
@@ -81,6 +90,7 @@ export class ActionBatch {
   #size = EMPTY_COMMIT;
   /** The number of conditions that `#size` includes. */
   #measuredConditions = 0;
+  #dependsOnCallsInFlight = false;
   #actions = 0;
   #chars = 0;
 
@@ -89,9 +99,8 @@ export class ActionBatch {
     private readonly executor: ExecutorState,
   ) {
     const { seam } = context;
-    // The batch keeps these writes after their commits, because its reader may have the keys from before.
     const inFlight = new Map(executor.inFlight);
-    this.#hasWritesInFlight = inFlight.size > 0;
+    this.#inFlight = inFlight;
     this.#reader = new BatchReader(seam);
     this.#reads = seam.readSet(this.#reader, inFlight);
     this.conditions = this.#reads.conditions;
@@ -148,7 +157,7 @@ export class ActionBatch {
     const startedAt = clock.now();
     const run = await this.#runAction(call.invocation, facts);
     if (run === null) return;
-    this.executor.schedule.noteRun(next, delaysTimer ? clock.now() - startedAt : 0);
+    this.executor.schedule.noteRun(next, delaysTimer ? clock.now() - startedAt : null);
 
     const { receipt } = caller;
     const growth = receipt.growthBy(run.outcome, !this.served.has(queue));
@@ -223,6 +232,7 @@ export class ActionBatch {
       return;
     }
 
+    await this.#dependOnCallsInFlight();
     const id = key.slice(TIMERS_PREFIX.length);
     const { invocation, caller, invitation } = timer;
     const facts = { caller, invitation, now, arrivedAt: at, timer: id, isPrediction: false };
@@ -231,6 +241,14 @@ export class ActionBatch {
     for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
     const { error } = run.outcome;
     if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
+  }
+
+  /** A call whose commit fails runs again, and a timer must not overtake it. So its receipt becomes a condition. */
+  async #dependOnCallsInFlight(): Promise<void> {
+    if (this.#dependsOnCallsInFlight) return;
+    this.#dependsOnCallsInFlight = true;
+    const receiptKeys = [...this.#inFlight.keys()].filter((key) => key.startsWith(RECEIPTS_PREFIX));
+    await Promise.all(receiptKeys.map((key) => this.#reads.item(key)));
   }
 
   async #storeFailure(failure: Omit<FailedTimer, 'number'>): Promise<void> {
@@ -266,8 +284,8 @@ export class ActionBatch {
 
   /** The batch ends, because a later read of the same keys would add no condition. The action fails only if it was alone. */
   #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
-    const wasAlone = this.#actions === 1 && !this.#hasWritesInFlight;
-    this.conditions.length = conditionsBefore;
+    const wasAlone = this.#actions === 1 && this.#inFlight.size === 0;
+    this.conditions.length = wasAlone ? conditionsBefore : this.#measuredConditions;
     this.state = wasAlone ? 'full' : 'needs-room';
     if (!wasAlone) return null;
     const problem = `expected at most ${MAX_INSTRUCTIONS} reads and changes, with ${MAX_MEBIBYTES} MiB together`;

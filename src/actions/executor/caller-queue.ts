@@ -8,8 +8,8 @@ export interface ArrivedCall {
   readonly heardAt: number;
   /** The same by the cluster's time. Null: no batch has looked at the call yet. Only a batch is sure of that time. */
   arrivedAt: number | null;
-  /** It has run before, so its batch may have been lost. */
-  hasRun: boolean;
+  /** It has put off a timer, and its caller has paid for that. If its batch is lost, it goes before the timer again. */
+  isPaid: boolean;
 }
 
 /** The calls of one opening, as the executor has them. Requests may come late, twice, or not at all. */
@@ -53,7 +53,7 @@ export class CallerQueue {
         invocation: { action, args },
         heardAt,
         arrivedAt: null,
-        hasRun: false,
+        isPaid: false,
       });
     }
   }

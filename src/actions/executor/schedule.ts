@@ -50,7 +50,7 @@ export class CallSchedule {
     for (const { queue, call } of this.#waiting()) {
       if (skipped.has(queue)) continue;
       const arrivedAt = this.#arrivalOf(call);
-      const hasTimeLeft = call.hasRun || (this.#delaysMs.get(queue.header.caller) ?? 0) < MAX_DELAY_MS;
+      const hasTimeLeft = call.isPaid || (this.#delaysMs.get(queue.header.caller) ?? 0) < MAX_DELAY_MS;
       if (timer === null || (arrivedAt < timer.at && hasTimeLeft)) return { queue, call, arrivedAt };
     }
     return null;
@@ -66,11 +66,13 @@ export class CallSchedule {
     return queues;
   }
 
-  /** `delayMs`: how long the call has put off a timer. A caller pays only for the first run, because conflicts are not its fault. */
-  noteRun({ queue, call }: ScheduledCall, delayMs: number): void {
+  /** `delayMs`: how long the call has put off a timer. Null: none was due. A caller pays once, because conflicts are not its fault. */
+  noteRun({ queue, call }: ScheduledCall, delayMs: number | null): void {
     const { caller } = queue.header;
-    if (delayMs > 0 && !call.hasRun) this.#delaysMs.set(caller, (this.#delaysMs.get(caller) ?? 0) + delayMs);
-    call.hasRun = true;
+    if (delayMs !== null && !call.isPaid) {
+      this.#delaysMs.set(caller, (this.#delaysMs.get(caller) ?? 0) + delayMs);
+      call.isPaid = true;
+    }
     if (this.#turns.delete(queue)) this.#turns.add(queue);
   }
 

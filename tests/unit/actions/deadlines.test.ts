@@ -92,3 +92,44 @@ it(
     expect(fired).toEqual(ids.toSorted((one, other) => (other % 3) - (one % 3)));
   }),
 );
+
+it(
+  'a timer does not overtake an earlier call whose commit conflicts',
+  inTabs(
+    async (tabs) => {
+      const actions = {
+        set: appOf(tabs).actions.set,
+        ring: (tx: Tx) => tx.put('closed', true),
+        async answer(tx: Tx) {
+          await tx.get('hot');
+          return (await tx.get('closed')) === null;
+        },
+      };
+      const [{ cluster, run }] = await threeWith(tabs, () => ({ version: 1, actions }));
+      await tabs.sleep((await run('set', 1000)) - cluster.now() - 50);
+      expect((await Promise.all([cluster.put('hot', 1), run('answer')]))[1]).toBe(true);
+    },
+    { networkMs: [100, 100] },
+  ),
+);
+
+it(
+  'conflicts do not let a caller put off a timer for longer',
+  inTabs(
+    async (tabs) => {
+      const { actions } = appOf(tabs);
+      const slow = async (tx: Tx) => {
+        await tx.get('hot');
+        await actions.note(tx, 'slow', 200);
+      };
+      const [a, b, c] = await threeWith(tabs, () => ({ version: 1, actions: { ...actions, slow } }));
+      await tabs.sleep((await a.run('set', 1000)) - a.cluster.now() - 100);
+      const calls = Array.from({ length: 25 }, () => b.run('slow'));
+      for (let count = 0; count < 40; count += 1)
+        await Promise.all([c.cluster.put('hot', count), tabs.sleep(400)]);
+      await Promise.all(calls);
+      expect(((await a.valueOf('order')) as string[]).indexOf('timer')).toBeLessThan(8);
+    },
+    { networkMs: [20, 40] },
+  ),
+);
