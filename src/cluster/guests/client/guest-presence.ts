@@ -1,5 +1,5 @@
 import { checkKey, checkValue } from '../../../base/text-checks.ts';
-import { invalid } from '../../api/cluster-error.ts';
+import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { LiveView, Presence } from '../../api/types.ts';
 import { check } from '../../data/calls/call-options.ts';
 import { EntryWriter } from '../../data/presence/entry-writer.ts';
@@ -40,8 +40,11 @@ export class GuestPresence<V> {
     this.#key = `${name}/${tab}`;
     const store = {
       write: () => this.#write(),
-      // A write waits for the next member by itself, so a failure is final. As in a member, `set` resolves after `close`.
-      judgeFailure: () => ({ isReported: data.failure?.code !== 'closed', isRepeated: false }),
+      // A write waits for the next member by itself. As in a member, `set` resolves after `close`.
+      judgeFailure: (error: unknown) => ({
+        isReported: data.failure?.code !== 'closed',
+        isRepeated: isFull(error),
+      }),
       isMissing: () => this.#isMissing,
       isStopped: () => false,
       onIdle: () => this.#reportIfUnused(),
@@ -115,8 +118,13 @@ export class GuestPresence<V> {
       await data.untilShown([this.#key], revision);
     } catch (error) {
       // A rejected value must not be written again. A newer one stays.
-      if (this.#text === text) this.#text = null;
+      if (this.#text === text && !isFull(error)) this.#text = null;
       throw error;
     }
   }
+}
+
+/** The cluster may have room later, so the value is written again. */
+function isFull(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === 'too-large';
 }

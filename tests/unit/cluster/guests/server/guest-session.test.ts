@@ -15,7 +15,7 @@ function open(rights = RIGHTS) {
       deps: { config: APP_DEFAULTS, platform: { clock: { now: () => time.now } } },
       withOwnTimeout: (call: (timeoutMs: number) => unknown) => call(1),
       items: vi.fn<(...given: unknown[]) => unknown>(never),
-      commit: never,
+      calls: { claims: { untilFree: never } },
       decode: () => null,
       open: () => ({ next: never, ask: () => undefined, watchAlso: () => undefined }),
     },

@@ -229,7 +229,7 @@ it(
 );
 
 it(
-  'a guest is told that the cluster has no room for its presence, and stays',
+  'a guest is told that the cluster has no room for its presence, and the entry comes once there is',
   inTabs(async (tabs) => {
     const { cluster } = await openWith(tabs, APP);
     const { guest } = await visitWith(tabs, await cluster.invite({ presence: ['people'] }), APP);
@@ -240,7 +240,8 @@ it(
     const commit = vi.spyOn(SharedData.prototype, 'commit').mockRejectedValueOnce(full);
     await expect(guest.presence('people').set(1)).rejects.toMatchObject({ code: 'too-large' });
     commit.mockRestore();
-    await guest.presence('people').set(2);
+    await tabs.sleep(1500);
+    expect(await cluster.entries()).toMatchObject([{ value: 1 }]);
     expect(changes).not.toHaveBeenCalled();
   }),
 );
