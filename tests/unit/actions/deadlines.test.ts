@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { Watch } from '../../../src/cluster/data/reads/watch.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
 
@@ -132,4 +133,16 @@ it(
     },
     { networkMs: [20, 40] },
   ),
+);
+
+it(
+  'an executor without timers sets no alarm',
+  inTabs(async (tabs) => {
+    const { run } = await openWith(tabs, appOf(tabs));
+    await run('add', 'n');
+    const ask = vi.spyOn(Watch.prototype, 'ask');
+    await tabs.sleep(3000);
+    expect(ask).not.toHaveBeenCalled();
+    ask.mockRestore();
+  }),
 );

@@ -1,9 +1,10 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { concatenate, DecodeError, encoded, Reader, Writer } from '../../../../src/core/common/bytes.ts';
 import { ItemTable, type TableView } from '../../../../src/core/kv/item-table.ts';
 import { entryBytes, type Item } from '../../../../src/core/kv/item.ts';
 import { ArrivingItems, itemChunks } from '../../../../src/core/kv/chunks.ts';
+import { OrderedKeys } from '../../../../src/core/kv/ordered-keys.ts';
 import { RecordBlock } from '../../../../src/core/kv/record-block.ts';
 
 const ALL = { from: '', to: null, limit: Number.POSITIVE_INFINITY, isReversed: false };
@@ -149,4 +150,14 @@ describe.each([100, 3000, 5000, 7500, 20_000])('chunks of 16 KB with values of %
       expect(chunksOf(table.view()).filter((chunk) => !before.has(hex(chunk))).length).toBeLessThan(10);
     },
   );
+});
+
+it('the keys of a folder are found without a look at each key of a deeper one', () => {
+  const table = new ItemTable();
+  const deeper = Array.from({ length: 50 }, (_, at) => `a/deep/${at}`);
+  for (const key of ['a', 'a/1', ...deeper, 'a/deep0', 'a0']) table.set(key, itemOf(''));
+  const seek = vi.spyOn(OrderedKeys.prototype, 'upwards');
+  expect(table.keysIn('a/')).toEqual(['a/1', 'a/deep0']);
+  expect(seek).toHaveBeenCalledTimes(4);
+  seek.mockRestore();
 });

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Cluster } from '../../../../../src/cluster/index.ts';
 import { RECEIPTS_PREFIX } from '../../../../../src/cluster/seam/action-protocol.ts';
 import { ClusterError } from '../../../../../src/cluster/api/cluster-error.ts';
+import { Watch } from '../../../../../src/cluster/data/reads/watch.ts';
 import { SharedData } from '../../../../../src/cluster/data/writes/shared-data.ts';
 import { MemberWire } from '../../../../../src/cluster/guests/network/member-wire.ts';
 import { KeyValueMachine } from '../../../../../src/core/kv/machine.ts';
@@ -37,6 +38,7 @@ describe('hidden keys', () => {
         'people/p',
         'people/p2/1',
         'people/team/b',
+        'people/team0',
         'people/z',
       ];
       const hidden = ['people', 'people/notes/1', 'people/notes/2/3', 'people/team/deep/1', 'people0'];
@@ -243,5 +245,35 @@ it(
     await tabs.sleep(1500);
     expect(await cluster.entries()).toMatchObject([{ value: 1 }]);
     expect(changes).not.toHaveBeenCalled();
+  }),
+);
+
+it(
+  'a member’s node forgets each watch that a guest ends',
+  inTabs(async (tabs) => {
+    const { cluster } = await openWith(tabs, APP);
+    const { stream, received } = await rawGuest(tabs, await cluster.invite({ read: ['a'] }));
+    const end = vi.spyOn(Watch.prototype, 'return');
+    for (const id of [1, 2]) stream.send({ type: 'watch', id, scope: { key: 'a' } });
+    await tabs.until(() => received.length === 3);
+    stream.send({ type: 'feed', id: 2, response: 'more' });
+    for (const id of [1, 2]) stream.send({ type: 'feed', id, response: 'end' });
+    await tabs.sleep(500);
+    expect([new Set(end.mock.contexts).size, received.length]).toEqual([2, 3]);
+    end.mockRestore();
+  }),
+);
+
+it(
+  'a presence value that the member rejects is not sent again',
+  inTabs(async (tabs) => {
+    const { cluster } = await openWith(tabs, APP);
+    const { guest } = await visit(tabs, await cluster.invite({ presence: ['people'] }));
+    const decode = vi.spyOn(SharedData.prototype, 'decode').mockImplementation(() => expect.unreachable());
+    await expect(guest.presence('people').set(1)).rejects.toMatchObject({ code: 'invalid' });
+    decode.mockRestore();
+    await cluster.put('people/host', 1);
+    await tabs.sleep(2000);
+    expect(await cluster.entries()).toHaveLength(1);
   }),
 );

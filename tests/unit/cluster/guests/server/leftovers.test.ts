@@ -1,0 +1,28 @@
+import { expect, test, vi } from 'vitest';
+import { LeftoverCollector } from '../../../../../src/cluster/guests/server/leftovers.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/cluster/seam/action-protocol.ts';
+import type { Instruction } from '../../../../../src/core/kv/instruction.ts';
+
+const settle = () => new Promise((resolve) => setImmediate(resolve));
+
+test('only the leader deletes receipts, a thousand at a time, and it tries again after a failure', async () => {
+  const keys = new Set(Array.from({ length: 1500 }, (_, at) => `${RECEIPTS_PREFIX}guest-${at}.gone.tab`));
+  const commit = vi.fn((instructions: Instruction[]) => {
+    for (const { op, key } of instructions) if (op === 'SET') keys.delete(key);
+    return Promise.resolve();
+  });
+  const items = ({ from }: { from: string }) =>
+    Promise.resolve(from === RECEIPTS_PREFIX ? [...keys].map((key) => ({ key })) : []);
+  let isLeader = false;
+  const collector = new LeftoverCollector({ items, commit, ownTimeoutMs: 9 } as never, () => isLeader);
+  const commitsAfterReview = async () => {
+    collector.review();
+    await settle();
+    return commit.mock.calls.length;
+  };
+  expect(await commitsAfterReview()).toBe(0);
+  isLeader = true;
+  commit.mockRejectedValueOnce(new Error('No quorum.'));
+  expect([await commitsAfterReview(), await commitsAfterReview(), keys.size]).toEqual([1, 3, 0]);
+  expect(commit).toHaveBeenLastCalledWith(expect.objectContaining({ length: 1000 }), 9, 'first');
+});
