@@ -122,7 +122,11 @@ test('the status of a guest explains a read that waits', async () => {
   const fault = await network.hold({ messages: ['guest'] });
   const read = guest.get('key', PATIENT);
   await network.sleep(2000);
-  expect(guest.status).toMatchObject({ phase: 'ready', message: SLOW });
+  expect(guest.status).toMatchObject({
+    phase: 'ready',
+    code: 'slow',
+    message: expect.stringContaining('is slow') as string,
+  });
   await fault.heal();
   await read;
   await network.sleep(1);
