@@ -233,9 +233,15 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
 test('the code blocks of the library’s manual have the right types, and the package exports each of its types', async () => {
   const root = await placeExample(installed.fromTarball, 'game');
   const pages = await Promise.all(
-    ['library.md', 'library-reference.md', 'actions.md', 'frameworks.md', 'testing/your-app.md'].map(
-      codeBlocksOf,
-    ),
+    [
+      'library.md',
+      'library-reference.md',
+      'actions.md',
+      'guests.md',
+      'troubleshooting.md',
+      'frameworks.md',
+      'testing/your-app.md',
+    ].map(codeBlocksOf),
   );
   const blocks = pages.flat().filter(({ language }) => /^[jt]sx?$/.test(language));
   expect(blocks.length).toBeGreaterThan(10);

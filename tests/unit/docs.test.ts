@@ -43,3 +43,19 @@ test('the relative links of the docs lead to files and headings', () => {
   // The check finds links that leave its root.
   expect(brokenLinks(join(ROOT, 'docs/performance'), ['unmet.md'])).not.toEqual([]);
 });
+
+test.each([
+  ['code', 'src/cluster/api/cluster-error.ts', 'type ErrorCode ='],
+  ['status.phase', 'src/cluster/status/status.ts', 'type Phase ='],
+  ['status.outage.cause', 'src/cluster/status/outage.ts', 'readonly cause:'],
+  ['status.code', 'src/cluster/api/guest-types.ts', 'type GuestCode ='],
+])('troubleshooting has a row for each %s, and for nothing else', (heading, file, start) => {
+  const between = (path: string, from: string, to: string) =>
+    readFileSync(join(ROOT, path), 'utf8').split(from)[1]?.split(to)[0] ?? '';
+  const namesIn = (text: string, pattern: RegExp) =>
+    Array.from(text.matchAll(pattern), ([, name]) => name).sort();
+  const problems = namesIn(between(file, start, ';'), /'([\w-]+)'/g).filter((name) => name !== 'ready');
+  expect(problems).not.toEqual([]);
+  const table = between('docs/troubleshooting.md', `\n| \`${heading}\` |`, '\n\n');
+  expect(namesIn(table, /^\| `([\w-]+)` \|/gm)).toEqual(problems);
+});

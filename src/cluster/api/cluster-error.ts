@@ -1,4 +1,4 @@
-/** Why a call has failed. docs/library-reference.md explains each code. */
+/** Why a call has failed. docs/troubleshooting.md explains each code. */
 export type ErrorCode =
   | 'invalid'
   | 'forbidden'

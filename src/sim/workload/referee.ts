@@ -5,7 +5,7 @@ import type { RunResult } from '../invariants/result.ts';
 import { Oracle } from './oracle.ts';
 import type { VirtualTime } from '../platform/device/virtual-time.ts';
 
-/** The guarantees of docs/library.md, docs/library-reference.md and docs/actions.md. */
+/** The guarantees of docs/guarantees.md, docs/library-reference.md and docs/actions.md. */
 export const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',

@@ -1,6 +1,6 @@
 import type { DayPerson, DayRoom } from './room.ts';
 
-/** The table "Which tabs must be open" of docs/library.md. It knows only what the tabs' statuses show. */
+/** The table "Which tabs must be open" of docs/guarantees.md. It knows only what the tabs' statuses show. */
 export class Table {
   /** Any `needed` of these browsers can write. */
   #promise: { readonly among: readonly DayPerson[]; readonly needed: number } = { among: [], needed: 1 };
