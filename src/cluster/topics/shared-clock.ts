@@ -105,6 +105,11 @@ export class SharedClock {
     return at + this.#offsetMs;
   }
 
+  /** Like `estimate`, but a jump of the date counts as sleep at once. No deadline is then missed after a wake-up. */
+  latest(): number {
+    return this.estimate() + (this.#jump?.byMs ?? 0);
+  }
+
   /** Asks the leader's page for the time. A tab that does not know the time asks all. */
   ask(): void {
     const { topics, clock } = this.deps;

@@ -78,7 +78,7 @@ export class GuestServer<V> implements ServingMember<V> {
     this.#clock = tab.setup.platform.clock;
     this.confirmer = new Confirmer({
       read: (keys) => data.items(keys, { consistency: 'local' }),
-      now: () => sharedClock.estimate(),
+      now: () => sharedClock.latest(),
     });
     this.#admission = new GuestAdmission(this, {
       digest: (text) => this.network.digest(text),

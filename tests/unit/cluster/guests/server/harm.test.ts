@@ -277,3 +277,23 @@ it(
     expect(await cluster.entries()).toHaveLength(1);
   }),
 );
+
+it(
+  'a member that has just woken sends nothing to a guest whose invitation has expired meanwhile',
+  inTabs(
+    async (tabs) => {
+      const [a] = await threeWith(tabs, () => APP);
+      const link = await a.cluster.invite({ read: ['a'], expiresAt: a.cluster.now() + 4000 });
+      await tabs.sleep(1000);
+      const { guest } = await visit(tabs, link, tabs.openTab(a.tab.browser));
+      await tabs.until(() => guest.status.path === 'local');
+      a.tab.browser.sleep();
+      await tabs.sleep(4000);
+      a.tab.browser.wake();
+      await expect(guest.get('a', { consistency: 'local', timeoutMs: 30_000 })).rejects.toMatchObject({
+        code: 'forbidden',
+      });
+    },
+    { networkMs: [100, 100] },
+  ),
+);
