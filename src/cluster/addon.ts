@@ -15,7 +15,7 @@ export { ClusterError } from './api/cluster-error.ts';
 export type { Instruction } from '../core/kv/instruction.ts';
 export { boundsOfPrefix, isInside, isWithin, type Bounds, type KeyRange } from '../core/kv/range.ts';
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
-export type { ItemView } from '../node/contract/item-view.ts';
+export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
 export { contains, covers, scopeId, type KeyScope } from '../node/contract/key-scope.ts';
 export type { Claim } from './data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/reads/mirror.ts';

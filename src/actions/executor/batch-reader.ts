@@ -1,5 +1,6 @@
 import {
   boundsOfPrefix,
+  byKey,
   inRangeOrder,
   isInside,
   isWithin,
@@ -142,10 +143,6 @@ export class BatchReader implements Source {
       if (this.#openTrips === 0) this.waitedMs += clock.now() - this.#waitingSince;
     }
   }
-}
-
-function byKey(items: readonly ItemView[]): Map<string, ItemView> {
-  return new Map(items.map((item) => [item.key, item]));
 }
 
 function commonPrefix(one: string, other: string): string {

@@ -2,6 +2,7 @@ import {
   EXECUTOR_KEY,
   HIDES_KEYS,
   RECEIPTS_PREFIX,
+  unchangedIn,
   VERSION_KEY,
   type ClusterError,
   type Instruction,
@@ -116,11 +117,7 @@ export class ExecutorElection {
   /** Of two tabs that take over at once, only one succeeds. */
   #instructionsOf(page: string, reason: TakeoverReason): Instruction[] {
     const { context } = this;
-    const isUnchanged = (key: string): Instruction => ({
-      op: 'ASSERT_REVISION',
-      key,
-      revision: context.mirror.items.get(key)?.revision ?? 0,
-    });
+    const isUnchanged = (key: string): Instruction => unchangedIn(context.mirror.items, key);
     const stale = this.#staleReceipts();
     const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
     const instructions = [

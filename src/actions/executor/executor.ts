@@ -4,6 +4,7 @@ import {
   GUEST_RESPONSE_TOPIC,
   RESPONSE_TOPIC,
   sleep,
+  unchangedIn,
   type CallRequest,
   type Claim,
   type ExecutorResponse,
@@ -141,8 +142,7 @@ export class Executor {
     if (!this.#schedule.hasCalls && !hasDueTimer) return;
 
     // The commit fails if another tab has taken over by then.
-    const revision = context.mirror.items.get(EXECUTOR_KEY)?.revision ?? 0;
-    const fence: Instruction = { op: 'ASSERT_REVISION', key: EXECUTOR_KEY, revision };
+    const fence = unchangedIn(context.mirror.items, EXECUTOR_KEY);
     const state = { schedule: this.#schedule, quota: this.#quota, inFlight: this.#inFlight };
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);

@@ -1,3 +1,4 @@
+import type { Instruction } from '../../core/kv/instruction.ts';
 import type { Item } from '../../core/kv/item.ts';
 
 /** A key as pages see it. */
@@ -15,4 +16,13 @@ export function itemView(key: string, item: Readonly<Item>, hasRevisions: boolea
   const { value, modified, created, version } = item;
   if (!hasRevisions) return { key, value, revision: 0, createdRevision: 0, version: 0 };
   return { key, value, revision: modified, createdRevision: created, version };
+}
+
+export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
+  return new Map(items.map((item) => [item.key, item]));
+}
+
+/** The condition that a key is still as `items` has it, or still absent. */
+export function unchangedIn(items: ReadonlyMap<string, ItemView>, key: string): Instruction {
+  return { op: 'ASSERT_REVISION', key, revision: items.get(key)?.revision ?? 0 };
 }

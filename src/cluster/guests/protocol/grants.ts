@@ -95,10 +95,6 @@ export function conditionsOfGrant(grant: Grant): Instruction[] {
   ];
 }
 
-export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
-  return new Map(items.map((item) => [item.key, item]));
-}
-
 /** `digest` is that of a secret which only the guest's browser has. A member's `self.id` is shorter. */
 export function guestIdOf(digest: string): string {
   return `guest-${digest}`;

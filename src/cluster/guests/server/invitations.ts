@@ -2,7 +2,7 @@ import { checkValue } from '../../../base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
 import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
-import type { ItemView } from '../../../node/contract/item-view.ts';
+import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, invalid } from '../../api/cluster-error.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
 import type {
@@ -14,7 +14,6 @@ import type {
 } from '../../api/types.ts';
 import { check, checkOptions, timeoutOf } from '../../data/calls/call-options.ts';
 import {
-  byKey,
   hasExpired,
   invitationIn,
   invitationKeyOf,
@@ -102,13 +101,9 @@ export class Invitations<V> {
       return linkOf({ address: keys.address, token: found.token });
     }
 
-    const isUnchanged = (key: string): Instruction => ({
-      op: 'ASSERT_REVISION',
-      key,
-      revision: items.get(key)?.revision ?? 0,
-    });
-    const instructions: Instruction[] = [HIDES_KEYS, isUnchanged(GUEST_KEYS_KEY)];
-    if (nameKey !== null) instructions.push(isUnchanged(nameKey), { op: 'SET', key: nameKey, val: terms.id });
+    const instructions: Instruction[] = [HIDES_KEYS, unchangedIn(items, GUEST_KEYS_KEY)];
+    if (nameKey !== null)
+      instructions.push(unchangedIn(items, nameKey), { op: 'SET', key: nameKey, val: terms.id });
     if (storedKeys === undefined)
       instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
     // An expired invitation would hold again if the cluster's time went back.

@@ -1,10 +1,10 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
 import { GUESTS } from '../../../core/kv/reserved.ts';
-import type { ItemView } from '../../../node/contract/item-view.ts';
+import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
 import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
-import { byKey, grantOfTab, invitationKeyOf, NAMES_PREFIX, removalKeyOf } from '../protocol/grants.ts';
+import { grantOfTab, invitationKeyOf, NAMES_PREFIX, removalKeyOf } from '../protocol/grants.ts';
 
 /** One commit deletes at most this many keys. */
 const MAX_KEYS = 1000;
@@ -69,18 +69,17 @@ export class LeftoverCollector<V> {
 }
 
 function leftoversIn(receipts: readonly ItemView[], items: ReadonlyMap<string, ItemView>): Leftover[] {
-  const isAt = (key: string, revision: number): Instruction => ({ op: 'ASSERT_REVISION', key, revision });
   const leftovers: Leftover[] = [];
   for (const { key } of receipts) {
     const grant = grantOfTab(key.slice(RECEIPTS_PREFIX.length));
     if (grant === null) continue;
     const invitationKey = invitationKeyOf(grant.invitation);
-    const removal = items.get(removalKeyOf(grant));
-    if (removal !== undefined) leftovers.push({ key, condition: isAt(removal.key, removal.revision) });
-    else if (!items.has(invitationKey)) leftovers.push({ key, condition: isAt(invitationKey, 0) });
+    const removalKey = removalKeyOf(grant);
+    if (items.has(removalKey)) leftovers.push({ key, condition: unchangedIn(items, removalKey) });
+    else if (!items.has(invitationKey)) leftovers.push({ key, condition: unchangedIn(items, invitationKey) });
   }
-  for (const { key, value: id, revision } of items.values())
+  for (const { key, value: id } of items.values())
     if (key.startsWith(NAMES_PREFIX) && !items.has(invitationKeyOf(id)))
-      leftovers.push({ key, condition: isAt(key, revision) });
+      leftovers.push({ key, condition: unchangedIn(items, key) });
   return leftovers;
 }

@@ -1,5 +1,5 @@
-import type { ItemView } from '../../../../node/contract/item-view.ts';
-import { byKey, keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
+import { byKey, type ItemView } from '../../../../node/contract/item-view.ts';
+import { keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
 
 interface ConfirmerDeps {
   /** Reads this tab's copy. */

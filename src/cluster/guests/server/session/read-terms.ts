@@ -1,6 +1,6 @@
+import { byKey } from '../../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../../api/types.ts';
 import {
-  byKey,
   hasExpired,
   invitationIn,
   invitationKeyOf,
