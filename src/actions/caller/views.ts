@@ -106,7 +106,7 @@ export class ActionViews {
         if (needsPrediction(call, generation)) await this.#predictor.predict(call, writes, generation);
         for (const write of call.prediction?.writes ?? []) writes.set(write.key, write);
       }
-      // Otherwise the predictions do not fit the mirror any more, and the next round makes them again.
+      // If the generation has changed meanwhile, these predictions are stale. The next round makes them again.
       if (generation === this.#generation) for (const view of this.#open) this.#show(view, writes);
     }
     this.#refreshing = null;

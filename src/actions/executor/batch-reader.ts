@@ -40,7 +40,7 @@ interface KeysRequest {
  */
 export class BatchReader implements Source {
   trips = 0;
-  /** For how long any trip was under way. */
+  /** The total time in which the batch has waited for reads. */
   waitedMs = 0;
   hasFailed = false;
   #openTrips = 0;

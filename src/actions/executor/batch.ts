@@ -205,7 +205,7 @@ export class ActionBatch {
     return Promise.all(queues.flatMap(readsOf));
   }
 
-  /** Null: the caller is a guest that is not invited any more. */
+  /** Null: the caller is a guest whose grant has ended. */
   #factsIfInvited(
     { header }: CallerQueue,
     { invitationAt }: BatchCaller,

@@ -18,8 +18,8 @@ interface Holding<V> {
 }
 
 /**
- * One presence of a guest. It outlives its holders until its entry is removed, and may be held again meanwhile. So the writes
- * of the next holder cannot overtake the removal.
+ * One presence of a guest. After the last `close()`, this object stays until its entry is deleted. A new holder reuses it,
+ * so a new value is written after that deletion.
  */
 export class GuestPresence<V> {
   readonly #key: string;
