@@ -601,6 +601,6 @@ export class Mesh {
   /** Relays over one hop only. The message is for this page, or comes from its original sender. */
   #onRelay(page: string, message: Extract<ControlMessage, { type: 'relay' }>): void {
     if (message.to === this.self) this.#onRelayed(message.from, message.payload);
-    else if (message.from === page) this.send(message.to, message);
+    else if (message.from === page) this.#remotes.get(message.to)?.send(message);
   }
 }

@@ -586,6 +586,13 @@ describe('in a large cluster', () => {
     expect([a.messages, c.messages]).toEqual([[], [{ from: 'b', message: NOTE, link: null }]]);
   });
 
+  it('a learner relays no signal to a page that it reaches only through the voter', async () => {
+    const [a, , c] = await large();
+    a.mesh.send(pageOf('b'), { type: 'relay', from: pageOf('a'), to: pageOf('c'), payload: 'AAAA' });
+    await web.pass(50);
+    expect([c.messages, c.refused]).toEqual([[], []]);
+  });
+
   it('a learner knows whom the voter hears, and sends nothing through a voter that it does not hear', async () => {
     const [, b, c, setUnheard] = await large();
     const heard = (): boolean[] => Array.from('acdz', (name) => b.mesh.isHeardByOthers(memberOf(name)));
