@@ -8,8 +8,8 @@ import { deleteRoom, listRooms } from './app/rooms.ts';
 import type { Cluster, KnownCluster } from './api/types.ts';
 
 /**
- * Opens this tab's place in a cluster. Resolves once the tab's node runs. `status` says whether other tabs can be
- * reached. Throws a `TypeError` for invalid options, and a `ClusterError` if no node can run.
+ * Opens a cluster as a member. Resolves once the tab's node runs, and `ready` waits until it can write. Throws a `TypeError` for
+ * invalid options, and a `ClusterError` if no node can run.
  */
 export function openCluster<S extends Schemas = NoSchemas>(
   options: ClusterOptions<string, S> & { readonly codec?: undefined },
@@ -38,7 +38,7 @@ export async function createCluster(options: unknown): Promise<unknown> {
   return open(options, 'createCluster');
 }
 
-/** The clusters of an app that this browser has founded or joined, the most recently opened one first. */
+/** Lists the clusters of an app that this browser has founded or joined, the most recently opened one first. */
 export async function listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
   const [{ app }, platform] = await prepare(options, 'listClusters');
   return listRooms(platform, app);

@@ -25,6 +25,7 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   TransactionScope<V, S>,
   'put'
 > {
+  /** Writes a key when the action commits. */
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>): void;
   /** Sets a timer. It replaces the timer with this id. */
   schedule(id: string, timer: Timer): void;
@@ -63,6 +64,7 @@ export interface TimerFailure {
 export interface ActionsOptions<A> {
   /** Raise it when a deploy changes the actions or the shape of the data. Only the highest version executes. */
   readonly version: number;
+  /** The functions by name. Each gets `tx`, and then the caller's arguments. It may run again, so it must have no side effects. */
   readonly actions: A;
   /** For an action, a Standard Schema of each argument. The action gets their outputs. */
   readonly args?: { readonly [N in keyof A]?: readonly Schema[] };
@@ -87,8 +89,11 @@ export interface ActionSnapshot<V> extends Snapshot<V> {
 
 /** A live view that also shows this tab's pending actions. Its functions need no `this`. */
 export interface ActionView<V> {
+  /** Returns the same object until a key changes. */
   readonly getSnapshot: () => ActionSnapshot<V>;
+  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (snapshot: ActionSnapshot<V>) => void) => () => void;
+  /** Stops the updates. */
   readonly close: () => void;
 }
 
@@ -96,5 +101,6 @@ export interface ActionView<V> {
 export interface Actions<A, V = Json, S extends Schemas = NoSchemas> {
   /** Resolves with the action's result once its writes are committed. Rejects with its error, or a `ClusterError`. */
   readonly run: <N extends keyof A & string>(name: N, ...args: ArgumentsOf<A[N]>) => Promise<ResultOf<A[N]>>;
+  /** A live view that also shows the predicted writes of this tab's pending calls. */
   readonly live: <P extends string>(scope: LiveScope<P>) => ActionView<ValueUnder<V, S, P>>;
 }

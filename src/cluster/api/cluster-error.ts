@@ -32,7 +32,9 @@ export class ClusterError extends Error {
   override readonly name = 'ClusterError';
 
   constructor(
+    /** The cause, for programs. `message` has it for users. */
     readonly code: ErrorCode,
+    /** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
     readonly outcome: Outcome,
     message: string,
     options?: ErrorOptions,

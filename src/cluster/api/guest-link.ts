@@ -16,7 +16,7 @@ export function linkOf({ address, token }: GuestLink): string {
   return `#g=${address}${token}`;
 }
 
-/** Whether a link or a fragment is meant for `openGuest`, even if it is damaged. */
+/** Whether a URL or a fragment is a guest's link, even a damaged one. That needs `openGuest`, and a member's link `openCluster`. */
 export function isGuestLink(text: string): boolean {
   return typeof text === 'string' && guestValueIn(text) !== undefined && !isMemberLink(text);
 }

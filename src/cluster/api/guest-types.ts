@@ -5,7 +5,7 @@ import type { Cluster, InvitationTerms } from './types.ts';
 
 /** The options that only members need are accepted and ignored, so that an app can share one object. */
 export interface GuestOptions<V = string, S extends Schemas = NoSchemas> extends ClusterOptions<V, S> {
-  /** The result of `invite`, a link that ends with it, or `location.hash`. */
+  /** A guest's link: the result of `invite`, a URL that ends with it, or `location.hash`. */
   readonly invitation: string;
 }
 
@@ -53,13 +53,15 @@ export interface Guest<V = string, S extends Schemas = NoSchemas>
   extends
     Pick<Cluster<V, S>, 'get' | 'entries' | 'watch' | 'live' | 'presence' | 'channel' | 'now' | 'self'>,
     EventTarget {
+  /** This guest's current state. The event `change` reports each new one. Show its `message` to your users. */
   readonly status: GuestStatus;
   /** Resolves once a member serves this guest. Rejects if it is revoked or closed first, or with the signal's reason. */
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
-  /** Actions in flight end as `unknown`. */
+  /** Ends the guest's presences, views and calls. Actions in flight end as `unknown`. */
   close(): Promise<void>;
   /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
   [Symbol.asyncDispose](): Promise<void>;
+  /** `change` fires with each new `status`. */
   addEventListener<K extends keyof GuestEventMap>(
     type: K,
     listener: (event: GuestEventMap[K]) => void,

@@ -16,8 +16,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
   readonly signaling?: string | URL | undefined;
   /**
-   * Another cluster's `invitation`, a link that ends with it, or `location.hash`. If it names no cluster, this
-   * browser's own cluster of the app is opened, or founded if there is none.
+   * A member's link: a cluster's `invitation`, a URL that ends with it, or `location.hash`. If it names no cluster, the
+   * tab opens the one that this browser has opened last, or founds one. A guest's link needs `openGuest`.
    */
   readonly invitation?: string | undefined;
   /**
@@ -33,8 +33,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The location of the node's worker, if the bundler does not put it beside the library. */
   readonly worker?: WorkerSource | undefined;
   /**
-   * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster. A
-   * stored member stays where it was created. Browsers without OPFS use IndexedDB.
+   * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster but
+   * guarantees less. A stored member stays where it was created. Browsers without OPFS use IndexedDB.
    */
   readonly storage?: 'indexeddb' | 'opfs' | undefined;
   /** Converts values to strings and back. Absent: values are strings. */

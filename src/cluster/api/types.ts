@@ -6,6 +6,7 @@ import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './schema
 import type { Diagnosis } from '../status/diagnosis.ts';
 import type { ClusterStatus } from '../status/status.ts';
 
+/** A key with its value. */
 export interface Entry<V> {
   readonly key: string;
   readonly value: V;
@@ -34,7 +35,9 @@ export type Change<V> =
   | { readonly deletePrefix: string; readonly put?: never; readonly delete?: never };
 
 export interface Transaction<V> {
+  /** The conditions, which must all hold. */
   readonly if?: readonly Condition<V>[];
+  /** The changes that are made if they do. */
   readonly then?: readonly Change<V>[];
   /** The changes that are made instead if a condition does not hold. */
   readonly else?: readonly Change<V>[];
@@ -67,13 +70,14 @@ export interface Range<P extends string = string> {
   readonly from?: string;
   /** The end, exclusive. */
   readonly to?: string;
+  /** The most entries to return. */
   readonly limit?: number;
   /** Begins with the last key. */
   readonly reverse?: boolean;
 }
 
 export interface CallOptions {
-  /** How long the call may take. Default: 5000. */
+  /** How long the call may take. Default: 5000. A write that times out may still happen: see the error's `outcome`. */
   readonly timeoutMs?: number;
 }
 
@@ -86,7 +90,7 @@ export interface ReadOptions extends CallOptions {
 }
 
 export interface PutOptions extends CallOptions {
-  /** The key is deleted soon after this tab is gone. */
+  /** The key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off. */
   readonly ephemeral?: boolean;
 }
 
@@ -128,7 +132,7 @@ export interface Lock {
    * a former holder, and so can a transaction with the condition `{ lock, token }`.
    */
   readonly token: number;
-  /** Aborts when the lock is lost. */
+  /** Aborts when the lock is lost, before another tab gets it. */
   readonly signal: AbortSignal;
 }
 
@@ -152,13 +156,16 @@ export interface LockInfo {
 
 /** Locks across browsers and devices, with the signature and meaning of `navigator.locks`. */
 export interface LockManager {
+  /** Runs the callback while this tab holds the lock. It has no timeout. It rejects with an `AbortError` if the lock is lost. */
   request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
   request<T>(
     name: string,
     options: LockOptions & { readonly ifAvailable?: false },
     callback: (lock: Lock) => T,
   ): Promise<Awaited<T>>;
+  /** With `ifAvailable`, it does not wait for the lock: the callback gets null if the lock is not free. */
   request<T>(name: string, options: LockOptions, callback: (lock: Lock | null) => T): Promise<Awaited<T>>;
+  /** Lists the held and the requested locks of all tabs. */
   query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
 }
 
@@ -176,14 +183,17 @@ export interface Updated<V> extends Written {
 
 /** The reads and writes of one attempt of `runTransaction`. Reads see the attempt's own writes, with revision 0. */
 export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
+  /** Reads a key. Null: there is no such key. */
   get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
-  /** The transaction also conflicts with a key that appears in the range meanwhile. */
+  /** Reads a range. The transaction also conflicts with a key that appears in the range meanwhile. */
   entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  /** Writes a key when the transaction commits. */
   put<K extends string>(
     key: K,
     value: Writable<ValueAt<V, S, K>>,
     options?: { readonly ephemeral?: boolean },
   ): void;
+  /** Deletes a key when the transaction commits. */
   delete(key: string): void;
 }
 
@@ -241,17 +251,18 @@ export interface Channel<T> {
 
 /** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
 export interface Shared<V = string, S extends Schemas = NoSchemas> {
-  /** Null: there is no such key. */
+  /** Reads a key, and sees every write that has succeeded before. Null: there is no such key. */
   get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
-  /** The existing keys in a range, with their values, all at one revision. */
+  /** Reads a range of keys, in key order and at one revision. */
   entries<P extends string = ''>(
     range?: Range<P>,
     options?: ReadOptions,
   ): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  /** Writes a key, whatever its value was. Resolves once a majority has stored it. */
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
   /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
   delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written>;
-  /** Makes all changes if all conditions hold, else none. The transaction is atomic. */
+  /** Atomically makes the changes in `then` if all conditions in `if` hold, and otherwise those in `else`. At most 128 in all. */
   transact(
     transaction: Transaction<Writable<ValueAt<V, S, string>>>,
     options?: CallOptions,
@@ -269,6 +280,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
     scope: Watched<P>,
     options?: WatchOptions,
   ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>>>;
+  /** Locks across browsers and devices, like `navigator.locks`. */
   readonly locks: LockManager;
 }
 
@@ -282,7 +294,7 @@ export interface StartAnewOptions {
 
 /** What a guest may do. Everything else is `forbidden`. */
 export interface Rights {
-  /** It may read and watch the keys that start with one of these. */
+  /** It may read and watch the keys that start with one of these. `lot` also covers `lottery`, so end a prefix with `/`. */
   readonly read: readonly string[];
   /** It may read and watch the keys that start with one of these and then its own `self.id`. */
   readonly readOwn?: readonly string[];
@@ -313,7 +325,7 @@ export interface InvitationTerms extends Rights {
 }
 
 export interface Invitation extends InvitationTerms {
-  /** What `invite` has returned. */
+  /** The guest's link, as `invite` has returned it. */
   readonly link: string;
   /** The guests that are connected now, as far as this tab has heard: their `self.id`, and how many tabs each has open. */
   readonly guests: readonly { readonly id: string; readonly tabs: number }[];
@@ -336,6 +348,7 @@ export interface InvitationsView {
   readonly getSnapshot: () => InvitationsSnapshot;
   /** Calls the listener at once, and after each change. Returns a function that removes it. */
   readonly subscribe: (listener: (snapshot: InvitationsSnapshot) => void) => () => void;
+  /** Stops the updates. */
   readonly close: () => void;
 }
 
@@ -354,7 +367,7 @@ export interface ClusterEventMap {
 export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shared<V, S>, EventTarget {
   /**
    * Reads a key, calls `change`, and writes what it returns. Null deletes the key. If another write came in between, it
-   * starts over, so `change` may run several times.
+   * starts over, so `change` must have no side effects. Throws `conflict` after `timeoutMs`.
    */
   update<K extends string>(
     key: K,
@@ -363,7 +376,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   ): Promise<Updated<ValueAt<V, S, K>>>;
   /**
    * Like `update`, for several keys. It is serializable. Resolves with what the callback returns. If it throws, nothing
-   * is written.
+   * is written. It starts over after a conflict, so the callback must have no side effects.
    */
   runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
   /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
@@ -373,7 +386,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * object, which stays open until each caller has closed it.
    */
   presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
-  /** Each call returns a new object. */
+  /** Sends JSON values of up to 4,096 bytes to the other open tabs, 100 a second. They are not stored, and may be lost. */
   channel<T = Json>(name: string): Channel<T>;
   /**
    * Milliseconds since 1970, nearly the same in all tabs. It never runs backwards within a page. It is 0 until this browser
@@ -382,23 +395,24 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   now(): number;
   /** `id` names this browser in this cluster. It survives reloads, and differs between clusters. */
   readonly self: { readonly id: string };
-  /** Resolves with the end of a link for guests, `#g=…`, once the invitation is stored. `openGuest` opens it. */
+  /** Makes a guest's link, `#g=…`, with only these rights. Append it to your page's URL. `openGuest` opens it. */
   invite(options: InviteOptions): Promise<string>;
-  /** The invitations that are neither revoked nor expired, oldest first. */
+  /** Lists the guests' links that are neither revoked nor expired, oldest first. The member's link is `invitation`. */
   invitations(options?: ReadOptions): Promise<Invitation[]>;
-  /** Follows the invitations and their guests, until the view is closed. */
+  /** Follows the guests' links and who is connected, until the view is closed. */
   liveInvitations(): InvitationsView;
   /**
-   * Takes a link or an invitation's `id`. Once this has resolved, no later write reaches its guests, and none of their
+   * Takes back a guest's link, or the invitation with this `id`. Once this has resolved, no later write reaches its guests, and none of their
    * actions takes effect. False: there was no such invitation.
    */
   revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
-  /** All keys at one revision, without the ephemeral ones, for `createCluster({ from })`. */
+  /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys and links. It is not encrypted. */
   export(options?: ReadOptions): Promise<Blob>;
   /**
-   * Resolves once writes are possible. Rejects if the cluster is closed or stopped first, or with the signal's reason.
+   * Resolves once this tab can write. It has no timeout. Rejects if the cluster is closed or stopped first, or with the signal's reason.
    */
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  /** `change` fires with each new `status`. */
   addEventListener<K extends keyof ClusterEventMap>(
     type: K,
     listener: (event: ClusterEventMap[K]) => void,
@@ -412,10 +426,11 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   ): void;
   removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
   /**
-   * The end of a link that lets other browsers into this cluster: `#c=…`. Anyone with the link can read and write all
-   * keys.
+   * The member's link, `#c=…`. It gives every right for ever, and cannot be revoked. For a guest's link with limited
+   * rights, call `invite`.
    */
   readonly invitation: string;
+  /** This tab's current state. The event `change` reports each new one. Show its `message` to your users. */
   readonly status: ClusterStatus;
   /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */
   diagnose(): Promise<Diagnosis>;
@@ -444,6 +459,7 @@ export type MaybePromise<T> = T | Promise<T>;
 
 /** A cluster that this browser knows. */
 export interface KnownCluster {
+  /** Its member's link. */
   readonly invitation: string;
   /** When a tab of this browser last opened it, in milliseconds since 1970. */
   readonly openedAt: number;

@@ -14,6 +14,7 @@ import { describeArrival, phaseOf, type MemberPhase } from '../supervisor/phase.
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
 
 export interface ClusterStatus {
+  /** `ready`: the tab can write. docs/troubleshooting.md explains the other phases. */
   readonly phase: Phase;
   /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
@@ -29,11 +30,13 @@ export interface ClusterStatus {
   readonly isForked: boolean;
   /** What the cluster's founder chose. Null: this tab has not joined yet. */
   readonly quorum: Quorum | null;
+  /** This tab's role in Raft, such as `leader` or `follower`. */
   readonly role: Role;
   /** This tab's name in the cluster, such as `A`. Null: it has none yet. */
   readonly name: string | null;
   /** The leader's name. */
   readonly leader: string | null;
+  /** All members, also those whose tabs are closed. Guests are not among them. */
   readonly members: readonly MemberView[];
   /** The connection to the signaling server. `none`: the cluster was opened without one. */
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
