@@ -39,21 +39,26 @@ async function measure(context: BenchContext, page: BenchPage, suffix: string): 
     direct.push(await timeRoom(context, port, 'direct'));
   }
   const figures = {
-    'a new member over the relay': relayed.map(({ joinMs }) => joinMs),
-    'a new member where a direct path exists': direct.map(({ joinMs }) => joinMs),
-    'a reload over the relay': relayed.flatMap(({ reloadMs }) => reloadMs ?? []),
-    'founding a room': relayed.map(({ foundMs }) => foundMs),
+    'a new member over the relay': relayed.map(({ joining }) => joining),
+    'a new member where a direct path exists': direct.map(({ joining }) => joining),
+    'a reload over the relay': relayed.flatMap(({ reloading }) => reloading ?? []),
+    'founding a room': relayed.map(({ founding }) => founding),
   };
-  return Object.entries(figures).map(([figure, values]) =>
-    rowOf(NAME, { figure: figure + suffix, unit: 'ms', values }),
+  return Object.entries(figures).map(([figure, writes]) =>
+    rowOf(NAME, {
+      figure: figure + suffix,
+      unit: 'ms',
+      values: writes.map(({ elapsedMs }) => elapsedMs),
+      baseline: { what: 'loading the page’s script', values: writes.map(({ loadMs }) => loadMs) },
+    }),
   );
 }
 
 interface Times {
-  readonly foundMs: number;
-  readonly joinMs: number;
+  readonly founding: FirstWrite;
+  readonly joining: FirstWrite;
   /** Measured only over the relay. */
-  readonly reloadMs?: number;
+  readonly reloading?: FirstWrite;
 }
 
 async function timeRoom({ testbed }: BenchContext, port: number, path: Path): Promise<Times> {
@@ -65,13 +70,13 @@ async function timeRoom({ testbed }: BenchContext, port: number, path: Path): Pr
   for (const page of tabs.pages)
     await (path === 'server' ? page.addInitScript(forceTurn) : delayWebRtc(page));
   await host.goto(`http://localhost:${hostsWay.port}/`);
-  const { elapsedMs: foundMs, invitation } = await firstWriteOf(host);
-  await newcomer.goto(`http://localhost:${newcomersWay.port}/${invitation}`);
-  const { elapsedMs: joinMs } = await firstWriteOf(newcomer);
+  const founding = await firstWriteOf(host);
+  await newcomer.goto(`http://localhost:${newcomersWay.port}/${founding.invitation}`);
+  const joining = await firstWriteOf(newcomer);
   await untilPath(newcomer, path);
-  if (path === 'direct') return { foundMs, joinMs };
+  if (path === 'direct') return { founding, joining };
   await newcomer.reload();
-  return { foundMs, joinMs, reloadMs: (await firstWriteOf(newcomer)).elapsedMs };
+  return { founding, joining, reloading: await firstWriteOf(newcomer) };
 }
 
 async function firstWriteOf(page: Page): Promise<FirstWrite> {

@@ -1,6 +1,6 @@
 import { REGRESSION_FACTOR } from './against.ts';
 import type { Benchmark } from './benchmark.ts';
-import { HEADLINES, type Headline } from './headlines.ts';
+import { HEADLINE_BENCHMARKS, HEADLINES, type Headline } from './headlines.ts';
 import { short, times, type MeasuredRow, type Results } from './report.ts';
 
 /** A row keeps its machine and the start of its run, because the pages combine several runs. */
@@ -10,12 +10,18 @@ const GENERATED = '<!-- `npm run bench -- --pages` writes this page. Edit bench/
 
 const SHORT_METHOD = `## Method
 
-The benchmarks run in real tabs of Chromium, on one machine. A write has 100 bytes, unless its row says otherwise. Each figure is
-a median. Its baseline is measured in the same run, and is usually what the same tabs, channels and disks do without Raft.
-Other machines give other figures and other ratios. In a checkout, \`npm run bench -- NAME\` repeats a benchmark.
+Each figure is a median, from real tabs of Chromium. A write has 100 bytes, and three voters store it. Each baseline is measured in the
+same run. A busy page draws frames of 30 ms. *Bare replication* only sends the same bytes to three tabs and stores them, without Raft.
+Other machines give other figures.
 
-[All results](results.md) have the ranges, the dates and the whole method. Other pages explain [the cost of the core](core.md)
-and [the cost of storage](storage.md).`;
+In a checkout, this command repeats the run, in about 40 minutes. \`docs/performance/results.md\` there has many more figures, with their ranges.
+
+\`\`\`sh
+npm run bench -- ${HEADLINE_BENCHMARKS.join(' ')}
+\`\`\``;
+
+/** The page of the targets is written by hand up to this line. */
+export const TARGETS_MARK = '<!-- `npm run bench -- --pages` writes the rest of this page. -->';
 
 const METHOD = `## Method
 
@@ -23,8 +29,8 @@ const METHOD = `## Method
 npm run bench -- commit network                           # runs two benchmarks; --help lists all
 npm run bench -- --against main commit network            # compares them with a commit, and fails on a regression
 npm run bench -- --compare docs/performance/results.json  # compares this checkout with the figures of this page
-npm run bench -- --save commit network                    # writes results.json, this page and the short one
-npm run bench -- --pages                                  # writes the two pages from results.json
+npm run bench -- --save commit network                    # writes results.json and its pages
+npm run bench -- --pages                                  # writes the pages from results.json
 \`\`\`
 
 The benchmarks run in real tabs of an installed Chromium. A figure is the median of its runs, and its row has their number
@@ -33,7 +39,7 @@ ratios. [results.json](results.json) has all numbers.
 
 - A **baseline** is usually what the same tabs, channels and disks do without Raft. The benchmark measures the figure and its
   baseline alternately, in the same browser. The **ratio** is the figure divided by the baseline.
-- A **target** exists only for a figure that users feel. \`--against\` guards the others too: it fails if a figure is worse than
+- A [**target**](targets.md) exists only for a figure that users feel. \`--against\` guards the others too: it fails if a figure is worse than
   the commit's by a factor of more than ${REGRESSION_FACTOR}, outside the commit's range, in two measurements. With \`--all\`, it runs every
   benchmark. Of \`commit\` and \`throughput\`, it compares only the library's rows.
 - **Bare replication** is a loop without terms, elections or a log. One tab's worker writes a batch to IndexedDB with strict
@@ -47,59 +53,62 @@ ratios. [results.json](results.json) has all numbers.
   The measurement starts after it has rendered what it missed in the background. The baseline's page renders nothing.
 - **Hidden** tabs are behind an empty page, and so are the tabs of their baseline.`;
 
-/** Returns the Markdown of the short page and of the page with all results, by file name. */
-export function pagesOf(rows: readonly SavedRow[], benchmarks: readonly Benchmark[]): Record<string, string> {
+/** Returns the Markdown of the users' page, of all results and of the targets, by file name. */
+export function pagesOf(
+  rows: readonly SavedRow[],
+  benchmarks: readonly Benchmark[],
+  formerTargetsPage: string,
+): Record<string, string> {
   const sections = benchmarks.flatMap((benchmark) =>
     sectionOf(
       benchmark,
       rows.filter((row) => row.benchmark === benchmark.name),
     ),
   );
-  const intro = '[The short page](README.md) has the figures that matter most to an app.';
+  const intro = '[The users’ page](README.md) has the figures that matter most to an app.';
   return {
     'README.md': pageOf('Performance', ...summaryOf(rows), SHORT_METHOD),
     'results.md': pageOf('All results', intro, METHOD, ...sections),
+    'targets.md': targetsPageOf(rows, formerTargetsPage),
   };
 }
 
-/** The headlines, and every other missed target. */
 function summaryOf(rows: readonly SavedRow[]): string[] {
-  const matchesOf = ([, benchmark, figure]: Headline): SavedRow[] =>
-    rows.filter(
-      (row) =>
-        row.benchmark === benchmark &&
-        (typeof figure === 'string' ? row.figure === figure : figure.test(row.figure)),
-    );
   const lines = Object.entries(HEADLINES).flatMap(([subject, headlines]) => [
-    [`**${subject}**`, '', '', ''],
-    ...headlines.map((headline) => {
-      const [largest] = matchesOf(headline).sort((a, b) => b.value - a.value);
-      return summaryCellsOf(headline[0], headline[1], largest);
-    }),
+    [`**${subject}**`, '', ''],
+    ...headlines.map((headline) => headlineCellsOf(headline, rows)),
   ]);
-  const shown = Object.values(HEADLINES).flat().flatMap(matchesOf);
-  const misses = rows
-    .filter((row) => row.met === false && !shown.includes(row))
-    .map((row) => summaryCellsOf(`\`${row.benchmark}\`: ${row.figure}`, row.benchmark, row));
+  const shown = rows.filter(({ benchmark }) => HEADLINE_BENCHMARKS.includes(benchmark));
   const distinct = (field: 'measured' | 'machine'): string =>
-    [...new Set(rows.map((row) => row[field]))].sort().join(' and ');
-  const headings = ['', 'measured', 'ratio to the baseline', 'target'];
+    [...new Set(shown.map((row) => row[field]))].sort().join(' and ');
   return [
-    `A cluster has three voters, unless its row says otherwise. [Missed targets](unmet.md) explains each miss.
-Measured on ${distinct('measured')}, on ${distinct('machine')}.`,
-    tableOf(headings, [
-      ...lines,
-      ...(misses.length === 0 ? [] : [['**Other missed targets**', '', '', '']]),
-      ...misses,
-    ]),
+    tableOf(['', 'measured', 'baseline'], lines),
+    `Measured on ${distinct('measured')}, on ${distinct('machine')}.`,
   ];
 }
 
-function summaryCellsOf(label: string, benchmark: string, row: SavedRow | undefined): string[] {
-  const link = `[${label}](results.md#${benchmark})`;
-  if (row === undefined) return [link, 'not measured', '', ''];
-  const ratio = row.baseline === undefined ? '' : `${times(row.ratio)} (${row.baseline.what})`;
-  return [link, `${short(row.value)} ${row.unit}`, ratio, targetOf(row)];
+function headlineCellsOf([label, benchmark, figure]: Headline, rows: readonly SavedRow[]): string[] {
+  const row = rows.find((each) => each.benchmark === benchmark && each.figure === figure);
+  if (row === undefined) return [label, 'not measured', ''];
+  const { baseline, unit } = row;
+  const comparison = baseline === undefined ? '' : `${short(baseline.value)} ${unit}: ${baseline.what}`;
+  return [label, valueOf(row), comparison];
+}
+
+function targetsPageOf(rows: readonly SavedRow[], formerPage: string): string {
+  const [causes = ''] = formerPage.split(TARGETS_MARK);
+  const tableWith = (met: boolean): string =>
+    tableOf(
+      ['benchmark', 'figure', 'measured', 'ratio to the baseline', 'target'],
+      rows.filter((row) => row.met === met).map(targetCellsOf),
+    );
+  const blocks = [TARGETS_MARK, '## Missed', tableWith(false), '## Met', tableWith(true)];
+  return `${causes}${blocks.join('\n\n')}\n`;
+}
+
+function targetCellsOf(row: SavedRow): string[] {
+  const { benchmark, figure, ratio, target = '' } = row;
+  return [`[${benchmark}](results.md#${benchmark})`, figure, valueOf(row), times(ratio), target];
 }
 
 function sectionOf({ name, about, note }: Benchmark, rows: readonly SavedRow[]): string[] {
@@ -111,26 +120,25 @@ function sectionOf({ name, about, note }: Benchmark, rows: readonly SavedRow[]):
   return [
     ...start,
     `Measured on ${first.measured}${time}, on ${first.machine}.`,
-    tableOf(['', 'median', 'range', 'runs', 'baseline', 'ratio', 'target'], rows.map(cellsOf)),
+    tableOf(['', 'median', 'range', 'runs', 'baseline', 'ratio'], rows.map(cellsOf)),
     ...(note === undefined ? [] : [note]),
   ];
 }
 
 function cellsOf(row: SavedRow): string[] {
-  const { figure, unit, value, min, max, runs, baseline, ratio } = row;
+  const { figure, min, max, runs, baseline, ratio } = row;
   return [
     figure,
-    `${short(value)} ${unit}`,
+    valueOf(row),
     runs === 1 ? '' : `${short(min)} – ${short(max)}`,
     String(runs),
     baseline === undefined ? '' : `${short(baseline.value)} (${baseline.what})`,
     times(ratio),
-    targetOf(row),
   ];
 }
 
-function targetOf({ target, met }: SavedRow): string {
-  return target === undefined ? '' : `${target}: ${met === true ? 'met' : '**not met**'}`;
+function valueOf({ value, unit }: SavedRow): string {
+  return `${short(value)} ${unit}`;
 }
 
 function tableOf(headings: readonly string[], lines: readonly (readonly string[])[]): string {

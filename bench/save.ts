@@ -12,10 +12,7 @@ export async function save(
 ): Promise<void> {
   const { machine, startedAt } = results;
   const measured: SavedRow[] = results.rows.map((row) => ({ machine, startedAt, ...row }));
-  const saved = await readSaved(directory).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  });
+  const saved = await readSaved(directory).catch(ifAbsent([]));
   const rows = benchmarks.flatMap(({ name }) => {
     const isOwn = ({ benchmark }: { benchmark: string }): boolean => benchmark === name;
     return (measured.some(isOwn) ? measured : saved).filter(isOwn);
@@ -26,12 +23,20 @@ export async function save(
 
 /** Writes the pages from the saved results. */
 export async function writePages(directory: string, benchmarks: readonly Benchmark[]): Promise<void> {
-  for (const [file, text] of Object.entries(pagesOf(await readSaved(directory), benchmarks)))
-    await writeFile(join(directory, file), text);
+  const targetsPage = await readFile(join(directory, 'targets.md'), 'utf8').catch(ifAbsent(''));
+  const pages = pagesOf(await readSaved(directory), benchmarks, targetsPage);
+  for (const [file, text] of Object.entries(pages)) await writeFile(join(directory, file), text);
 }
 
 export async function readSaved(directory: string): Promise<SavedRow[]> {
   const { machine, rows } = JSON.parse(await readFile(join(directory, 'results.json'), 'utf8')) as Results;
   // A row that names its own machine keeps it.
   return rows.map((row) => ({ machine, ...row }));
+}
+
+function ifAbsent<T>(fallback: T): (error: unknown) => T {
+  return (error) => {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return fallback;
+    throw error;
+  };
 }

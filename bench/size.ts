@@ -10,7 +10,6 @@ interface Sizes {
 
 const KB = 1024;
 const APP_PARTS = ['library', 'library worker'];
-const APP_TARGET_KB = 110;
 
 export const size: Benchmark = {
   name: 'size',
@@ -31,7 +30,6 @@ export const size: Benchmark = {
       figure: 'library and worker together',
       unit: 'KB',
       values: [appBytes / KB],
-      target: { bound: 'at most', limit: APP_TARGET_KB, of: 'value' },
     });
     const rows = parts.map(({ part, gzip }) =>
       rowOf('size', { figure: part, unit: 'KB', values: [gzip / KB] }),

@@ -6,15 +6,13 @@ import { inForegroundLab, inLibrary, named, type Stage } from './stage.ts';
 interface Depth {
   readonly inFlight: number;
   readonly bytes: number;
-  /** The lowest accepted ratio to the baseline. */
-  readonly limit?: number;
 }
 
 const DEPTHS: readonly Depth[] = [
-  { inFlight: 16, bytes: WRITE_BYTES, limit: 0.7 },
-  { inFlight: 256, bytes: WRITE_BYTES, limit: 0.8 },
-  { inFlight: 2048, bytes: WRITE_BYTES, limit: 0.6 },
-  { inFlight: 256, bytes: 4096, limit: 0.7 },
+  { inFlight: 16, bytes: WRITE_BYTES },
+  { inFlight: 256, bytes: WRITE_BYTES },
+  { inFlight: 2048, bytes: WRITE_BYTES },
+  { inFlight: 256, bytes: 4096 },
 ];
 /** The load through a follower, and through the lab. */
 const USUAL_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
@@ -65,7 +63,7 @@ function nameOf({ inFlight, bytes }: Depth): string {
 }
 
 async function throughputRows(context: BenchContext, stage: Stage, depth: Depth): Promise<[Row, Row]> {
-  const { inFlight, bytes, limit } = depth;
+  const { inFlight, bytes } = depth;
   const what = named(stage, nameOf(depth));
   context.tell(what);
   const { baselines, values } = await interleave(
@@ -79,7 +77,6 @@ async function throughputRows(context: BenchContext, stage: Stage, depth: Depth)
       unit: 'writes/s',
       values: values.map(({ perSecond }) => perSecond),
       baseline: { what: PAGE_REPLICATION, values: baselines.map(({ perSecond }) => perSecond) },
-      ...(limit !== undefined && { target: { bound: 'at least', limit } }),
     }),
     rowOf('throughput', {
       figure: `${what}: p99`,

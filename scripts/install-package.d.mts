@@ -3,6 +3,8 @@ export interface InstalledPackage {
   /** The folders in which `npm install` ran. */
   fromTarball: string;
   fromGit: string;
+  /** The tutorial's project after its `npm install`. */
+  tutorial: string;
   /** Has Vite 6 and 7, and React 18. */
   olderTools: string;
 }

@@ -9,9 +9,10 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { codeBlocksOf } from './code-blocks.mjs';
 import { ROOT } from './setup.mjs';
 
 const run = promisify(execFile);
@@ -41,7 +42,8 @@ export async function installPackage() {
       installOlderTools(join(folder, 'older-tools')),
     ]);
     const fromTarball = await install(tarball, join(folder, 'from-tarball'));
-    const record = { state, folder, tarball, fromTarball, fromGit, olderTools };
+    const tutorial = await installTutorial(tarball, join(folder, 'potluck'));
+    const record = { state, folder, tarball, fromTarball, fromGit, olderTools, tutorial };
     await mkdir(join(ROOT, 'logs'), { recursive: true });
     await writeFile(RECORD_FILE, JSON.stringify(record, null, 2));
     if (last?.folder.startsWith(FOLDER_PREFIX)) await rm(last.folder, { recursive: true, force: true });
@@ -85,6 +87,14 @@ async function pack(repository, folder) {
 async function install(source, folder) {
   await mkdir(folder);
   await npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline', source);
+  return folder;
+}
+
+async function installTutorial(tarball, folder) {
+  const { code } = (await codeBlocksOf('docs/tutorial.md')).find(({ file }) => file === 'package.json');
+  await cp(tarball, join(folder, basename(tarball)));
+  await writeFile(join(folder, 'package.json'), code);
+  await npm(folder, 'install', '--no-audit', '--no-fund', '--prefer-offline');
   return folder;
 }
 

@@ -8,12 +8,13 @@ import { build as esbuild } from 'esbuild';
 import { compile } from 'svelte/compiler';
 import * as vite8 from 'vite';
 import { installPackage, type InstalledPackage } from '../../scripts/install-package.mjs';
+import { codeBlocksOf } from '../../scripts/code-blocks.mjs';
 import type plugin from '../../src/bindings/vite.ts';
-import { codeBlocksOf, placeExample } from './support/example-builds.ts';
+import { placeExample } from './support/example-builds.ts';
 import { expect, ROOT } from './support/fixtures.ts';
 import { test } from './support/kit.ts';
 
-// The bindings, the game and the manual's code, in projects that have the package from its tarball.
+// The bindings and the game, in projects that have the package from its tarball.
 
 const run = promisify(execFile);
 const QUIET = { logLevel: 'error', server: { port: 0 }, preview: { port: 0 } } as const;
@@ -41,7 +42,7 @@ async function visit(context: BrowserContext, url: string): Promise<Page> {
 }
 
 async function recipeOf(heading: string): Promise<string> {
-  return (await codeBlocksOf('frameworks.md')).find((block) => block.heading === heading)?.code ?? '';
+  return (await codeBlocksOf('docs/frameworks.md')).find((block) => block.heading === heading)?.code ?? '';
 }
 
 test('three browsers play the game to its end while the host leaves', async ({ tabraft }) => {
@@ -228,53 +229,4 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
     await expect(page.getByRole('paragraph')).toHaveText([guests, guests, guests]);
   }
   await server.close();
-});
-
-test('the code blocks of the library’s manual have the right types, and the package exports each of its types', async () => {
-  const root = await placeExample(installed.fromTarball, 'game');
-  const pages = await Promise.all(
-    [
-      'library.md',
-      'library-reference.md',
-      'actions.md',
-      'guests.md',
-      'troubleshooting.md',
-      'frameworks.md',
-      'testing/your-app.md',
-    ].map(codeBlocksOf),
-  );
-  const blocks = pages.flat().filter(({ language }) => /^[jt]sx?$/.test(language));
-  expect(blocks.length).toBeGreaterThan(10);
-  const files = blocks.map(({ heading }, at) => `${at}-${heading.replace(/\W/g, '-')}.tsx`);
-  for (const [at, { code }] of blocks.entries())
-    await writeFile(join(root, files[at] ?? ''), `${code}export {};`);
-  const given = `declare const cluster: import('tabraft').Cluster, banner: HTMLElement, text: string;
-    declare function render(what: unknown): void;
-    declare function cleanUp(): Promise<void>;`;
-  await writeFile(join(root, 'given.d.ts'), given);
-  const compilerOptions = {
-    noEmit: true,
-    strict: true,
-    skipLibCheck: true,
-    module: 'preserve',
-    target: 'es2023',
-    jsx: 'react-jsx',
-    types: [],
-  };
-  await writeFile(
-    join(root, 'check.json'),
-    JSON.stringify({ compilerOptions, files: [...files, 'given.d.ts'] }),
-  );
-  const check = run(process.execPath, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', 'check.json'], {
-    cwd: root,
-  });
-  expect(await check.catch((error: unknown) => error)).toMatchObject({ stdout: '', stderr: '' });
-
-  for (const entry of ['index', 'guest', 'actions', 'react', 'vite', 'testing', 'playwright']) {
-    const types = await readFile(join(root, `node_modules/tabraft/lib/${entry}.d.ts`), 'utf8');
-    const exported = /^export \{.*/m.exec(types)?.[0].split(/\W+/) ?? [];
-    const declared = Array.from(types.matchAll(/^(?:interface|type) (\w+)/gm), ([, name = '']) => name);
-    expect(declared.length).toBeGreaterThan(0);
-    expect(declared.filter((name) => !exported.includes(name))).toEqual([]);
-  }
 });

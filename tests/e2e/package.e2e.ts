@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -6,54 +6,21 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { type InstalledPackage, installPackage } from '../../scripts/install-package.mjs';
-import { brokenLinks } from '../support/links.ts';
 import { type CommandResult, runNode } from './support/command.ts';
 import { expect, openCluster, ROOT, Tab, test } from './support/fixtures.ts';
 import { LAUNCH } from './support/launch.ts';
+import { end, endAll, LOCAL_URL, start } from './support/started.ts';
 
 const run = promisify(execFile);
 
 let installed: InstalledPackage;
-const started: ChildProcess[] = [];
 
 test.beforeAll(async () => {
   test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
   installed = await installPackage();
 });
 
-test.afterEach(() => {
-  for (const child of started.splice(0)) end(child);
-});
-
-/** Starts a server in a folder and returns it with the first match in its output. */
-async function start(
-  folder: string,
-  [command, ...args]: [string, ...string[]],
-  address: RegExp,
-): Promise<{ child: ChildProcess; url: string }> {
-  const env = { ...process.env, PORT: '0', npm_config_update_notifier: 'false' };
-  // In a process group of its own, since npx starts the command as a child.
-  const child = spawn(command, args, { cwd: folder, env, detached: true });
-  started.push(child);
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
-  }
-  await expect
-    .poll(() => (child.exitCode === null ? (address.exec(output)?.[0] ?? output) : `it ended: ${output}`), {
-      timeout: 60_000,
-    })
-    .toMatch(new RegExp(`^(?:${address.source})$`));
-  return { child, url: address.exec(output)?.[0] ?? '' };
-}
-
-function end(child: ChildProcess): void {
-  if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
-    process.kill(-child.pid, 'SIGTERM');
-  }
-}
-
-const LOCAL_URL = /http:\/\/localhost:\d+\//;
+test.afterEach(endAll);
 
 for (const [source, folder] of [
   ['a tarball', 'fromTarball'],
@@ -101,15 +68,6 @@ test('only an app that imports tabraft/actions ships the add-on, and neither the
     { files: ['guest.js'], hasAddOn: false },
     { files: ['guest-react.js', 'guest.js', 'react-hooks.js'], hasAddOn: false },
   ]);
-});
-
-test('every link of the installed manual leads to a file and a heading in the package', async () => {
-  const root = join(installed.fromTarball, 'node_modules/tabraft');
-  const pages = (await readdir(root, { recursive: true })).filter((path) =>
-    /^(?!.*node_modules).*\.md$/.test(path),
-  );
-  expect(pages).toContain('README.md');
-  expect(brokenLinks(root, pages)).toEqual([]);
 });
 
 test('npx tabraft --redis names the package that it needs', async () => {
@@ -242,7 +200,7 @@ test('the example of docs/signaling.md introduces tabs to each other', async ({ 
   const docs = await readFile(join(ROOT, 'docs/signaling.md'), 'utf8');
   const example = /```js\n([^]*?)```/.exec(docs)?.[1] ?? '';
   await writeFile(join(installed.fromTarball, 'example.mjs'), example);
-  const { url: line } = await start(installed.fromTarball, ['node', 'example.mjs'], /Listening on port \d+/);
+  const { url: line } = await start(installed.fromTarball, ['node', 'example.mjs'], /port: \d+/);
   const app = `localhost:${line.replace(/\D/g, '')}`;
   const page = `${server.url}?signaling=${encodeURIComponent(`ws://${app}/live/signaling`)}`;
   const tabs = [await Tab.open(context, page), await Tab.open(context, page)];

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { brokenLinks } from '../support/links.ts';
 
@@ -41,13 +42,14 @@ test('the source files that the docs name exist in some folder', () => {
 test('the relative links of the docs lead to files and headings', () => {
   expect(brokenLinks(ROOT, PAGES)).toEqual([]);
   // The check finds links that leave its root.
-  expect(brokenLinks(join(ROOT, 'docs/performance'), ['unmet.md'])).not.toEqual([]);
+  expect(brokenLinks(join(ROOT, 'docs/performance'), ['targets.md'])).not.toEqual([]);
 });
 
 test.each([
   ['code', 'src/cluster/api/cluster-error.ts', 'type ErrorCode ='],
   ['status.phase', 'src/cluster/status/status.ts', 'type Phase ='],
   ['status.outage.cause', 'src/cluster/status/outage.ts', 'readonly cause:'],
+  ['ice.problem', 'src/cluster/net/ice-report.ts', 'type IceProblem ='],
   ['status.code', 'src/cluster/api/guest-types.ts', 'type GuestCode ='],
 ])('troubleshooting has a row for each %s, and for nothing else', (heading, file, start) => {
   const between = (path: string, from: string, to: string) =>
@@ -58,4 +60,51 @@ test.each([
   expect(problems).not.toEqual([]);
   const table = between('docs/troubleshooting.md', `\n| \`${heading}\` |`, '\n\n');
   expect(namesIn(table, /^\| `([\w-]+)` \|/gm)).toEqual(problems);
+});
+
+/** The public functions of a file, and the members of these interfaces in it. An overload appears several times. */
+function declarationsIn(file: string, interfaces: string[] = []) {
+  const source = ts.createSourceFile(
+    file,
+    readFileSync(join(ROOT, file), 'utf8'),
+    ts.ScriptTarget.Latest,
+    true,
+  );
+  const declarations = source.statements.flatMap((statement): readonly ts.NamedDeclaration[] => {
+    if (ts.isInterfaceDeclaration(statement))
+      return interfaces.includes(statement.name.text) ? statement.members : [];
+    return ts.isFunctionDeclaration(statement) && statement.getText().startsWith('export') ? [statement] : [];
+  });
+  return declarations
+    .map((each) => ({
+      name: each.name?.getText() ?? '',
+      hasComment: ts.getJSDocCommentsAndTags(each).length > 0,
+    }))
+    .filter(({ name }) => !/EventListener$|^\[Symbol/.test(name));
+}
+
+test('each public call has a comment for editors, and one entry in the reference', () => {
+  const calls = [
+    ...['src/cluster/index.ts', 'src/cluster/guest.ts', 'src/actions/index.ts'].flatMap((file) =>
+      declarationsIn(file),
+    ),
+    ...declarationsIn('src/cluster/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
+    ...declarationsIn('src/actions/common/types.ts', ['Actions']),
+    ...declarationsIn('src/cluster/api/types.ts', ['Shared', 'Cluster']).filter(
+      ({ name }) => name !== 'locks',
+    ),
+    ...declarationsIn('src/cluster/api/types.ts', ['LockManager']).map((call) => ({
+      ...call,
+      name: `locks.${call.name}`,
+    })),
+  ];
+  const names = [...new Set(calls.map(({ name }) => name))].sort();
+  // An editor shows the comment of the first overload for those that have none.
+  expect(names.filter((name) => calls.find((call) => call.name === name)?.hasComment !== true)).toEqual([]);
+
+  const reference = readFileSync(join(ROOT, 'docs/library-reference.md'), 'utf8');
+  const entries = reference.matchAll(/^### ([\w.]+)\n\n`(?:\w+\.)?\1\b.*` → `.*`\n\n\S/gm);
+  expect(Array.from(entries, ([, name]) => name).sort()).toEqual(names);
+  const index = reference.slice(0, reference.indexOf('\n## '));
+  expect(names.filter((name) => !index.includes(`[\`${name}\`]`))).toEqual([]);
 });

@@ -48,20 +48,6 @@ export async function placeExample(installation: string, name = 'seats', reactFr
   return project;
 }
 
-/** The code blocks of a page of the manual, each with its language and the heading above it. */
-export async function codeBlocksOf(
-  page: string,
-): Promise<{ heading: string; language: string; code: string }[]> {
-  const sections = (await readFile(join(ROOT, 'docs', page), 'utf8')).split(/^#+ (?=[A-Z])/m);
-  return sections.flatMap((section) =>
-    Array.from(section.matchAll(/^```(\w+)\n(.*?)^```/gms), ([, language = '', code = '']) => ({
-      heading: section.slice(0, section.indexOf('\n')),
-      language,
-      code,
-    })),
-  );
-}
-
 /** An app needs the second one only for members in OPFS. */
 const WORKER_FILES = ['worker', 'worker-opfs'];
 

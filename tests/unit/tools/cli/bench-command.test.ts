@@ -7,7 +7,8 @@ import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../bench/catalog.ts';
 import { keys } from '../../../../bench/keys.ts';
 import type { Testbed } from '../../../../bench/testbed.ts';
-import { pagesOf } from '../../../../bench/pages.ts';
+import { HEADLINE_BENCHMARKS } from '../../../../bench/headlines.ts';
+import { pagesOf, TARGETS_MARK } from '../../../../bench/pages.ts';
 import { comparisonOf, tableOf, type Results } from '../../../../bench/report.ts';
 import { readSaved, save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
@@ -231,33 +232,59 @@ describe('what is saved', () => {
   it('each section of the results states its run, or that it has none', async () => {
     const results = resultsOf('this', row('members', 3, '3: 256 in flight'));
     await save(directory, { ...results, startedAt: '2026-11-25T10:00:00.000Z' }, BENCHMARKS);
-    expect(readdirSync(directory).sort()).toEqual(['README.md', 'results.json', 'results.md']);
+    expect(readdirSync(directory).sort()).toEqual(['README.md', 'results.json', 'results.md', 'targets.md']);
     expect(page('results.md')).toContain('Measured on 2026-11-25 at 10:00 UTC, on this.');
-    expect(page('results.md')).toContain(
-      '| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × | ≤ 2 ×: **not met** |',
-    );
+    expect(page('results.md')).toContain('| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × |\n');
     expect(page('results.md')).toContain('No figures are saved. `npm run bench -- watch`');
   });
 
-  it('the short page has the headlines and every other missed target', async () => {
-    const pauses = [4, 6, 1].map((ms) => row('write-pauses', ms, `${ms}: longest pause`));
-    const others = [row('idle', 5, 'missed'), row('idle', 1, 'reached')];
-    await save(
-      directory,
-      resultsOf('this', row('commit', 3, 'library: p50'), ...pauses, ...others),
-      BENCHMARKS,
-    );
-    expect(page('README.md').match(/\(results\.md#[\w-]+\) \| \d.*/g)).toEqual([
-      '(results.md#commit) | 3 ms | 3.00 × (bare) | ≤ 2 ×: **not met** |',
-      '(results.md#write-pauses) | 6 ms | 6.00 × (bare) | ≤ 2 ×: **not met** |',
-      '(results.md#idle) | 5 ms | 5.00 × (bare) | ≤ 2 ×: **not met** |',
-    ]);
-    expect(page('README.md')).toContain('(results.md#network) | not measured |');
+  it('the users’ page has each headline beside its baseline, and no target', async () => {
+    await save(directory, resultsOf('another', row('idle', 5)), BENCHMARKS);
+    await save(directory, resultsOf('this', row('commit', 7), row('commit', 3, 'library: p50')), BENCHMARKS);
+    expect(page('README.md').match(/^.* \| \d.*/gm)).toEqual(['| A write | 3 ms | 1 ms: bare |']);
+    expect(page('README.md')).toContain('| An action | not measured |  |');
+    expect(page('README.md')).toContain('Measured on 2026-11-25, on this.');
   });
 
-  it('the pages in docs/performance are what `npm run bench -- --pages` writes', async () => {
-    const docs = join(import.meta.dirname, '../../../../docs/performance');
-    for (const [file, text] of Object.entries(pagesOf(await readSaved(docs), BENCHMARKS)))
-      expect(readFileSync(join(docs, file), 'utf8')).toBe(text);
+  it('the page of the targets keeps its causes, and lists each target as missed or met', async () => {
+    writeFileSync(join(directory, 'targets.md'), `# Causes\n\n${TARGETS_MARK}\n\nformer tables\n`);
+    const untargeted = rowOf('idle', { figure: 'other', unit: 'ms', values: [9] });
+    await save(
+      directory,
+      resultsOf('this', row('idle', 1, 'fast'), row('idle', 5, 'slow'), untargeted),
+      BENCHMARKS,
+    );
+    expect(page('targets.md').match(/^(?:[^|\n]|\| \[).*/gm)).toEqual([
+      '# Causes',
+      TARGETS_MARK,
+      '## Missed',
+      '| [idle](results.md#idle) | slow | 5 ms | 5.00 × | ≤ 2 × |',
+      '## Met',
+      '| [idle](results.md#idle) | fast | 1 ms | 1.00 × | ≤ 2 × |',
+    ]);
+  });
+});
+
+describe('the pages in docs/performance', () => {
+  const docs = join(import.meta.dirname, '../../../../docs/performance');
+  const page = (file: string): string => readFileSync(join(docs, file), 'utf8');
+
+  it('are what `npm run bench -- --pages` writes', async () => {
+    const pages = pagesOf(await readSaved(docs), BENCHMARKS, page('targets.md'));
+    for (const [file, text] of Object.entries(pages)) expect(page(file)).toBe(text);
+  });
+
+  it('have all headlines, from one run', async () => {
+    const rows = (await readSaved(docs)).filter(({ benchmark }) => HEADLINE_BENCHMARKS.includes(benchmark));
+    expect(new Set(rows.map(({ startedAt }) => startedAt)).size).toBe(1);
+    expect(page('README.md')).not.toContain('not measured');
+  });
+
+  it('give a cause for each benchmark that misses a target', async () => {
+    const [causes = ''] = page('targets.md').split(TARGETS_MARK);
+    const missed = (await readSaved(docs))
+      .filter(({ met }) => met === false)
+      .map(({ benchmark }) => benchmark);
+    expect(missed.filter((name) => !causes.includes(`(results.md#${name})`))).toEqual([]);
   });
 });

@@ -1,0 +1,169 @@
+import { exec } from 'node:child_process';
+import { once } from 'node:events';
+import { cp, readFile, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { BrowserContext, Page } from '@playwright/test';
+import { forceTurn } from '../../bench/force-turn.ts';
+import { codeBlocksOf } from '../../scripts/code-blocks.mjs';
+import { installPackage } from '../../scripts/install-package.mjs';
+import { expect, test } from './support/fixtures.ts';
+import { end, endAll, LOCAL_URL, start } from './support/started.ts';
+import { PLAIN, typeErrorsOf } from './support/type-errors.ts';
+
+// Follows docs/tutorial.md with the page's own files and commands, and looks for what it says that the reader should see.
+
+/** A build of Vite in this process sets NODE_ENV. A hook of git sets the variables that lead to its repository. */
+const READERS_ENV = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(NODE_ENV|GIT_|FORCE_COLOR)/.test(name)),
+  ),
+  GIT_AUTHOR_NAME: 'test',
+  GIT_AUTHOR_EMAIL: 'test@localhost',
+  GIT_COMMITTER_NAME: 'test',
+  GIT_COMMITTER_EMAIL: 'test@localhost',
+};
+
+const run = async (cwd: string, command: string) =>
+  (await promisify(exec)(command, { cwd, env: READERS_ENV })).stdout;
+
+/** Writes the files of a step, checks their types, and returns the step's commands. */
+async function follow(project: string, step: number): Promise<string[]> {
+  const blocks = (await codeBlocksOf('docs/tutorial.md')).filter(({ heading }) =>
+    heading.startsWith(`${step}. `),
+  );
+  for (const { file, code } of blocks) if (file !== undefined) await writeFile(join(project, file), code);
+  const scripts = blocks.flatMap(({ language, file = '' }) => (language === 'js' ? file : []));
+  if (scripts.length > 0) expect(await typeErrorsOf(project, scripts, PLAIN)).toBe('');
+  return blocks.flatMap(({ language, code }) => (language === 'sh' ? code.trim().split('\n') : []));
+}
+
+async function visit(browser: BrowserContext, url: string): Promise<Page> {
+  const page = await browser.newPage();
+  await page.goto(url);
+  return page;
+}
+
+async function add(page: Page, dish: string): Promise<void> {
+  await page.getByLabel('Dish').fill(dish);
+  await page.getByRole('button', { name: 'Add' }).click();
+}
+
+async function bring(page: Page, dish: string, name: string): Promise<void> {
+  await page.getByLabel('Your name').fill(name);
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: dish })
+    .getByRole('button', { name: 'I’ll bring it' })
+    .click();
+}
+
+async function expectList(pages: Page[], lines: string[]): Promise<void> {
+  for (const page of pages) await expect(page.getByRole('listitem')).toContainText(lines);
+}
+
+async function guestsLinkOf(page: Page): Promise<string> {
+  return (await page.getByRole('link', { name: 'Link for guests' }).getAttribute('href')) ?? '';
+}
+
+test.afterEach(endAll);
+
+test('the tutorial leads from an empty folder to an app for two homes', async ({ profile, otherBrowser }) => {
+  test.setTimeout(900_000); // npm and three builds, on a machine that may be busy
+  delete process.env['NODE_ENV'];
+  const { tarball, tutorial } = await installPackage();
+  const project = join(profile, 'potluck');
+  const [adasBrowser, bobsBrowser] = [await otherBrowser(), await otherBrowser()];
+
+  await test.step('1. the project is installed', async () => {
+    // These commands need the registry, so installPackage has done their work.
+    await cp(tutorial, project, { recursive: true, verbatimSymlinks: true });
+    expect(await follow(project, 1)).toEqual([
+      '(cd tabraft && npm ci && npm pack)',
+      'mkdir potluck && cd potluck',
+      `cp ../tabraft/${basename(tarball)} .`,
+      'npm install',
+    ]);
+  });
+
+  const [develop] = await follow(project, 2);
+  let port = '0';
+
+  /** Each step gets a new server, at the same address. A running one would reload the pages at any moment of the step. */
+  const whileDeveloping = async (check: (url: string) => Promise<void>) => {
+    const command = `${develop} -- --force --strictPort --port ${port}`;
+    const { child, url } = await start(project, ['sh', '-c', command], LOCAL_URL);
+    port = new URL(url).port;
+    await check(url);
+    for (const page of [...adasBrowser.pages(), ...bobsBrowser.pages()]) await page.close();
+    const closed = once(child, 'close');
+    end(child);
+    await closed;
+  };
+
+  await test.step('2. two tabs share a list, which outlasts them', async () => {
+    await whileDeveloping(async (url) => {
+      const [one, other] = [await visit(adasBrowser, url), await visit(adasBrowser, url)];
+      await add(one, 'Salad');
+      await add(other, 'Cake');
+      await expectList([one, other], ['Cake: nobody yet', 'Salad: nobody yet']);
+      for (const tab of [one, other]) await tab.close();
+      await expectList([await visit(adasBrowser, url)], ['Cake: nobody yet', 'Salad: nobody yet']);
+    });
+  });
+
+  await test.step('3. only one person gets the salad', async () => {
+    await follow(project, 3);
+    await whileDeveloping(async (url) => {
+      const [one, other] = [await visit(adasBrowser, url), await visit(adasBrowser, url)];
+      await bring(one, 'Salad', 'Ada');
+      await expectList([one, other], ['Cake: nobody yet', 'Salad: Ada']);
+      await bring(other, 'Salad', '');
+      await expect(other.getByRole('alert')).toHaveText('Ada already brings that.');
+    });
+  });
+
+  await test.step('4. a guest takes the cake, and waits while no member is open', async () => {
+    await follow(project, 4);
+    await whileDeveloping(async (url) => {
+      const ada = await visit(adasBrowser, url);
+      const bob = await visit(bobsBrowser, await guestsLinkOf(ada));
+      await bring(bob, 'Cake', 'Bob');
+      await expectList([ada, bob], ['Cake: Bob', 'Salad: Ada']);
+      await expect(bob.getByLabel('Dish')).toBeHidden();
+      await ada.close();
+      await expect(bob.getByRole('status')).toHaveText('No host has this room open. Waiting for one.');
+      await visit(adasBrowser, url);
+      await expect(bob.getByRole('status')).toBeEmpty();
+    });
+  });
+
+  await test.step('5. the test passes, and fails without the rule', async () => {
+    const [command = ''] = await follow(project, 5);
+    expect(await run(project, command)).toMatch(/pass 1$/m);
+    const file = join(project, 'rules.js');
+    const rules = await readFile(file, 'utf8');
+    await writeFile(file, rules.replace(/.*already brings that.*/, ''));
+    await expect(run(project, command)).rejects.toMatchObject({
+      stdout: expect.stringContaining('Missing expected rejection'),
+    });
+    await writeFile(file, rules);
+  });
+
+  await test.step('6. the build serves two homes that have no direct path', async () => {
+    const [build = '', serve = '', commit = ''] = await follow(project, 6);
+    await run(project, build);
+    await run(project, commit);
+    const committed = (await run(project, 'git ls-files')).split('\n');
+    expect(committed).toEqual(expect.arrayContaining([basename(tarball), 'package-lock.json']));
+    expect(committed.filter((path) => path.includes('/'))).toEqual([]);
+
+    const { url: deployed } = await start(project, ['sh', '-c', serve], LOCAL_URL);
+    for (const browser of [adasBrowser, bobsBrowser]) await browser.addInitScript(forceTurn);
+    const host = await visit(adasBrowser, deployed);
+    await add(host, 'Soup');
+    const friend = await visit(bobsBrowser, await guestsLinkOf(host));
+    await bring(friend, 'Soup', 'Bob');
+    await expectList([host, friend], ['Soup: Bob']);
+  });
+});
