@@ -158,14 +158,14 @@ function aboutAuthority(authority: string, url: string): string[] {
 
 function aboutNetwork(certificate: Certificate | null, [url]: readonly string[], isApp: boolean): string[] {
   if (certificate === null) {
-    const https = isApp ? 'HTTPS: see docs/deploying.md' : '--https';
-    return [`Browsers on other devices refuse to run the page without ${https}.`];
+    const https = isApp ? 'HTTPS, which a hosting platform or a reverse proxy provides' : '--https';
+    return [`Browsers on other devices need ${https}.`];
   }
   const { authority } = certificate;
   return [
     ...(authority === null || url === undefined ? [] : aboutAuthority(authority, url)),
-    'Open the page at an address of this network, not at localhost, for a join link that other devices can use.',
-    'Everyone in this network who has the join link can read, write and remove everything in the cluster.',
+    'Open the page at an address of this network, not at localhost, for a member’s link that other devices can use.',
+    'Everyone in this network who has the member’s link can read, write and remove everything in the cluster.',
     'Tabs connect to this server and to each other, and to other servers only if the configuration names them.',
   ];
 }

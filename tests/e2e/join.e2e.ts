@@ -81,7 +81,7 @@ test('what draws the QR code is loaded when it is first shown', async ({ context
   await goTo(page, 'Invite');
   await expect(page.getByText('Another device cannot open this link')).toBeVisible();
   await page.getByRole('button', { name: 'QR code' }).click();
-  await expect(page.getByRole('img', { name: /^QR code of the join link http:.*#c=/ })).toBeVisible();
+  await expect(page.getByRole('img', { name: /^QR code of the member’s link http:.*#c=/ })).toBeVisible();
   expect(scripts.length).toBeGreaterThan(0);
 });
 

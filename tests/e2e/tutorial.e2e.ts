@@ -51,11 +51,7 @@ async function add(page: Page, dish: string): Promise<void> {
 
 async function bring(page: Page, dish: string, name: string): Promise<void> {
   await page.getByLabel('Your name').fill(name);
-  await page
-    .getByRole('listitem')
-    .filter({ hasText: dish })
-    .getByRole('button', { name: 'I’ll bring it' })
-    .click();
+  await page.getByRole('button', { name: `I’ll bring it: ${dish}` }).click();
 }
 
 async function expectList(pages: Page[], lines: string[]): Promise<void> {
@@ -73,7 +69,8 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
   delete process.env['NODE_ENV'];
   const { tarball, tutorial } = await installPackage();
   const project = join(profile, 'potluck');
-  const [adasBrowser, bobsBrowser] = [await otherBrowser(), await otherBrowser()];
+  const adasBrowser = await otherBrowser();
+  const bobsBrowser = await otherBrowser();
 
   await test.step('1. the project is installed', async () => {
     // These commands need the registry, so installPackage has done their work.
@@ -103,7 +100,8 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
 
   await test.step('2. two tabs share a list, which outlasts them', async () => {
     await whileDeveloping(async (url) => {
-      const [one, other] = [await visit(adasBrowser, url), await visit(adasBrowser, url)];
+      const one = await visit(adasBrowser, url);
+      const other = await visit(adasBrowser, url);
       await add(one, 'Salad');
       await add(other, 'Cake');
       await expectList([one, other], ['Cake: nobody yet', 'Salad: nobody yet']);
@@ -115,7 +113,8 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
   await test.step('3. only one person gets the salad', async () => {
     await follow(project, 3);
     await whileDeveloping(async (url) => {
-      const [one, other] = [await visit(adasBrowser, url), await visit(adasBrowser, url)];
+      const one = await visit(adasBrowser, url);
+      const other = await visit(adasBrowser, url);
       await bring(one, 'Salad', 'Ada');
       await expectList([one, other], ['Cake: nobody yet', 'Salad: Ada']);
       await bring(other, 'Salad', '');
@@ -131,6 +130,9 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
       await bring(bob, 'Cake', 'Bob');
       await expectList([ada, bob], ['Cake: Bob', 'Salad: Ada']);
       await expect(bob.getByLabel('Dish')).toBeHidden();
+      await expect(bob.getByRole('button', { name: 'I’ll bring it: Cake' })).toBeFocused();
+      const damaged = await visit(bobsBrowser, bob.url().slice(0, -5));
+      await expect(damaged.getByRole('alert')).toContainText('The link is damaged');
       await ada.close();
       await expect(bob.getByRole('status')).toHaveText('No host has this room open. Waiting for one.');
       await visit(adasBrowser, url);

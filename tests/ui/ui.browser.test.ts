@@ -1130,7 +1130,7 @@ describe('the search', () => {
   });
 });
 
-describe('the join link', () => {
+describe('the member’s link', () => {
   beforeEach(() => goTo('join'));
 
   test('is copied, and the page says so', async () => {
@@ -1146,7 +1146,7 @@ describe('the join link', () => {
     await expect
       .element(page.getByRole('status', { name: 'Copying' }))
       .toHaveTextContent(/The link is selected/);
-    const link = field('Join link').element() as HTMLInputElement;
+    const link = field('Member’s link').element() as HTMLInputElement;
     expect(deepActiveElement()).toBe(link);
     expect([link.selectionStart, link.selectionEnd]).toEqual([0, controller.view.joinLink.length]);
   });
@@ -1185,10 +1185,12 @@ describe('the QR code', () => {
     };
   }
 
-  test.each<Theme>(['light', 'dark'])('is the join link to a camera in the %s theme', async (theme) => {
+  test.each<Theme>(['light', 'dark'])('is the member’s link to a camera in the %s theme', async (theme) => {
     chooseTheme(theme);
     await button('QR code').click();
-    await expect.element(code()).toHaveAccessibleName(`QR code of the join link ${controller.view.joinLink}`);
+    await expect
+      .element(code())
+      .toHaveAccessibleName(`QR code of the member’s link ${controller.view.joinLink}`);
     const { text, quietModules } = await scan();
     expect(text).toBe(controller.view.joinLink);
     expect(quietModules).toBeGreaterThan(3.5);

@@ -108,3 +108,9 @@ test('each public call has a comment for editors, and one entry in the reference
   const index = reference.slice(0, reference.indexOf('\n## '));
   expect(names.filter((name) => !index.includes(`[\`${name}\`]`))).toEqual([]);
 });
+
+test('the README has the size that the performance page has', () => {
+  const page = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+  const [, size] = /The library adds (\d+ KB)/.exec(page('README.md')) ?? [];
+  expect(page('docs/performance/README.md')).toContain(`| The library and its worker, with gzip | ${size} |`);
+});

@@ -16,7 +16,7 @@ export function linkOf({ address, token }: GuestLink): string {
   return `#g=${address}${token}`;
 }
 
-/** Whether a URL or a fragment is a guest's link, even a damaged one. That needs `openGuest`, and a member's link `openCluster`. */
+/** Whether a URL or a fragment is a guest's link, even a damaged one. Such a link needs `openGuest`, not `openCluster`. */
 export function isGuestLink(text: string): boolean {
   return typeof text === 'string' && guestValueIn(text) !== undefined && !isMemberLink(text);
 }

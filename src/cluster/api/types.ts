@@ -132,7 +132,7 @@ export interface Lock {
    * a former holder, and so can a transaction with the condition `{ lock, token }`.
    */
   readonly token: number;
-  /** Aborts when the lock is lost, before another tab gets it. */
+  /** Aborts when the lock is lost. Except after a `steal`, that happens before another tab gets it. */
   readonly signal: AbortSignal;
 }
 
@@ -224,7 +224,7 @@ export interface Presence<V> extends LiveView<V> {
   readonly key: string;
   /**
    * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
-   * lost. Resolves once this value or a later one is stored.
+   * lost. Resolves once this value or a later one is stored, or when the cluster closes or stops.
    */
   readonly set: (value: Writable<V> | null) => Promise<void>;
   /** Call it once for each call of `presence`. The last one removes this tab's entry, and stops the updates. */
@@ -386,7 +386,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * object, which stays open until each caller has closed it.
    */
   presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
-  /** Sends JSON values of up to 4,096 bytes to the other open tabs, 100 a second. They are not stored, and may be lost. */
+  /** Sends JSON values of up to 4,096 bytes to the other open tabs. They are not stored, and may be lost. */
   channel<T = Json>(name: string): Channel<T>;
   /**
    * Milliseconds since 1970, nearly the same in all tabs. It never runs backwards within a page. It is 0 until this browser
@@ -406,7 +406,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * actions takes effect. False: there was no such invitation.
    */
   revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
-  /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys and links. It is not encrypted. */
+  /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys and invitations. It is not encrypted. */
   export(options?: ReadOptions): Promise<Blob>;
   /**
    * Resolves once this tab can write. It has no timeout. Rejects if the cluster is closed or stopped first, or with the signal's reason.

@@ -2,12 +2,12 @@ import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 import { SECRET_BYTES } from './secret.ts';
 
 /**
- * Parses join links. A cluster's secret is in the fragment of the page's URL, `#c=…`, which browsers send to no server.
+ * Parses members' links. A cluster's secret is in the fragment of the page's URL, `#c=…`, which browsers send to no server.
  * Programs that pass links on may change them. If the secret is intact, it is found. Otherwise the link is damaged, and
  * must not lead to another cluster. The app's router or login may use the same fragment, even for a `c` of its own.
  */
 
-/** What a fragment contains. `absent`: nothing. `foreign`: something that does not come from a join link. */
+/** What a fragment contains. `absent`: nothing. `foreign`: something that does not come from a member's link. */
 export type Fragment =
   | { readonly kind: 'absent' }
   | { readonly kind: 'foreign' }

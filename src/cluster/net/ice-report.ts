@@ -8,7 +8,7 @@ export interface IceReport {
   readonly errors: readonly { readonly url: string; readonly code: number; readonly text: string }[];
 }
 
-/** Why WebRTC does not connect two tabs. docs/library-reference.md says what to do about each. */
+/** Why WebRTC does not connect two tabs. docs/troubleshooting.md says what to do about each. */
 export type IceProblem =
   | 'local-network-permission'
   | 'turn-credentials'

@@ -2,7 +2,7 @@ import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 import type { WebCrypto } from './web.ts';
 
 /**
- * A cluster's secret has 128 random bits, and is in its join link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives the
+ * A cluster's secret has 128 random bits, and is in its member's link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives the
  * rest from it: the public cluster id, which also names the signaling room, the AES-256-GCM key that seals signals
  * between tabs, and the keys of circuits.
  */
@@ -12,7 +12,7 @@ const ROOM_BYTES = 16;
 const NONCE_BYTES = 12;
 
 export interface ClusterKeys {
-  /** As in the join link: 22 characters of base64url. */
+  /** As in the member's link: 22 characters of base64url. */
   readonly secret: string;
   readonly clusterId: string;
   readonly sealKey: CryptoKey;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 
-/** A call has waited for long after this time. The status says so at most one period later (docs/library-reference.md). */
+/** A call has waited for long after this time. The status says so at most one period later (docs/guarantees.md). */
 const LONG_MS = 1500;
 const PERIOD_MS = 250;
 

@@ -49,7 +49,7 @@ export type Action =
   | { kind: 'open-class' | 'close-class' | 'form-groups' }
   /** Opens one tab, because popup blockers allow one for each click. */
   | { kind: 'open-tab' }
-  /** Moves this tab to the cluster that the fragment of a join link names. */
+  /** Moves this tab to the cluster that the fragment of a member's link names. */
   | { kind: 'follow-link'; fragment: string }
   | { kind: 'reload' }
   /** Shows the simulated cluster, and begins a lesson or shows a place there. */

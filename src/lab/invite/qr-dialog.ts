@@ -9,7 +9,7 @@ import { drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
 import * as actions from '../common/texts/actions.ts';
 import * as text from './texts/qr-dialog.ts';
 
-/** The join link for a camera across the table: as large as the window allows, and dark on light in both themes. */
+/** The member's link for a camera across the table: as large as the window allows, and dark on light in both themes. */
 @customElement('tabraft-qr-dialog')
 export class QrDialog extends LitElement {
   /** The link lets people follow a class, and not join the cluster. */

@@ -2,7 +2,7 @@ import { html, type TemplateResult } from 'lit';
 export { openTab } from '../../common/texts/actions.ts';
 
 export const everyTab = 'every tab is a node';
-export const joinLink = 'Join link';
+export const joinLink = 'Member’s link';
 export const copyLink = 'Copy link';
 export const qrCode = 'QR code';
 export const withoutServer = 'Without a server';

@@ -18,7 +18,7 @@ export const scan = 'Scan with the camera';
 export const stopCamera = 'Stop the camera';
 
 export const elsewhere =
-  'This code leads to another cluster. This tab leaves its own one for it; keep that one’s join link if you want to come back.';
+  'This code leads to another cluster. This tab leaves its own one for it; keep the member’s link of that one if you want to come back.';
 export const joinThat = 'Join that cluster';
 
 export const impossible = 'this page cannot connect without a server';

@@ -12,5 +12,5 @@ export function noCode(problem: string): string {
 }
 
 export function codeOf(link: string, follows: boolean): string {
-  return `QR code of the ${follows ? 'class' : 'join link'} ${link}`;
+  return `QR code of the ${follows ? 'class' : 'member’s link'} ${link}`;
 }

@@ -8,7 +8,7 @@ import {
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 
-describe('a join link', () => {
+describe('a member’s link', () => {
   it('is read back', () => {
     expect(parseFragment(fragmentOf(SECRET))).toEqual({ kind: 'secret', secret: SECRET });
   });
