@@ -10,9 +10,9 @@ const GENERATED = '<!-- `npm run bench -- --pages` writes this page. Edit bench/
 
 const SHORT_METHOD = `## Method
 
-Each figure is a median, from real tabs of Chromium. A write has 100 bytes, and three voters store it. Each baseline is measured in the
-same run. A busy page draws frames of 30 ms. *Bare replication* only sends the same bytes to three tabs and stores them, without Raft.
-Other machines give other figures.
+Each figure is a median, from real tabs of Chromium. A write has 100 bytes. A room has three voters, but only one where a member
+joins or 100 guests answer. A busy page draws frames of 30 ms. Each baseline is measured in the same run. *Bare replication* only sends the
+same bytes to three tabs and stores them, without Raft. Other machines give other figures.
 
 In a checkout, this command repeats the run, in about 40 minutes. \`docs/performance/results.md\` there has many more figures, with their ranges.
 

@@ -152,7 +152,7 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await writeFile(file, rules);
   });
 
-  await test.step('6. the build serves two homes that have no direct path', async () => {
+  const deployedHost = await test.step('6. the build serves two homes that have no direct path', async () => {
     const [build = '', serve = '', commit = ''] = await follow(project, 6);
     await run(project, build);
     await run(project, commit);
@@ -160,12 +160,27 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     expect(committed).toEqual(expect.arrayContaining([basename(tarball), 'package-lock.json']));
     expect(committed.filter((path) => path.includes('/'))).toEqual([]);
 
-    const { url: deployed } = await start(project, ['sh', '-c', serve], LOCAL_URL);
+    const { url: deployed, printed } = await start(project, ['sh', '-c', serve], LOCAL_URL);
+    await expect.poll(printed).toContain('HTTPS, which a hosting platform');
     for (const browser of [adasBrowser, bobsBrowser]) await browser.addInitScript(forceTurn);
     const host = await visit(adasBrowser, deployed);
     await add(host, 'Soup');
     const friend = await visit(bobsBrowser, await guestsLinkOf(host));
     await bring(friend, 'Soup', 'Bob');
     await expectList([host, friend], ['Soup: Bob']);
+    return host;
+  });
+
+  await test.step('the calls for the console give the member’s link, and empty the list', async () => {
+    const [empty, membersLink] = (await codeBlocksOf('docs/tutorial.md')).filter(
+      ({ heading }) => heading === 'Next',
+    );
+    const coHost = await visit(
+      await otherBrowser(),
+      await deployedHost.evaluate<string>(membersLink?.code ?? ''),
+    );
+    await expectList([coHost], ['Soup: Bob']);
+    await deployedHost.evaluate(`(async () => { ${empty?.code} })()`);
+    await expect(coHost.getByRole('listitem')).toHaveCount(0);
   });
 });

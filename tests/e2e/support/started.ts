@@ -15,7 +15,7 @@ export async function start(
   folder: string,
   [command, ...args]: [string, ...string[]],
   address: RegExp,
-): Promise<{ child: ChildProcess; url: string }> {
+): Promise<{ child: ChildProcess; url: string; printed: () => string }> {
   const env = {
     ...process.env,
     PORT: '0',
@@ -35,7 +35,7 @@ export async function start(
       timeout: 60_000,
     })
     .toMatch(new RegExp(`^(?:${address.source})$`));
-  return { child, url: address.exec(output)?.[0] ?? '' };
+  return { child, url: address.exec(output)?.[0] ?? '', printed: () => output };
 }
 
 export function end(child: ChildProcess): void {

@@ -240,10 +240,20 @@ describe('what is saved', () => {
 
   it('the users’ page has each headline beside its baseline, and no target', async () => {
     await save(directory, resultsOf('another', row('idle', 5)), BENCHMARKS);
-    await save(directory, resultsOf('this', row('commit', 7), row('commit', 3, 'library: p50')), BENCHMARKS);
+    await save(
+      directory,
+      resultsOf('this', row('commit', 7), row('commit', 3, 'library: p50'), row('read', 8, 'guest')),
+      BENCHMARKS,
+    );
     expect(page('README.md').match(/^.* \| \d.*/gm)).toEqual(['| A write | 3 ms | 1 ms: bare |']);
     expect(page('README.md')).toContain('| An action | not measured |  |');
     expect(page('README.md')).toContain('Measured on 2026-11-25, on this.');
+  });
+
+  it('saving leaves a file of results alone that it cannot read', async () => {
+    writeFileSync(join(directory, 'results.json'), '{"rows": [');
+    await expect(save(directory, resultsOf('this', row('read', 1)), BENCHMARKS)).rejects.toThrow(SyntaxError);
+    expect(page('results.json')).toBe('{"rows": [');
   });
 
   it('the page of the targets keeps its causes, and lists each target as missed or met', async () => {
