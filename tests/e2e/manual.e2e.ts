@@ -37,7 +37,9 @@ async function errorsInBlocks(
   const project = await placeExample(installed.fromTarball, 'game');
   const files = [];
   for (const page of checked) {
-    const blocks = (await codeBlocksOf(page)).filter(({ language }) => /^[jt]sx?$/.test(language));
+    const blocks = (await codeBlocksOf(join(root, page))).filter(({ language }) =>
+      /^[jt]sx?$/.test(language),
+    );
     for (const [at, { code }] of blocks.entries()) {
       const file = `${page.replace(/\W/g, '-')}-${at}.${extension}`;
       await writeFile(join(project, file), `${code}export {};`);
