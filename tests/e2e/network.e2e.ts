@@ -4,6 +4,7 @@ import type { WriteResult } from '../../src/lab/api.ts';
 import {
   agreedLeader,
   connectedTo,
+  directTo,
   expect,
   openCluster,
   Tab,
@@ -23,9 +24,16 @@ test('channels that are lost on their way to the worker are given up, and others
   server,
 }) => {
   const tabs = await openCluster(context, server.url, 2);
-  const third = await Tab.open(context, server.url, (page) => page.addInitScript(loseChannels, 2));
-  await connectedTo(third, 2);
+  const third = await Tab.open(context, server.url, async (page) => {
+    await page.addInitScript(watchConnections);
+    await page.addInitScript(loseChannels, 2);
+  });
+  // The tab is connected much earlier, over its fallbacks. Each of its first two connections has lost its channel.
+  const firstStates = () =>
+    third.page.evaluate(() => window.connections.slice(0, 2).map(({ signalingState }) => signalingState));
+  await expect.poll(firstStates).toEqual(['closed', 'closed']);
   expect(await third.page.evaluate(() => window.lostChannels)).toBe(2);
+  await directTo(third, 2);
   await expectToWriteFor(third, tabs);
 });
 

@@ -22,7 +22,7 @@ const OVERLAP_MS = 2000;
 const CROSSING_MS = 1000;
 /** So soon after a change of network, a browser may still offer the old address. Then the next attempt succeeds. */
 const STALE_NETWORK_MS = 2000;
-/** If the worker has not received a channel after this time, the channel was lost in the transfer. */
+/** If the worker has not received a channel after this time, it was lost in the transfer. One that replaces a fallback gets only the overlap. */
 const TAKEN_TIMEOUT_MS = 10_000;
 /** An attempt that takes longer than this does not keep others waiting. It has its candidates by then. */
 const BUSY_MS = 3000;
@@ -385,12 +385,20 @@ export class Remote {
     this.permission = null;
     this.#failedIce = null;
     this.#failures = 0;
-    this.#setTimer('taken', TAKEN_TIMEOUT_MS, () => {
-      if (connection !== this.#path || connection.channel === null || connection.isTaken) return;
-      this.#failures += 1;
-      connection.close();
-      this.#fallBack();
-    });
+    this.#setTimer('taken', TAKEN_TIMEOUT_MS, () => this.#closeIfNotTaken(connection));
+  }
+
+  #closeIfNotTaken(connection: Connection): void {
+    if (connection !== this.#path || connection.channel === null || connection.isTaken) return;
+    this.#failures += 1;
+    connection.close();
+    this.#fallBack();
+  }
+
+  /** The tab was ready over the fallback, so it must not go on without a working link. */
+  #endOverlap(fallback: Path | null, path: Path): void {
+    fallback?.close();
+    if (path instanceof Connection) this.#closeIfNotTaken(path);
   }
 
   // ── Fallbacks ─────────────────────────────────────────────────────────────────────────────────
@@ -469,7 +477,7 @@ export class Remote {
     this.#replaced = isConnection && this.#hasFallenBack ? former : null;
     this.#control.greet(path, this.#replaced);
     if (this.#replaced === null) former?.close();
-    else this.#setTimer('overlap', OVERLAP_MS, () => former?.close());
+    else this.#setTimer('overlap', OVERLAP_MS, () => this.#endOverlap(former, path));
     this.#hasFallenBack = !isConnection;
     if (isConnection) this.#onConnectionOpen(path);
     else if (this.#attempt === null && !this.#timers.has('dial')) this.#plan();

@@ -321,6 +321,22 @@ describe('a connection is replaced', () => {
     expect([a.linkTo(b) === link, a.connections.length]).toEqual([false, 2]);
   });
 
+  it.each(['a', 'b'] as const)(
+    'soon after its fallback has closed, if page %s has lost its channel',
+    async (name) => {
+      const pages = { a: web.open('a', { browser: 'one' }), b: web.open('b', { browser: 'one' }) };
+      const page = pages[name];
+      page.takesChannels = false;
+      await web.pass(1500);
+      const lost = pages.a.linkTo(pages.b);
+      expect(pages.a.peers).toEqual({ b: 'direct' });
+      page.takesChannels = true;
+      await web.pass(2000);
+      expect(pages.a.linkTo(pages.b)).not.toBe(lost);
+      expect([...page.links.keys()]).not.toContain(lost);
+    },
+  );
+
   it('if only the page that does not dial has lost it', async () => {
     const [a, b] = await connected();
     web.hasPath = () => false;
