@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type { BrowserContext, Page } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { build as esbuild } from 'esbuild';
 import { compile } from 'svelte/compiler';
 import * as vite8 from 'vite';
@@ -13,6 +13,7 @@ import type plugin from '../../src/bindings/vite.ts';
 import { placeExample } from './support/example-builds.ts';
 import { expect, ROOT } from './support/fixtures.ts';
 import { test } from './support/kit.ts';
+import { visit } from './support/visit.ts';
 
 // The bindings and the game, in projects that have the package from its tarball.
 
@@ -34,12 +35,6 @@ test.beforeEach(() => {
 const load = async <T>(...path: string[]) => (await import(pathToFileURL(join(...path)).href)) as T;
 const urlOf = ({ resolvedUrls }: { resolvedUrls: { local: string[] } | null }) =>
   resolvedUrls?.local[0] ?? '';
-
-async function visit(context: BrowserContext, url: string): Promise<Page> {
-  const page = await context.newPage();
-  await page.goto(url);
-  return page;
-}
 
 async function recipeOf(heading: string): Promise<string> {
   return (await codeBlocksOf('docs/frameworks.md')).find((block) => block.heading === heading)?.code ?? '';

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
+import { codeBlocksOf } from '../../scripts/code-blocks.mjs';
 import { type InstalledPackage, installPackage } from '../../scripts/install-package.mjs';
 import { type CommandResult, runNode } from './support/command.ts';
 import { expect, openCluster, ROOT, Tab, test } from './support/fixtures.ts';
@@ -197,8 +198,8 @@ test.describe('the tools of the installed tarball', () => {
 });
 
 test('the example of docs/signaling.md introduces tabs to each other', async ({ server, context }) => {
-  const docs = await readFile(join(ROOT, 'docs/signaling.md'), 'utf8');
-  const example = /```js\n([^]*?)```/.exec(docs)?.[1] ?? '';
+  const blocks = await codeBlocksOf('docs/signaling.md');
+  const example = blocks.find(({ language }) => language === 'js')?.code ?? '';
   await writeFile(join(installed.fromTarball, 'example.mjs'), example);
   const { url: line } = await start(installed.fromTarball, ['node', 'example.mjs'], /port: \d+/);
   const app = `localhost:${line.replace(/\D/g, '')}`;

@@ -3,13 +3,14 @@ import { once } from 'node:events';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import type { BrowserContext, Page } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { forceTurn } from '../../bench/force-turn.ts';
 import { codeBlocksOf } from '../../scripts/code-blocks.mjs';
 import { installPackage } from '../../scripts/install-package.mjs';
 import { expect, test } from './support/fixtures.ts';
 import { end, endAll, LOCAL_URL, start } from './support/started.ts';
 import { PLAIN, typeErrorsOf } from './support/type-errors.ts';
+import { visit } from './support/visit.ts';
 
 // Follows docs/tutorial.md with the page's own files and commands, and looks for what it says that the reader should see.
 
@@ -36,12 +37,6 @@ async function follow(project: string, step: number): Promise<string[]> {
   const scripts = blocks.flatMap(({ language, file = '' }) => (language === 'js' ? file : []));
   if (scripts.length > 0) expect(await typeErrorsOf(project, scripts, PLAIN)).toBe('');
   return blocks.flatMap(({ language, code }) => (language === 'sh' ? code.trim().split('\n') : []));
-}
-
-async function visit(browser: BrowserContext, url: string): Promise<Page> {
-  const page = await browser.newPage();
-  await page.goto(url);
-  return page;
 }
 
 async function add(page: Page, dish: string): Promise<void> {

@@ -18,10 +18,12 @@ const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = ['src/lab/texts-de'];
 
+const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+
 /** The first groups of all matches that do not exist, each with its page. */
 function missing(pattern: RegExp, exists: (name: string) => boolean): string[] {
   const named = PAGES.flatMap((page) =>
-    Array.from(readFileSync(join(ROOT, page), 'utf8').matchAll(pattern), ([, name = '']) => ({ page, name })),
+    Array.from(textOf(page).matchAll(pattern), ([, name = '']) => ({ page, name })),
   );
   expect(named).not.toEqual([]);
   return named.filter(({ name }) => !exists(name)).map(({ page, name }) => `${page}: ${name}`);
@@ -52,8 +54,7 @@ test.each([
   ['ice.problem', 'src/cluster/net/ice-report.ts', 'type IceProblem ='],
   ['status.code', 'src/cluster/api/guest-types.ts', 'type GuestCode ='],
 ])('troubleshooting has a row for each %s, and for nothing else', (heading, file, start) => {
-  const between = (path: string, from: string, to: string) =>
-    readFileSync(join(ROOT, path), 'utf8').split(from)[1]?.split(to)[0] ?? '';
+  const between = (path: string, from: string, to: string) => textOf(path).split(from)[1]?.split(to)[0] ?? '';
   const namesIn = (text: string, pattern: RegExp) =>
     Array.from(text.matchAll(pattern), ([, name]) => name).sort();
   const problems = namesIn(between(file, start, ';'), /'([\w-]+)'/g).filter((name) => name !== 'ready');
@@ -64,12 +65,7 @@ test.each([
 
 /** The public functions of a file, and the members of these interfaces in it. An overload appears several times. */
 function declarationsIn(file: string, interfaces: string[] = []) {
-  const source = ts.createSourceFile(
-    file,
-    readFileSync(join(ROOT, file), 'utf8'),
-    ts.ScriptTarget.Latest,
-    true,
-  );
+  const source = ts.createSourceFile(file, textOf(file), ts.ScriptTarget.Latest, true);
   const declarations = source.statements.flatMap((statement): readonly ts.NamedDeclaration[] => {
     if (ts.isInterfaceDeclaration(statement))
       return interfaces.includes(statement.name.text) ? statement.members : [];
@@ -102,7 +98,7 @@ test('each public call has a comment for editors, and one entry in the reference
   // An editor shows the comment of the first overload for those that have none.
   expect(names.filter((name) => calls.find((call) => call.name === name)?.hasComment !== true)).toEqual([]);
 
-  const reference = readFileSync(join(ROOT, 'docs/library-reference.md'), 'utf8');
+  const reference = textOf('docs/library-reference.md');
   const entries = reference.matchAll(/^### ([\w.]+)\n\n`(?:\w+\.)?\1\b.*` → `.*`\n\n\S/gm);
   expect(Array.from(entries, ([, name]) => name).sort()).toEqual(names);
   const index = reference.slice(0, reference.indexOf('\n## '));
@@ -110,7 +106,8 @@ test('each public call has a comment for editors, and one entry in the reference
 });
 
 test('the README has the size that the performance page has', () => {
-  const page = (path: string) => readFileSync(join(ROOT, path), 'utf8');
-  const [, size] = /The library adds (\d+ KB)/.exec(page('README.md')) ?? [];
-  expect(page('docs/performance/README.md')).toContain(`| The library and its worker, with gzip | ${size} |`);
+  const [, size] = /The library adds (\d+ KB)/.exec(textOf('README.md')) ?? [];
+  expect(textOf('docs/performance/README.md')).toContain(
+    `| The library and its worker, with gzip | ${size} |`,
+  );
 });
