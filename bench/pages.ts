@@ -20,7 +20,7 @@ In a checkout, this command repeats the run, in about 40 minutes. \`docs/perform
 npm run bench -- ${HEADLINE_BENCHMARKS.join(' ')}
 \`\`\``;
 
-/** The page of the targets is written by hand up to this line. */
+/** In targets.md, the generated tables follow this line. `pagesOf` keeps the text above it. */
 export const TARGETS_MARK = '<!-- `npm run bench -- --pages` writes the rest of this page. -->';
 
 const METHOD = `## Method

@@ -22,7 +22,10 @@ const OVERLAP_MS = 2000;
 const CROSSING_MS = 1000;
 /** So soon after a change of network, a browser may still offer the old address. Then the next attempt succeeds. */
 const STALE_NETWORK_MS = 2000;
-/** If the worker has not received a channel after this time, it was lost in the transfer. One that replaces a fallback gets only the overlap. */
+/**
+ * If the worker has not received a channel after this time, the channel was lost in the transfer. For a connection that
+ * replaces a fallback, the limit is `OVERLAP_MS`.
+ */
 const TAKEN_TIMEOUT_MS = 10_000;
 /** An attempt that takes longer than this does not keep others waiting. It has its candidates by then. */
 const BUSY_MS = 3000;
