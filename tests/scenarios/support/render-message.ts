@@ -15,7 +15,7 @@ const MAX_TEXT = 12;
 export const nameOrNone = (id: MemberId | null): string => (id === null ? 'none' : nameOf(id));
 
 function renderBytes(data: Uint8Array): string {
-  const text = new TextDecoder('latin1').decode(data);
+  const text = Buffer.from(data).toString('latin1');
   return text.length <= MAX_TEXT ? `"${text}"` : `"${text.slice(0, MAX_TEXT)}…" (${text.length} bytes)`;
 }
 

@@ -321,7 +321,7 @@ describe('the form of messages', () => {
       commitIndex: 127,
       readRound: 128,
     });
-    expect(new TextDecoder('latin1').decode(heartbeat)).toBe(
+    expect(String.fromCharCode(...heartbeat)).toBe(
       '\x07\x10member-A00000000\x10member-B00000000\xac\x02\x7f\x80\x01',
     );
   });
