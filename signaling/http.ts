@@ -40,7 +40,7 @@ export interface ServerOptions {
   relay?: boolean;
   /** The server's STUN port. Null: none. */
   stun?: StunAddress | null;
-  /** The number of reverse proxies before the server, or their addresses. False: it trusts none. */
+  /** The number of reverse proxies in front of the server, or their addresses. False: it trusts none. */
   trustProxy?: false | number | string;
   limits?: Partial<SignalingLimits>;
   log?: ServerLog;
@@ -184,7 +184,8 @@ function checkApp(appDir: string, configFile: string | null): void {
   if (!existsSync(join(appDir, 'index.html'))) {
     throw new StartProblem(`${appDir} has no index.html: name the folder of the app's build`, '--serve dist');
   }
-  if (configFile !== null && isInside(realpathSync(appDir), realpathSync(configFile))) {
+  // Only the native call resolves another case of a name on macOS, and a short name on Windows.
+  if (configFile !== null && isInside(realpathSync.native(appDir), realpathSync.native(configFile))) {
     throw new StartProblem(`${configFile} is in ${appDir}, where every visitor could read it: move it out`);
   }
 }
@@ -252,8 +253,11 @@ function toStartProblem(error: unknown, { port, host }: ServerOptions): unknown 
       `--port ${port === 5174 ? 5175 : 5174}`,
     );
   }
-  if (isCode(error, 'EACCES'))
-    return new StartProblem(`Port ${port} needs more rights: choose one above 1023`);
+  if (isCode(error, 'EACCES')) {
+    if (port <= 1023) return new StartProblem(`Port ${port} needs more rights: choose one above 1023`);
+    // Windows reserves whole ranges for Hyper-V and WSL, so the next port would fail too.
+    return new StartProblem(`The system reserves port ${port}: let it choose a free one`, '--port 0');
+  }
   if (isCode(error, 'EADDRNOTAVAIL') || isCode(error, 'ENOTFOUND')) {
     return new StartProblem(
       `"${host ?? ''}" is not an address of this machine: use one of its own, or 0.0.0.0`,

@@ -27,7 +27,7 @@ export interface CommandOptions {
   relay: boolean;
   /** The server's STUN port. Null: none. A `host` of null means all addresses. */
   stun: { port: number; host: string | null } | null;
-  /** The number of reverse proxies before the server, or their addresses. False: it trusts none. */
+  /** The number of reverse proxies in front of the server, or their addresses. False: it trusts none. */
   trustProxy: false | number | string;
   log: 'text' | 'json';
 }
@@ -99,6 +99,8 @@ function stopOnSignals(server: RunningServer, log: ServerLog): void {
     void stop(server, log);
   };
   process.once('SIGINT', onSignal).on('SIGTERM', onSignal);
+  // Windows has no SIGTERM. A process manager there can send Ctrl-Break.
+  process.once('SIGBREAK', onSignal);
 }
 
 async function stop(server: RunningServer, log: ServerLog): Promise<void> {

@@ -28,13 +28,18 @@ export function parseTrust(proxies: unknown): ProxyTrust | null {
 }
 
 /**
- * The key under which a request's client counts for the limits of one address. Each proxy appends its peer to
- * `X-Forwarded-For`, and a client can write only what comes before that. So the last untrusted entry is the client.
+ * The IP address of a request's client. Each proxy appends its peer to `X-Forwarded-For`, and a client can write only
+ * what comes before that. So the last untrusted entry is the client. Null: the socket has no address, as a Unix socket.
  */
-export function clientKeyOf(request: IncomingMessage, trust: ProxyTrust | null): string {
+export function clientAddressOf(request: IncomingMessage, trust: ProxyTrust | null): string | null {
   const named = trust === null ? undefined : proxyAddr(request, trust);
-  const address = addressIn(named) ?? request.socket.remoteAddress;
-  return address === undefined ? 'unknown' : limitKeyOf(address);
+  return addressIn(named) ?? request.socket.remoteAddress ?? null;
+}
+
+/** The key under which a request's client counts for the limits of one address. */
+export function clientKeyOf(request: IncomingMessage, trust: ProxyTrust | null): string {
+  const address = clientAddressOf(request, trust);
+  return address === null ? 'unknown' : limitKeyOf(address);
 }
 
 /** A proxy that adds no header shows too: a page with HTTPS cannot open a plain WebSocket to another machine. */

@@ -18,7 +18,7 @@ import {
   type StunAddress,
 } from '../options/options.ts';
 import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } from '../protocol/messages.ts';
-import { clientKeyOf, type ProxyTrust, seemsProxied } from '../requests/proxies.ts';
+import { clientAddressOf, clientKeyOf, type ProxyTrust, seemsProxied } from '../requests/proxies.ts';
 import { openRedis } from '../redis/redis.ts';
 import { Relay } from './relay.ts';
 import { RelayQueues } from './relay-queues.ts';
@@ -55,6 +55,8 @@ export interface SignalingServer {
   health(): SignalingHealth;
   /** The state and the counts since the start, in the text format of Prometheus. */
   metrics(): string;
+  /** The IP address whose limits apply to a request's client, to check `trustProxy`. Null: the request has none. */
+  addressOf(request: IncomingMessage): string | null;
   /**
    * Tells every client and closes all connections. Resolves once they are closed. The HTTP server keeps running.
    * Close it after this server, because it waits for open connections.
@@ -192,6 +194,10 @@ export class Server implements SignalingServer {
 
   metrics(): string {
     return this.counts.toMetrics(this.health(), this.#rooms.fleet?.size ?? 0);
+  }
+
+  addressOf(request: IncomingMessage): string | null {
+    return clientAddressOf(request, this.#trust);
   }
 
   async close(): Promise<void> {

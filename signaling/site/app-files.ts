@@ -1,10 +1,11 @@
 import type { Stats } from 'node:fs';
 import { type FileHandle, open, readFile, realpath, stat } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { platform } from 'node:os';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { Compressor, type FileVersion } from './compressor.ts';
-import { answerConditions, sendContent } from './file-response.ts';
+import { answerConditions, rejectRequest, sendContent } from './file-response.ts';
 import { mediaTypeOf } from './media-types.ts';
 import { parseTarget } from '../requests/request-target.ts';
 import { respond } from './services.ts';
@@ -33,7 +34,8 @@ export class AppFiles {
       return;
     if (!isFolder && (await this.#find(`${name}/index.html`)) !== null) {
       // Relative URLs in that page need the slash. A relative redirect also works beneath a proxy's path.
-      response.writeHead(302, { Location: `.${path.slice(path.lastIndexOf('/'))}/${query}` }).end();
+      const location = `.${path.slice(path.lastIndexOf('/'))}/${query}`;
+      response.writeHead(302, { Location: location, 'Cache-Control': 'no-cache' }).end();
       return;
     }
     response.setHeader('Vary', 'Accept');
@@ -82,7 +84,7 @@ export class AppFiles {
    * replaces.
    */
   async #find(name: string): Promise<string | null> {
-    if (name.includes('\0')) return null;
+    if (!canNameFile(name)) return null;
     try {
       const [folder, file] = await Promise.all([realpath(this.folder), realpath(join(this.folder, name))]);
       const isPublic =
@@ -98,6 +100,14 @@ export class AppFiles {
 export function isInside(folder: string, file: string): boolean {
   const path = relative(folder, file);
   return !isAbsolute(path) && path.split(sep)[0] !== '..';
+}
+
+/**
+ * Windows reads a backslash as a separator, and a colon as a drive or an alternate data stream. The stream
+ * `logo.png:Zone.Identifier`, for example, holds the URL from which that file was downloaded.
+ */
+function canNameFile(path: string): boolean {
+  return !path.includes('\0') && !(platform() === 'win32' && /[\\:]/.test(path));
 }
 
 /** A route may have a `%` that starts no escape. */
@@ -122,7 +132,7 @@ async function streamFile(
   const part = partOf === tag ? partIn(rangeOf(request), sizeBytes) : null;
   const { start, end } = part ?? { start: 0, end: sizeBytes - 1 };
   if (part !== null && start > end) {
-    response.writeHead(416, { 'Content-Range': `bytes */${sizeBytes}` }).end();
+    rejectRequest(response.setHeader('Content-Range', `bytes */${sizeBytes}`), 416);
     return;
   }
   if (part !== null) response.setHeader('Content-Range', `bytes ${start}-${end}/${sizeBytes}`);

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
  * Vite's name for a script: `assets/worker-Bp6_cadG.js`. A worker can use its preloaded script only if that needs no revalidation.
  * The time is short, because a person may have chosen such a name too.
  */
-const HASHED_SCRIPT = /\/assets\/[^/?]+-(?![a-z-]{8})[\w-]{8}\.js$/;
+const HASHED_SCRIPT = /^[^?]*\/assets\/[^/?]+-(?![a-z-]{8})[\w-]{8}\.js$/;
 const HASHED_SECONDS = 600;
 
 /** The bytes of a file, in memory. */
@@ -38,7 +38,7 @@ export function answerConditions(request: IncomingMessage, response: ServerRespo
     .appendHeader('Vary', 'Accept-Encoding');
   const { 'if-match': required, 'if-none-match': known } = request.headers;
   if (required !== undefined && !matchesStrongly(required, tag)) {
-    response.writeHead(412).end();
+    rejectRequest(response, 412);
     return true;
   }
   if (known !== undefined && matchesWeakly(known, tag)) {
@@ -46,6 +46,11 @@ export function answerConditions(request: IncomingMessage, response: ServerRespo
     return true;
   }
   return false;
+}
+
+/** The error concerns only this request's headers, so no cache may keep it in place of the file. */
+export function rejectRequest(response: ServerResponse, status: 412 | 416): void {
+  response.writeHead(status, { 'Cache-Control': 'no-store' }).end();
 }
 
 /** A request for HTML gets the app's page if the file is missing. */

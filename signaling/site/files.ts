@@ -1,5 +1,6 @@
 import { open } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { platform } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Compressor } from './compressor.ts';
@@ -13,6 +14,8 @@ const PLAIN_PATH = /^(?:\/[\w-][\w.-]*)*\/?$/;
 
 /** The error codes for a missing file. */
 const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG']);
+/** Windows reports these codes while another process copies or deletes the file. */
+const IN_USE = new Set(['EBUSY', 'EPERM']);
 
 /** A file that was written this recently may not be complete. */
 const SETTLED_MS = 100;
@@ -74,8 +77,8 @@ export class PageFiles {
   }
 
   async #readOnce(file: string): Promise<Copy | 'missing' | 'changing'> {
-    const handle = await open(file).catch(nullIfMissing);
-    if (handle === null) return 'missing';
+    const handle = await open(file).catch(whyUnopened);
+    if (typeof handle === 'string') return handle;
     try {
       const before = await handle.stat();
       if (!before.isFile()) return 'missing';
@@ -98,7 +101,9 @@ export class PageFiles {
   }
 }
 
-function nullIfMissing(error: unknown): null {
-  if (error instanceof Error && 'code' in error && MISSING.has(String(error.code))) return null;
+function whyUnopened(error: unknown): 'missing' | 'changing' {
+  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  if (MISSING.has(code)) return 'missing';
+  if (platform() === 'win32' && IN_USE.has(code)) return 'changing';
   throw error;
 }

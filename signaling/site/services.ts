@@ -89,9 +89,11 @@ export function startServices(services: ServiceOptions): Services {
   return {
     signaling,
     serveData(request, response, next) {
-      const { path } = parseTarget(request.url);
+      const { path, query } = parseTarget(request.url);
       if (path === '/config.json' && !isApp) {
         serveConfig(request, response);
+      } else if (path === '/healthz' && new URLSearchParams(query).has('address')) {
+        respond(response, 200, { address: signaling.addressOf(request) }, 'no-store');
       } else if (path === '/healthz') {
         const uptimeSeconds = Math.floor((performance.now() - startedAtMs) / 1000);
         respond(response, 200, { status: 'ok', uptimeSeconds, signaling: signaling.health() });
@@ -159,11 +161,16 @@ export function wrongConfig(configFile: string | null, problems: string): string
   return `${basename(configFile ?? 'The built-in configuration')} is wrong:${problems}`;
 }
 
-export function respond(response: ServerResponse, status: number, body: string | object): void {
+export function respond(
+  response: ServerResponse,
+  status: number,
+  body: string | object,
+  caching: 'no-cache' | 'no-store' = 'no-cache',
+): void {
   const isText = typeof body === 'string';
   response.writeHead(status, {
     'Content-Type': isText ? 'text/plain; charset=utf-8' : 'application/json; charset=utf-8',
-    'Cache-Control': 'no-cache',
+    'Cache-Control': caching,
   });
   response.end(isText ? body : JSON.stringify(body));
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createSignalingServer, type SignalingOptions } from '../../../../signaling/index.ts';
 import { limitKeyOf } from '../../../../signaling/requests/ip-address.ts';
+import { KINDS, serveFolder } from '../../../support/served-folder.ts';
 import { joinRoom, sendJoin, startSite } from '../../../support/signaling-site.ts';
 
 const ALICE = 'alice-0123456789abcdef';
@@ -52,6 +53,21 @@ test.each<[string, Proxies, string, string]>([
   ['another address of its /64', 1, '2001:db8:0:1::1', '2001:DB8:0:1:ffff::2'],
 ])('a client gains nothing by %s', async (_name, ...clients) => {
   expect(await secondResponse(...clients)).toMatchObject({ code: 'too-many-connections' });
+});
+
+test.each([
+  ['no trusted proxy', 'the proxy’s', false, '127.0.0.1'],
+  ['too few proxies', 'the edge’s', 1, '203.0.113.1'],
+  ['the right number', 'the client’s', 2, '2001:db8::1'],
+  ['too many proxies', 'a forged', 3, '192.0.2.1'],
+] as const)('with %s, /healthz?address shows %s address', async (_name, _whose, trustProxy, address) => {
+  const asked = forwardedFor('192.0.2.1, [2001:db8::1]:5000, 203.0.113.1');
+  for (const kind of KINDS) {
+    const { ask } = await serveFolder(kind, {}, { trustProxy });
+    const { body, headers } = await ask('/healthz?address', asked.headers);
+    expect(JSON.parse(String(body))).toEqual({ address });
+    expect(headers['cache-control']).toBe('no-store');
+  }
 });
 
 test('an IPv4 address counts alone, also in the notation of IPv6', () => {

@@ -5,6 +5,8 @@ import { KINDS, serveFolder } from '../../../support/served-folder.ts';
 
 // The rules of RFC 9110 and RFC 9112 that browsers rarely need, but proxies and other clients do.
 
+const HASHED = '/assets/worker-Bp6_cadG.js';
+
 describe.each(KINDS)('the server of %s', (kind) => {
   test('names the allowed methods in a 405', async () => {
     const { ask } = await serveFolder(kind);
@@ -58,6 +60,21 @@ describe.each(KINDS)('the server of %s', (kind) => {
     expect(headers['cache-control'] ?? '').not.toContain('max-age');
   });
 
+  test('lets no cache keep a failed precondition', async () => {
+    const { ask } = await serveFolder(kind, { [HASHED]: 'text'.repeat(1000) });
+    for (const path of ['/', HASHED]) {
+      for (const encoding of ['identity', 'gzip']) {
+        const { status, headers } = await ask(path, { 'if-match': '"other"', 'accept-encoding': encoding });
+        expect([status, headers['cache-control']]).toEqual([412, 'no-store']);
+      }
+    }
+  });
+
+  test('does not take a query for the name of a script', async () => {
+    const { ask } = await serveFolder(kind);
+    expect((await ask(`/?from=${HASHED}`)).headers['cache-control']).toBe('no-cache');
+  });
+
   test('accepts a whole URL as the target', async () => {
     const { ask, port } = await serveFolder(kind, { 'a.js': 'script', '.env': 'secret' });
     expect(String((await ask('http://localhost/a.js?b')).body)).toBe('script');
@@ -79,6 +96,17 @@ describe.each(KINDS)('the server of %s', (kind) => {
     const { ask } = await serveFolder(kind);
     expect(String((await ask('/', { connection: 'Upgrade', upgrade: 'h2c' })).body)).toBe('the page');
   });
+});
+
+test.each([
+  [206, 'max-age=600', HASHED, { range: 'bytes=1-' }],
+  [304, 'max-age=600', HASHED, { 'if-none-match': '*' }],
+  [416, 'no-store', HASHED, { range: 'bytes=99-' }],
+  [302, 'no-cache', '/docs', {}],
+  [404, 'no-cache', '/assets/gone-Bp6_cadG.js', {}],
+])('an app’s response with status %i has %s', async (status, caching, path, asked) => {
+  const { ask } = await serveFolder('an app', { [HASHED]: 'text', 'docs/index.html': 'docs' });
+  expect(await ask(path, asked)).toMatchObject({ status, headers: { 'cache-control': caching } });
 });
 
 test('the host in a target takes precedence over the header', async () => {
