@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 /** A line with only a name in backticks labels the block below it as that file. */
-const BLOCK = /^(?:`(?<file>[\w.]+)`\n\n)?```(?<language>\w+)\n(?<code>.*?)^```/gms;
+const BLOCK = /^(?:`(?<file>[\w.-]+)`\n\n)?```(?<language>\w+)\n(?<code>.*?)^```/gms;
 
 /** The code blocks of a page, each with its language, its file and the heading above it. */
 export async function codeBlocksOf(page) {

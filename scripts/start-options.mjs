@@ -71,7 +71,8 @@ ${does}
                   reverse proxy, and for pages of a static host; may be repeated
   --trust-proxy PROXIES
                   take each client's address from these reverse proxies: their number, or their addresses,
-                  such as loopback or 10.0.0.0/8,192.0.2.7 (default: none; docs/deploying.md)
+                  such as loopback or 10.0.0.0/8,192.0.2.7 (default: none); /healthz?address shows
+                  the address that the server sees (docs/signaling.md)
   --config FILE   ${config}
   --stun [[ADDRESS:]PORT]
                   answer STUN on this UDP port, so that more tabs connect directly (default: 3478, on all
@@ -81,7 +82,7 @@ ${does}
                   make credentials that expire for the TURN servers of the configuration, which must
                   know the same secret (docs/deploying.md)
   --redis URL     share clusters with other servers over this Redis, such as redis://10.0.0.5
-                  (docs/configuration.md)
+                  (docs/signaling.md)
   --log json      write one JSON object a line, for programs that read logs (default: text)
   --help          print this text
 

@@ -17,11 +17,7 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
   test.skip(NGINX === undefined, 'this machine has no nginx');
   const port = await findFreePort();
   const site = `https://tabs.test:${port}`;
-  const locations = await documentedLocation(
-    'joining.md',
-    '/tabraft/',
-    await serve({ isSecure: false, origins: [site] }),
-  );
+  const locations = await documentedLocation('/tabraft/', await serve({ isSecure: false, origins: [site] }));
   const stop = await startNginx({ folder: join(profile, 'nginx'), certificate, port, locations });
   try {
     const tabs = await openCluster(await visit(), `${site}/tabraft/`, 3);
@@ -51,7 +47,7 @@ test('an app’s server relays behind nginx under a name that it does not know',
     configFile: null,
   });
   const port = await findFreePort();
-  const locations = await documentedLocation('deploying.md', '/', server.port);
+  const locations = await documentedLocation('/', server.port);
   const stop = await startNginx({ folder: join(profile, 'nginx'), certificate, port, locations });
   try {
     const site = { origin: 'https://quiz.test', headers: { host: 'quiz.test' }, rejectUnauthorized: false };

@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
+import { buffer, json } from 'node:stream/consumers';
 import { brotliDecompressSync } from 'node:zlib';
 import WebSocket from 'ws';
 import { readStartOptions } from '../../scripts/start-options.mjs';
@@ -48,8 +48,8 @@ const test = base.extend<{ appPath: string; deployment: Deployment }>({
     });
     const folder = join(profile, 'nginx');
     const port = await findFreePort();
-    const locations = await documentedLocation('deploying.md', appPath, server.port);
-    const topLevel = await documentedNginx('deploying.md', 'worker_rlimit_nofile');
+    const locations = await documentedLocation(appPath, server.port);
+    const topLevel = await documentedNginx('worker_rlimit_nofile');
     const stop = await startNginx({ folder, certificate, port, locations, topLevel });
     await use({ url: `https://127.0.0.1:${port}${appPath}`, accessLog: join(folder, 'access.log') });
     await server.close();
@@ -73,9 +73,9 @@ async function connect({ url }: Deployment, localAddress: string, headers = {}):
   return code ?? type;
 }
 
-async function load(url: string): Promise<IncomingMessage> {
+async function load(url: string, headers = {}): Promise<IncomingMessage> {
   const asked = get(url, {
-    headers: { 'accept-encoding': 'gzip, br' },
+    headers: { 'accept-encoding': 'gzip, br', ...headers },
     rejectUnauthorized: false,
     agent: false,
   });
@@ -98,6 +98,11 @@ for (const appPath of ['/', '/quiz/']) {
       const forged = { 'x-forwarded-for': '192.0.2.1' };
       expect(await connect(deployment, '127.0.0.2', forged)).toBe('too-many-connections');
       expect(await connect(deployment, '127.0.0.3')).toBe('pong');
+    });
+
+    test('the check of the address shows no forged one', async ({ deployment }) => {
+      const response = await load(`${deployment.url}healthz?address`, { 'x-forwarded-for': '192.0.2.1' });
+      expect(await json(response)).toEqual({ address: '127.0.0.1' });
     });
 
     test('a script arrives compressed', async ({ deployment }) => {

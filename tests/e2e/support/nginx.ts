@@ -19,20 +19,31 @@ interface Site {
   readonly topLevel?: string;
 }
 
-/** The block of a page of the manual that starts with `start`. */
-export async function documentedNginx(page: string, start: string): Promise<string> {
-  const text = await readFile(join(ROOT, 'docs', page), 'utf8');
+const RECIPES = join(ROOT, 'docs/deploying.md');
+
+/** The block of the manual that starts with `start`. */
+export async function documentedNginx(start: string): Promise<string> {
+  const text = await readFile(RECIPES, 'utf8');
   const blocks = Array.from(text.matchAll(/```nginx\n([^]*?)```/g), ([, block = '']) => block);
   const block = blocks.find((one) => one.startsWith(start));
-  if (block === undefined) throw new Error(`${page} has no block for nginx that starts with ${start}`);
+  if (block === undefined) throw new Error(`The manual has no block for nginx that starts with ${start}`);
   return block;
 }
 
-/** What a page of the manual tells people to put into a site, for a server on this port. */
-export async function documentedLocation(page: string, path: string, port: number): Promise<string> {
-  const block = await documentedNginx(page, `location ${path} `);
+/** What the manual tells people to put into a site, for a server on this port. */
+export async function documentedLocation(path: string, port: number): Promise<string> {
+  const recipe = await documentedNginx('location / ');
+  const block = path === '/' ? recipe : await moveBeneath(path, recipe);
   expect(block.split('127.0.0.1:5173')).toHaveLength(2);
   return block.replace('127.0.0.1:5173', `127.0.0.1:${port}`);
+}
+
+/** Makes the two edits that the manual names for a path. */
+async function moveBeneath(path: string, recipe: string): Promise<string> {
+  const [, proxyPass] =
+    /`location \/quiz\/` and `(proxy_pass .*?)`/.exec(await readFile(RECIPES, 'utf8')) ?? [];
+  if (proxyPass === undefined) throw new Error('The manual has no edits for nginx beneath a path.');
+  return recipe.replace('location /', `location ${path}`).replace(/proxy_pass .*/, proxyPass);
 }
 
 /** Runs nginx with one site over HTTPS. Returns a function that stops it. */
