@@ -4,7 +4,17 @@
 export type Area = readonly (string | readonly [string, RegExp])[];
 
 /** The default areas. Each is a folder of `src`. */
-export const LAYERS = ['core', 'runtime', 'node', 'cluster', 'testing'];
+export const LAYERS = [
+  'core',
+  'base',
+  'runtime',
+  'storage',
+  'transport',
+  'node',
+  'cluster',
+  'actions',
+  'testing',
+];
 
 const data = (...names: string[]): string[] => names.map((name) => `src/cluster/data/${name}.ts`);
 

@@ -5,13 +5,15 @@ import { parseArgs } from 'node:util';
 import { AREAS, LAYERS, type Area } from './areas.ts';
 import { typeCheckOf } from './compiler.ts';
 import { diffOf, editsOf, shuffled, type Edit } from './edits.ts';
-import { Sources } from './sources.ts';
+import { Sources, type Changes } from './sources.ts';
 import { defaultTestFiles, testFilesIn } from './suites.ts';
 import { Trials, type Verdict } from './trial.ts';
 import { plural } from '../src/tools/cli/plural.ts';
 import { exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
 
 const NAMES = Object.keys(AREAS);
+/** The product's source files. */
+const SOURCE = /^(src|signaling)\/.*\.(ts|mjs)$/;
 const HELP = `Usage: npm run mutate -- [--count 20] [--seed 1] [--since COMMIT] [--only ID,ID] [--list]
                          [--tests PATH] [--budget 15] [AREA | PATH]...
 
@@ -22,14 +24,16 @@ The areas are ${NAMES.join(', ')}
 
   --count N       the size of the sample, over all given areas and paths (default: 20)
   --seed N        chooses the sample (default: 1)
-  --since COMMIT  edit only lines that are new or changed since this commit
+  --since COMMIT  edit only lines that are new or changed since this commit, and name the changed
+                  source files that get no edit
   --only IDS      run these edits instead of a sample
   --list          print the edits, and run nothing
   --tests PATH    run only the tests of this file or folder; may be repeated
   --budget N      the seconds of CPU time for the tests of one edit (default: 15)
   --help          print this text
 
-Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit; 2 bad usage.`;
+Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
+2 bad usage, or there is no edit to make.`;
 
 const sources = new Sources(resolve(fileURLToPath(new URL('..', import.meta.url))));
 
@@ -64,8 +68,9 @@ async function main(): Promise<number> {
   const all = values.since === undefined ? found : changedSince(values.since, found);
 
   const edits = values.only?.split(',').map((id) => editNamed(id, all)) ?? sampleOf(all, seed, count);
+  if (edits.length === 0) throw new UsageError('There is no edit to make, so nothing was tested.');
   console.log(`${edits.length} of ${all.length} edits${values.only === undefined ? `, seed ${seed}` : ''}`);
-  if (!values.list && edits.length > 0) return judgeAll(edits, testFiles, budgetMs, positionals);
+  if (!values.list) return judgeAll(edits, testFiles, budgetMs, positionals);
   for (const edit of edits) console.log(diffOf(edit));
   return 0;
 }
@@ -128,12 +133,23 @@ function editsIn(area: Area): Edit[] {
   return [...new Map(edits.map((edit) => [edit.id, edit])).values()];
 }
 
+/** The edits of changed lines. Prints the changed source files that have none. */
 function changedSince(commit: string, edits: readonly Edit[]): Edit[] {
+  const { files, isChanged } = changesOf(commit);
+  const changed = edits.filter(({ file, line, before }) =>
+    before.split('\n').some((_, at) => isChanged(file, line + at)),
+  );
+  const edited = new Set(changed.map(({ file }) => file));
+  const leftOut = files.filter((file) => SOURCE.test(file) && !edited.has(file));
+  if (leftOut.length > 0)
+    console.log('These changed files are outside the chosen areas, or their changes allow no edit:');
+  for (const file of leftOut) console.log(`  ${file}`);
+  return changed;
+}
+
+function changesOf(commit: string): Changes {
   try {
-    const isChanged = sources.changedSince(commit);
-    return edits.filter(({ file, line, before }) =>
-      before.split('\n').some((_, at) => isChanged(file, line + at)),
-    );
+    return sources.changedSince(commit);
   } catch {
     throw new UsageError(`--since: git cannot compare the working tree with "${commit}"`);
   }

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdtempSync,
@@ -60,6 +60,13 @@ it.each([
   ['process.kill(process.pid)', 'undecided', { cpuMs: Infinity, idleMs: Infinity }],
 ])('the process `%s` counts as %s', async (code, outcome, limits) => {
   expect(await runLimited(['-e', code], '.', limits)).toMatchObject({ outcome });
+});
+
+it('a run without any edit is no success', () => {
+  const args = ['--import', 'tsx', 'mutate/main.ts', 'src/check/history/event-error.ts'];
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stderr).toContain('There is no edit to make');
+  expect(status).toBe(2);
 });
 
 /** A checkout with these files. */
@@ -161,7 +168,8 @@ it('the lines since a commit are those that are changed, added or in a new file'
   for (const line of ['init', 'add a.ts', 'commit --no-gpg-sign -m first']) git(line);
   writeFileSync(join(sources.root, 'a.ts'), 'a\nB\nB\nc\n');
   writeFileSync(join(sources.root, 'new.ts'), 'a\n');
-  const isChanged = sources.changedSince('HEAD');
+  const { files, isChanged } = sources.changedSince('HEAD');
+  expect(files.filter((file) => !file.startsWith('node_modules'))).toEqual(['a.ts', 'new.ts']);
   expect([1, 2, 3, 4].filter((line) => isChanged('a.ts', line))).toEqual([2, 3]);
   expect(isChanged('new.ts', 1)).toBe(true);
   expect(() => sources.changedSince('no-such-commit')).toThrow();
