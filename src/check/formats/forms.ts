@@ -68,7 +68,10 @@ export class FormSplitter {
   /** Throws a `TextError` if the text ends within an event or before the closing bracket. */
   finish(): void {
     const open = this.#open.at(-1) ?? (this.#wrapper?.isOpen === true ? this.#wrapper : null);
-    if (open === null) return;
+    if (open === null) {
+      if (this.#begun !== null) throw new TextError(this.#begun, 'the text ends within this event');
+      return;
+    }
     const { line, column } = open.place;
     const what = `the text ends before the "${open.bracket}" of line ${line}, column ${column} is closed`;
     throw new TextError(this.#placeOf(0), what);

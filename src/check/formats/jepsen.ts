@@ -1,113 +1,147 @@
-import { parseEDNString } from 'edn-data';
-import { EVENT_TYPES, type HistoryEvent, type OperationValue } from '../history/history.ts';
+import { EVENT_TYPES, type OperationValue, type RegisterEvent } from '../history/history.ts';
 import { EventError } from '../history/event-error.ts';
+import { fieldsOf, keywordOf, numberOf, textOf } from './edn.ts';
 import { isOneOf } from './parse-event.ts';
+import type { UnusedFields } from './unused-fields.ts';
+
+type Fields = ReadonlyMap<string, unknown>;
+type Kind = Pick<RegisterEvent, 'type' | 'f'>;
+
+/** An operation in progress. `given` is its whole `:value`. */
+interface Call {
+  readonly key: string;
+  readonly given: unknown;
+}
 
 /** The operations of Jepsen's registers. */
-const FUNCTIONS = { read: 'get', write: 'put', cas: 'cas' } as const;
+const FUNCTIONS = new Map<string | null, RegisterEvent['f']>([
+  ['read', 'get'],
+  ['write', 'put'],
+  ['cas', 'cas'],
+]);
+const FIELDS = new Set([':process', ':type', ':f', ':key', ':value', ':applied']);
+/** These fields are used if they are numbers. */
+const STAMPS = [':time', ':index'];
 /** The key of a history that has only one register. */
 const ONLY_KEY = 'register';
-/** Strings that look like other EDN values are quoted, so that "1" differs from 1. */
-const LOOKS_LIKE_OTHER = /^(?:["\\:#([{+-]|\d)|^(?:nil|true|false)$/;
 
-/**
- * Converts the operations of Jepsen and Knossos to events. Their values are EDN of any type. Each distinct value
- * becomes a distinct string.
- */
+/** Converts the operations of Jepsen and Knossos to events. Their times may decrease. */
 export class JepsenEvents {
   /** Whether each value is a pair of a key and a value, as `jepsen.independent` has them. Null: not known yet. */
-  #isKeyed: boolean | null = null;
-  /** The key of the operation that each process has begun. */
-  readonly #keys = new Map<number, string>();
+  #hasPairs: boolean | null = null;
+  /** Whether the calls name their registers, in pairs or in `:key`. Null: not known yet. */
+  #hasKeys: boolean | null = null;
+  readonly #calls = new Map<string, Call>();
   #time = 0;
   #index = 0;
 
+  constructor(private readonly unused: UnusedFields) {}
+
   /** Returns null if the text is not a client's operation. Throws an `EventError`. */
-  parse(text: string): HistoryEvent | null {
+  parse(text: string): RegisterEvent | null {
     const fields = fieldsOf(text);
-    if (fields === null) return null;
-    const process = fields.get('process');
-    // Clients have numbers. The nemesis has a name.
-    if (keywordOf(process) !== null) return null;
-    if (!Number.isSafeInteger(process)) throw new EventError(':process: expected an integer or :nemesis');
-    const type = keywordOf(fields.get('type'));
-    if (!isOneOf(EVENT_TYPES, type))
-      throw new EventError(`:type: expected one of ${EVENT_TYPES.map((one) => `:${one}`).join(', ')}`);
-    const name = keywordOf(fields.get('f')) ?? '';
-    if (!isOneOf(Object.keys(FUNCTIONS) as (keyof typeof FUNCTIONS)[], name))
-      throw new EventError(':f: expected one of :read, :write, :cas');
-    const f = FUNCTIONS[name];
+    if (fields === null || this.#isOfNemesis(fields)) return null;
+    const process = processOf(fields);
+    const kind = kindOf(fields);
+    const { type, f } = kind;
     const isVital = (type === 'invoke' && f !== 'get') || (type === 'ok' && f === 'get');
-    if (isVital && !fields.has('value')) throw new EventError(':value: it is missing');
-    const given = fields.get('value') ?? null;
-    // A failed or unknown operation may have an error as its value. A read is called with nil, or with any hint.
-    const hasValue = type === 'ok' || (type === 'invoke' && f !== 'get');
-    const began = this.#keys.get(Number(process));
-    const { key, value } =
-      (type === 'fail' || type === 'info') && began !== undefined
-        ? { key: began, value: null }
-        : this.#split(f, given);
-    if (type === 'invoke') this.#keys.set(Number(process), key);
-    else this.#keys.delete(Number(process));
-    const time = fields.get('time');
-    if (typeof time === 'number') this.#time = Math.max(this.#time, time);
-    this.#index += 1;
-    const event = { index: this.#index - 1, time: this.#time, process: String(process), type, f, key };
-    if (!hasValue) return { ...event, value: null };
-    return { ...event, value: f === 'cas' ? pairOf(value) : textOf(value) };
+    if (isVital && !fields.has(':value')) throw new EventError(':value: it is missing');
+    const given = fields.get(':value') ?? null;
+    this.#hasPairs ??= Array.isArray(given) && (f !== 'cas' || Array.isArray(given[1]));
+    this.#addUnused(fields, kind);
+
+    const call = type === 'invoke' ? undefined : this.#calls.get(process);
+    const isError = (type === 'fail' || type === 'info') && !isLikeCall(given, call?.given);
+    const inValue = isError ? { key: null, value: null } : this.#split(kind, given);
+    const key = this.#registerOf(fields, inValue.key, call);
+    if (type === 'invoke') this.#calls.set(process, { key, given });
+    else this.#calls.delete(process);
+
+    this.#time = numberOf(fields.get(':time')) ?? this.#time;
+    this.#index = numberOf(fields.get(':index')) ?? this.#index;
+    const applied = appliedOf(fields, kind);
+    return { index: this.#index, time: this.#time, process, type, f, key, value: inValue.value, applied };
   }
 
-  /** Separates the key from the value. */
-  #split(f: HistoryEvent['f'], value: unknown): { key: string; value: unknown } {
-    this.#isKeyed ??= Array.isArray(value) && (f !== 'cas' || Array.isArray(value[1]));
-    if (!this.#isKeyed) return { key: ONLY_KEY, value };
-    if (!Array.isArray(value) || value.length !== 2)
+  /** A nemesis has a name instead of a number. A process with a name that calls a register is a client. */
+  #isOfNemesis(fields: Fields): boolean {
+    const name = keywordOf(fields.get(':process'));
+    if (name === null) return false;
+    if (name === 'nemesis' && !FUNCTIONS.has(keywordOf(fields.get(':f')))) return true;
+    return keywordOf(fields.get(':type')) === 'info' && !this.#calls.has(`:${name}`);
+  }
+
+  #addUnused(fields: Fields, { type, f }: Kind): void {
+    const optional = [':value', ...STAMPS];
+    if (this.#hasPairs === false) optional.push(':key');
+    if (type === 'ok' && f === 'cas') optional.push(':applied');
+    const missing = optional.filter((name) => !fields.has(name));
+    for (const [name, value] of fields) {
+      const isUsed = FIELDS.has(name) || (STAMPS.includes(name) && numberOf(value) !== null);
+      if (!isUsed) this.unused.add(name, value, missing);
+    }
+  }
+
+  /** Separates the key from the value. The key is null if the history has no pairs. */
+  #split(kind: Kind, given: unknown): { key: string | null; value: OperationValue } {
+    if (this.#hasPairs === false) return { key: null, value: valueOf(kind, given) };
+    if (!Array.isArray(given) || given.length !== 2)
       throw new EventError(':value: expected [key value], as the first operation has it');
-    return { key: textOf(value[0]) ?? 'nil', value: value[1] as unknown };
+    return { key: textOf(':value', given[0]) ?? 'nil', value: valueOf(kind, given[1]) };
+  }
+
+  /** A completion may leave out the key of its call. */
+  #registerOf(fields: Fields, inValue: string | null, call: Call | undefined): string {
+    const key = fields.has(':key') ? (textOf(':key', fields.get(':key')) ?? 'nil') : inValue;
+    if (inValue !== null && key !== inValue)
+      throw new EventError(`:key: it differs from the key in :value, which is ${inValue}`);
+    if (key === null && call !== undefined) return call.key;
+    this.#hasKeys ??= key !== null;
+    if (this.#hasKeys !== (key !== null)) throw new EventError(':key: expected it in all calls, or in none');
+    return key ?? ONLY_KEY;
   }
 }
 
-/** The fields of an operation, which may be a record with a tag. Null: the text is a comment. */
-function fieldsOf(text: string): Map<string, unknown> | null {
-  let parsed: unknown;
-  try {
-    parsed = parseEDNString(text);
-  } catch (error) {
-    throw new EventError(`it is not EDN: ${error instanceof Error ? error.message : String(error)}`);
-  }
-  if (parsed === null) return null;
-  if (isRecord(parsed) && 'tag' in parsed) parsed = parsed['val'];
-  if (!isRecord(parsed) || !Array.isArray(parsed['map'])) throw new EventError('expected a map');
-  const fields = new Map<string, unknown>();
-  for (const [key, value] of parsed['map'] as readonly (readonly [unknown, unknown])[]) {
-    const name = keywordOf(key);
-    if (name !== null) fields.set(name, value);
-  }
-  return fields;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
-}
-
-function keywordOf(value: unknown): string | null {
-  return isRecord(value) && typeof value['key'] === 'string' ? value['key'] : null;
-}
-
-function pairOf(value: unknown): OperationValue {
-  if (!Array.isArray(value) || value.length !== 2) throw new EventError(':value: expected [expected new]');
-  return [textOf(value[0]), textOf(value[1])];
-}
-
-/** The value as EDN text. Strings are quoted only if they look like another value. Nil becomes null. */
-function textOf(value: unknown): string | null {
-  if (value === null) return null;
-  if (typeof value === 'string') return LOOKS_LIKE_OTHER.test(value) ? JSON.stringify(value) : value;
-  if (typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value))
-    throw new EventError(`:value: ${value} is too large to be told apart from its neighbours`);
-  if (typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint')
-    return String(value);
-  const name = keywordOf(value);
+function processOf(fields: Fields): string {
+  const process = fields.get(':process');
+  const name = keywordOf(process);
   if (name !== null) return `:${name}`;
-  throw new EventError(':value: expected nil, a number, a text, a keyword, true or false');
+  if (!Number.isSafeInteger(process)) throw new EventError(':process: expected an integer or a keyword');
+  return String(process);
+}
+
+function kindOf(fields: Fields): Kind {
+  const type = keywordOf(fields.get(':type'));
+  if (!isOneOf(EVENT_TYPES, type))
+    throw new EventError(`:type: expected one of ${EVENT_TYPES.map((one) => `:${one}`).join(', ')}`);
+  const f = FUNCTIONS.get(keywordOf(fields.get(':f')));
+  if (f === undefined) throw new EventError(':f: expected one of :read, :write, :cas');
+  return { type, f };
+}
+
+function valueOf({ type, f }: Kind, value: unknown): OperationValue {
+  // A read is called with nil, or with any hint.
+  if (f === 'get' && type !== 'ok') return null;
+  if (f !== 'cas') return textOf(':value', value);
+  if (!Array.isArray(value) || value.length !== 2) throw new EventError(':value: expected [expected new]');
+  return [textOf(':value', value[0]), textOf(':value', value[1])];
+}
+
+function appliedOf(fields: Fields, { type, f }: Kind): boolean {
+  if (type !== 'ok' || !fields.has(':applied')) return true;
+  const applied = fields.get(':applied');
+  if (typeof applied !== 'boolean') throw new EventError(':applied: expected true or false');
+  if (!applied && f !== 'cas') throw new EventError(':applied: only a :cas may be :ok and not applied');
+  return applied;
+}
+
+/**
+ * A failed or unknown operation has the value of its call, or an error. An error has another shape, or is a string or
+ * keyword of its own. Other numbers in the shape of the call are a contradiction, which must not pass as an error.
+ */
+function isLikeCall(value: unknown, called: unknown): boolean {
+  if (Array.isArray(value) && Array.isArray(called))
+    return value.length === called.length && value.every((part, at) => isLikeCall(part, called[at]));
+  if (numberOf(value) !== null) return numberOf(called) !== null;
+  return value === called || (keywordOf(value) !== null && keywordOf(value) === keywordOf(called));
 }

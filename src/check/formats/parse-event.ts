@@ -19,6 +19,17 @@ const VALUES: Record<HistoryOperationName, string> = {
 /** The operations that can return with `applied: false`. */
 const REJECTABLE: readonly HistoryEvent['f'][] = ['cas', 'transact', 'acquire'];
 
+/** The operations that can return a revision. */
+const REVISED: readonly HistoryEvent['f'][] = ['transact', 'entries'];
+
+/** The fields that an event of this kind may have or lack. */
+export function optionalFieldsOf({ type, f }: HistoryEvent): string[] {
+  const fields = ['index', 'value'];
+  if (type === 'ok' && REJECTABLE.includes(f)) fields.push('applied');
+  if (type === 'ok' && REVISED.includes(f)) fields.push('revision');
+  return fields;
+}
+
 /** Checks an event that was parsed from JSON. `position` is its number if it has none. Throws an `EventError`. */
 export function eventOf(event: unknown, position: number): HistoryEvent {
   if (typeof event !== 'object' || event === null || Array.isArray(event))
@@ -50,8 +61,8 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
     throw expected('applied: expected true or false');
   if (applied !== undefined && (!REJECTABLE.includes(f) || type !== 'ok'))
     throw expected('applied: only an ok of a cas, transact or acquire may have it');
+  const named = revisionOf(f, type, revision);
   if (isOfStore) {
-    const named = revisionOf(f, type, revision);
     return {
       index: Number(index),
       time,
@@ -76,7 +87,7 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
 /** Null: the event names none. */
 function revisionOf(f: HistoryEvent['f'], type: HistoryEvent['type'], revision: unknown): number | null {
   if (revision === undefined) return null;
-  if ((f !== 'transact' && f !== 'entries') || type !== 'ok')
+  if (!REVISED.includes(f) || type !== 'ok')
     throw new EventError('revision: only an ok of a transact or entries may have it');
   if (!Number.isSafeInteger(revision) || Number(revision) < 0)
     throw new EventError('revision: expected an integer from 0');

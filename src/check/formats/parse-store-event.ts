@@ -29,7 +29,7 @@ export function requestOf(
       if (value === null && !isCall) return { f, value };
       return { f, value: transactionOf(value) };
     case 'entries':
-      if (type === 'ok') return { f, value: listOf('value', value, ITEM, itemOf) };
+      if (type === 'ok') return { f, value: itemsOf(value) };
       if (value !== null) throw new EventError('value: expected null');
       return { f, value };
     case 'acquire':
@@ -83,6 +83,16 @@ function changeOf(part: Record<string, unknown>): RequestedChange | null {
   if (typeof put === 'string' && typeof value === 'string' && hasOnly(part, ['put', 'value']))
     return { put, value };
   return typeof deleted === 'string' && hasOnly(part, ['delete']) ? { delete: deleted } : null;
+}
+
+function itemsOf(value: unknown): StoreItem[] {
+  const items = listOf('value', value, ITEM, itemOf);
+  const keys = new Set<string>();
+  for (const { key } of items) {
+    if (keys.has(key)) throw new EventError(`value: the key ${JSON.stringify(key)} appears twice`);
+    keys.add(key);
+  }
+  return items;
 }
 
 /** The library's results have more fields, which do not matter here. */

@@ -1,4 +1,3 @@
-import { parseJson } from '../../text/json.ts';
 import { LineSplitter } from '../../text/lines.ts';
 import { TextError, type TextPlace } from '../../text/place.ts';
 import { withFirstValue } from './first-value.ts';
@@ -6,20 +5,25 @@ import { FormSplitter } from './forms.ts';
 import {
   isOfRegister,
   OperationsBuilder,
-  type HistoryEvent,
+  type HistoryOperation,
   type ParsedHistory,
+  type ValidHistory,
 } from '../history/history.ts';
 import { JepsenEvents } from './jepsen.ts';
 import { EventError } from '../history/event-error.ts';
-import { eventOf } from './parse-event.ts';
+import { JsonEvents } from './json-event.ts';
+import { Stamps } from './stamps.ts';
+import { UnusedFields } from './unused-fields.ts';
 
-/** The parser of one history format. Both functions throw a `TextError`. */
+/** Splits the text of one format into events. Both functions throw a `TextError`. */
 interface Format {
   add(piece: string): void;
   finish(): void;
 }
 
-type OnEvent = (event: HistoryEvent, place: TextPlace) => void;
+type FormatName = 'json-lines' | 'json-maps' | 'edn';
+/** Gets the text of one event, and where it begins. */
+type OnEvent = (text: string, place: TextPlace) => void;
 
 /** Parses a history: JSON lines, a JSON array, or the EDN of Jepsen and Knossos. The content tells which one it is. */
 export function parseHistory(text: string): ParsedHistory {
@@ -31,7 +35,11 @@ export function parseHistory(text: string): ParsedHistory {
 /** Reads a history chunk by chunk. Only its operations stay in memory. */
 export class HistoryReader {
   readonly #builder = new OperationsBuilder();
+  readonly #unused = new UnusedFields();
+  readonly #stamps = new Stamps();
   #format: Format | null = null;
+  #isEdn = false;
+  #latestTime = 0;
   /** The text so far, while the format is not known. */
   #begin = '';
   #error: TextError | null = null;
@@ -41,9 +49,8 @@ export class HistoryReader {
     this.#try(() => {
       if (this.#format === null) {
         this.#begin += piece;
-        this.#format = formatOf(this.#begin, this.#onEvent);
-        this.#format?.add(this.#begin);
-        if (this.#format !== null) this.#begin = '';
+        const name = formatOf(this.#begin);
+        if (name !== null) this.#start(name);
       } else {
         this.#format.add(piece);
       }
@@ -53,19 +60,44 @@ export class HistoryReader {
 
   finish(): ParsedHistory {
     this.#try(() => {
-      const format = this.#format ?? new JsonLines(this.#onEvent);
-      if (this.#format === null) format.add(this.#begin);
-      format.finish();
+      if (this.#format === null) this.#start('json-lines');
+      this.#format?.finish();
     });
     if (this.#error !== null) return { ok: false, ...this.#error.place, reason: this.#error.reason };
     const { operations } = this.#builder;
-    if (!(this.#format instanceof EdnForms)) return { ok: true, operations };
-    return { ok: true, ...withFirstValue(operations.filter(isOfRegister)) };
+    const ignored = this.#unused.names;
+    const history: ValidHistory = {
+      ok: true,
+      ...this.#initialized(operations),
+      ...(ignored.length > 0 && { ignored }),
+    };
+    const reordered = this.#stamps.reorder(operations);
+    if (reordered === null) return history;
+    return {
+      ...history,
+      reordered: { ...reordered, operations: this.#initialized(reordered.operations).operations },
+    };
   }
 
-  readonly #onEvent: OnEvent = (event, place) => {
-    this.#builder.add(event, place);
-  };
+  #start(name: FormatName): void {
+    this.#isEdn = name === 'edn';
+    const events = this.#isEdn ? new JepsenEvents(this.#unused) : new JsonEvents(this.#unused);
+    const onEvent: OnEvent = (text, place) => {
+      const event = eventAt(place, () => events.parse(text, place));
+      if (event === null) return;
+      this.#stamps.add(event, place);
+      // Only Jepsen's times may decrease. The picture of a history needs times in the order of the file.
+      this.#latestTime = Math.max(this.#latestTime, event.time);
+      this.#builder.add(this.#isEdn ? { ...event, time: this.#latestTime } : event, place);
+    };
+    this.#format = name === 'json-lines' ? new JsonLines(onEvent) : new FormSplitter(this.#isEdn, onEvent);
+    this.#format.add(this.#begin);
+    this.#begin = '';
+  }
+
+  #initialized(operations: readonly HistoryOperation[]): Pick<ValidHistory, 'operations' | 'chosen'> {
+    return this.#isEdn ? withFirstValue(operations.filter(isOfRegister)) : { operations };
+  }
 
   #try(read: () => void): void {
     if (this.#error !== null) return;
@@ -79,16 +111,15 @@ export class HistoryReader {
 }
 
 /** Null: there is too little text to tell. */
-function formatOf(text: string, onEvent: OnEvent): Format | null {
+function formatOf(text: string): FormatName | null {
   const [, first = '', second = '', third = ''] = FIRST_SIGNS.exec(text) ?? [];
   const inMap = first === '[' ? third : second;
   if (first === '') return null;
-  if (';(#'.includes(first) || (first === '[' && second !== '' && ';(#'.includes(second)))
-    return new EdnForms(onEvent);
-  if (first !== '[' && first !== '{') return new JsonLines(onEvent);
+  if (';(#'.includes(first) || (first === '[' && second !== '' && ';(#'.includes(second))) return 'edn';
+  if (first !== '[' && first !== '{') return 'json-lines';
   if (second === '' || (second === '{' && first === '[' && third === '')) return null;
-  if (inMap === ':') return new EdnForms(onEvent);
-  return first === '[' || SPREAD.test(text) ? new JsonMaps(onEvent) : new JsonLines(onEvent);
+  if (inMap === ':') return 'edn';
+  return first === '[' || SPREAD.test(text) ? 'json-maps' : 'json-lines';
 }
 
 /** The first three characters that are not whitespace. EDN counts commas as whitespace. */
@@ -114,63 +145,7 @@ class JsonLines implements Format {
   #read(line: string): void {
     this.#line += 1;
     if (line === '' || line.trim() === '') return;
-    const place = { line: this.#line, column: 1 };
-    this.onEvent(
-      eventAt(place, () => eventOf(jsonAt(line, place), this.#line - 1)),
-      place,
-    );
-  }
-}
-
-/** An array of events, or events that take several lines each. */
-class JsonMaps implements Format {
-  readonly #forms: FormSplitter;
-
-  constructor(onEvent: OnEvent) {
-    let count = 0;
-    this.#forms = new FormSplitter(false, (text, place) => {
-      onEvent(
-        eventAt(place, () => eventOf(jsonAt(text, place), count)),
-        place,
-      );
-      count += 1;
-    });
-  }
-
-  add(piece: string): void {
-    this.#forms.add(piece);
-  }
-
-  finish(): void {
-    this.#forms.finish();
-  }
-}
-
-class EdnForms implements Format {
-  readonly #forms: FormSplitter;
-
-  constructor(onEvent: OnEvent) {
-    const events = new JepsenEvents();
-    this.#forms = new FormSplitter(true, (text, place) => {
-      const event = eventAt(place, () => events.parse(text));
-      if (event !== null) onEvent(event, place);
-    });
-  }
-
-  add(piece: string): void {
-    this.#forms.add(piece);
-  }
-
-  finish(): void {
-    this.#forms.finish();
-  }
-}
-
-function jsonAt(text: string, place: TextPlace): unknown {
-  try {
-    return parseJson(text, place);
-  } catch (error) {
-    throw error instanceof TextError ? new TextError(error.place, `it is not JSON: ${error.reason}`) : error;
+    this.onEvent(line, { line: this.#line, column: 1 });
   }
 }
 

@@ -100,14 +100,25 @@ export function isOfRegister(operation: HistoryOperation): operation is Register
   return f === 'get' || f === 'put' || f === 'cas' || f === 'append';
 }
 
-export type ParsedHistory =
-  | {
-      readonly ok: true;
-      readonly operations: readonly HistoryOperation[];
-      /** A description of the choices that were made where models differ. */
-      readonly chosen?: string;
-    }
-  | ({ readonly ok: false; readonly reason: string } & TextPlace);
+/** The operations of a file in the order of its times and indexes. `field` first runs backwards at `place`. */
+export interface Reordered {
+  readonly field: 'time' | 'index';
+  readonly place: TextPlace;
+  readonly operations: readonly HistoryOperation[];
+}
+
+export interface ValidHistory {
+  readonly ok: true;
+  readonly operations: readonly HistoryOperation[];
+  /** A description of the choices that were made where models differ. */
+  readonly chosen?: string;
+  /** The names of the fields that the checker does not use, if there are any. */
+  readonly ignored?: readonly string[];
+  readonly reordered?: Reordered;
+}
+
+export type HistoryProblem = { readonly ok: false; readonly reason: string } & TextPlace;
+export type ParsedHistory = ValidHistory | HistoryProblem;
 
 /** Joins the events of a history to operations. In an error, `line` is the event's position, counted from 1. */
 export function operationsOf(events: readonly HistoryEvent[]): ParsedHistory {

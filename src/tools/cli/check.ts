@@ -1,7 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import type { HistoryOperation, ParsedHistory } from '../../check/history/history.ts';
-import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
+import type { HistoryProblem, ParsedHistory, ValidHistory } from '../../check/history/history.ts';
+import { checkFile, type CheckedFile } from '../../check/formats/check-file.ts';
+import type { CheckResult } from '../../check/linearizability.ts';
 import { describeOperation } from '../../check/describe.ts';
 import { explanationOf } from '../../check/explain.ts';
 import { foreignOperation, isModelName, MODELS, type ModelName } from '../../check/history/models.ts';
@@ -39,6 +40,7 @@ interface Judged {
   readonly ms: number;
   /** Where models differ: what was chosen, in words. */
   readonly chosen: string | undefined;
+  readonly ignored: readonly string[] | undefined;
 }
 
 async function main(): Promise<number> {
@@ -88,7 +90,7 @@ async function judge(file: string, model: ModelName, timeLimitMs: number): Promi
     return null;
   }
   if (!history.ok) {
-    console.error(`${file}:${history.line}:${history.column}: ${history.reason}`);
+    report(file, history);
     return null;
   }
   if (history.operations.length === 0) {
@@ -101,8 +103,17 @@ async function judge(file: string, model: ModelName, timeLimitMs: number): Promi
     return null;
   }
   const began = performance.now();
-  const result = check(file, history.operations, timeLimitMs);
-  return { file, result, ms: Math.round(performance.now() - began), chosen: history.chosen };
+  const checked = check(file, history, timeLimitMs);
+  if (!checked.ok) {
+    report(file, checked);
+    return null;
+  }
+  const { chosen, ignored } = history;
+  return { file, result: checked.result, ms: Math.round(performance.now() - began), chosen, ignored };
+}
+
+function report(file: string, { line, column, reason }: HistoryProblem): void {
+  console.error(`${file}:${line}:${column}: ${reason}`);
 }
 
 async function read(file: string): Promise<ParsedHistory> {
@@ -121,28 +132,29 @@ async function read(file: string): Promise<ParsedHistory> {
   }
 }
 
-function check(file: string, operations: readonly HistoryOperation[], timeLimitMs: number): CheckResult {
+function check(file: string, history: ValidHistory, timeLimitMs: number): CheckedFile {
   const progress = new ProgressLine();
   const began = performance.now();
   // The search never yields, so no timer can show its progress. It does read the clock often.
   const now = (): number => {
     const time = performance.now();
     const spent = `${Math.floor((time - began) / 1000)} s of at most ${timeLimitMs / 1000} s`;
-    progress.show(`${file}: checking ${operations.length} operations, ${spent}`);
+    progress.show(`${file}: checking ${history.operations.length} operations, ${spent}`);
     return time;
   };
-  const result = checkOperations(operations, { timeLimitMs, now });
+  const result = checkFile(history, { timeLimitMs, now });
   progress.clear();
   return result;
 }
 
-function asText({ file, result, ms, chosen }: Judged): string {
+function asText({ file, result, ms, chosen, ignored }: Judged): string {
   const lines = [`${file}: ${result.verdict} (${result.operations} operations, ${ms} ms)`];
   if (chosen !== undefined) lines.push(`  ${chosen}`);
+  if (ignored !== undefined) lines.push(`  ignored fields: ${ignored.join(', ')}`);
   return [...lines, ...explanationOf(result)].join('\n');
 }
 
-function asJson({ file, result, ms, chosen }: Judged): string {
+function asJson({ file, result, ms, chosen, ignored }: Judged): string {
   const keys = result.keys.map(({ key, title, verdict, operations, linearization, failure }) => ({
     key,
     title,
@@ -161,7 +173,15 @@ function asJson({ file, result, ms, chosen }: Judged): string {
             longest: failure.longest.map((order) => order.map(({ id }) => id)),
           },
   }));
-  return JSON.stringify({ file, verdict: result.verdict, operations: result.operations, ms, chosen, keys });
+  return JSON.stringify({
+    file,
+    verdict: result.verdict,
+    operations: result.operations,
+    ms,
+    chosen,
+    ignored,
+    keys,
+  });
 }
 
 async function writeHtml(file: string, judged: readonly Judged[]): Promise<boolean> {

@@ -141,6 +141,10 @@ describe('the EDN of Jepsen and Knossos', () => {
 
   it.each([
     ['1', '"1"'],
+    ['1', '1.0'],
+    ['1.5', '1.5M'],
+    ['0.1M', '0.10000000000000000001M'],
+    ['9007199254740993', '9007199254740992'],
     ['true', '"true"'],
     [':a', '":a"'],
     ['-1', '"-1"'],
@@ -169,10 +173,7 @@ describe('a file that is no history', () => {
     [`[{:process 0 :type :invoke :f :txn}]`, '1:2: :f: expected one of :read, :write, :cas'],
     [`[{:process 0 :type :invoke :f :write}]`, '1:2: :value: it is missing'],
     [`[{:process 0 :type :invoke :f :write :value [1 2]} ${map}]`, '1:52: :value: expected [key value]'],
-    [
-      `[{:process 0 :type :invoke :f :write :value 9007199254740993}]`,
-      '1:2: :value: 9007199254740992 is too',
-    ],
+    [`[{:process 0 :type :invoke :f :write :value 1e999}]`, '1:2: :value: 1e999 is too large'],
     [`[{:process 0 :type :invoke :f :write :value {}}]`, '1:2: :value: expected nil, a number'],
     [`${map}${map}`, '1:46: process 0 already has an operation in progress'],
     ['[{"index": 0,\n  "time": }]', '2:11: it is not JSON: expected a value'],

@@ -96,6 +96,7 @@ describe('npm run check', () => {
     expect(out).toMatch(
       /register\.edn: linearizable \(5 operations, \d+ ms\)\n {2}each register holds nil at first/,
     );
+    expect(out).toContain('\n  ignored fields: :error\n');
     expect(out).toContain('independent.edn: not linearizable (4 operations');
     expect(out).toContain('key "7": no order explains the first 3 operations, once that of line 7 returns');
     expect(status).toBe(1);

@@ -1,0 +1,107 @@
+import { parseEDNString } from 'edn-data';
+import { EventError } from '../history/event-error.ts';
+
+/** Reads the maps and values of EDN. Each distinct value becomes a distinct string. */
+
+/** Strings that look like other EDN values are quoted, so that "1" differs from 1. */
+const LOOKS_LIKE_OTHER = /^(?:["\\:#([{+-]|\d)|^(?:nil|true|false)$/;
+/** A string, a character, or any other token but a bracket. */
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|(?:\\.|[^\s,"()[\]{}])[^\s,"()[\]{}]*/gs;
+const INTEGER = /^[-+]?\d+$/;
+const FLOAT = /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/;
+/** A collection, perhaps with a tag, that a single `#_` discards. */
+const DISCARDED = /^#_[\s,]*(?:#(?!_)[\w./-]*\s*)?[{[(]/;
+const FLOAT_TAG = 'tabraft/float';
+/** The parser drops a last name that has no value. With this keyword behind it, that name shows. */
+const END = 'tabraft/end';
+
+/**
+ * The fields of a map, which may be a record with a tag. The names of keywords include their colon. Null: the text is
+ * discarded. Throws an `EventError`.
+ */
+export function fieldsOf(text: string): Map<string, unknown> | null {
+  if (DISCARDED.test(text)) return null;
+  let parsed: unknown;
+  try {
+    parsed = parseEDNString(text.replace(TOKEN, exactToken).replace(/\}$/, ` :${END}}`));
+  } catch (error) {
+    throw new EventError(`it is not EDN: ${error instanceof Error ? error.message : String(error)}`);
+  }
+  if (parsed === null && text.startsWith('#_'))
+    throw new EventError('#_: expected one before each discarded map');
+  if (isRecord(parsed) && 'tag' in parsed) parsed = parsed['val'];
+  if (!isRecord(parsed) || !Array.isArray(parsed['map'])) throw new EventError('expected a map');
+  const fields = new Map<string, unknown>();
+  for (const [key, value] of parsed['map'] as readonly (readonly [unknown, unknown])[]) {
+    const name = nameOf(key);
+    if (keywordOf(value) === END) throw new EventError(`a field has no value: the map ends with ${name}`);
+    if (fields.has(name)) throw new EventError(`${name}: this field appears twice`);
+    fields.set(name, value);
+  }
+  return fields;
+}
+
+/** Rewrites the tokens that the parser would misread. */
+function exactToken(token: string): string {
+  // It rounds large integers, and reads 1.0 as 1.
+  if (INTEGER.test(token)) return Number.isSafeInteger(Number(token)) ? token : `${token}N`;
+  if (FLOAT.test(token)) return `#${FLOAT_TAG} "${token}"`;
+  // It reads \" as the start of a string, and ##Inf and #'var as tags of the next field. No register holds these.
+  return /^(?:\\|##|#')/.test(token) ? 'unsupported' : token;
+}
+
+function nameOf(key: unknown): string {
+  const keyword = keywordOf(key);
+  if (keyword !== null) return `:${keyword}`;
+  if (isRecord(key) && typeof key['sym'] === 'string') return key['sym'];
+  return JSON.stringify(key, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
+}
+
+function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}
+
+export function keywordOf(value: unknown): string | null {
+  return isRecord(value) && typeof value['key'] === 'string' ? value['key'] : null;
+}
+
+function floatTokenOf(value: unknown): string | null {
+  return isRecord(value) && value['tag'] === FLOAT_TAG ? String(value['val']) : null;
+}
+
+/** The nearest double. Null: the value is no number. */
+export function numberOf(value: unknown): number | null {
+  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
+  const token = floatTokenOf(value);
+  return token === null ? null : Number.parseFloat(token);
+}
+
+/** The value of a field as EDN text. Strings are quoted only if they look like another value. Nil becomes null. */
+export function textOf(field: string, value: unknown): string | null {
+  if (value === null) return null;
+  if (typeof value === 'string') return LOOKS_LIKE_OTHER.test(value) ? JSON.stringify(value) : value;
+  if (typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint')
+    return String(value);
+  const token = floatTokenOf(value);
+  if (token !== null) return token.endsWith('M') ? decimalText(token) : doubleText(field, token);
+  const name = keywordOf(value);
+  if (name !== null) return `:${name}`;
+  throw new EventError(`${field}: expected nil, a number, a text, a keyword, true or false`);
+}
+
+function doubleText(field: string, token: string): string {
+  const number = Number(token);
+  if (!Number.isFinite(number)) throw new EventError(`${field}: ${token} is too large`);
+  return INTEGER.test(String(number)) ? `${number}.0` : String(number);
+}
+
+/** A decimal is exact. Equal ones, such as 1.5M and 1.50M, get the same text. */
+function decimalText(token: string): string {
+  const [mantissa = '', power = '0'] = token.slice(0, -1).split(/e/i);
+  const [whole = '', fraction = ''] = mantissa.split('.');
+  const digits = String(BigInt(whole + fraction));
+  if (digits === '0') return '0M';
+  const significant = digits.replace(/0+$/, '');
+  const exponent = BigInt(power) + BigInt(digits.length - significant.length - fraction.length);
+  return exponent === 0n ? `${significant}M` : `${significant}E${exponent}M`;
+}

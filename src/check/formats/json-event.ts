@@ -1,0 +1,87 @@
+import { visit } from 'jsonc-parser';
+import { parseJson } from '../../text/json.ts';
+import { placeIn, TextError, type TextPlace } from '../../text/place.ts';
+import type { HistoryEvent } from '../history/history.ts';
+import { eventOf, optionalFieldsOf } from './parse-event.ts';
+import type { UnusedFields } from './unused-fields.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const EVENT_FIELDS = new Set([
+  'index',
+  'time',
+  'process',
+  'type',
+  'f',
+  'key',
+  'value',
+  'applied',
+  'revision',
+]);
+const ITEM_FIELDS = new Set(['key', 'value', 'revision']);
+
+/** Converts JSON objects to events. */
+export class JsonEvents {
+  #index = 0;
+
+  constructor(private readonly unused: UnusedFields) {}
+
+  /** Throws a `TextError` or an `EventError`. */
+  parse(text: string, place: TextPlace): HistoryEvent {
+    const parsed = jsonAt(text, place);
+    const event = eventOf(parsed, this.#index);
+    this.#index = event.index;
+    // `eventOf` has checked the shape of the event and of its items.
+    const fields = parsed as Fields;
+    const names = Object.keys(fields);
+    // Each field needs a colon, so most events need no second pass.
+    if (colonsIn(text) > names.length) rejectDuplicates(text, place);
+    for (const name of names) {
+      if (EVENT_FIELDS.has(name)) continue;
+      const missing = optionalFieldsOf(event).filter((field) => !(field in fields));
+      this.unused.add(name, fields[name], missing);
+    }
+    if (event.f === 'entries' && event.type === 'ok')
+      for (const item of fields['value'] as readonly Fields[]) this.#addUnusedOf(item);
+    return event;
+  }
+
+  #addUnusedOf(item: Fields): void {
+    const missing = 'revision' in item ? [] : ['revision'];
+    for (const [name, value] of Object.entries(item))
+      if (!ITEM_FIELDS.has(name)) this.unused.add(`value[].${name}`, value, missing);
+  }
+}
+
+function jsonAt(text: string, place: TextPlace): unknown {
+  try {
+    return parseJson(text, place);
+  } catch (error) {
+    throw error instanceof TextError ? new TextError(error.place, `it is not JSON: ${error.reason}`) : error;
+  }
+}
+
+function colonsIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(':'); at !== -1; at = text.indexOf(':', at + 1)) count += 1;
+  return count;
+}
+
+/** `JSON.parse` silently keeps the last of two fields with one name. */
+function rejectDuplicates(text: string, place: TextPlace): void {
+  const objects: Set<string>[] = [];
+  try {
+    visit(text, {
+      onObjectBegin: () => void objects.push(new Set()),
+      onObjectEnd: () => void objects.pop(),
+      onObjectProperty: (name, offset) => {
+        const names = objects.at(-1);
+        if (names?.has(name) === true)
+          throw new TextError(placeIn(text, offset, place), `${name}: this field appears twice`);
+        names?.add(name);
+      },
+    });
+  } catch (error) {
+    throw error instanceof RangeError ? new TextError(place, 'it is nested too deeply') : error;
+  }
+}

@@ -1,0 +1,59 @@
+import { EventError } from '../history/event-error.ts';
+
+/** The names that other recorders give to optional fields. */
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  key: ['k', 'register', 'reg', 'object', 'variable', 'var'],
+  applied: ['success', 'succeeded', 'swapped', 'ok', 'result'],
+  revision: ['rev', 'modrevision'],
+};
+/** The output names at most this many fields. */
+const MAX_NAMES = 50;
+
+/**
+ * Collects the fields that the checker does not use. Recorders add any fields to their events, so most of them are
+ * harmless. But an event would be misread if one of them stood for an optional field.
+ */
+export class UnusedFields {
+  readonly #names = new Set<string>();
+
+  get names(): readonly string[] {
+    return [...this.#names];
+  }
+
+  /** `missing` has the fields that the event could have, and lacks. Throws an `EventError` if `name` resembles one. */
+  add(name: string, value: unknown, missing: readonly string[]): void {
+    const meant = missing.find((field) => standsFor(wordOf(name), value, wordOf(field)));
+    if (meant !== undefined)
+      throw new EventError(
+        `${name}: this field is unknown; rename it to ${meant} if it means that, else remove it`,
+      );
+    if (this.#names.size < MAX_NAMES) this.#names.add(name);
+  }
+}
+
+/** The name without its namespace, punctuation and capitals. */
+function wordOf(name: string): string {
+  return name.toLowerCase().replace(/^.*[/.]|[^a-z\d]/g, '');
+}
+
+function standsFor(word: string, value: unknown, field: string): boolean {
+  if (isWithinOneTypo(word, field)) return true;
+  // An operation counts as applied by default, so only `false` can change the verdict.
+  if (field === 'applied' && value !== false) return false;
+  return SYNONYMS[field]?.includes(word) === true;
+}
+
+/** A typo adds, drops or changes a letter, or swaps two neighbours. */
+function isWithinOneTypo(word: string, field: string): boolean {
+  let same = 0;
+  while (same < word.length && word[same] === field[same]) same += 1;
+  const typed = word.slice(same);
+  const meant = field.slice(same);
+  const swapped = typed.charAt(1) + typed.charAt(0) + typed.slice(2);
+  return (
+    typed.slice(1) === meant ||
+    typed === meant.slice(1) ||
+    typed.slice(1) === meant.slice(1) ||
+    swapped === meant
+  );
+}
