@@ -147,18 +147,53 @@ test('a guest in another browser gets a direct path, and loads no worker', async
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
 });
 
-for (const [title, memberFolder, guestFolder] of [
-  ['a guest of release 0.3.0 visits a member of this one', '/lib', '/0.3.0'],
-  ['a guest of this release visits a member of 0.3.0', '/0.3.0', '/lib'],
+for (const [title, release, memberFolder, guestFolder] of [
+  ['a guest of release 0.3.0 visits a member of this one', '0.3.0', '/lib', '/0.3.0'],
+  ['a guest of this release visits a member of 0.3.0', '0.3.0', '/0.3.0', '/lib'],
+  ['a guest of release 0.4.0 visits a member of this one', '0.4.0', '/lib', '/0.4.0'],
+  ['a guest of this release visits a member of 0.4.0', '0.4.0', '/0.4.0', '/lib'],
 ] as const) {
   test(title, async ({ otherBrowser, site }) => {
     test.skip(!hasReleases(), 'this copy of the repository has no history');
-    await buildReleaseLibrary('0.3.0', join(site.folder, '0.3.0'));
+    await buildReleaseLibrary(release, join(site.folder, release));
     const member = await openMember(await visit(await otherBrowser(), site.url), {}, memberFolder);
     const page = await visit(await otherBrowser(), site.url);
     await expectVisit(member, await GuestTab.invite(member, page, {}, guestFolder), 'direct');
   });
 }
+
+test('a named invitation that 0.4.0 has stored keeps its link and its rights', async ({
+  otherBrowser,
+  site,
+}) => {
+  test.skip(!hasReleases(), 'this copy of the repository has no history');
+  await buildReleaseLibrary('0.4.0', join(site.folder, '0.4.0'));
+  const host = await visit(await otherBrowser(), site.url);
+  const member = await openMember(host, {}, '/0.4.0');
+  const invite = () =>
+    host.evaluate(() => appCluster.invite({ name: 'pupils', read: ['count'], readOwn: ['own/'] }));
+  const link = await invite();
+  const stored = await host.evaluate(() => appCluster.invitations());
+
+  await host.reload();
+  await member.open({});
+  await member.until({ phase: 'ready' });
+  expect(await host.evaluate(() => appCluster.invitations())).toMatchObject(stored);
+  expect(await invite()).toBe(link);
+  const page = await visit(await otherBrowser(), site.url);
+  const statuses = await page.evaluate(
+    async ({ path, invitation }) => {
+      const { openGuest } = (await import(path)) as typeof GuestLibrary;
+      const guest = await openGuest({ app: 'test', signaling: '/signaling', invitation });
+      const reads = ['count', `own/${guest.self.id}`, 'own/other'].map((key) =>
+        guest.get(key, { timeoutMs: 60_000 }),
+      );
+      return (await Promise.allSettled(reads)).map(({ status }) => status);
+    },
+    { path: '/lib/guest.js', invitation: link },
+  );
+  expect(statuses).toEqual(['fulfilled', 'fulfilled', 'rejected']);
+});
 
 test('a member of 0.3.0 serves a named invitation with own keys, and grants the rest of it', async ({
   otherBrowser,

@@ -21,6 +21,7 @@ import * as v0_0_1 from '../fixtures/0.0.1/node.js';
 import * as v0_1_0 from '../fixtures/0.1.0/node.js';
 import * as v0_2_0 from '../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../fixtures/0.3.0/node.js';
+import * as v0_4_0 from '../fixtures/0.4.0/node.js';
 import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -31,7 +32,9 @@ import { rejectTooNew } from '../../src/runtime/calls/version-gate.ts';
 export type Release = Version | number;
 
 const versionOf = (release: Release): number =>
-  typeof release === 'number' ? release : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6 }[release];
+  typeof release === 'number'
+    ? release
+    : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6, '0.4.0': 6 }[release];
 
 interface Code {
   readonly createReplica: typeof createReplica;
@@ -39,7 +42,12 @@ interface Code {
 }
 
 /** The parts of release 0.0.1 fit together in another way. */
-const EARLIER_CODE: Partial<Record<Release, Code>> = { '0.1.0': v0_1_0, '0.2.0': v0_2_0, '0.3.0': v0_3_0 };
+const EARLIER_CODE: Partial<Record<Release, Code>> = {
+  '0.1.0': v0_1_0,
+  '0.2.0': v0_2_0,
+  '0.3.0': v0_3_0,
+  '0.4.0': v0_4_0,
+};
 
 const codeOf = (release: Release): Code => EARLIER_CODE[release] ?? { createReplica, MemberLink };
 

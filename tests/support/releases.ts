@@ -6,6 +6,7 @@ export const RELEASE_COMMITS = {
   '0.1.0': '630fe27',
   '0.2.0': 'ed76ec1f',
   '0.3.0': 'c5ecfd0d',
+  '0.4.0': '623fbc3a',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

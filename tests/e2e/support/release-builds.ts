@@ -41,6 +41,9 @@ async function copyBuild(version: Version, part: string, outDir: string, builder
   await cp(cached, outDir, { recursive: true });
 }
 
+const withOwnConfig: Builder = (root, outDir) =>
+  build({ root, logLevel: 'warn', build: { outDir, emptyOutDir: true, sourcemap: false } });
+
 const PAGE_BUILDERS = {
   '0.0.1': (root, outDir) =>
     build({
@@ -50,8 +53,8 @@ const PAGE_BUILDERS = {
       worker: { format: 'es' },
       build: { target: 'es2022', outDir, emptyOutDir: true, sourcemap: false },
     }),
-  '0.3.0': (root, outDir) =>
-    build({ root, logLevel: 'warn', build: { outDir, emptyOutDir: true, sourcemap: false } }),
+  '0.3.0': withOwnConfig,
+  '0.4.0': withOwnConfig,
 } satisfies Partial<Record<Version, Builder>>;
 
 /** Builds the page of an earlier release. */

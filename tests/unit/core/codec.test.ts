@@ -17,6 +17,7 @@ import { MemberLink } from '../../../src/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../../src/transport/stamps.ts';
 import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../../fixtures/0.3.0/node.js';
+import * as v0_4_0 from '../../fixtures/0.4.0/node.js';
 import { bytes, id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createMemoryLink } from '../../support/memory-carrier.ts';
@@ -251,8 +252,10 @@ describe('the form of messages', () => {
     );
   });
 
-  const releases = { '0.2.0': v0_2_0, '0.3.0': v0_3_0 };
-  const inReleases = MESSAGE_TYPES.flatMap((name) => [[name, '0.2.0'] as const, [name, '0.3.0'] as const]);
+  const releases = { '0.2.0': v0_2_0, '0.3.0': v0_3_0, '0.4.0': v0_4_0 };
+  const inReleases = MESSAGE_TYPES.flatMap((name) =>
+    (['0.2.0', '0.3.0', '0.4.0'] as const).map((release) => [name, release] as const),
+  );
 
   it.each(inReleases)('a %s has the same form as in release %s', (name, release) => {
     const clock = new ManualClock();

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { build, type Plugin } from 'vite';
+import { build, normalizePath, type Plugin } from 'vite';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup.mjs';
 import { englishModules, translation } from '../../../scripts/translation.ts';
@@ -14,7 +14,7 @@ type Texts = Record<string, Record<string, unknown>>;
 
 /** Loads all texts as the page would. Lit's templates need no document until they are drawn. */
 async function loadTexts(plugins: Plugin[]): Promise<Texts> {
-  const entry = join(ROOT, 'src/lab/texts-of-test.js');
+  const entry = normalizePath(join(ROOT, 'src/lab/texts-of-test.js'));
   const lines = englishModules().map(([path, file]) => {
     const source = `./${file.slice(file.indexOf('/src/lab/') + '/src/lab/'.length)}`;
     return `export * as ${JSON.stringify(path)} from ${JSON.stringify(source)};`;
@@ -52,34 +52,42 @@ function signaturesOf(texts: Texts, names: Texts): string[] {
   );
 }
 
-describe.skipIf(!hasReleases())('a translation that is a copy of the texts of release 0.3.0', () => {
-  let folder: string;
-  let english: Texts;
-  let translated: Texts;
+describe.skipIf(!hasReleases()).each(['0.3.0', '0.4.0'] as const)(
+  'a copy of the texts of %s, as a translation',
+  (release) => {
+    let folder: string;
+    let english: Texts;
+    let translated: Texts;
 
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
-    await withSources('0.3.0', async (root) => {
-      for (const feature of await readdir(join(root, 'src/lab'))) {
-        const texts = join(root, 'src/lab', feature, 'texts');
-        if (existsSync(texts)) await cp(texts, folder, { recursive: true });
-      }
+    beforeAll(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
+      await withSources(release, async (root) => {
+        for (const feature of await readdir(join(root, 'src/lab'))) {
+          const texts = join(root, 'src/lab', feature, 'texts');
+          if (existsSync(texts)) await cp(texts, folder, { recursive: true });
+        }
+      });
+      english = await loadTexts([]);
+      translated = await loadTexts([translation(folder)]);
+    }, 300_000);
+
+    afterAll(() => rm(folder, { recursive: true }));
+
+    test('gives the page each text with the type and the parameters that it expects', () => {
+      expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english));
     });
-    english = await loadTexts([]);
-    translated = await loadTexts([translation(folder)]);
-  }, 300_000);
 
-  afterAll(() => rm(folder, { recursive: true }));
+    // Only in 0.3.0 do these texts differ from today's.
+    if (release !== '0.3.0') return;
 
-  test('gives the page each text with the type and the parameters that it expects', () => {
-    expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english));
-  });
-
-  test('shows its own texts, and English ones where it has none', () => {
-    const opening = translated['plots/opening.ts'];
-    expect(opening?.['oneServer']).toEqual({ tell: expect.stringContaining('two pale entries') as unknown });
-    expect(translated['safety-rules.ts']?.['rules']).toMatchObject({
-      'leader-votes-again': { also: expect.stringContaining('§5.4.1') as unknown },
+    test('shows its own texts, and English ones where it has none', () => {
+      const opening = translated['plots/opening.ts'];
+      expect(opening?.['oneServer']).toEqual({
+        tell: expect.stringContaining('two pale entries') as unknown,
+      });
+      expect(translated['safety-rules.ts']?.['rules']).toMatchObject({
+        'leader-votes-again': { also: expect.stringContaining('§5.4.1') as unknown },
+      });
     });
-  });
-});
+  },
+);
