@@ -2,6 +2,7 @@
 // installs nothing, so the package can contain it.
 
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 /** Where a system has its browsers: commands in PATH, and files outside it. */
@@ -13,6 +14,8 @@ const CHROMIUM = {
     '/Applications/Chromium.app/Contents/MacOS/Chromium',
     'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
     'C:\\Program Files (x86)\\Google\\Chrome\\Application\\chrome.exe',
+    // Chrome installs itself here for a user who is no administrator.
+    join(homedir(), 'AppData/Local/Google/Chrome/Application/chrome.exe'),
   ],
 };
 const FIREFOX = {
@@ -36,7 +39,6 @@ const DISABLED_FEATURES = [
 
 /** The arguments of every test browser. The browser must not use a network on its own. */
 export const BROWSER_ARGS = [
-  '--no-sandbox',
   `--disable-features=${DISABLED_FEATURES.join(',')}`,
   '--disable-background-networking',
   '--disable-component-update',

@@ -13,7 +13,7 @@ import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import { readConfig } from '../../../signaling/site/services.ts';
 import { HOME } from './home/checkout.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
-import { durationOf, exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
+import { durationOf, exitStatusOf, integerOf, shellWord, UsageError, usageOf } from './usage.ts';
 
 const FAULTS = FAULT_KINDS.map(({ name }) => name);
 
@@ -67,6 +67,8 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
     console.error('Interrupted: healing the faults …');
     interrupt.abort();
   });
+// The terminal has closed. Without a handler, this process would end without killing its browser.
+process.on('SIGHUP', () => process.exit(129));
 
 process.exitCode = await exitStatusOf('client', main);
 
@@ -183,6 +185,7 @@ async function run(options: Options): Promise<number> {
       executablePath,
       url,
       tabs: options.tabs,
+      onNotice: (text) => console.error(text),
       onLine: (name, line) => log.write(name, line),
       onTrace: (name, lines) => log.writeTrace(name, lines),
     });
@@ -265,8 +268,8 @@ function repeating(
   { test, algorithm }: Planned,
 ): string {
   const args = [
-    ...(url === undefined ? [] : [`--url ${url}`]),
-    ...(config === undefined ? [] : [`--config ${config}`]),
+    ...(url === undefined ? [] : [`--url ${shellWord(url)}`]),
+    ...(config === undefined ? [] : [`--config ${shellWord(config)}`]),
     `--tabs ${tabs} --algorithm ${algorithm} --test ${test.name} --seed ${seed}`,
     ...(test.name === 'nemesis'
       ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]

@@ -15,7 +15,7 @@ import { describeState, describeStep } from '../../trace/recording/replay-text.t
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';
-import { exitStatusOf, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, shellWord, UsageError, usageOf } from './usage.ts';
 
 const HELP = `${usageOf('replay', 'FILE... [--until STEP|RUN:COUNT] [--steps] [--json]')}
 
@@ -193,7 +193,7 @@ function report(outcome: Outcome, replay: Replay, json: boolean): void {
     console.log(
       `${file} (${node}): ${what}: DIFFERENT from the recording in ${others.length} steps (${first} …)`,
     );
-    console.log(`  to see the first: ${HOME.command('replay', `${file} --until ${others[0]}`)}`);
+    console.log(`  to see the first: ${HOME.command('replay', `${shellWord(file)} --until ${others[0]}`)}`);
   }
   if (stoppedAt !== null) {
     console.log(describeState(replay.state(), replay.nameOf));

@@ -50,3 +50,9 @@ export async function exitStatusOf(command: string, main: () => Promise<number>)
     return 1;
   }
 }
+
+/** Quotes a path or a URL for a command that the user may copy. The shells of Windows have only double quotes in common. */
+export function shellWord(text: string, platform: NodeJS.Platform = process.platform): string {
+  if (/^[\w./:-]+$/.test(text)) return text;
+  return platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`;
+}

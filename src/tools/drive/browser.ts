@@ -1,14 +1,12 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import type { ChildProcess } from 'node:child_process';
 import type { Browser, CDPSession, Page } from 'playwright';
 import { BROWSER_ARGS } from '../../../scripts/system-browsers.mjs';
 import type { Status } from '../../lab/api.ts';
+import { startBrowser } from './browser-process.ts';
 import { loadPlaywright } from './playwright.ts';
+import { killTree } from './process-tree.ts';
 
-const START_TIMEOUT_MS = 60_000;
 const LOAD_TIMEOUT_MS = 60_000;
-const POLL_MS = 50;
 
 /**
  * A Chromium like that of a person. It has a profile on disk. Its tabs share one window, so all but the front one are
@@ -19,6 +17,8 @@ export class RealBrowser {
     private readonly process: ChildProcess,
     private readonly browser: Browser,
     private readonly session: CDPSession,
+    /** Tells the user why the browser has no sandbox. Null: it has one. */
+    readonly sandboxNotice: string | null,
   ) {}
 
   /** Pages are asked for reduced motion unless `hasMotion`, because drawing without a graphics card takes CPU time. */
@@ -28,30 +28,17 @@ export class RealBrowser {
     { hasMotion = false } = {},
   ): Promise<RealBrowser> {
     const { chromium } = loadPlaywright();
-    const portFile = join(profile, 'DevToolsActivePort');
-    await rm(portFile, { force: true });
-    const child = spawn(
-      executablePath,
-      [
-        ...BROWSER_ARGS,
-        '--headless=new',
-        ...(hasMotion ? [] : ['--force-prefers-reduced-motion']),
-        '--remote-debugging-port=0',
-        `--user-data-dir=${profile}`,
-        'about:blank',
-      ],
-      // The browser gets its own process group, so that one signal kills all of it.
-      { stdio: 'ignore', detached: true },
-    );
-    // Kills the browser when this process ends for any reason. Otherwise its tabs would use the CPU forever.
-    const killAtExit = (): void => {
-      killGroup(child);
-    };
-    process.once('exit', killAtExit);
-    child.once('exit', () => process.off('exit', killAtExit));
-    const port = await portOf(portFile, child);
+    const { child, port, sandboxNotice } = await startBrowser(executablePath, profile, [
+      ...BROWSER_ARGS,
+      '--headless=new',
+      // A new profile would otherwise ask for the user's keychain on macOS, and for the keyring on a Linux desktop.
+      '--use-mock-keychain',
+      '--password-store=basic',
+      ...(hasMotion ? [] : ['--force-prefers-reduced-motion']),
+      'about:blank',
+    ]);
     const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`, { noDefaults: true });
-    return new RealBrowser(child, browser, await browser.newBrowserCDPSession());
+    return new RealBrowser(child, browser, await browser.newBrowserCDPSession(), sandboxNotice);
   }
 
   /** The browser's main process. All its other processes descend from it. */
@@ -100,20 +87,13 @@ export class RealBrowser {
   /** Kills every process of the browser with SIGKILL. */
   async kill(): Promise<void> {
     const exited = new Promise((resolve) => this.process.once('exit', resolve));
-    if (killGroup(this.process)) await exited;
+    if (killTree(this.process, 'SIGKILL')) await exited;
   }
 
   async close(): Promise<void> {
     await this.browser.close();
     await this.kill();
   }
-}
-
-/** Returns false if the browser has already ended. */
-function killGroup({ pid, exitCode, signalCode }: ChildProcess): boolean {
-  if (pid === undefined || exitCode !== null || signalCode !== null) return false;
-  process.kill(-pid, 'SIGKILL');
-  return true;
 }
 
 /**
@@ -144,16 +124,4 @@ export async function untilReady(page: Page, timeoutMs: number): Promise<Status>
 
 export async function statusOf(page: Page): Promise<Status> {
   return page.evaluate(() => window.tabraft.status());
-}
-
-/** Reads the port from the file that the browser writes once it listens. */
-async function portOf(portFile: string, child: ChildProcess): Promise<string> {
-  const deadline = performance.now() + START_TIMEOUT_MS;
-  while (performance.now() < deadline && child.exitCode === null) {
-    const text = await readFile(portFile, 'utf8').catch(() => ''); // not written yet
-    const [port = ''] = text.split('\n');
-    if (port !== '') return port;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-  throw new Error(`The browser did not start (exit code ${child.exitCode}).`);
 }

@@ -23,6 +23,8 @@ export interface DrivenOptions {
   readonly executablePath: string;
   readonly url: string;
   readonly tabs: number;
+  /** A sentence for the user, before the first tab opens. */
+  onNotice(text: string): void;
   /** A line of a tab's console, with the name of its member. Null: the tab never became a member. */
   onLine(name: string | null, line: string): void;
   /** The next events that a member's node has recorded, as whole JSON lines. */
@@ -71,6 +73,7 @@ export class DrivenCluster implements ClusterPort {
   static async open(options: DrivenOptions): Promise<DrivenCluster> {
     const profile = await mkdtemp(join(tmpdir(), 'tabraft-driven-'));
     const browser = await RealBrowser.launch(options.executablePath, profile);
+    if (browser.sandboxNotice !== null) options.onNotice(browser.sandboxNotice);
     const cluster = new DrivenCluster(options, profile, browser);
     try {
       await cluster.#openAll(options.tabs);

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { expect } from '@playwright/test';
+import { AS_TREE, killTree } from '../../../src/tools/drive/process-tree.ts';
 
 export const LOCAL_URL = /http:\/\/localhost:\d+\//;
 
@@ -24,7 +25,7 @@ export async function start(
     npm_config_update_notifier: 'false',
   };
   // In a process group of its own, since npx starts the command as a child.
-  const child = spawn(command, args, { cwd: folder, env, detached: true });
+  const child = spawn(command, args, { cwd: folder, env, ...AS_TREE });
   started.push(child);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -39,7 +40,5 @@ export async function start(
 }
 
 export function end(child: ChildProcess): void {
-  if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
-    process.kill(-child.pid, 'SIGTERM');
-  }
+  killTree(child, 'SIGTERM');
 }

@@ -1,0 +1,19 @@
+import { spawnSync, type ChildProcess } from 'node:child_process';
+
+/** The options of `spawn` for a child that `killTree` may end. Windows has no process groups, and would open a console. */
+export const AS_TREE = { detached: process.platform !== 'win32' } as const;
+
+/**
+ * Ends a child and all its descendants. Returns false if the child has already ended. Windows has no signals, so it
+ * always ends them by force. The call is synchronous, so it also works while this process exits.
+ */
+export function killTree({ pid, exitCode, signalCode }: ChildProcess, signal: NodeJS.Signals): boolean {
+  if (pid === undefined || exitCode !== null || signalCode !== null) return false;
+  if (process.platform === 'win32') {
+    const { error } = spawnSync('taskkill', ['/pid', String(pid), '/T', '/F'], { stdio: 'ignore' });
+    if (error !== undefined) throw error;
+  } else {
+    process.kill(-pid, signal);
+  }
+  return true;
+}
