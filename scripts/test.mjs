@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describeFailure, playwrightFailures, vitestFailures } from './failures.mjs';
 import { build, ROOT, setUp } from './setup.mjs';
 
-const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --unit | --e2e | --nemesis] [ARGUMENT...]
+const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]
        npm run test:watch [-- ARGUMENT...]
 
@@ -16,6 +16,7 @@ of the simulator, and the main tests in real tabs. This takes about five minutes
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
   --sweeps    the long runs of the simulator, and its mutants
   --rest      all tests that npm test and --sweeps leave out
+  --node      the unit tests of npm test and the installed package, to try another version of Node
   --unit      all tests that need no built page (vitest, in Node and in a browser)
   --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
@@ -46,6 +47,7 @@ const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
   '--rest': () => ({ unit: projects('long', 'heavy', 'browser'), e2e: ['--grep-invert=@main'] }),
   '--sweeps': () => ({ unit: projects('mutants', 'seeds', 'sweeps') }),
+  '--node': () => ({ unit: MAIN, e2e: ['package.e2e'] }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
   '--unit': (args) => ({ unit: args }),
