@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineConfig, type Plugin } from 'vite';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { keepFormerBuilds } from './scripts/former-builds.ts';
 import { offlineBuild } from './scripts/offline-build.ts';
 import { slimPeer } from './scripts/slim-peer.mjs';
@@ -32,7 +32,7 @@ function signalingPlugin(): Plugin {
  */
 function isUnusedIcon(id: string): boolean {
   return (
-    id.includes('/@awesome.me/webawesome/dist/chunks/') &&
+    normalizePath(id).includes('/@awesome.me/webawesome/dist/chunks/') &&
     /^\/\/ src\/components\/(icon|spinner)\//m.test(readFileSync(id, 'utf8'))
   );
 }

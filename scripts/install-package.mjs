@@ -77,7 +77,7 @@ async function commitTo(repository) {
 async function pack(repository, folder) {
   const project = join(folder, 'project');
   await run('git', ['clone', '--quiet', repository, project], { env: environment(/^GIT_/) });
-  await symlink(join(ROOT, 'node_modules'), join(project, 'node_modules'));
+  await symlink(join(ROOT, 'node_modules'), join(project, 'node_modules'), 'junction');
   const output = await npm(project, 'pack', '--json', '--pack-destination', folder);
   await rm(project, { recursive: true });
   const [{ filename }] = Object.values(JSON.parse(output.slice(output.search(/^[[{]/m))));

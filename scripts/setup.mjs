@@ -57,7 +57,7 @@ function npm(args) {
   const own = process.env.npm_execpath;
   const options = { cwd: ROOT, stdio: 'inherit' };
   return own === undefined
-    ? spawnSync('npm', args, { ...options, shell: process.platform === 'win32' }).status
+    ? spawnSync(`npm ${args.join(' ')}`, { ...options, shell: true }).status
     : spawnSync(process.execPath, [own, ...args], options).status;
 }
 

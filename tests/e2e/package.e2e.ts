@@ -113,7 +113,7 @@ test.describe('the tools of the installed tarball', () => {
   async function addPlaywright(folder: string, name: string): Promise<void> {
     const link = join(folder, 'node_modules', name);
     await mkdir(dirname(link), { recursive: true });
-    await symlink(join(ROOT, 'node_modules', name), link);
+    await symlink(join(ROOT, 'node_modules', name), link, 'junction');
   }
 
   test('each help names the commands as the user types them', async ({ profile }) => {

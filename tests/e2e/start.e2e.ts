@@ -20,7 +20,7 @@ async function npmStart(
     preserveTimestamps: true,
     filter: (file) => !LEFT_BEHIND.some((name) => file === join(ROOT, name)),
   });
-  await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+  await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
   return spawn(process.execPath, ['scripts/start.mjs', ...args], {
     cwd: copy,
     env: { ...process.env, PORT: `${port}` },

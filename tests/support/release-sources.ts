@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { ROOT } from '../../scripts/setup.mjs';
 import { RELEASE_COMMITS, type Version } from './releases.ts';
 
@@ -27,8 +27,9 @@ export async function withSources(
   try {
     const archive = join(folder, 'source.tar');
     execFileSync('git', ['archive', '--output', archive, RELEASE_COMMITS[version]], { cwd: ROOT });
-    execFileSync('tar', ['-xf', archive, '-C', folder]);
-    await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+    // GNU tar, which comes with Git for Windows, takes a drive letter for the name of a host.
+    execFileSync('tar', ['-xf', basename(archive)], { cwd: folder });
+    await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
     await use(folder);
   } finally {
     await rm(folder, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { exec } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,8 +26,7 @@ test('npm installs the package beside React 17', async () => {
     await mkdir(join(folder, manifest.name));
     await writeFile(join(folder, manifest.name, 'package.json'), JSON.stringify(manifest));
   }
-  const args = ['install', '--dry-run', '--offline', '--install-links', '--no-audit', '--json'];
-  const options = { cwd: join(folder, 'app'), shell: process.platform === 'win32' };
-  const { stdout } = await promisify(execFile)('npm', args, options);
+  const command = 'npm install --dry-run --offline --install-links --no-audit --json';
+  const { stdout } = await promisify(exec)(command, { cwd: join(folder, 'app') });
   expect(stdout).toContain('"added": 2');
 });

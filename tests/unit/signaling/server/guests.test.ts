@@ -60,30 +60,37 @@ test('guests and hosts have separate limits', async () => {
   expect(await (await sendJoin(site, OTHER_HOST, asHost)).refusal()).toBe('room-full');
 });
 
-test('addresses share the places of a full room, so one cannot keep the others out', async () => {
-  const site = await startSite({ limits: { guestsPerRoom: 5, peersPerRoom: 2 } });
-  const from = (last: number) => ({ ...asGuest, localAddress: `127.0.0.${last}` });
-  const host = await joinRoom(site, HOST, asHost);
-  const early = await joinRoom(site, `${GUEST}e`, from(2));
-  const crowd = [];
-  for (const at of '0123') crowd.push(await joinRoom(site, GUEST + at, from(1)));
-  const left = (at: number) => ({ type: 'peer-left', peer: `${GUEST}${at}` });
+// macOS has only one loopback address by default.
+test.skipIf(process.platform === 'darwin')(
+  'addresses share the places of a full room, so one cannot keep the others out',
+  async () => {
+    const site = await startSite({ limits: { guestsPerRoom: 5, peersPerRoom: 2 } });
+    const from = (last: number) => ({ ...asGuest, localAddress: `127.0.0.${last}` });
+    const host = await joinRoom(site, HOST, asHost);
+    const early = await joinRoom(site, `${GUEST}e`, from(2));
+    const crowd = [];
+    for (const at of '0123') crowd.push(await joinRoom(site, GUEST + at, from(1)));
+    const left = (at: number) => ({ type: 'peer-left', peer: `${GUEST}${at}` });
 
-  await joinRoom(site, `${GUEST}f`, from(2));
-  expect(await crowd[3]?.next()).toMatchObject({ code: 'room-full', reason: 'a room has at most 5 guests' });
-  expect(await host.drain()).toEqual([left(3)]);
-  // The addresses have three places and two. Neither gets one of the other's.
-  for (const last of [1, 2])
-    expect(await (await sendJoin(site, OTHER_GUEST, from(last))).refusal()).toBe('room-full');
-  await joinRoom(site, `${GUEST}g`, from(3));
-  expect(await host.drain()).toEqual([left(2)]);
-  expect(await early.drain()).toEqual([]);
+    await joinRoom(site, `${GUEST}f`, from(2));
+    expect(await crowd[3]?.next()).toMatchObject({
+      code: 'room-full',
+      reason: 'a room has at most 5 guests',
+    });
+    expect(await host.drain()).toEqual([left(3)]);
+    // The addresses have three places and two. Neither gets one of the other's.
+    for (const last of [1, 2])
+      expect(await (await sendJoin(site, OTHER_GUEST, from(last))).refusal()).toBe('room-full');
+    await joinRoom(site, `${GUEST}g`, from(3));
+    expect(await host.drain()).toEqual([left(2)]);
+    expect(await early.drain()).toEqual([]);
 
-  // Hosts keep their places, and take none from guests.
-  await joinRoom(site, OTHER_HOST, asHost);
-  const third = await sendJoin(site, `${HOST}3`, { ...from(4), ...asHost });
-  expect(await third.refusal()).toBe('room-full');
-});
+    // Hosts keep their places, and take none from guests.
+    await joinRoom(site, OTHER_HOST, asHost);
+    const third = await sendJoin(site, `${HOST}3`, { ...from(4), ...asHost });
+    expect(await third.refusal()).toBe('room-full');
+  },
+);
 
 test('guests leave a quarter of the connections of their address to members', async () => {
   const site = await startSite({ limits: { connectionsPerAddress: 4 } });

@@ -38,8 +38,8 @@ beforeAll(async () => {
     await mkdir(dirname(join(appDir, name)), { recursive: true });
     await writeFile(join(appDir, name), content);
   }
-  await symlink(join(folder, 'outside.txt'), join(appDir, 'link.txt'));
-  await symlink('.env', join(appDir, 'env.txt'));
+  await symlink(folder, join(appDir, 'up'), 'junction');
+  await symlink(join(appDir, '.git'), join(appDir, 'git'), 'junction');
   const configFile = join(folder, 'tabraft.json');
   options = { port: 0, host: '127.0.0.1', distDir: join(folder, 'no-lab'), appDir, configFile };
   server = await startServer(options);
@@ -95,16 +95,25 @@ test.each([
   '/%2eenv',
   '/.git/config',
   '/.well-known/../.env',
-  '/link.txt',
+  '/up/outside.txt',
   '/../outside.txt',
   '/docs/..%2f..%2foutside.txt',
   '/docs%5c..%5c.env',
-  '/env.txt',
+  '/git/config',
   '/a%00.js',
   '/%ff.js',
   `/${'a'.repeat(300)}.js`,
 ])('%s is not found', async (path) => {
   expect(await get(path)).toMatchObject({ status: 404, body: 'Not found\n' });
+});
+
+// On Windows, only a link to a folder needs no privilege.
+test.skipIf(process.platform === 'win32').each([
+  ['link.txt', '../outside.txt'],
+  ['env.txt', '.env'],
+])('%s is not found if it is a link to %s', async (name, target) => {
+  await symlink(target, join(folder, 'dist', name));
+  expect(await get(`/${name}`)).toMatchObject({ status: 404, body: 'Not found\n' });
 });
 
 test('a browser keeps a file until it changes, also if its size and its date stay', async () => {

@@ -41,12 +41,17 @@ describe('the certificate', () => {
     expect(days).toBeLessThan(398);
   });
 
-  test('is kept with keys that only their owner reads, in a folder that git ignores', async () => {
+  test('is kept in a folder that git ignores', async () => {
     await inDays(0);
-    const keys = ['authority-key.pem', 'private-key.pem'];
     const files = ['.gitignore', 'authority-key.pem', 'authority.pem', 'certificate.pem', 'private-key.pem'];
     expect((await readdir(directory)).sort()).toEqual(files);
     expect(await readFile(join(directory, '.gitignore'), 'utf8')).toBe('*\n');
+  });
+
+  // Windows has no file modes. The keys get the permissions of their folder there.
+  test.skipIf(process.platform === 'win32')('has keys that only their owner reads', async () => {
+    await inDays(0);
+    const keys = ['authority-key.pem', 'private-key.pem'];
     const modeOf = async (file: string): Promise<number> => (await stat(file)).mode & 0o777;
     expect(await modeOf(directory)).toBe(0o700);
     for (const key of keys.map((name) => join(directory, name))) {
