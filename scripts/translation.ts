@@ -46,7 +46,9 @@ export function translation(folder: string): Plugin {
   return {
     name: 'tabraft-translation',
     enforce: 'pre',
-    resolveId(source, importer) {
+    resolveId(source, importerId) {
+      // On Windows, an id may have either separator.
+      const importer = importerId === undefined ? undefined : normalizePath(importerId);
       // English texts import English helpers, so that no sentence mixes two languages.
       if (importer === undefined || paths.has(importer)) return null;
       if (importer.startsWith(`${root}/`))

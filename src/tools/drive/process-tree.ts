@@ -7,11 +7,13 @@ export const AS_TREE = { detached: process.platform !== 'win32' } as const;
  * Ends a child and all its descendants. Returns false if the child has already ended. Windows has no signals, so it
  * always ends them by force. The call is synchronous, so it also works while this process exits.
  */
-export function killTree({ pid, exitCode, signalCode }: ChildProcess, signal: NodeJS.Signals): boolean {
+export function killTree(child: ChildProcess, signal: NodeJS.Signals): boolean {
+  const { pid, exitCode, signalCode } = child;
   if (pid === undefined || exitCode !== null || signalCode !== null) return false;
   if (process.platform === 'win32') {
-    const { error } = spawnSync('taskkill', ['/pid', String(pid), '/T', '/F'], { stdio: 'ignore' });
-    if (error !== undefined) throw error;
+    spawnSync('taskkill', ['/pid', String(pid), '/T', '/F'], { stdio: 'ignore' });
+    // A policy may forbid taskkill. The child itself must still end, because callers wait for that.
+    child.kill();
   } else {
     process.kill(-pid, signal);
   }
