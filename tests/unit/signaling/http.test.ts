@@ -302,6 +302,8 @@ describe('over HTTPS', () => {
         socket.end('nonsense\r\n\r\n'),
       );
       socket.on('error', () => undefined).on('close', () => resolve());
+      // The server may send a TLS alert, and a socket with unread data does not close.
+      socket.resume();
     });
     expect((await get(`https://${address}/healthz`, ca)).status).toBe(200);
   });

@@ -62,7 +62,9 @@ describe('the signaling server of an app', () => {
     return enter((app.address() as AddressInfo).port, headers);
   }
 
-  const [address] = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
+  const address = Object.values(networkInterfaces())
+    .flat()
+    .find((each) => each?.family === 'IPv4');
   const host = 'tabs.example.org';
 
   test.each<[string, Headers, readonly string[]]>([
