@@ -23,6 +23,7 @@ const FILES = {
   '.well-known/security.txt': 'contact',
   '.env': 'secret',
   '.git/config': 'secret',
+  '.git/notes.txt': 'secret',
   '../outside.txt': 'secret',
   '../tabraft.json': '{"iceServers":[{"urls":"turn:192.0.2.7"}],"signaling":{"turnSecret":"secret"}}',
 };
@@ -99,7 +100,7 @@ test.each([
   '/../outside.txt',
   '/docs/..%2f..%2foutside.txt',
   '/docs%5c..%5c.env',
-  '/git/config',
+  '/git/notes.txt',
   '/a%00.js',
   '/%ff.js',
   `/${'a'.repeat(300)}.js`,
