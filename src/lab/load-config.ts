@@ -1,6 +1,6 @@
 import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../config/schema.ts';
 import { messageOf } from '../core/common/error-text.ts';
-import { decodeText, INVALID, INVALID_REASON } from '../text/decode.ts';
+import { decodeText, indexOfInvalid, INVALID_REASON } from '../text/decode.ts';
 import { freshOrLast } from './offline/last-config.ts';
 import { isGatewayError } from './offline/server.ts';
 import { StartError, UnreachableError } from './start-error.ts';
@@ -43,7 +43,7 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
   let json: unknown;
   try {
     // JSON.parse accepts the mark of invalid bytes within a text.
-    if (text.includes(INVALID)) throw new SyntaxError(INVALID_REASON);
+    if (indexOfInvalid(text) !== -1) throw new SyntaxError(INVALID_REASON);
     json = JSON.parse(text);
   } catch (error) {
     if (ok) {

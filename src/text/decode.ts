@@ -7,7 +7,7 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /**
  * Stands in the decoded text where bytes are invalid. The rest of their line is left out. No valid file contains this
- * character, because it is half of a surrogate pair.
+ * character alone, because it is half of a surrogate pair.
  */
 export const INVALID = '\uDFFF';
 export const INVALID_REASON = 'the bytes here are neither UTF-8 nor UTF-16';
@@ -16,6 +16,11 @@ const BYTE_ORDER_MARK = '\uFEFF';
 const REPLACEMENT = '\uFFFD';
 /** The encoding shows in the first bytes. */
 const BEGIN_BYTES = 4;
+
+/** Where a decoded text has its first invalid bytes, or -1. Valid characters such as U+1F3FF end in `INVALID` too. */
+export function indexOfInvalid(text: string): number {
+  return text.search(/\uDFFF/u);
+}
 
 /** Decodes a whole file. */
 export function decodeText(bytes: Uint8Array): string {

@@ -1,5 +1,5 @@
 import { parse, printParseErrorCode, type ParseError } from 'jsonc-parser';
-import { INVALID, INVALID_REASON } from './decode.ts';
+import { indexOfInvalid, INVALID_REASON } from './decode.ts';
 import { placeIn, TextError, type TextPlace } from './place.ts';
 
 /** The parser's errors in plain words. */
@@ -26,16 +26,16 @@ const REASONS: Readonly<Record<string, string>> = {
 export function parseJson(text: string, start?: TextPlace): unknown {
   try {
     // JSON.parse accepts the mark of invalid bytes within a text.
-    if (!text.includes(INVALID)) return JSON.parse(text);
+    if (indexOfInvalid(text) === -1) return JSON.parse(text);
   } catch (error) {
     throw jsonError(text, start) ?? error;
   }
-  throw new TextError(placeIn(text, text.indexOf(INVALID), start), INVALID_REASON);
+  throw new TextError(placeIn(text, indexOfInvalid(text), start), INVALID_REASON);
 }
 
 /** Why a text is not JSON. Null: no reason was found. */
 export function jsonError(text: string, start?: TextPlace): TextError | null {
-  const invalid = text.indexOf(INVALID);
+  const invalid = indexOfInvalid(text);
   if (invalid !== -1) return new TextError(placeIn(text, invalid, start), INVALID_REASON);
   const errors: ParseError[] = [];
   try {

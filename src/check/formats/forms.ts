@@ -1,4 +1,4 @@
-import { INVALID, INVALID_REASON } from '../../text/decode.ts';
+import { indexOfInvalid, INVALID_REASON } from '../../text/decode.ts';
 import { TextError, type TextPlace } from '../../text/place.ts';
 
 /** The maximum nesting of an event. It bounds the recursion of the parsers. */
@@ -35,6 +35,7 @@ export class FormSplitter {
 
   /** Throws a `TextError`. */
   add(piece: string): void {
+    const invalid = indexOfInvalid(piece);
     let from = 0;
     for (let at = 0; at < piece.length; at += 1) {
       const character = piece[at] ?? '';
@@ -46,7 +47,7 @@ export class FormSplitter {
         continue;
       }
       this.#wasReturn = false;
-      if (character === INVALID) throw new TextError(this.#placeOf(at), INVALID_REASON);
+      if (at === invalid) throw new TextError(this.#placeOf(at), INVALID_REASON);
       if (this.#mode !== 'code') {
         this.#mode = nextMode(this.#mode, character);
       } else if (character === ';' && this.isEdn) {

@@ -1,5 +1,5 @@
 import { closeSync, createReadStream, openSync, readFileSync, readSync } from 'node:fs';
-import { decodeText, INVALID, INVALID_REASON, TextFileDecoder } from '../../text/decode.ts';
+import { decodeText, indexOfInvalid, INVALID_REASON, TextFileDecoder } from '../../text/decode.ts';
 import { LineSplitter } from '../../text/lines.ts';
 import { placeIn, TextError } from '../../text/place.ts';
 
@@ -16,7 +16,7 @@ export async function* readChunks(file: string): AsyncGenerator<string> {
 /** Reads a whole text file. Throws a `TextError` if it has invalid bytes. */
 export function readWhole(file: string): string {
   const text = decodeText(readFileSync(file));
-  const invalid = text.indexOf(INVALID);
+  const invalid = indexOfInvalid(text);
   if (invalid !== -1) throw new TextError(placeIn(text, invalid), INVALID_REASON);
   return text;
 }

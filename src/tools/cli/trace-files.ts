@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
-import { INVALID, INVALID_REASON } from '../../text/decode.ts';
+import { indexOfInvalid, INVALID_REASON } from '../../text/decode.ts';
 import { jsonError } from '../../text/json.ts';
 import { parseEvent } from '../../trace/events/lines.ts';
 import { readLines } from './read-text.ts';
@@ -67,7 +67,7 @@ export function* readEvents(
     if (line === '' || (mark !== null && !line.includes(mark))) continue;
     const parsed = parseEvent(line);
     // JSON.parse accepts the mark of invalid bytes within a text.
-    if (!parsed.ok || line.includes(INVALID))
+    if (!parsed.ok || indexOfInvalid(line) !== -1)
       onDamaged({ file, line: number, reason: problemOf(line, parsed.ok ? INVALID_REASON : parsed.reason) });
     else if (node === null || parsed.event.node === node) yield parsed.event;
   }
@@ -83,7 +83,7 @@ export function* readMessages(file: string, onDamaged: OnDamaged): Generator<Log
   const name = basename(file, '.log');
   let message: LogMessage | null = null;
   for (const { line, number } of readLines(file)) {
-    const invalid = line.indexOf(INVALID);
+    const invalid = indexOfInvalid(line);
     if (invalid !== -1) {
       onDamaged({ file, line: number, reason: `column ${invalid + 1}: ${INVALID_REASON}` });
       continue;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseHistory } from '../../../src/check/formats/read-history.ts';
 import { createRandom, nextInteger } from '../../../src/core/common/random.ts';
 import { decodeText, INVALID, TextFileDecoder } from '../../../src/text/decode.ts';
 import { parseJson } from '../../../src/text/json.ts';
@@ -20,6 +21,13 @@ describe('a text file', () => {
       read.push(...splitter.split(decoder.decode(new Uint8Array(), true), true));
       expect(read, `${size} bytes`).toEqual(lines);
     }
+  });
+
+  it('may have a character whose second half is the mark of invalid bytes', () => {
+    expect(parseJson(decodeText(Buffer.from('"👍🏿"')))).toBe('👍🏿');
+    expect(() => parseJson(`"👍🏿${INVALID}"`)).toThrow('neither UTF-8 nor UTF-16');
+    const events = ['invoke', 'ok'].map((type) => `{:process 0 :type :${type} :f :write :value "👍🏿"}`);
+    expect(parseHistory(events.join('\n'))).toMatchObject({ ok: true });
   });
 
   it('in Latin-1 has a mark where a character is not UTF-8, and loses no other line', () => {
