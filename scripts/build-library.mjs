@@ -30,7 +30,7 @@ const FILES = [
   // The worker is minified because many bundlers copy it unchanged.
   { file: 'worker.js', source: 'src/node/worker.ts', minify: true },
   // The worker loads this file only for a member that is stored in OPFS.
-  { file: 'worker-opfs.js', source: 'src/storage/opfs-storage.ts', minify: true },
+  { file: 'worker-opfs.js', source: 'src/node/platform/opfs-file.ts', minify: true },
 ];
 
 /**

@@ -1,5 +1,7 @@
 /** `tabraft/vite`: docs/frameworks.md. */
 
+import { sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { createSignalingServer, type HttpServer, type SignalingOptions } from '../../signaling/index.ts';
 import { urlOf, workersOf, type BuiltFile, type BuiltFiles } from './vite-hints.ts';
 
@@ -41,8 +43,12 @@ export interface VitePage {
 /** Fits `Plugin` of Vite 6, 7 and 8. */
 export interface TabraftPlugin {
   readonly name: string;
-  config(): { optimizeDeps: { exclude: string[] } };
-  configResolved(config: { readonly base: string; readonly experimental?: object }): void;
+  config(): { optimizeDeps: { exclude: string[] }; resolve: { dedupe: string[] } };
+  configResolved(config: {
+    readonly base: string;
+    readonly experimental?: object;
+    readonly server?: { readonly fs: { readonly allow: string[] } };
+  }): void;
   transformIndexHtml(
     html: string,
     page: VitePage,
@@ -75,8 +81,14 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
   };
   return {
     name: 'tabraft',
-    config: () => ({ optimizeDeps: { exclude: ['tabraft'] } }),
-    configResolved: ({ base, experimental = {} }) => {
+    config: () => ({
+      optimizeDeps: { exclude: ['tabraft'] },
+      // A linked folder may have a React of its own, whose hooks fail in the app's components.
+      resolve: { dedupe: workerFiles().every((file) => file.includes('/node_modules/')) ? [] : ['react'] },
+    }),
+    configResolved: ({ base, experimental = {}, server }) => {
+      // From outside the workspace, Vite serves only imported files. A list in `config` would replace Vite's default.
+      server?.fs.allow.push(...workerFiles());
       hintsBase = hints && !Reflect.get(experimental, 'renderBuiltUrl') ? base : null;
     },
     transformIndexHtml: (_html, { path, bundle, chunk }) => {
@@ -92,4 +104,13 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
     configureServer: (server) => attach(server, server.config.server),
     configurePreviewServer: (server) => attach(server, server.config.preview),
   };
+}
+
+/** Returns the paths of the worker's files, beside the built plugin. Vite uses forward slashes on every system. */
+function workerFiles(): string[] {
+  // A plugin that is bundled as CommonJS does not know its folder.
+  if (!import.meta.url) return [];
+  return ['worker.js', 'worker-opfs.js'].map((name) =>
+    fileURLToPath(new URL(name, import.meta.url)).replaceAll(sep, '/'),
+  );
 }

@@ -3,12 +3,16 @@ import { APP_NODE } from './app-node.ts';
 import { BROWSER_WORKER } from './platform/browser-platform.ts';
 import { WorkerMain } from './worker-main.ts';
 
-// An app's worker.
+// An app's worker. An import of this file in a page or in Node does nothing.
 
-expose(new WorkerMain(BROWSER_WORKER, APP_NODE, false).api);
+if ('WorkerGlobalScope' in globalThis) {
+  expose(new WorkerMain(BROWSER_WORKER, APP_NODE, false).api);
+  // Without a copy, the page asks for a reload when it needs another worker.
+  if (location.protocol.startsWith('http')) sendCopy().catch(() => undefined);
+}
 
-// A deploy may remove this file while the page is open. So the page gets a copy from the browser's cache.
-if (location.protocol.startsWith('http'))
-  fetch(location.href, { cache: 'force-cache' })
-    .then(async (response) => response.ok && postMessage({ script: await response.blob() }))
-    .catch(() => undefined); // Without a copy, the page asks for a reload when it needs another worker.
+/** A deploy may remove this file while the page is open. So the page gets a copy from the browser's cache. */
+async function sendCopy(): Promise<void> {
+  const response = await fetch(location.href, { cache: 'force-cache' });
+  if (response.ok) postMessage({ script: await response.blob() });
+}

@@ -1,5 +1,7 @@
 import { messageOf } from '../../core/common/error-text.ts';
-import { watchWorker } from './node-worker.ts';
+import { isForeign, loaderOf } from './foreign-worker.ts';
+import { isLoadFailure, watchWorker } from './node-worker.ts';
+import { adviceFor } from './worker-advice.ts';
 import { RELOAD, type NodeWorker } from '../supervisor/platform.ts';
 
 /** Where the node's worker is: the address of its file, or a function that starts it. */
@@ -7,12 +9,8 @@ export type WorkerSource = string | URL | (() => Worker);
 
 const OPTIONS = { type: 'module', name: 'tabraft' } as const;
 
-/** The dev server of Vite 6 and 7 moves the library into this folder, without its worker. */
-const ADVICE = import.meta.url.includes('/.vite/deps/')
-  ? "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft']."
-  : 'The file worker.js of tabraft must be beside the script that holds the library, or the ' +
-    'option "worker" must say where it is. Some bundlers need a line of configuration for that: docs/frameworks.md of the ' +
-    'package shows it for each. A Content-Security-Policy must allow it, too (worker-src).';
+/** The classic script that holds the library, if there is one. The browser names it only during its first run. */
+const CLASSIC_SCRIPT = typeof document === 'undefined' ? null : document.currentScript;
 
 /**
  * Returns the function that starts the workers of one opening. A deploy may remove the worker's file. After a worker
@@ -22,23 +20,30 @@ const ADVICE = import.meta.url.includes('/.vite/deps/')
 export function workerStarter(source: WorkerSource | null): () => NodeWorker {
   let script: Blob | null = null;
   let usesCopy = false;
-  let advice = ADVICE;
+  let hasLoaded = false;
+  let file: URL | null = null;
+  const advice = (): string => (hasLoaded ? RELOAD : adviceFor(file));
+  const locate = ([address, options]: ConstructorParameters<typeof Worker>): unknown[] => {
+    file = new URL(address, document.baseURI);
+    return [isForeign(file) ? loaderOf(file, options?.type) : address, options];
+  };
   return () => {
     const copy = usesCopy ? script : null;
     try {
-      const worker = copy !== null ? workerOf(copy) : source === null ? ownWorker() : workerFrom(source);
+      const worker =
+        copy !== null ? workerOf(copy) : withArguments('Worker', locate, () => workerFrom(source));
       const onMessage = ({ data }: MessageEvent<{ readonly script?: Blob }>): void => {
         script ??= data.script ?? null;
-        advice = RELOAD;
+        hasLoaded = true;
       };
       worker.addEventListener('message', onMessage);
       worker.addEventListener('error', ({ message }) => {
-        if (!message || copy !== null) usesCopy = copy === null;
+        if (isLoadFailure(message) || copy !== null) usesCopy = copy === null;
       });
-      return watchWorker(worker, advice);
+      return watchWorker(worker, advice());
     } catch (error) {
       usesCopy = false;
-      throw new Error(`The node’s worker has failed: ${messageOf(error)}. ${advice}`, { cause: error });
+      throw new Error(`The node’s worker has failed: ${messageOf(error)}. ${advice()}`, { cause: error });
     }
   };
 }
@@ -51,28 +56,43 @@ function workerOf(script: Blob): Worker {
   return worker;
 }
 
-function workerFrom(source: WorkerSource): Worker {
-  return typeof source === 'function' ? source() : new Worker(source, OPTIONS);
-}
-
-function ownWorker(): Worker {
+function workerFrom(source: WorkerSource | null): Worker {
+  if (source !== null) return typeof source === 'function' ? source() : new Worker(source, OPTIONS);
   try {
-    // Bundlers find the file only in exactly this form. scripts/build-package.mjs puts the name of the built file
-    // there.
-    return new Worker(new URL('../../node/worker.ts', import.meta.url), { type: 'module', name: 'tabraft' });
+    return bundledWorker();
   } catch (error) {
-    if (!(error instanceof DOMException && error.name === 'SecurityError')) throw error;
-    return workerOfAnotherOrigin(import.meta.url);
+    if (!(error instanceof TypeError)) throw error;
+    // In a classic script, bundlers leave `import.meta.url` undefined.
+    const base = CLASSIC_SCRIPT !== null && 'src' in CLASSIC_SCRIPT ? CLASSIC_SCRIPT.src : '';
+    if (base === '') throw new Error(`its file cannot be located (${error.message})`, { cause: error });
+    return withArguments('URL', ([path]) => [path, base], bundledWorker);
   }
 }
 
-/** Browsers start no worker from another origin. A worker of the page's own origin may import one. */
-function workerOfAnotherOrigin(library: string): Worker {
-  importing ??= URL.createObjectURL(
-    new Blob([`import ${JSON.stringify(new URL('worker.js', library).href)};`], { type: 'text/javascript' }),
-  );
-  return new Worker(importing, OPTIONS);
+function bundledWorker(): Worker {
+  // Bundlers find the file only in exactly this form. scripts/build-library.mjs puts the name of the built file there.
+  return new Worker(new URL('../../node/worker.ts', import.meta.url), { type: 'module', name: 'tabraft' });
 }
 
-/** Lasts as long as the page, since each restart of a node needs it. */
-let importing: string | null = null;
+/**
+ * Changes the arguments of a global constructor while `start` runs. A bundler writes the worker's address only into a
+ * call of these globals (docs/decisions/0070-worker-address.md).
+ */
+function withArguments<N extends 'Worker' | 'URL'>(
+  name: N,
+  change: (given: ConstructorParameters<(typeof globalThis)[N]>) => unknown[],
+  start: () => Worker,
+): Worker {
+  const original = globalThis[name];
+  const changing = new Proxy(original, {
+    construct: (target, given, subclass) =>
+      Reflect.construct(target, change(given as Parameters<typeof change>[0]), subclass) as object,
+  });
+  // Unlike an assignment, this does not throw in a page that has frozen its globals.
+  Reflect.set(globalThis, name, changing);
+  try {
+    return start();
+  } finally {
+    Reflect.set(globalThis, name, original);
+  }
+}

@@ -1,13 +1,18 @@
 import { RELOAD, type NodeWorker, type WorkerFailure } from '../supervisor/platform.ts';
 
+/** The `error` event has no message if a worker's script is missing. A failed `importScripts` throws a NetworkError. */
+export function isLoadFailure(message: string | undefined): boolean {
+  return !message || message.includes('NetworkError');
+}
+
 /** `whenMissing`: the advice if the script cannot be loaded. The browser itself gives no reason. */
 export function watchWorker(worker: Worker, whenMissing = RELOAD): NodeWorker {
   const failure = new Promise<WorkerFailure>((resolve) => {
     worker.addEventListener('error', ({ message }) =>
       resolve(
-        message
-          ? { reason: `${message}.`, advice: RELOAD }
-          : { reason: 'it could not be loaded.', advice: whenMissing },
+        isLoadFailure(message)
+          ? { reason: 'it could not be loaded.', advice: whenMissing }
+          : { reason: `${message}.`, advice: RELOAD },
       ),
     );
   });

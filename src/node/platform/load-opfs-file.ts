@@ -8,14 +8,24 @@ import { StorageError } from '../../storage/common/storage.ts';
  */
 export async function loadOpfs(): Promise<typeof Opfs> {
   try {
-    // Bundlers copy a file that is named in this form. A plain `import()` would make them split the worker, which the
-    // default worker format of Vite does not allow.
-    const { href } = new URL('./worker-opfs.js', import.meta.url);
-    return (await import(/* @vite-ignore */ /* webpackIgnore: true */ href)) as typeof Opfs;
+    const { href } = fileUrl();
+    const exported = (await import(/* @vite-ignore */ /* webpackIgnore: true */ href)) as typeof Opfs;
+    return globalThis.tabraftOpfs ?? exported;
   } catch (error) {
     const advice = 'The file worker-opfs.js of tabraft must be beside its worker.js.';
     throw new StorageError('io', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
       cause: error,
     });
+  }
+}
+
+function fileUrl(): URL {
+  try {
+    // Bundlers copy a file that is named in this form. A plain `import()` would make them split the worker, which the
+    // default worker format of Vite does not allow.
+    return new URL('./worker-opfs.js', import.meta.url);
+  } catch {
+    // In a classic script, bundlers leave `import.meta.url` undefined.
+    return new URL('./worker-opfs.js', location.href);
   }
 }

@@ -57,13 +57,7 @@ export const BUILDS: Readonly<Record<string, (project: string, out: string) => P
     await vite({ root: project, logLevel: 'warn', build: { outDir: out } });
   },
   async webpack(project, out) {
-    const stats = await new Promise<webpack.Stats | undefined>((resolve, reject) => {
-      const options = { mode: 'production', context: project, entry: './main.js' } as const;
-      webpack({ ...options, output: { path: out, filename: 'main.js' } }, (error, result) =>
-        error === null ? resolve(result) : reject(error),
-      );
-    });
-    if (stats?.hasErrors() !== false) throw new Error(stats?.toString());
+    await buildWithWebpack(project, out);
     await copyPage(project, out);
   },
   async esbuild(project, out) {
@@ -98,6 +92,20 @@ export const BUILDS: Readonly<Record<string, (project: string, out: string) => P
     await writeFile(page, (await readFile(page, 'utf8')).replace('<script', `${map}\n    <script`));
   },
 };
+
+export async function buildWithWebpack(
+  project: string,
+  out: string,
+  more: webpack.Configuration = {},
+): Promise<void> {
+  const stats = await new Promise<webpack.Stats | undefined>((resolve, reject) => {
+    const options = { mode: 'production', context: project, entry: './main.js', ...more } as const;
+    webpack({ ...options, output: { path: out, filename: 'main.js' } }, (error, result) =>
+      error === null ? resolve(result) : reject(error),
+    );
+  });
+  if (stats?.hasErrors() !== false) throw new Error(stats?.toString());
+}
 
 async function copyPage(project: string, out: string): Promise<void> {
   await mkdir(out, { recursive: true });

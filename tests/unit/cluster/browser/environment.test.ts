@@ -55,7 +55,11 @@ describe('a worker', () => {
         started.push([String(url), options]);
       }
     }
-    stub({ Worker: FakeWorker });
+    stub({
+      Worker: FakeWorker,
+      document: { baseURI: 'https://app.test/' },
+      location: { origin: 'https://app.test' },
+    });
     return started;
   }
   const OPTIONS = { type: 'module', name: 'tabraft' };
@@ -71,13 +75,19 @@ describe('a worker', () => {
   });
 
   it('of another origin is imported by one script of the page', () => {
-    const rejection = new DOMException('', 'SecurityError');
-    const urls = [1, 2].flatMap(() => {
-      const started = stubWorkers(rejection);
-      workerStarter(null)();
-      return started;
-    });
+    const urls = stubWorkers();
+    const file = 'https://cdn.test/worker-1234.js';
+    workerStarter(file)();
+    workerStarter(() => new Worker(file, { type: 'module', name: 'tabraft' }))();
     expect(urls).toEqual([[expect.stringMatching(/^blob:/), OPTIONS], urls[0]]);
+  });
+
+  it('leaves the page’s constructor as it was, also after a failure', () => {
+    stubWorkers(new Error('blocked'));
+    const original = Worker;
+    expect(workerStarter(null)).toThrow('blocked');
+    workerStarter(null)();
+    expect(Worker).toBe(original);
   });
 
   it('starts from a copy of its script and from its file in turn, after each failure to load', async () => {
@@ -108,7 +118,9 @@ describe('a worker', () => {
 
   it('that cannot be created gives an error with the cause and an advice', () => {
     stubWorkers(new DOMException('blocked', 'NetworkError'));
-    expect(() => workerStarter(null)()).toThrow(/has failed: blocked\. The file worker\.js/);
+    expect(() => workerStarter(null)()).toThrow(
+      /has failed: blocked\. Its address is \S+ The file worker\.js/,
+    );
   });
 
   it.each([

@@ -1,0 +1,25 @@
+// Browsers start no worker from another origin, such as a CDN. A script of the page's own origin may load one.
+
+/** The URLs of scripts, by their code. They last as long as the page, because each restart of a node needs them. */
+const scripts = new Map<string, string>();
+
+export function isForeign({ protocol, origin }: URL): boolean {
+  // A frame without an address of its own has its origin only in the global, which an app's variable may replace.
+  return protocol.startsWith('http') && origin !== location.origin && origin !== globalThis.origin;
+}
+
+/** Returns the URL of a script of this origin that loads a worker's file. Some bundlers make it a classic worker. */
+export function loaderOf(file: URL, type: WorkerType = 'classic'): string {
+  const href = JSON.stringify(file.href);
+  // A bundler's code in the worker finds further files by `location`.
+  const relocate = `Object.defineProperty(self, 'location', { value: new URL(${href}) });`;
+  if (type === 'classic') return urlOf(`${relocate} importScripts(${href});`);
+  // Imports run before statements. With `import()`, the worker would miss the page's first messages.
+  return urlOf(`import ${JSON.stringify(urlOf(relocate))}; import ${href};`);
+}
+
+function urlOf(code: string): string {
+  const url = scripts.get(code) ?? URL.createObjectURL(new Blob([code], { type: 'text/javascript' }));
+  scripts.set(code, url);
+  return url;
+}
