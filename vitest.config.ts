@@ -42,6 +42,7 @@ const MUTANTS = ['tests/sim/mutants.test.ts'];
 const ISOLATED = [
   'tests/unit/{bindings,lab,signaling}/**/*.test.ts',
   'tests/unit/cluster/{browser,mesh,net}/**/*.test.ts',
+  'tests/unit/cluster/app/full-backup.test.ts',
   'tests/unit/cluster/open/outside-browser.test.ts',
   'tests/unit/cluster/supervisor/supervisor.test.ts',
   'tests/unit/node/{platform/claim,network/links}.test.ts',

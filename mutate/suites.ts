@@ -20,6 +20,8 @@ const LEFT_OUT = [
   /^tests\/unit\/(docs\.|(check|lab|scripts|signaling|tools|trace)\/)/,
   // These need jsdom, which the bundle's process lacks.
   /^tests\/unit\/(bindings\/|testing\/virtual-timers-react\.)/,
+  // This replaces a module, which a bundle does not allow.
+  /^tests\/unit\/cluster\/app\/full-backup\./,
   // These are long, and `seeds.test.ts` runs the same simulator one seed at a time.
   /^tests\/sim\/(?!seeds\.|tabs\.)/,
 ];

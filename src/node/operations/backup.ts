@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
-import { TRANSIENT } from '../../core/kv/reserved.ts';
+import { RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
@@ -19,6 +19,13 @@ const FORMAT = 'tabraft-backup';
 const VERSION = 1;
 /** Files are written and read in chunks of about this size. */
 const CHUNK_SIZE = 1024 * 1024;
+/** The library's own keys have a prefix in front of the app's text, such as a timer's id. It is shorter than this. */
+const RESERVED_PREFIX_BYTES = 64;
+/**
+ * A cluster can exceed its limit: by an eighth through the concurrent writes of followers, and by a little more through
+ * writes that are not applied yet (`size-limit.ts`). Its backup must still open.
+ */
+const MAX_RESTORED_BYTES = (MAX_STATE_BYTES * 4) / 3;
 
 /** The message says what is wrong with the file. */
 export class BackupError extends Error {}
@@ -70,13 +77,14 @@ export async function readBackup(
       stage = 'end';
       return keys === values.size ? null : `it should have ${String(keys)} keys, and has ${values.size}`;
     }
+    const isReserved = typeof key === 'string' && key.startsWith(RESERVED);
     const problem =
-      checkKey(key, limits.keyBytes) ??
+      checkKey(key, limits.keyBytes + (isReserved ? RESERVED_PREFIX_BYTES : 0)) ??
       (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a text');
     if (problem !== null) return problem;
     if (values.get(key as string) !== null) return `the key "${key as string}" comes twice`;
     values.apply(encodeTransaction([{ op: 'SET', key: key as string, val: value as string }]), at);
-    return values.bytes > MAX_STATE_BYTES ? 'it is larger than a cluster may be' : null;
+    return values.bytes > MAX_RESTORED_BYTES ? 'it is larger than a cluster may be' : null;
   };
   await readRecords(file, problemOf);
   if ((stage as string) !== 'end')
