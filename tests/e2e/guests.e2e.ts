@@ -358,3 +358,31 @@ test.describe(() => {
     await expectVisit(member, await GuestTab.invite(member, await inFirefox()), 'local');
   });
 });
+
+function fillLocalStorage(): void {
+  let filling = '';
+  for (let length = 2 ** 23; length >= 1; length /= 2) {
+    try {
+      localStorage.setItem('filling', filling + 'x'.repeat(length));
+      filling += 'x'.repeat(length);
+    } catch {
+      // Half as much may still fit.
+    }
+  }
+}
+
+test('a member and a guest work with a full localStorage, and each warns of its self.id', async ({
+  context,
+  site,
+}) => {
+  const page = await visit(context, site.url, fillLocalStorage);
+  const warnings: string[] = [];
+  page.on('console', (message) => {
+    if (/localStorage is full.*self\.id/.test(message.text())) warnings.push(message.type());
+  });
+  const member = await openMember(page);
+  expect(warnings).toEqual(['warning']);
+  const guest = await GuestTab.invite(member, page);
+  await guest.untilWatched(['0']);
+  expect(warnings).toEqual(['warning', 'warning']);
+});

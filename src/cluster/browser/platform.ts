@@ -4,11 +4,16 @@ import { createSecret, deriveKeys } from '../net/secret.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';
+import { hintStorage } from './hint-storage.ts';
 import { browserMeshWeb } from './mesh-web.ts';
-import { hintStorage, onPageEvent } from './page.ts';
+import { onPageEvent } from './page.ts';
 import { usedKeys } from './used-keys.ts';
 
-export function browserPlatform(startWorker: () => NodeWorker): Platform {
+/** `warn` learns that Web Storage is full or blocked. */
+export function browserPlatform(
+  startWorker: () => NodeWorker,
+  warn: (text: string) => void = () => undefined,
+): Platform {
   const web = browserMeshWeb();
   return {
     clock: deviceClock,
@@ -23,8 +28,8 @@ export function browserPlatform(startWorker: () => NodeWorker): Platform {
       ...(await navigator.storage.estimate()),
       isPersistent: await navigator.storage.persisted(),
     }),
-    tabStorage: hintStorage(() => sessionStorage),
-    browserStorage: hintStorage(() => localStorage),
+    tabStorage: hintStorage('sessionStorage', warn),
+    browserStorage: hintStorage('localStorage', warn),
     usedKeys,
     announceDeletion,
     onDeletion,

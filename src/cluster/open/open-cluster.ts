@@ -5,7 +5,7 @@ import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
 import { workerStarter } from '../browser/find-worker.ts';
 import { browserWeb } from '../browser/web.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
-import { openNetwork, tell } from './open-network.ts';
+import { openNetwork, tell, warn } from './open-network.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/options.ts';
 import type { Platform } from '../supervisor/platform.ts';
 import { testHook } from './test-hook.ts';
@@ -40,5 +40,5 @@ export async function prepare<V>(
   const missing = await findMissingNeed();
   if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
   const parsed = parseOptions<V>(options, document.baseURI, call);
-  return [parsed, browserPlatform(workerStarter(parsed.worker))];
+  return [parsed, browserPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text))];
 }

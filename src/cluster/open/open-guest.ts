@@ -2,10 +2,11 @@ import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { createId } from '../../base/base64url.ts';
 import { deviceClock } from '../../base/clock.ts';
 import { findMissingPage } from '../net/needs.ts';
-import { hintStorage, onPageEvent } from '../browser/page.ts';
+import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
+import { onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
 import { ClusterError } from '../api/cluster-error.ts';
-import { openNetwork } from './open-network.ts';
+import { openNetwork, warn } from './open-network.ts';
 import { parseOptions } from '../api/options.ts';
 import { testHook } from './test-hook.ts';
 import { guestIdOf } from '../guests/protocol/grants.ts';
@@ -15,12 +16,8 @@ import { guestNetworkOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import { AppGuest } from '../guests/client/app-guest.ts';
 
-const BROWSER = {
-  clock: deviceClock,
-  createSecret: createId,
-  onPageEvent,
-  browserStorage: hintStorage(() => localStorage),
-};
+/** The guests of one page share their id, even if the browser does not store it. */
+const ownHints: OwnHints = new Map();
 
 export async function open<V>(options: unknown): Promise<Guest<V>> {
   const hook = testHook();
@@ -32,7 +29,12 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519(crypto);
-  const platform = simulated?.platform ?? BROWSER;
+  const platform = simulated?.platform ?? {
+    clock: deviceClock,
+    createSecret: createId,
+    onPageEvent,
+    browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
+  };
   const given = simulated?.guestNetwork ?? guestNetworkOf(browserWeb);
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.

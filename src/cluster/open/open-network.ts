@@ -21,6 +21,12 @@ export function tell({ level, text }: NodeNotice): void {
   if (level !== 'info') console.warn(`tabraft: ${text}`);
 }
 
+/** Warns the app's logger, or else the console. */
+export function warn({ log }: Pick<ParsedOptions<unknown>, 'log'>, text: string): void {
+  if (log) log('warn', text, { type: 'notice' });
+  else tell({ level: 'warning', text });
+}
+
 function openIceServers({
   iceServers: source,
   log,

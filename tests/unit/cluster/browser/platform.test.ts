@@ -48,3 +48,27 @@ it('a page keeps its own hints if Web Storage is cleared or missing, and prefers
   for (const storage of both) storage.removeItem('key');
   expect(read()).toEqual([null, null]);
 });
+
+it('a full or missing Web Storage warns once, and its older value does not hide the page’s own', () => {
+  let stored = 'older';
+  vi.stubGlobal('sessionStorage', undefined);
+  vi.stubGlobal('localStorage', {
+    getItem: () => stored,
+    setItem() {
+      throw new DOMException('It is full.', 'QuotaExceededError');
+    },
+  });
+  const warn = vi.fn();
+  const { tabStorage, browserStorage } = browserPlatform(() => expect.fail('no worker is needed'), warn);
+  for (const storage of [browserStorage, tabStorage]) {
+    storage.setItem('key', 'first');
+    storage.setItem('key', 'second');
+    expect(storage.getItem('key')).toBe('second');
+  }
+  expect(warn.mock.calls).toEqual([
+    [expect.stringMatching(/^localStorage .*self\.id/)],
+    [expect.stringMatching(/^sessionStorage /)],
+  ]);
+  stored = 'of another page';
+  expect(browserStorage.getItem('key')).toBe('of another page');
+});

@@ -1,0 +1,58 @@
+import type { HintStorage } from '../supervisor/platform.ts';
+
+/** What an app can notice if a storage keeps nothing. */
+const CONSEQUENCES = {
+  localStorage: 'self.id may differ in other tabs and after a reload',
+  sessionStorage: 'a reload may give this tab another member, with older data for local reads',
+};
+
+interface OwnHint {
+  readonly value: string;
+  /** The older value that stayed in the storage, because the write failed. Null: there is none. */
+  readonly outdated: string | null;
+}
+
+/** The hints that a page has written, by key. */
+export type OwnHints = Map<string, OwnHint>;
+
+/**
+ * Web Storage may be blocked or full, and the app may clear it. So the page keeps a copy of its own hints. `warn` is called
+ * for the first write that fails.
+ */
+export function hintStorage(
+  name: keyof typeof CONSEQUENCES,
+  warn: (text: string) => void,
+  own: OwnHints = new Map(),
+): HintStorage {
+  let hasWarned = false;
+  const attempt = <T>(use: (storage: Storage) => T): T | null => {
+    try {
+      return use(globalThis[name]);
+    } catch {
+      return null;
+    }
+  };
+  const read = (key: string): string | null => attempt((storage) => storage.getItem(key));
+  return {
+    getItem(key) {
+      const stored = read(key);
+      const hint = own.get(key);
+      return hint !== undefined && (stored === null || stored === hint.outdated) ? hint.value : stored;
+    },
+    setItem(key, value) {
+      try {
+        globalThis[name].setItem(key, value);
+        own.set(key, { value, outdated: null });
+      } catch {
+        own.set(key, { value, outdated: read(key) });
+        if (hasWarned) return;
+        hasWarned = true;
+        warn(`${name} is full or blocked, so ${CONSEQUENCES[name]}.`);
+      }
+    },
+    removeItem(key) {
+      own.delete(key);
+      attempt((storage) => storage.removeItem(key));
+    },
+  };
+}
