@@ -1,6 +1,6 @@
 /** The `tx` that an action gets. */
 
-import { checkNames, RESERVED, type Source, type Write } from '../../cluster/addon.ts';
+import { checkNames, RESERVED, type Invocation, type Source, type Write } from '../../cluster/addon.ts';
 import type { ActionContext } from './context.ts';
 import { check, invalid } from './errors.ts';
 import { invocationOf } from './invocation.ts';
@@ -19,6 +19,8 @@ export interface OpenActionScope {
   readonly tx: ActionScope<unknown>;
   /** The action's writes and timers so far, by key. Nothing else sees them until the action has returned. */
   readonly writes: ReadonlyMap<string, Write>;
+  /** What each of these timers will run, by its id. */
+  readonly timers: ReadonlyMap<string, Invocation>;
   /** Later calls of `tx` throw. */
   readonly end: () => void;
 }
@@ -26,6 +28,7 @@ export interface OpenActionScope {
 export function openActionScope(context: ActionContext, source: Source, facts: RunFacts): OpenActionScope {
   const { seam } = context;
   const scope = seam.openScope(withoutReservedKeys(source));
+  const timers = new Map<string, Invocation>();
 
   function put(key: string, value: unknown, options?: unknown): void {
     if (options !== undefined)
@@ -45,11 +48,13 @@ export function openActionScope(context: ActionContext, source: Source, facts: R
     const write = writeOfTimer(id, { invocation, at: Math.max(at, now), caller, invitation });
     check('The timer', seam.checkText(write.val));
     scope.write(write);
+    timers.set(id, invocation);
   }
 
   function cancel(id: string): void {
     checkTimerId(id);
     scope.write(deletionOf(TIMERS_PREFIX + id));
+    timers.delete(id);
   }
 
   function checkTimerId(id: unknown): void {
@@ -58,7 +63,7 @@ export function openActionScope(context: ActionContext, source: Source, facts: R
 
   const remove = (key: string): void => scope.tx.delete(unreserved(key));
   const tx = { ...scope.tx, ...facts, put, delete: remove, schedule, cancel };
-  return { tx, writes: scope.writes, end: scope.end };
+  return { tx, writes: scope.writes, timers, end: scope.end };
 }
 
 /** A guest may choose the keys that an action uses, and the library's own keys hold the secrets of invitations. */

@@ -62,7 +62,7 @@ async function run(
   context: ActionContext,
   invocation: Invocation,
   facts: RunFacts,
-  { tx, writes }: OpenActionScope,
+  { tx, writes, timers }: OpenActionScope,
 ): Promise<InvokeResult> {
   const { action } = invocation;
   const body = functionOf(context, action);
@@ -74,7 +74,14 @@ async function run(
     const value = await body(tx, ...args);
     if (writes.size > MAX_CHANGES)
       throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
-    return { kind: 'returned', value: copyOfResult(context, action, value), writes: [...writes.values()] };
+    const result: InvokeResult = {
+      kind: 'returned',
+      value: copyOfResult(context, action, value),
+      writes: [...writes.values()],
+    };
+    // A timer whose schemas reject its arguments could never run. They may be asynchronous, so `schedule` cannot ask them.
+    for (const timer of [...timers.values()]) await argumentsOf(context, timer, rethrow);
+    return result;
   } catch (thrown) {
     return rethrow(thrown);
   }

@@ -1,4 +1,4 @@
-import type { Json } from './codec.ts';
+import type { Codec, Json } from './codec.ts';
 
 /** The part of Standard Schema (https://standardschema.dev) that tabraft uses. Schemas of zod and valibot fit it. */
 export interface Schema<T = unknown> {
@@ -63,6 +63,12 @@ export type ValueUnder<V, S extends Schemas, P extends string> = [keyof S] exten
  * objects at run time.
  */
 export type Writable<V> = V | (Json extends V ? object : never);
+
+/** The value that a reader gets for a stored string. Throws if the codec or the key's schema rejects it. */
+export function readValue<V>(key: string, text: string, codec: Codec<V>, schemas: Schemas | undefined): V {
+  const value = codec.decode(text);
+  return schemas === undefined ? value : validate(schemas, key, value);
+}
 
 /** Returns the value as its schema parses it. Throws a `TypeError` with the first issue. */
 export function validate<V>(schemas: Schemas, key: string, value: V): V {

@@ -1,6 +1,7 @@
+import type { Instruction } from '../../../core/kv/instruction.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { Change, Snapshot } from '../../api/types.ts';
-import { instructionsOf } from '../writes/instructions.ts';
+import { instructionsOfChange, PENDING_OWNER } from '../writes/instructions.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { EntryWriter } from './entry-writer.ts';
 
@@ -16,7 +17,8 @@ interface OwnEntryDeps<V> {
 
 /** A member's own entry of a presence. It is an ephemeral key. */
 export class OwnEntry<V> {
-  #value: V | null = null;
+  /** The newest value, encoded. Null: the tab has no entry. */
+  #text: string | null = null;
   /** The keys of this tab's earlier members, which the next write deletes. */
   readonly #formerKeys = new Set<string>();
   readonly #writer: EntryWriter;
@@ -39,7 +41,7 @@ export class OwnEntry<V> {
   }
 
   get isSet(): boolean {
-    return this.#value !== null;
+    return this.#text !== null;
   }
 
   get isWriting(): boolean {
@@ -53,9 +55,8 @@ export class OwnEntry<V> {
   async set(value: V | null): Promise<void> {
     const { data } = this.deps;
     const { codec, config, schemas } = data.deps;
-    const [change] = instructionsOf({ then: [this.#changeOf(value)] }, codec, config.limits, schemas);
-    // This is a copy, which the caller cannot change. A value that the view would leave out throws here.
-    this.#value = change?.op === 'OWN' ? data.decode(this.key, change.val) : null;
+    const [write] = instructionsOfChange(this.#changeOf(value), codec, config.limits, schemas);
+    this.#text = write?.op === 'OWN' ? write.val : null;
     await this.#writer.write().finally(data.waits.begin('cluster'));
   }
 
@@ -73,8 +74,8 @@ export class OwnEntry<V> {
   async #write(): Promise<void> {
     const { data } = this.deps;
     const stale = [...this.#formerKeys];
-    const changes = [...stale.map((key) => ({ delete: key })), this.#changeOf(this.#value)];
-    await data.withOwnTimeout((timeoutMs) => data.transact({ then: changes }, { timeoutMs }));
+    const writes = [...stale.map((key) => writeOfEntry(key, null)), writeOfEntry(this.key, this.#text)];
+    await data.withOwnTimeout((timeoutMs) => data.commit(writes, timeoutMs));
     for (const key of stale) this.#formerKeys.delete(key);
   }
 
@@ -86,4 +87,9 @@ export class OwnEntry<V> {
   #changeOf(value: V | null): Change<V> {
     return value === null ? { delete: this.key } : { put: this.key, value, ephemeral: true };
   }
+}
+
+/** Stores an entry of a presence. Null deletes it. */
+export function writeOfEntry(key: string, text: string | null): Instruction {
+  return text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER };
 }

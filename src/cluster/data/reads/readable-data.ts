@@ -21,7 +21,7 @@ import type {
 import { check, checkOptions } from '../calls/call-options.ts';
 import type { Codec } from '../../api/codec.ts';
 import { keyRangeOf } from './key-range.ts';
-import { validate, type Schemas } from '../../api/schemas.ts';
+import { readValue, type Schemas } from '../../api/schemas.ts';
 import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 import { Watch, type Unpack } from './watch.ts';
 
@@ -163,7 +163,7 @@ export abstract class ReadableData<V> {
   decode(key: string, text: string): V {
     try {
       const { codec, schemas } = this.deps;
-      return schemas === undefined ? codec.decode(text) : validate(schemas, key, codec.decode(text));
+      return readValue(key, text, codec, schemas);
     } catch (error) {
       const message = `The codec cannot decode the value of the key "${key}": ${messageOf(error)}`;
       throw new ClusterError('undecodable', 'failed', message, { cause: error });

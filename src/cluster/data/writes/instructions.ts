@@ -1,10 +1,11 @@
 import { messageOf } from '../../../core/common/error-text.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
+import { RESERVED } from '../../../core/kv/reserved.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import { JSON_CODEC, type Codec } from '../../api/codec.ts';
+import { BYTES, JSON_CODEC, TEXT, type Codec } from '../../api/codec.ts';
 import { checkWrite, type WriteLimits } from '../../../base/text-checks.ts';
 import type { Change, Condition, Transaction } from '../../api/types.ts';
-import { validate, type Schemas } from '../../api/schemas.ts';
+import { readValue, validate, type Schemas } from '../../api/schemas.ts';
 import { parseLockName, storedName } from '../locks/lock-arguments.ts';
 
 /** A placeholder for the session of this tab, until the node has opened it. */
@@ -108,15 +109,41 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas |
     throw invalid(`value: expected a value for the key "${put}", received null; delete removes a key`);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
-  const val = textOf(key, value === undefined ? value : checked(schemas, key, value), codec) ?? '';
+  const val = storedText(key, value, codec, schemas);
   return ephemeral === true ? { op: 'OWN', key, val, owner: PENDING_OWNER } : { op: 'SET', key, val };
 }
 
-function checked<V>(schemas: Schemas | undefined, key: unknown, value: V): V {
+/** These codecs decode all that they encode, so a write need not spend time on trying it. */
+const BUILT_IN_CODECS: ReadonlySet<unknown> = new Set([TEXT, JSON_CODEC, BYTES]);
+
+/** The string that a write stores. A reader with the same codec and schemas can decode it. */
+function storedText<V>(
+  key: unknown,
+  value: V | undefined,
+  codec: Codec<V>,
+  schemas: Schemas | undefined,
+): string {
+  if (typeof key !== 'string') throw invalid('key: expected a text that is not empty');
+  // The library parses the values of its own keys, and a backup omits some of them.
+  if (key.startsWith(RESERVED)) throw invalid('key: expected a key that is not reserved');
+  const text = textOf(key, value === undefined ? value : checked(schemas, key, value), codec);
+  if (text === null)
+    throw invalid(`The schema turns the value for the key "${key}" into null; delete removes a key`);
+  if (schemas === undefined && BUILT_IN_CODECS.has(codec)) return text;
   try {
-    return schemas !== undefined && typeof key === 'string' ? validate(schemas, key, value) : value;
+    readValue(key, text, codec, schemas);
   } catch (error) {
-    throw invalid(`The value for the key "${String(key)}" is invalid: ${messageOf(error)}`, { cause: error });
+    const message = `The value for the key "${key}" could not be read once it is encoded: ${messageOf(error)}`;
+    throw invalid(message, { cause: error });
+  }
+  return text;
+}
+
+function checked<V>(schemas: Schemas | undefined, key: string, value: V): V {
+  try {
+    return schemas === undefined ? value : validate(schemas, key, value);
+  } catch (error) {
+    throw invalid(`The value for the key "${key}" is invalid: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -106,7 +106,6 @@ export class GuestPresence<V> {
     const [write] = instructionsOfChange({ put: this.#key, value }, codec, config.limits, schemas);
     const text = (write as Write).val;
     check(checkValue(text, MAX_PRESENCE_BYTES));
-    if (text !== null) this.data.decode(this.#key, text);
     return text;
   }
 

@@ -4,7 +4,7 @@ import { checkValue } from '../../../../base/text-checks.ts';
 import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { ClusterError } from '../../../api/cluster-error.ts';
 import type { TransactionResult } from '../../../api/types.ts';
-import { PENDING_OWNER } from '../../../data/writes/instructions.ts';
+import { writeOfEntry } from '../../../data/presence/own-entry.ts';
 import { conditionsOfGrant } from '../../protocol/grants.ts';
 import {
   MAX_PRESENCE_BYTES,
@@ -57,10 +57,7 @@ export class PresenceHandler<V> {
       await session.send({ type: 'failed', id, code: 'invalid', message });
       return;
     }
-    const instructions: Instruction[] = [
-      ...conditionsOfGrant(session.grant),
-      text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER },
-    ];
+    const instructions: Instruction[] = [...conditionsOfGrant(session.grant), writeOfEntry(key, text)];
     const commit = this.#commit(key, instructions);
     const lastWrite = commit.then(
       ({ applied, revision }) => (applied ? revision : null),

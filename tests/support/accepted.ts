@@ -1,0 +1,16 @@
+import { expect, vi } from 'vitest';
+
+/** Whether a call succeeds. The only other outcome that passes is `invalid`. */
+export async function isAccepted(call: () => unknown): Promise<boolean> {
+  // A member logs each action of a guest that fails.
+  const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  try {
+    await call();
+    return true;
+  } catch (error) {
+    expect(error).toMatchObject({ code: 'invalid', outcome: 'failed' });
+    return false;
+  } finally {
+    logged.mockRestore();
+  }
+}
