@@ -16,6 +16,8 @@ const PATIENCE_MS = 60_000;
 
 /** The faults and the verdict of a test, for both kits. `H` is the test's handle of a tab. */
 export abstract class Conductor<H extends object, S extends SessionTab = SessionTab> implements T.Faults<H> {
+  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  readonly [Symbol.toStringTag] = 'TestKit';
   /** Every nemesis of this test, including those that have ended. */
   readonly nemesisRuns: TabNemesis[] = [];
   protected readonly handles = new Map<H, S>();

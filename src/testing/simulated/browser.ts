@@ -5,6 +5,8 @@ import type { TabOptions, TestBrowser } from './types.ts';
 
 /** What a test does with a simulated browser and its device. */
 export class SimulatedBrowser implements TestBrowser {
+  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  readonly [Symbol.toStringTag] = 'TestBrowser';
   readonly #device: SimBrowser;
   readonly #session: TestSession;
 

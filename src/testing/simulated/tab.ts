@@ -14,6 +14,8 @@ let current: SimulatedTab | null = null;
 
 /** What a test does with a simulated tab. */
 export class SimulatedTab implements TestTab {
+  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  readonly [Symbol.toStringTag] = 'TestTab';
   readonly openCluster = this.#inPage(library.openCluster);
   readonly openGuest = this.#inPage(openGuest);
   readonly createCluster = this.#inPage(library.createCluster);

@@ -31,6 +31,8 @@ interface Attempt {
 
 /** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
 export class ClusterLocks implements LockManager {
+  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  readonly [Symbol.toStringTag] = 'ClusterLocks';
   /** In the order of the calls. */
   readonly #attempts = new Map<PageLockRequest, Attempt>();
   readonly #byId = new Map<number, Attempt>();

@@ -18,6 +18,8 @@ const DONE = { done: true, value: undefined } as const;
 
 /** The reader's end of a watch. It requests a message when the reader has taken the last one, and outlives its node. */
 export class Watch<T> implements AsyncIterableIterator<T, undefined> {
+  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  readonly [Symbol.toStringTag] = 'Watch';
   #unread: Iterator<T, void>[] = [];
   readonly #readers: { resolve(result: Result<T>): void; reject(reason: unknown): void }[] = [];
   #port: ReaderPort | null = null;
