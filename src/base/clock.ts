@@ -1,3 +1,5 @@
+import { inMicrotask } from './microtask.ts';
+
 /** The driver's only source of time, so that a simulator can replace it. All times are in milliseconds. */
 export interface Clock {
   /** Monotonic, from an arbitrary start. It may stay constant within a task. */
@@ -13,7 +15,6 @@ export function sleep(clock: Pick<Clock, 'after'>, delayMs: number): Promise<voi
 }
 
 let taskTime: number | null = null;
-const RESOLVED = Promise.resolve();
 
 function forgetTime(): void {
   taskTime = null;
@@ -26,15 +27,16 @@ function forgetTime(): void {
 function timeOfTask(): number {
   if (taskTime === null) {
     taskTime = performance.now();
-    // A promise stays inside the JavaScript engine, so it costs less than `queueMicrotask`.
-    void RESOLVED.then(forgetTime);
+    inMicrotask(forgetTime);
   }
   return taskTime;
 }
 
 export function after(delayMs: number, callback: () => void): () => void {
   const timer = setTimeout(callback, delayMs);
-  return () => clearTimeout(timer);
+  // A fake clock that is installed later cannot clear this timer.
+  const clear = clearTimeout;
+  return () => clear(timer);
 }
 
 export const systemClock: Clock = {
@@ -45,9 +47,9 @@ export const systemClock: Clock = {
 
 /** The time of a page or a worker. `now` and the timers may stop while the device sleeps. */
 export interface DeviceClock extends Clock {
-  /** Milliseconds since 1970. It includes sleep, and is the same in page and worker. The user can change it. */
+  /** Milliseconds since 1970. It includes sleep, and is the same in page and worker unless a test fakes it. The user can change it. */
   deviceNow(): number;
-  /** Like `now`, but it also advances within a task. Absent: `now` does. */
+  /** Like `now`, but it also advances within a task, and may have another start. Absent: `now` does. */
   exactNow?(): number;
 }
 

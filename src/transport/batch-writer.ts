@@ -1,3 +1,4 @@
+import { inMicrotask } from '../base/microtask.ts';
 import { isWorthKeeping, Writer } from '../core/common/bytes.ts';
 
 const CAPACITY = 16 * 1024;
@@ -26,7 +27,7 @@ export function createBatchWriter(
       writer.truncate(length);
       throw error;
     }
-    if (length === 0) queueMicrotask(flush);
+    if (length === 0) inMicrotask(flush);
   };
   return Object.assign(add, { flush });
 }

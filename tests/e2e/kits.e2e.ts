@@ -153,3 +153,20 @@ test('the kit needs no test runner, its process ends by itself, and an app ships
     true,
   ]);
 });
+
+test('CommonJS can require the package, and the kit works if the timers were faked before', async () => {
+  const script = `require('node:test').mock.timers.enable();
+    globalThis.queueMicrotask = () => undefined; // as with Jest's fake timers
+    for (const name of ['', '/guest', '/actions', '/signaling', '/vite']) require('tabraft' + name);
+    const network = require('tabraft/testing').createTestNetwork();
+    network.openTabs(2, { app: 'test' }).then(async ([first, second]) => {
+      await second.cluster.put('key', 'value');
+      console.log((await first.cluster.get('key')).value);
+    });`;
+  // Node 20 warns that its fake timers are experimental.
+  const flags = ['--input-type=commonjs', '--disable-warning=ExperimentalWarning'];
+  expect(await run(installation, process.execPath, ...flags, '-e', script)).toEqual({
+    code: 0,
+    output: 'value\n',
+  });
+});

@@ -1,8 +1,10 @@
-import * as timers from 'node:timers';
+import { scheduler } from 'node:timers/promises';
 import type { VirtualTime } from '../../sim/platform/device/virtual-time.ts';
 
-/** Taken now, because a test may fake the timers later, and jsdom has none. */
-export const { setImmediate: nextTask } = timers;
+/** Like `setImmediate`, which a test runner may have faked even in `node:timers`, and before the kit is loaded. */
+export function nextTask(callback: () => void): void {
+  void scheduler.yield().then(callback);
+}
 
 /** Time continues for this long after a page's last activity. An election and the end of a lease fit into it. */
 const AFTERMATH_MS = 30_000;

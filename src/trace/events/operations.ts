@@ -1,3 +1,4 @@
+import { inMicrotask } from '../../base/microtask.ts';
 import { firstKey } from '../../core/kv/instruction.ts';
 import type { TraceDetail } from './event.ts';
 import { millis } from './fields.ts';
@@ -129,7 +130,7 @@ export class OperationTrace {
 
   #begin(): void {
     this.settle();
-    queueMicrotask(() => this.settle());
+    inMicrotask(() => this.settle());
   }
 }
 

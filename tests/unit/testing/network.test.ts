@@ -228,10 +228,17 @@ describe('time', () => {
   });
 
   test('fake timers do not stop the time', async () => {
-    vi.useFakeTimers();
+    // Jest also fakes the last one by default.
+    vi.useFakeTimers({
+      toFake: ['setTimeout', 'setInterval', 'setImmediate', 'Date', 'performance', 'queueMicrotask'],
+    });
     onTestFinished(() => void vi.useRealTimers());
     const { b } = await three();
     expect((await b.cluster.put('key', 'value')).revision).toBeGreaterThan(0);
+    expect(await b.cluster.locks.request('job', () => 'held')).toBe('held');
+    const next = b.cluster.watch({ prefix: 'none/' }).next();
+    await b.cluster.close();
+    expect(await next).toMatchObject({ done: true });
   });
 });
 

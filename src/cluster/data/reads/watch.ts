@@ -1,3 +1,4 @@
+import { inMicrotask } from '../../../base/microtask.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 
@@ -86,7 +87,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.#disconnect();
     this.onEnd();
     // `unpack` may be running, and have called this through `onMissed`.
-    queueMicrotask(() => this.#serve());
+    inMicrotask(() => this.#serve());
   }
 
   #onMessage(message: WatchMessage): void {

@@ -1,3 +1,4 @@
+import { inMicrotask } from '../../../base/microtask.ts';
 import type { DeviceClock } from '../../../base/clock.ts';
 import { Process } from '../../common/scheduler.ts';
 import type { VirtualTime } from './virtual-time.ts';
@@ -61,7 +62,7 @@ export class Thread extends Process implements DeviceClock {
   }
 
   override soon(callback: () => void): void {
-    queueMicrotask(() => {
+    inMicrotask(() => {
       try {
         if (this.isAlive) this.enter(callback);
       } catch (error) {
