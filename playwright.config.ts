@@ -7,6 +7,7 @@ const WAITING = [
   'background',
   'clocks',
   'departures',
+  'fake-clock',
   'faults',
   'join',
   'lead',

@@ -1,5 +1,7 @@
 import { deleteDB } from 'idb';
 import { deleteOpfsCluster } from '../../storage/opfs.ts';
+import { sleep } from '../../base/clock.ts';
+import { pageClock } from './page-clock.ts';
 
 const CHANNEL = 'tabraft/deleted';
 /**
@@ -25,8 +27,8 @@ export async function erase(clusterId: string): Promise<void> {
   const isOwn = (name = ''): boolean => name.startsWith(`tabraft/${clusterId}/`);
   const isRunning = async (): Promise<boolean> =>
     (await navigator.locks.query()).held?.some(({ name }) => isOwn(name)) === true;
-  for (const end = Date.now() + CLOSING_MS; Date.now() < end && (await isRunning());)
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  for (const end = pageClock.now() + CLOSING_MS; pageClock.now() < end && (await isRunning());)
+    await sleep(pageClock, POLL_MS);
   for (const open of [() => localStorage, () => sessionStorage]) {
     try {
       for (const key of Object.keys(open()).filter(isOwn)) open().removeItem(key);

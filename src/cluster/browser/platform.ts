@@ -1,4 +1,4 @@
-import { deviceClock } from '../../base/clock.ts';
+import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../net/secret.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
@@ -16,7 +16,7 @@ export function browserPlatform(
 ): Platform {
   const web = browserMeshWeb();
   return {
-    clock: deviceClock,
+    clock: pageClock,
     createChannel: () => new MessageChannel(),
     startWorker,
     openSocket: (url) => web.openSocket(url),

@@ -1,10 +1,10 @@
-import { deviceClock } from '../../base/clock.ts';
+import { pageClock } from './page-clock.ts';
 import type { Web } from '../net/web.ts';
 import { hasWebRtc } from '../net/needs.ts';
 import { inNextTask } from './next-task.ts';
 
 export const browserWeb: Web = {
-  clock: deviceClock,
+  clock: pageClock,
   // Node 18 has no such global, and may load this module to render a page.
   get crypto() {
     return crypto;

@@ -1,6 +1,6 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { createId } from '../../base/base64url.ts';
-import { deviceClock } from '../../base/clock.ts';
+import { pageClock } from '../browser/page-clock.ts';
 import { findMissingPage } from '../net/needs.ts';
 import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
 import { onPageEvent } from '../browser/page.ts';
@@ -30,7 +30,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519(crypto);
   const platform = simulated?.platform ?? {
-    clock: deviceClock,
+    clock: pageClock,
     createSecret: createId,
     onPageEvent,
     browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),

@@ -101,7 +101,8 @@ export class SharedClock {
     const at = this.#monotonic();
     const byMs = this.deps.clock.deviceNow() - at - this.#dateMs;
     if (Math.abs(byMs) > JUMP_MS) this.#onJump(at, byMs);
-    if (this.#jump !== null && at >= this.#jump.until) this.#setOffset(this.#offsetMs + this.#jump.byMs);
+    if (this.#jump !== null && this.deps.clock.now() >= this.#jump.until)
+      this.#setOffset(this.#offsetMs + this.#jump.byMs);
     return at + this.#offsetMs;
   }
 
@@ -143,8 +144,10 @@ export class SharedClock {
     if (totalMs < 0)
       this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
     const sleptMs = totalMs - this.#undoStepBack(totalMs);
+    // A date that a test has fixed falls behind again and again. That must not prolong the wait.
+    const until = byMs < 0 && this.#jump !== null ? this.#jump.until : this.deps.clock.now() + waitMs;
     if (sleptMs <= 0) this.#setOffset(this.#offsetMs ?? 0);
-    else this.#jump = { byMs: sleptMs, until: at + waitMs };
+    else this.#jump = { byMs: sleptMs, until };
     this.ask();
   }
 

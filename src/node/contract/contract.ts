@@ -346,12 +346,15 @@ export type PageRequest =
       readonly wish: RequestOptions;
       readonly timeoutMs: number;
     }
+  /** Asks for the worker's date. `askedOn` is the page's date, which the response repeats. */
+  | { readonly type: 'date'; readonly askedOn: number }
   /** The page sends this once for each `lock`, whatever its outcome was. */
   | { readonly type: 'release'; readonly id: number };
 
 /** The other messages of the worker on the operation port. */
 export type NodeEvent =
   | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
+  | { readonly type: 'date'; readonly askedOn: number; readonly date: number }
   | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
 
 /**

@@ -31,6 +31,9 @@ export class Subscriptions {
       case 'supply':
         this.replica.driver.supply(request.member);
         return;
+      case 'date':
+        this.post({ ...request, date: this.replica.lease.date() });
+        return;
       case 'watch':
         this.#watch(request);
         return;

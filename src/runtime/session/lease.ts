@@ -114,7 +114,7 @@ export class Lease {
     this.#isOpening = true;
     const { ttlMs } = this;
     const askedAt = this.clock.now();
-    const askedOn = this.#date();
+    const askedOn = this.date();
     this.request(openingRequest(ttlMs), Math.max(RENEW_MS, OPEN_ROUND_TRIPS * roundTripMs), (result) => {
       this.#isOpening = false;
       const failure = this.#opened(result, askedAt, ttlMs);
@@ -151,7 +151,8 @@ export class Lease {
     }
   }
 
-  #date(): number {
+  /** The date by which `LeaseTerm.endsAt` counts. */
+  date(): number {
     return this.clock.deviceNow?.() ?? this.clock.now();
   }
 
@@ -177,7 +178,7 @@ export class Lease {
   #renew(held: Held): void {
     const { session } = held;
     const askedAt = this.clock.now();
-    const askedOn = this.#date();
+    const askedOn = this.date();
     const leftMs = this.#leftMs(held);
     if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.deps.isUsed(session.id))) {
       this.#end(held);

@@ -9,8 +9,12 @@ import { ReportOutbox } from './outbox.ts';
 
 const bridge = globalThis as unknown as Bridge;
 const documentId = crypto.getRandomValues(new Uint32Array(2)).join();
-/** Taken now, because a test may fake the clock later. All pages of a machine read the same date. */
-const now = Date.now.bind(Date);
+const isDateReal = String(Date.now).includes('[native code]');
+/**
+ * The real date, which is the same in all pages of a machine. A test may fake `Date` later, or may have done so already. A new
+ * file always has the real date.
+ */
+const now = isDateReal ? Date.now.bind(Date) : (): number => new File([], '').lastModified;
 const outbox = new ReportOutbox((reports) => bridge[BINDING]({ document: documentId, reports }));
 const uplink: Uplink = {
   register: (member) => bridge[BINDING]({ document: documentId, member }),

@@ -5,6 +5,8 @@ import type { LeaseTerm } from '../../../runtime/session/lease.ts';
 const MARGIN_MS = 1000;
 /** Timers may stop while the device sleeps, so only polling notices the sleep soon. */
 const POLL_MS = 200;
+/** A term that seems older than this has waited for the page, or the page's date is ahead of the worker's. */
+const LATE_MS = 1000;
 
 /**
  * The page's own view of the lease. It runs out without help from the worker, which may hang or be gone
@@ -12,18 +14,37 @@ const POLL_MS = 200;
  */
 export class LeaseGuard {
   #endsAt = -Infinity;
+  /** By the worker's date. */
   #endsOnDate = -Infinity;
+  /** The page's date is at least this far ahead of the worker's. It is 0 unless a test fakes the page's clock. */
+  #aheadMs = 0;
 
-  constructor(private readonly clock: DeviceClock) {}
+  /** `askForDate` asks the worker, whose response goes to `compareDates`. */
+  constructor(
+    private readonly clock: DeviceClock,
+    private readonly askForDate: (askedOn: number) => void,
+  ) {}
 
   get isValid(): boolean {
-    return this.clock.now() < this.#endsAt && this.clock.deviceNow() < this.#endsOnDate;
+    return this.clock.now() < this.#endsAt && this.clock.deviceNow() - this.#aheadMs < this.#endsOnDate;
   }
 
   /** The date shows how long the message was in flight. The monotonic clock stays correct if the date is set back. */
   extend({ leftMs, endsAt }: LeaseTerm): void {
     this.#endsAt = this.clock.now() + leftMs - MARGIN_MS;
     this.#endsOnDate = endsAt - MARGIN_MS;
+    const date = this.clock.deviceNow();
+    const seemingAgeMs = Math.max(0, date - (endsAt - leftMs));
+    this.#aheadMs = Math.min(this.#aheadMs, seemingAgeMs);
+    if (seemingAgeMs - this.#aheadMs > LATE_MS) this.askForDate(date);
+  }
+
+  /**
+   * The worker has read its date between the page's question and now. If both have one clock, the earlier of the page's
+   * two dates is not after the worker's. So neither a sleep nor a slow message counts as a difference.
+   */
+  compareDates(askedOn: number, workerDate: number): void {
+    this.#aheadMs = Math.max(0, Math.min(askedOn, this.clock.deviceNow()) - workerDate);
   }
 
   /**

@@ -42,7 +42,7 @@ export class ClusterLocks implements LockManager {
   #lastId = 0;
 
   constructor(private readonly deps: LockDeps) {
-    this.#lease = new LeaseGuard(deps.clock);
+    this.#lease = new LeaseGuard(deps.clock, (askedOn) => deps.calls.node?.post({ type: 'date', askedOn }));
   }
 
   async request<T>(name: unknown, second: unknown, third?: unknown): Promise<Awaited<T>> {
@@ -75,8 +75,9 @@ export class ClusterLocks implements LockManager {
   }
 
   onEvent(event: NodeEvent): void {
-    if (event.type === 'lease') {
-      this.#lease.extend(event.term);
+    if (event.type === 'lease' || event.type === 'date') {
+      if (event.type === 'lease') this.#lease.extend(event.term);
+      else this.#lease.compareDates(event.askedOn, event.date);
       for (const attempt of this.#attempts.values()) this.#start(attempt);
       return;
     }

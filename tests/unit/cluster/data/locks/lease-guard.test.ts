@@ -5,12 +5,13 @@ import { ManualClock } from '../../../../support/manual-clock.ts';
 function rig() {
   const date = { ms: 0 };
   const clock = Object.assign(new ManualClock(), { deviceNow: () => date.ms });
-  const lease = new LeaseGuard(clock);
+  const questions: number[] = [];
+  const lease = new LeaseGuard(clock, (askedOn) => questions.push(askedOn));
   const holder = new AbortController();
   const hold = () => lease.guard(holder.signal, () => holder.abort('lost'));
   let hasFired = false;
   holder.signal.addEventListener('abort', () => (hasFired = true));
-  return { date, clock, lease, signal: holder.signal, hold, hasFired: () => hasFired };
+  return { questions, date, clock, lease, signal: holder.signal, hold, hasFired: () => hasFired };
 }
 
 it.each(['the monotonic clock', 'the date'])(
@@ -56,4 +57,49 @@ it('the signal of a released lock stays as it is, and nothing polls', () => {
   stop();
   date.ms = 9000;
   expect([signal.aborted, clock.pendingTimers]).toEqual([false, 0]);
+});
+
+it('a page whose date is ahead of its worker’s asks once, and then has the whole term', () => {
+  const { date, lease, questions } = rig();
+  date.ms = 60_000;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  expect(lease.isValid).toBe(false);
+  lease.compareDates(60_000, 0);
+  date.ms += 2000;
+  lease.extend({ leftMs: 5000, endsAt: 7000 });
+  date.ms += 3999;
+  expect(lease.isValid).toBe(true);
+  date.ms += 1;
+  expect([lease.isValid, questions]).toEqual([false, [60_000]]);
+});
+
+it.each([
+  ['before the question', 60_000, 60_000],
+  ['during the question', 2000, 60_000],
+  ['during the response', 2000, 2000],
+])('a sleep %s ends the lease', (_, askedOn, workerDate) => {
+  const { date, lease, questions } = rig();
+  date.ms = askedOn;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  date.ms = 60_000;
+  lease.compareDates(askedOn, workerDate);
+  expect([lease.isValid, questions]).toEqual([false, [askedOn]]);
+});
+
+it('a date that is set back during the question does not hide a later sleep', () => {
+  const { date, lease } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  lease.compareDates(60_000, 0);
+  date.ms = 4000;
+  expect(lease.isValid).toBe(false);
+});
+
+it('a fake date that returns to the worker’s does not hide a later sleep', () => {
+  const { date, lease } = rig();
+  date.ms = 60_000;
+  lease.compareDates(60_000, 0);
+  date.ms = 0;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  date.ms = 4000;
+  expect(lease.isValid).toBe(false);
 });
