@@ -13,6 +13,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build as buildPage, ROOT } from './setup.mjs';
 import { hasSideEffects } from './side-effects.mjs';
+import { slimPeer } from './slim-peer.mjs';
 
 /** The modules for Node. They share common code. */
 const MODULES = {
@@ -84,7 +85,10 @@ async function buildModules() {
     await bundle.close();
     return output.flatMap(({ moduleIds = [] }) => moduleIds);
   };
-  const builtIn = [...(await write(MODULES, [packageHome()], COMPACT)), ...(await writeTimeline(outDir))];
+  const builtIn = [
+    ...(await write(MODULES, [packageHome(), slimPeer()], COMPACT)),
+    ...(await writeTimeline(outDir)),
+  ];
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
   await write(TYPED, [builtLibrary(), typesOfMembers(), types]);
   await buildKits(outDir, external, COMPACT);

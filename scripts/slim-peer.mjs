@@ -7,8 +7,7 @@ import { fileURLToPath } from 'node:url';
 const STAND_INS = fileURLToPath(new URL('../src/cluster/mesh/paths/node-stand-ins.ts', import.meta.url));
 
 /**
- * A plugin for Rolldown and Vite. The sources import the prebuilt bundle, so they also run without the plugin: in Node,
- * in unit tests and in `npm run dev`.
+ * A plugin for Rolldown and Vite. Without it, a browser gets the prebuilt bundle, as in `npm run dev`.
  */
 export function slimPeer() {
   return {
@@ -16,7 +15,7 @@ export function slimPeer() {
     apply: 'build',
     enforce: 'pre',
     resolveId: {
-      filter: { id: /^simple-peer\/simplepeer\.min\.js$/ },
+      filter: { id: /^#simple-peer$/ },
       handler: () => createRequire(import.meta.url).resolve('simple-peer'),
     },
     load: {

@@ -1,4 +1,4 @@
-import Peer from 'simple-peer/simplepeer.min.js';
+import Peer from '#simple-peer';
 import type { MeshWeb } from '../mesh/paths/mesh-web.ts';
 import { queryNetworkPermission } from '../net/network-permission.ts';
 import { browserWeb } from './web.ts';

@@ -1,5 +1,6 @@
-// The prebuilt bundle needs no Node polyfills. It has the same types as the package.
-declare module 'simple-peer/simplepeer.min.js' {
+// package.json maps this name. Browsers get the prebuilt bundle, which needs no Node polyfills. Node gets the package
+// itself, because that bundle reads `localStorage`, at which Node 26 prints a warning.
+declare module '#simple-peer' {
   import type SimplePeer from 'simple-peer';
 
   const Peer: SimplePeer.SimplePeer;
