@@ -185,6 +185,7 @@ module.exports = {
         path: ['^src/', PROTOCOL],
         pathNot: [
           '^src/tools/',
+          '^src/bindings/vite',
           '^src/testing/simulated/',
           '^src/testing/playwright/(index|evidence|digest)\\.ts$',
         ],
