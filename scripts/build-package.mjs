@@ -86,7 +86,7 @@ async function buildModules() {
     return output.flatMap(({ moduleIds = [] }) => moduleIds);
   };
   const builtIn = [
-    ...(await write(MODULES, [packageHome(), slimPeer()], COMPACT)),
+    ...(await write(MODULES, [packageHome(), slimPeer(), requireInCommonJs()], COMPACT)),
     ...(await writeTimeline(outDir)),
   ];
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
@@ -95,6 +95,15 @@ async function buildModules() {
   const library = join(outDir, 'index.d.ts');
   await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
   await buildLibrary(outDir, { alsoBuiltIn: builtIn });
+}
+
+/** An app may bundle its server as CommonJS, where `import.meta.url` is undefined. Rolldown's runtime reads it on import. */
+function requireInCommonJs() {
+  return {
+    name: 'require-in-commonjs',
+    renderChunk: (code) =>
+      code.replaceAll('createRequire(import.meta.url)', 'createRequire(import.meta.url ?? __filename)'),
+  };
 }
 
 /** The entries for guests import the types that they share with members, so that each type has one declaration. */

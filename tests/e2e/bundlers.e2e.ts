@@ -183,7 +183,15 @@ test('an import succeeds in a blank page, a sandboxed frame and a worker from a 
 });
 
 test('an import succeeds in a CommonJS bundle for Node', async ({ root }) => {
-  const entries = [...BROWSER_ENTRIES, '/testing', '/playwright', '/worker', '/worker-opfs'];
+  const entries = [
+    ...BROWSER_ENTRIES,
+    '/signaling',
+    '/vite',
+    '/testing',
+    '/playwright',
+    '/worker',
+    '/worker-opfs',
+  ];
   const file = join(root, 'server.cjs');
   await writeFile(file, await bundleOf(entries, 'node', "console.log('imported');"));
   const env = { NODE_PATH: join(ROOT, 'node_modules') };
