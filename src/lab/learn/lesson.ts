@@ -153,8 +153,17 @@ export class Lesson extends LitElement {
         .foot {
           padding-block: var(--gap-2);
         }
+        /* A question, its answers and an explanation fit together, also in a wide font. */
         .text {
           font-size: 1rem;
+          line-height: 1.35;
+        }
+        .answers {
+          row-gap: var(--gap-1);
+        }
+        .wrong {
+          font-size: 0.875rem;
+          line-height: 1.35;
         }
       }
       /* There is no room to reserve. The panel scrolls to the sentence instead. */
@@ -243,7 +252,8 @@ export class Lesson extends LitElement {
     if (takesFocus) target?.focus({ preventScroll: true });
     requestAnimationFrame(() => {
       // The buttons stick to the lower edge. If the sentence and its answers do not fit, its start wins.
-      for (const part of ['.screen > :last-child', '.text'])
+      // The explanation of a wrong answer is newer, so it wins over both.
+      for (const part of ['.screen > :last-child', '.text', '.wrong'])
         this.renderRoot.querySelector(part)?.scrollIntoView({ block: 'nearest' });
     });
   }

@@ -18,6 +18,8 @@ const COURSES = [
   { course: 2, title: text.secondCourse },
 ] as const;
 
+const BUTTON_LABELS = [text.begin, text.again, text.simulate].join('\n');
+
 const PAPER = 'https://raft.github.io/raft.pdf';
 
 /** Teaches consensus by breaking it: lessons on the running cluster. */
@@ -56,9 +58,14 @@ export class Lessons extends LitElement {
           display: none;
         }
       }
-      /* “Begin” and “Simulate” leave the same room for the text beside them. */
-      li wa-button {
-        min-inline-size: 5.25rem;
+      /* A button is as wide as its widest label in any font, so the text beside it keeps its room. */
+      [data-labels]::after {
+        content: attr(data-labels);
+        display: block;
+        block-size: 0;
+        overflow: hidden;
+        visibility: hidden;
+        white-space: pre;
       }
       .course {
         display: flex;
@@ -232,8 +239,12 @@ export class Lessons extends LitElement {
             ),
           );
         }}
-        >${label(begin, `${begin}: ${title}`)}</wa-button
-      >
+        ><span
+          >${label(begin, `${begin}: ${title}`)}<span
+            aria-hidden="true"
+            data-labels=${BUTTON_LABELS}
+          ></span></span
+      ></wa-button>
     </li>`;
   }
 }

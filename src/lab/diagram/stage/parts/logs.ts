@@ -47,10 +47,14 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
           >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
         >`
       : nothing;
+  // A centred text that grows would move, so a new range gets a new node.
   const index = (column: LogColumn): unknown =>
-    html`<span class=${column.kind === 'entry' && named.indexes.includes(column.from) ? 'named' : ''}
-      >${rangeOf(column)}</span
-    >`;
+    keyed(
+      rangeOf(column),
+      html`<span class=${column.kind === 'entry' && named.indexes.includes(column.from) ? 'named' : ''}
+        >${rangeOf(column)}</span
+      >`,
+    );
   const bands = bandsOf(columns, logs).map(
     ({ term, left, width }) =>
       html`<span class="place band" style="--left: ${left}; --width: ${width}; --term: ${term}"

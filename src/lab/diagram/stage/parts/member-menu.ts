@@ -28,7 +28,7 @@ export function atMember(sight: Sight, figure: Figure): unknown {
   const remedy = remedyOf(sight, figure);
   const area = remedy && remedyAreas(sight).get(name);
   if (remedy === null || !area) return nothing;
-  return html`<div class="remedy" style=${positionOf(area)}>
+  return html`<div class="remedy" style="${positionOf(area)}; --width: ${area.width}">
     ${buttonOf(sight, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
   </div>`;
 }

@@ -29,8 +29,8 @@ export interface Menu {
 
 /** Between a menu and its object, in em. */
 const DISTANCE = 0.5;
-/** With less room to its right, a row would put its first choice far from its object. The menu then has two rows. */
-const LEAST_ROOM = 10.5;
+/** With less room to its right, a row in a wide font would start far from its object. The menu then has two rows. */
+const LEAST_ROOM = 12.5;
 
 /** Three choices and *More*, on that side of their object which faces the middle of the ring. */
 export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): unknown {
@@ -43,7 +43,7 @@ export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): un
     class="menu ${isAbove ? 'above' : ''} ${isSquare ? 'square' : ''}"
     role="group"
     aria-label=${name}
-    style=${positionOf({ x: at.x, y })}
+    style="${positionOf({ x: at.x, y })}; --object-width: ${at.width}"
   >
     <div class="choices">
       ${buttons(first)}

@@ -222,14 +222,21 @@ const menuStyles = css`
   .remedy {
     z-index: 3;
   }
+  /* It fills the area that was kept free for it. A wide font takes from the space around the word. */
+  .remedy button {
+    min-inline-size: calc(var(--width) * var(--em));
+    padding-inline: 0.25em;
+  }
   /* It stays within the ring's width, and grows away from its object. */
   .stage .ring > .menu {
     --left: calc(var(--x) * var(--em));
+    /* It is centred, unless wide words would put its first choice far from the object. */
+    --before: min(50%, (var(--object-width) / 2 + 7) * var(--em));
     --lift: 0%;
     z-index: 5;
     display: flex;
     flex-direction: column;
-    translate: clamp(0px, var(--left) - 50%, var(--room) * var(--em) - 100%)
+    translate: clamp(0px, var(--left) - var(--before), var(--room) * var(--em) - 100%)
       calc(var(--y) * var(--em) - var(--lift));
     padding: 0.25em;
     border: 1px solid var(--surface);
