@@ -19,6 +19,9 @@ const WAITING = [
   'slow',
 ].map((name) => `**/${name}.e2e.ts`);
 
+// Playwright sets FORCE_COLOR in its workers. Beside NO_COLOR, each Node that a test starts would print a warning.
+delete process.env['NO_COLOR'];
+
 export default defineConfig({
   testDir: 'tests/e2e',
   // Two busy tests and one that waits leave a machine with two cores enough.

@@ -33,7 +33,8 @@ function timeOfTask(): number {
 }
 
 export function after(delayMs: number, callback: () => void): () => void {
-  const timer = setTimeout(callback, delayMs);
+  // Node warns of a negative delay.
+  const timer = setTimeout(callback, Math.max(0, delayMs));
   // A fake clock that is installed later cannot clear this timer.
   const clear = clearTimeout;
   return () => clear(timer);
