@@ -206,3 +206,21 @@ it('harmless fields are accepted and named', () => {
   );
   expect(parseHistory(text)).toMatchObject({ ok: true, ignored: [':node', ':latency', ':exception'] });
 });
+
+it('a field whose name is no keyword is named too', () => {
+  expect(parseHistory(write(':value 1 7 :x', ':value 1'))).toMatchObject({ ignored: ['7'] });
+});
+
+it('`applied` matters only where an operation can succeed without an effect', () => {
+  expect(outcomeOf(write(':value 1', ':value 1 :applied false', ':fail'))).toBe('linearizable');
+  const put = { process: 1, f: 'put', key: 'x', value: 'a', swapped: false };
+  const events = ['invoke', 'ok'].map((type, time) => JSON.stringify({ ...put, type, time }));
+  expect(parseHistory(events.join('\n'))).toMatchObject({ ok: true, ignored: ['swapped'] });
+});
+
+it('an :info of a named process ends its call, and is a note if it has none', () => {
+  const call = '{:process :ada :type :invoke :f :write :value 1}';
+  expect(outcomeOf(`${call}\n{:process :ada :type :info :f :write :value 2}`)).toContain('value');
+  const note = '{:process :ada :type :info :f :reconnect}';
+  expect(outcomeOf([call, call.replace(':invoke', ':ok'), note].join('\n'))).toBe('linearizable');
+});

@@ -44,6 +44,13 @@ describe('on Windows', () => {
     expect(String((await ask('/')).body)).toBe('the page');
   });
 
+  test('the lab does not wait for a file on a broken disk', async () => {
+    vi.spyOn(console, 'error').mockImplementation(() => undefined);
+    const { ask } = await serveFolder('the lab');
+    vi.mocked(open).mockRejectedValueOnce(errorWith('EIO'));
+    expect((await ask('/')).status).toBe(500);
+  });
+
   test('a reserved port is not mistaken for a privileged one', async () => {
     vi.spyOn(Server.prototype, 'listen').mockImplementation(() => {
       throw errorWith('EACCES');
