@@ -1,6 +1,9 @@
 import { defineConfig } from '@playwright/test';
 import { findHeadlessShell } from './scripts/browser.mjs';
 import { LAUNCH } from './tests/e2e/support/launch.ts';
+import { pinFonts } from './tests/support/pin-fonts.ts';
+
+pinFonts();
 
 /** These tests mostly wait for the timers of a cluster or of the browser. They use little CPU. */
 const WAITING = [

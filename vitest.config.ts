@@ -3,6 +3,9 @@ import { playwright } from '@vitest/browser-playwright';
 import { defineConfig } from 'vitest/config';
 import { BROWSER_ARGS, findBrowser, findHeadlessShell } from './scripts/browser.mjs';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
+import { pinFonts } from './tests/support/pin-fonts.ts';
+
+pinFonts();
 
 const executablePath = findHeadlessShell() ?? findBrowser();
 
@@ -113,6 +116,7 @@ export default defineConfig({
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
           include: ['tests/{contracts,ui}/**/*.browser.test.ts'],
+          setupFiles: ['tests/ui/setup.ts'],
           browser: {
             enabled: true,
             headless: true,

@@ -7,6 +7,7 @@ import './all-views.ts';
 import '../../src/lab/shell/theme.css';
 import type { LessonMoment } from '../../src/lab/view.ts';
 import { FakeController, lessonView, liveNode, member, readyView } from './fake-controller.ts';
+import { FONTS, setFont } from './fonts.ts';
 
 /** The tests' frame is scaled, so the browser's ratio for a box that is wholly in sight can be 1 less a rounding error. */
 const WHOLE = { ratio: 0.9999 };
@@ -82,25 +83,29 @@ describe('the list', () => {
   });
 });
 
-test.each([1280, 390])('nothing moves when none can begin any more, at %i px', async (width) => {
-  await page.viewport(width, 900);
-  const begin = page.getByRole('button', { name: /(Begin|Simulate): The leader dies/ });
-  const heading = page.getByRole('heading', { name: 'Lessons' });
-  const top = (): number =>
-    Math.round(begin.element().getBoundingClientRect().top - heading.element().getBoundingClientRect().top);
-  await expect.element(begin).toBeEnabled();
-  const before = top();
-  const gone = ['A', 'B', 'C'].map((name) => ({ name, state: name === 'C' ? 'gone' : 'running' }) as const);
-  const hindrances: [RegExp, () => void][] = [
-    [/Something is broken/, () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] })],
-    [/C is not open/, () => controller.change({ nodes: gone })],
-    [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
-  ];
-  for (const [text, hinder] of hindrances) {
-    hinder();
-    await expect.element(page.getByText(text)).toBeVisible();
-    expect(top()).toBe(before);
-  }
+describe.each(FONTS)('in a %s font', (font) => {
+  beforeEach(() => setFont(font));
+
+  test.each([1280, 390])('nothing moves when none can begin any more, at %i px', async (width) => {
+    await page.viewport(width, 900);
+    const begin = page.getByRole('button', { name: /(Begin|Simulate): The leader dies/ });
+    const heading = page.getByRole('heading', { name: 'Lessons' });
+    const top = (): number =>
+      Math.round(begin.element().getBoundingClientRect().top - heading.element().getBoundingClientRect().top);
+    await expect.element(begin).toBeEnabled();
+    const before = top();
+    const gone = ['A', 'B', 'C'].map((name) => ({ name, state: name === 'C' ? 'gone' : 'running' }) as const);
+    const hindrances: [RegExp, () => void][] = [
+      [/Something is broken/, () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] })],
+      [/C is not open/, () => controller.change({ nodes: gone })],
+      [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
+    ];
+    for (const [text, hinder] of hindrances) {
+      hinder();
+      await expect.element(page.getByText(text)).toBeVisible();
+      expect(top()).toBe(before);
+    }
+  });
 });
 
 describe('a lesson under way', () => {

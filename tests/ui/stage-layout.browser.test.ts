@@ -1,7 +1,8 @@
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import type { FaultRule } from '../../src/lab/api.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { clusterOf, isolationOf, onLink, withStates } from './cluster-of.ts';
+import { FONTS, setFont } from './fonts.ts';
 import { shiftsWhile } from './painting.ts';
 import {
   all,
@@ -133,40 +134,44 @@ describe.each([
   );
 });
 
-describe.each([
-  [390, 844],
-  [1280, 800],
-])('at %i by %i px', (width, height) => {
-  /** Cards move by a transform, which the browser does not count as a shift. */
-  const boxes = (): string[] =>
-    all('.card, .seat, .ring, .logs').map((part) => JSON.stringify(part.getBoundingClientRect()));
+describe.each(FONTS)('in a %s font', (font) => {
+  beforeEach(() => setFont(font));
 
-  test('nothing moves while members take the empty places', async () => {
-    await resize(width, height);
-    await show(clusterOf(1));
-    const before = boxes();
-    for (const cluster of [clusterOf(2, 1), clusterOf(3, 1), clusterOf(3)]) {
-      expect(await shiftsWhile(() => show(cluster))).toEqual([]);
-      expect(boxes()).toEqual(before);
-    }
-  });
+  describe.each([
+    [390, 844],
+    [1280, 800],
+  ])('at %i by %i px', (width, height) => {
+    /** Cards move by a transform, which the browser does not count as a shift. */
+    const boxes = (): string[] =>
+      all('.card, .seat, .ring, .logs').map((part) => JSON.stringify(part.getBoundingClientRect()));
 
-  test('nothing moves when a fault begins or ends', async () => {
-    // The first fault takes the tour to its next step, which is meant to be seen.
-    await show({ rules: isolationOf('C') });
-    await show({});
-    await resize(width, height);
-    const before = boxes();
-    const cluster = clusterOf(3);
-    const faults = [
-      withStates(cluster, { B: 'stopped' }),
-      withStates(cluster, { C: 'paused' }),
-      { rules: isolationOf('A') },
-      { rules: onLink('B', 'C', SLOW) },
-    ];
-    for (const state of faults.flatMap((fault) => [fault, cluster])) {
-      expect(await shiftsWhile(() => show(state))).toEqual([]);
-      expect(boxes()).toEqual(before);
-    }
+    test('nothing moves while members take the empty places', async () => {
+      await resize(width, height);
+      await show(clusterOf(1));
+      const before = boxes();
+      for (const cluster of [clusterOf(2, 1), clusterOf(3, 1), clusterOf(3)]) {
+        expect(await shiftsWhile(() => show(cluster))).toEqual([]);
+        expect(boxes()).toEqual(before);
+      }
+    });
+
+    test('nothing moves when a fault begins or ends', async () => {
+      // The first fault takes the tour to its next step, which is meant to be seen.
+      await show({ rules: isolationOf('C') });
+      await show({});
+      await resize(width, height);
+      const before = boxes();
+      const cluster = clusterOf(3);
+      const faults = [
+        withStates(cluster, { B: 'stopped' }),
+        withStates(cluster, { C: 'paused' }),
+        { rules: isolationOf('A') },
+        { rules: onLink('B', 'C', SLOW) },
+      ];
+      for (const state of faults.flatMap((fault) => [fault, cluster])) {
+        expect(await shiftsWhile(() => show(state))).toEqual([]);
+        expect(boxes()).toEqual(before);
+      }
+    });
   });
 });

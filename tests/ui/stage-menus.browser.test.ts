@@ -3,6 +3,7 @@ import { page, userEvent, type Locator } from 'vitest/browser';
 import type { FaultRule } from '../../src/lab/api.ts';
 import type { Action } from '../../src/lab/common/action.ts';
 import { clusterOf, isolationOf, onLink, withStates } from './cluster-of.ts';
+import { FONTS, setFont } from './fonts.ts';
 import { expectInSight } from './reachable.ts';
 import {
   all,
@@ -192,25 +193,29 @@ function distanceOf(choice: Element, object: Element): number {
   return Math.hypot(Math.max(0, box.left - x, x - box.right), Math.max(0, box.top - y, y - box.bottom));
 }
 
-test.each([
-  [390, 844],
-  [1280, 800],
-  [1920, 1080],
-])('each menu stands at its object, and is wholly in sight at %i by %i px', async (width, height) => {
-  await resize(width, height);
-  for (const count of [1, 3, 5, 9]) {
-    await show(clusterOf(count));
-    for (const selector of ['.card', '.link'])
-      for (const object of all(selector)) {
-        await press(object);
-        const [first = object, ...others] = all('.choices button');
-        expect(others).toHaveLength(3);
-        expect(distanceOf(first, object), `${object.dataset['name']} of ${count}`).toBeLessThan(120);
-        await press(others.at(-1) ?? object);
-        for (const part of [object, ...all('.menu button')]) expectInSight(part);
-        await press(object);
-      }
-  }
+describe.each(FONTS)('in a %s font', (font) => {
+  beforeEach(() => setFont(font));
+
+  test.each([
+    [390, 844],
+    [1280, 800],
+    [1920, 1080],
+  ])('each menu stands at its object, and is wholly in sight at %i by %i px', async (width, height) => {
+    await resize(width, height);
+    for (const count of [1, 3, 5, 9]) {
+      await show(clusterOf(count));
+      for (const selector of ['.card', '.link'])
+        for (const object of all(selector)) {
+          await press(object);
+          const [first = object, ...others] = all('.choices button');
+          expect(others).toHaveLength(3);
+          expect(distanceOf(first, object), `${object.dataset['name']} of ${count}`).toBeLessThan(120);
+          await press(others.at(-1) ?? object);
+          for (const part of [object, ...all('.menu button')]) expectInSight(part);
+          await press(object);
+        }
+    }
+  });
 });
 
 describe('a link', () => {

@@ -66,6 +66,8 @@ export async function startFirefox(
     executablePath: firefoxPath,
     extraPrefsFirefox: { ...FIREFOX_PREFS, ...preferences },
     timeout: START_TIMEOUT_MS,
+    // The pinned fonts slow Firefox down, so it keeps those of the machine.
+    env: { ...process.env, FONTCONFIG_FILE: undefined },
     ...options,
   });
 }
