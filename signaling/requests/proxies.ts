@@ -21,7 +21,8 @@ export function parseTrust(proxies: unknown): ProxyTrust | null {
   if (!Array.isArray(list) || list.length === 0) return null;
   if (!list.every((one): one is string => typeof one === 'string' && !DIGITS.test(one))) return null;
   try {
-    return proxyAddr.compile(list);
+    const isListed = proxyAddr.compile(list);
+    return (entry, hop) => isListed(addressIn(entry) ?? entry, hop);
   } catch {
     return null;
   }

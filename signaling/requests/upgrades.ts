@@ -64,5 +64,5 @@ function isWebSocket({ headers }: IncomingMessage): boolean {
 /** Answers an upgrade that no listener takes. */
 function rejectUpgrade(socket: Duplex): void {
   socket.on('error', () => socket.destroy());
-  socket.end('HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n');
+  socket.end('HTTP/1.1 404 Not Found\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n');
 }

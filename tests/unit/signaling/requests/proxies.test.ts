@@ -36,6 +36,12 @@ test.each<[string, Proxies, string, string]>([
   ['a list of proxies', ['127.0.0.1', '10.0.0.0/8'], '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
   ['a list with commas', 'loopback, uniquelocal', '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
   ['a proxy that adds ports', 1, '192.0.2.1:5000', '192.0.2.2:5000'],
+  [
+    'listed proxies that add ports',
+    'loopback, uniquelocal',
+    '192.0.2.1, 10.0.0.1:80',
+    '192.0.2.2, 10.0.0.1:80',
+  ],
   ['a proxy with IPv6', 1, '[2001:db8:0:1::1]:5000', '[2001:db8:0:2::1]:5000'],
 ])('behind %s, each client has its own limits', async (_name, ...clients) => {
   expect(await secondResponse(...clients)).toMatchObject({ type: 'joined' });
