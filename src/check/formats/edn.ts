@@ -5,8 +5,8 @@ import { EventError } from '../history/event-error.ts';
 
 /** Strings that look like other EDN values are quoted, so that "1" differs from 1. */
 const LOOKS_LIKE_OTHER = /^(?:["\\:#([{+-]|\d)|^(?:nil|true|false)$/;
-/** A string, a character, or any other token but a bracket. */
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|(?:\\.|[^\s,"()[\]{}])[^\s,"()[\]{}]*/gs;
+/** A string, a regular expression, a character, or any other token but a bracket. */
+const TOKEN = /#?"[^"\\]*(?:\\.[^"\\]*)*"|(?:\\.|[^\s,"()[\]{}])[^\s,"()[\]{}]*/gs;
 const INTEGER = /^[-+]?\d+$/;
 const FLOAT = /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/;
 /** A collection, perhaps with a tag, that a single `#_` discards. */
@@ -46,8 +46,9 @@ function exactToken(token: string): string {
   // It rounds large integers, and reads 1.0 as 1.
   if (INTEGER.test(token)) return Number.isSafeInteger(Number(token)) ? token : `${token}N`;
   if (FLOAT.test(token)) return `#${FLOAT_TAG} "${token}"`;
-  // It reads \" as the start of a string, and ##Inf and #'var as tags of the next field. No register holds these.
-  return /^(?:\\|##|#')/.test(token) ? 'unsupported' : token;
+  // It reads \" as the start of a string, and ##Inf and #'var as tags of the next field. It rejects the escapes of
+  // a regular expression. No register holds these.
+  return /^(?:\\|#[#'"])/.test(token) ? 'unsupported' : token;
 }
 
 function nameOf(key: unknown): string {

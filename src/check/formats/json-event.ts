@@ -1,6 +1,7 @@
 import { visit } from 'jsonc-parser';
 import { parseJson } from '../../text/json.ts';
 import { placeIn, TextError, type TextPlace } from '../../text/place.ts';
+import { EventError } from '../history/event-error.ts';
 import type { HistoryEvent } from '../history/history.ts';
 import { eventOf, optionalFieldsOf } from './parse-event.ts';
 import type { UnusedFields } from './unused-fields.ts';
@@ -19,6 +20,12 @@ const EVENT_FIELDS = new Set([
   'revision',
 ]);
 const ITEM_FIELDS = new Set(['key', 'value', 'revision']);
+/** Arguments and results that the checker reads only from `value`. An event that has them instead would be misread. */
+const PARTS_OF_VALUE: Readonly<Record<string, readonly string[]>> = {
+  'invoke acquire': ['mode', 'ifAvailable', 'steal'],
+  'invoke entries': ['limit', 'after', 'reverse'],
+  'ok get': ['result', 'output'],
+};
 
 /** Converts JSON objects to events. */
 export class JsonEvents {
@@ -38,6 +45,8 @@ export class JsonEvents {
     if (colonsIn(text) > names.length) rejectDuplicates(text, place);
     for (const name of names) {
       if (EVENT_FIELDS.has(name)) continue;
+      if (isMisplaced(name, fields, event))
+        throw new EventError(`${name}: the checker reads only value; move it there, or remove it`);
       const missing = optionalFieldsOf(event).filter((field) => !(field in fields));
       this.unused.add(name, fields[name], missing);
     }
@@ -51,6 +60,12 @@ export class JsonEvents {
     for (const [name, value] of Object.entries(item))
       if (!ITEM_FIELDS.has(name)) this.unused.add(`value[].${name}`, value, missing);
   }
+}
+
+function isMisplaced(name: string, fields: Fields, { type, f }: HistoryEvent): boolean {
+  if (PARTS_OF_VALUE[`${type} ${f}`]?.includes(name) !== true || fields[name] === null) return false;
+  const value = fields['value'] ?? {};
+  return typeof value === 'object' && !(name in value);
 }
 
 function jsonAt(text: string, place: TextPlace): unknown {

@@ -224,3 +224,17 @@ it('an :info of a named process ends its call, and is a note if it has none', ()
   const note = '{:process :ada :type :info :f :reconnect}';
   expect(outcomeOf([call, call.replace(':invoke', ':ok'), note].join('\n'))).toBe('linearizable');
 });
+
+it.each([
+  ['mode', { f: 'acquire', mode: 'shared' }, { value: 1 }],
+  ['limit', { f: 'entries', limit: 1 }, { value: [] }],
+  ['result', { f: 'get' }, { value: null, result: '1' }],
+])('%s is rejected where it stands beside the value, and not in it', (name, call, completion) => {
+  const invoke = { time: 0, process: 1, key: 'x', type: 'invoke', ...call };
+  const events = [invoke, { ...invoke, type: 'ok', ...completion }].map((event) => JSON.stringify(event));
+  expect(outcomeOf(events.join('\n'))).toContain(`${name}: the checker reads only value`);
+});
+
+it('a regular expression in an ignored field is harmless', () => {
+  expect(outcomeOf(write(':value 1', ':value 1 :error #"a\\d"', ':info'))).toBe('linearizable');
+});
