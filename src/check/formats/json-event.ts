@@ -46,7 +46,7 @@ export class JsonEvents {
     for (const name of names) {
       if (EVENT_FIELDS.has(name)) continue;
       if (isMisplaced(name, fields, event))
-        throw new EventError(`${name}: the checker reads only value; move it there, or remove it`);
+        throw new EventError(`${name}: the checker reads only value, so it would misread this event`);
       const missing = optionalFieldsOf(event).filter((field) => !(field in fields));
       this.unused.add(name, fields[name], missing);
     }
