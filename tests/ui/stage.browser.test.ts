@@ -105,7 +105,7 @@ describe('Details', () => {
   test('unfolds the cluster’s own entries', async () => {
     await show(agreeing());
     expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
-    expect(textsOf('[data-row="A"] .box')).toEqual(['⋯', 'colour=blue', 'x=1', '⋯', 'y=2']);
+    expect(textsOf('[data-row="A"] .box')).toEqual(['⋯', '†colour=blue', 'x=1', '⋯', 'y=2']);
     expect(boxAt('A', '1–4').title).toBe(
       'Entries 1 to 4: the cluster’s own, shown under Details. Committed.',
     );
@@ -116,7 +116,7 @@ describe('Details', () => {
       'no-op',
       'members',
       'session',
-      'colour=blue',
+      '†colour=blue',
       'x=1',
       'no-op',
       'y=2',
@@ -162,7 +162,7 @@ describe('Details', () => {
 describe('a log', () => {
   test('shows writes under their terms, and says by its border too whether they are committed', () => {
     const boxes = [5, 6, 8].map((index) => boxAt('A', index));
-    expect(boxes.map(textOf)).toEqual(['colour=blue', 'x=1', 'y=2']);
+    expect(boxes.map(textOf)).toEqual(['†colour=blue', 'x=1', 'y=2']);
     expect(boxes.map((box) => lookOf(box).border)).toEqual(['solid', 'solid', 'dashed']);
     const bandAbove = (box: Element): string | undefined => {
       const { left, width } = box.getBoundingClientRect();

@@ -1,33 +1,41 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { LogEntryView } from '../api.ts';
+import { LESSON_KEY, type ScriptRun } from './script-keys.ts';
 import * as text from './texts/entry-label.ts';
 
 /**
  * What a box of a log says about its entry.
  *
  * - `write`: a client asked for it.
+ * - `scripted`: a test wrote it, or a lesson cleaned up with it.
  * - `internal`: the cluster wrote it for itself, such as a no-op or a configuration.
  * - `unknown`: this page does not know its content.
  */
 export interface EntryLabel {
-  readonly kind: 'write' | 'internal' | 'unknown';
+  readonly kind: 'write' | 'scripted' | 'internal' | 'unknown';
   readonly text: string;
+  /** The run that ends with a scripted entry. */
+  readonly run?: ScriptRun;
+}
+
+export interface KnownEntry extends LogEntryView {
+  readonly run?: ScriptRun | undefined;
 }
 
 /** `term`: null if it is not known. `own`: the entries of the log in question, if they are known. */
 export type LabelOf = (index: number, term: number | null, own?: readonly LogEntryView[]) => EntryLabel;
 
 const UNKNOWN: EntryLabel = { kind: 'unknown', text: '' };
-/** A key and its value share so many characters. */
-const ROOM = 11;
-/** A long key leaves so many of them to its value. */
-const VALUE_ROOM = 6;
+/** A key and its value share so many UTF-16 code units. A node reports a few more of each, which shows that one is longer. */
+const ROOM = 30;
+/** A long key leaves the others to its value. */
+const KEY_ROOM = 16;
 
-/** The keys of lessons begin with this, so that they overwrite nobody's data. Labels leave it out. */
-export const LESSON_KEY = 'lesson:';
+/** Stands for the prefix of a lesson's key. A footnote of the stage explains it. */
+export const LESSON_MARK = '†';
 
 /** Finds entries by index and term, which identify an entry in every log (§5.3). */
-export function labelsOf(entries: readonly LogEntryView[] = []): LabelOf {
+export function labelsOf(entries: readonly KnownEntry[] = []): LabelOf {
   const found = new Map<string, EntryLabel>();
   return (index, term, own) => {
     const held = own?.find((one) => one.index === index && one.term === term);
@@ -35,7 +43,8 @@ export function labelsOf(entries: readonly LogEntryView[] = []): LabelOf {
     const id = `${index} ${term}`;
     let label = found.get(id);
     if (label === undefined) {
-      const entry = entries.findLast((one) => one.index === index && one.term === term);
+      const forms = entries.filter((one) => one.index === index && one.term === term);
+      const entry = forms.find(({ run }) => run !== undefined) ?? forms.at(-1);
       found.set(id, (label = entry === undefined ? UNKNOWN : labelOf(entry)));
     }
     return label;
@@ -44,18 +53,26 @@ export function labelsOf(entries: readonly LogEntryView[] = []): LabelOf {
 
 /** `value`: null if the write deletes the key. */
 export function writeLabel(key: string, value: string | null): string {
-  return value === null ? text.deleted(endOf(key, VALUE_ROOM)) : assignment(key, value);
+  return value === null ? text.deleted(shortKey(key)) : assignment(key, value);
 }
 
-export function shortKey(key: string): string {
-  return endOf(key, ROOM);
+/** Keys often share a prefix, so their ends tell them apart. */
+export function shortKey(stored: string): string {
+  const key = stored.startsWith(LESSON_KEY) ? LESSON_MARK + stored.slice(LESSON_KEY.length) : stored;
+  return key.length <= KEY_ROOM ? key : `…${key.slice(1 - KEY_ROOM).replace(/^[\udc00-\udfff]/, '')}`;
 }
 
 export function shortValue(value: string): string {
   return startOf(value, ROOM);
 }
 
-function labelOf({ kind, data }: LogEntryView): EntryLabel {
+function labelOf(entry: KnownEntry): EntryLabel {
+  const { run } = entry;
+  const label = contentLabel(entry);
+  return run === undefined ? label : { kind: 'scripted', text: label.text, run };
+}
+
+function contentLabel({ kind, data }: LogEntryView): EntryLabel {
   if (kind !== 'transaction') return { kind: 'internal', text: text.internal[kind] ?? kind };
   if (!Array.isArray(data)) return UNKNOWN;
   // Of several changes of one key, the last one counts.
@@ -74,28 +91,22 @@ function labelOf({ kind, data }: LogEntryView): EntryLabel {
 function changeOf(instruction: Instruction): string | null {
   const { op, key } = instruction;
   if (op === 'SET' || op === 'OWN') return writeLabel(key, instruction.val);
-  if (op === 'DELETE_PREFIX') return text.deleted(`${endOf(key, VALUE_ROOM)}*`);
-  if (op === 'LOCK') return text.locked(endOf(key, VALUE_ROOM));
-  return op === 'UNLOCK' ? text.unlocked(endOf(key, VALUE_ROOM)) : null;
+  if (op === 'DELETE_PREFIX') return text.deleted(`${shortKey(key)}*`);
+  if (op === 'LOCK') return text.locked(shortKey(key));
+  return op === 'UNLOCK' ? text.unlocked(shortKey(key)) : null;
 }
 
 function assignment(key: string, value: string): string {
-  const shown = startOf(value, Math.max(VALUE_ROOM, ROOM - plainKey(key).length));
-  return `${endOf(key, ROOM - Array.from(shown).length)}=${shown}`;
+  const shown = shortKey(key);
+  return `${shown}=${startOf(value, ROOM - shown.length)}`;
 }
 
-function startOf(value: string, room: number): string {
-  const characters = Array.from(value.slice(0, 2 * room + 1));
-  return characters.length <= room ? value : `${characters.slice(0, room - 1).join('')}…`;
+/** The result does not end within a surrogate pair. */
+export function startOf(value: string, room: number): string {
+  return value.length <= room ? value : `${value.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-/** Keys often share a prefix, so their ends tell them apart. */
-function endOf(stored: string, room: number): string {
-  const key = plainKey(stored);
-  const characters = Array.from(key.slice(-2 * room - 1));
-  return characters.length <= room ? key : `…${characters.slice(1 - room).join('')}`;
-}
-
-function plainKey(key: string): string {
-  return key.startsWith(LESSON_KEY) ? key.slice(LESSON_KEY.length) : key;
+/** Whether a sentence names the write with this label. A lesson names its keys without their mark. */
+export function isAmong(writes: readonly string[], label: string): boolean {
+  return writes.some((write) => label === write || label === LESSON_MARK + write);
 }

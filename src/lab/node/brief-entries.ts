@@ -3,6 +3,7 @@ import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { BriefEntry, LogPosition } from './contract.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
+import { foldedEntries, runUpTo } from './script-runs.ts';
 import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 
 /** The entries of a log that grows faster than people can read. */
@@ -22,20 +23,27 @@ export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): LogEntry[] {
 
 /** The newest entries that a page lacks, if it has seen this log end at `seen`. Null: it has not seen the log. */
 export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry[] {
-  const count = countAfter(log, seen);
-  if (count === 0) return [];
-  const ignored = ignoredAmong(newestEntries(log, count + LOOKED_BACK));
-  return newestEntries(log, count).map((entry) =>
-    ignored.has(entry)
-      ? { index: entry.index, term: entry.term, kind: 'ignored', data: null }
-      : briefEntry(entry),
-  );
+  const unseen = unseenEntries(log, seen);
+  if (unseen.length === 0) return [];
+  const ignored = ignoredAmong(newestEntries(log, unseen.length + LOOKED_BACK));
+  return unseen.map((entry) => {
+    const { index, term } = entry;
+    const brief = ignored.has(entry) ? { index, term, kind: 'ignored', data: null } : briefEntry(entry);
+    const run = runUpTo(log, entry);
+    return run === undefined ? brief : { ...brief, run };
+  });
 }
 
-function countAfter(log: RaftLog, seen: LogPosition | null): number {
-  if (seen === null) return SHOWN_ENTRIES;
-  const added = log.lastIndex - seen.index;
-  if (added > SHOWN_ENTRIES) return SHOWN_IF_BUSY;
+function unseenEntries(log: RaftLog, seen: LogPosition | null): LogEntry[] {
   // With another term there, entries before `seen` may have been replaced too (§5.3).
-  return log.termAt(seen.index) === seen.term ? added : SHOWN_ENTRIES;
+  const known = seen !== null && log.termAt(seen.index) === seen.term ? seen.index : 0;
+  let limit = seen !== null && log.lastIndex - seen.index > SHOWN_ENTRIES ? SHOWN_IF_BUSY : SHOWN_ENTRIES;
+  const entries: LogEntry[] = [];
+  for (const entry of foldedEntries(log, SHOWN_IF_BUSY)) {
+    if (entry.index <= known || entries.length === limit) break;
+    entries.push(entry);
+    // A test has made the log busy, and the page needs the user's writes before it.
+    if (runUpTo(log, entry) !== undefined) limit = SHOWN_ENTRIES;
+  }
+  return entries.reverse();
 }

@@ -4,6 +4,7 @@ import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import type { TracePage } from '../../trace/log/log.ts';
+import type { ScriptRun } from '../common/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
 import type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 
@@ -139,6 +140,8 @@ export interface BriefEntry extends LogPosition {
   readonly kind: string;
   /** Null for all but short transactions. */
   readonly data: readonly BriefChange[] | null;
+  /** The run that ends with this entry. Absent: there is none, or the node is of an earlier release. */
+  readonly run?: ScriptRun | undefined;
 }
 
 /** The newest write of a user. */

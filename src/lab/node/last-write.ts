@@ -4,19 +4,26 @@ import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { snapshotIndex, type Raft } from '../../core/raft/state.ts';
-import { isTestKey } from '../consistency/tests/catalog.ts';
+import { scriptOf } from '../common/script-keys.ts';
 import { newestEntries } from './brief-entries.ts';
 import type { Copy, LastWrite } from './contract.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 import { newerWrite } from './newer-write.ts';
-import { MAX_KEY_LENGTH, shortenValue } from './shorten.ts';
+import { foldedEntries, runUpTo } from './script-runs.ts';
+import { MAX_KEY_LENGTH, shortenValue, SHOWN_ENTRIES } from './shorten.ts';
 
 /** How many revisions the search in the state machine's history goes back. */
-const MAX_REVISIONS = 256;
+const MAX_REVISIONS = 4096;
+
+/** The result of the last search in each history. It outlasts a test that fills the history. */
+const searched = new WeakMap<
+  KeyValueMachine,
+  { readonly revision: number; readonly write: LastWrite | null }
+>();
 
 /**
- * The newest write of a user that a node knows. The history of its state machine has those that are compacted, far back
+ * The newest write of a user or a running lesson that a node knows. The history of its state machine has those that are compacted, far back
  * in the log or too long to decode. Null: the node knows none.
  */
 export function lastWriteOf(raft: Raft, values: KeyValueMachine): LastWrite | null {
@@ -32,26 +39,41 @@ export function copyOf(values: KeyValueMachine, write: LastWrite | null): Copy |
 }
 
 function lastLogged({ log }: Raft): LastWrite | null {
-  const entries = newestEntries(log);
-  const ignored = ignoredAmong(entries);
-  for (const entry of entries.reverse()) {
-    const key = ignored.has(entry) ? null : keyWrittenBy(entry);
+  const ignored = ignoredAmong(newestEntries(log));
+  let left = SHOWN_ENTRIES;
+  let isLessonOver = false;
+  for (const entry of foldedEntries(log)) {
+    isLessonOver ||= runUpTo(log, entry) !== undefined;
+    const key = ignored.has(entry) ? null : keyWrittenBy(entry, isLessonOver);
     if (key !== null) return writeOf(entry.index, entry.term, key);
+    left -= 1;
+    if (left === 0) break;
   }
   return null;
 }
 
 /** Of several keys, the first one counts: the label of the entry shows it. */
-function keyWrittenBy(entry: LogEntry): string | null {
+function keyWrittenBy(entry: LogEntry, isLessonOver: boolean): string | null {
   if (isTooLongToDecode(entry)) return null;
   const { kind, data } = describeEntry(entry);
   if (kind !== 'transaction' || !Array.isArray(data)) return null;
   const writes = (data as Instruction[]).filter(({ op }) => op === 'SET' || op === 'OWN');
-  return writes.find(isOfUser)?.key ?? null;
+  return writes.find(({ key }) => isShown(key, isLessonOver))?.key ?? null;
 }
 
 function lastApplied(raft: Raft, values: KeyValueMachine): LastWrite | null {
-  const changes = newestChanges(values);
+  const { revision } = values;
+  const before = searched.get(values);
+  const isValid =
+    before !== undefined && before.revision <= revision && isShownIn(values, before.write?.key ?? '');
+  const write = isValid
+    ? (lastAmong(raft, newestChanges(values, revision - before.revision)) ?? before.write)
+    : lastAmong(raft, newestChanges(values, revision));
+  searched.set(values, { revision, write });
+  return write;
+}
+
+function lastAmong(raft: Raft, changes: readonly StoredChange[]): LastWrite | null {
   const index = changes.at(-1)?.revision;
   const first = changes.find(({ revision }) => revision === index);
   if (first === undefined) return null;
@@ -64,12 +86,14 @@ function lastApplied(raft: Raft, values: KeyValueMachine): LastWrite | null {
  * Some of the users' newest changes. The search widens step by step, because the history decodes every change that it
  * returns. It narrows again if it reaches changes that the history has forgotten.
  */
-function newestChanges(values: KeyValueMachine): StoredChange[] {
+function newestChanges(values: KeyValueMachine, revisions: number): StoredChange[] {
   let tooFew = 0;
-  let tooMany = MAX_REVISIONS + 1;
+  let tooMany = Math.min(revisions, MAX_REVISIONS) + 1;
   while (tooFew + 1 < tooMany) {
     const count = Math.min(2 * tooFew + 1, (tooFew + tooMany) >> 1);
-    const changes = values.changesFrom(values.revision - count + 1)?.filter(isOfUser);
+    const changes = values
+      .changesFrom(values.revision - count + 1)
+      ?.filter(({ key }) => isShownIn(values, key));
     if (changes === undefined) tooMany = count;
     else if (changes.length === 0) tooFew = count;
     else return changes;
@@ -77,9 +101,14 @@ function newestChanges(values: KeyValueMachine): StoredChange[] {
   return [];
 }
 
-/** A consistency test deletes its keys at the end. The cards would then look as if data were lost. */
-function isOfUser({ key }: { readonly key: string }): boolean {
-  return !key.startsWith(RESERVED) && !isTestKey(key);
+/** Tests and lessons delete their keys at the end. The cards would then look as if data were lost. */
+function isShown(key: string, isLessonOver: boolean): boolean {
+  const script = scriptOf(key);
+  return script === null ? !key.startsWith(RESERVED) : script === 'lesson' && !isLessonOver;
+}
+
+function isShownIn(values: KeyValueMachine, key: string): boolean {
+  return isShown(key, values.get(key) === null);
 }
 
 function writeOf(index: number, term: number, key: string): LastWrite {

@@ -1,5 +1,5 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
-import type { LogEntryView } from '../api.ts';
+import type { KnownEntry } from '../common/entry-label.ts';
 import type { BriefChange, BriefEntry } from './contract.ts';
 
 /** Of a key or a value, in UTF-16 code units. A box of a log shows fewer. */
@@ -17,10 +17,11 @@ export function shortenValue(value: string | null): string | null {
   return `${value.slice(0, MAX_TEXT_LENGTH).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-export function shortenEntry({ index, term, kind, data }: LogEntryView): BriefEntry {
-  if (kind !== 'transaction' || !Array.isArray(data)) return { index, term, kind, data: null };
+export function shortenEntry({ index, term, kind, data, run }: KnownEntry): BriefEntry {
+  const entry = { index, term, kind, ...(run && { run }) };
+  if (kind !== 'transaction' || !Array.isArray(data)) return { ...entry, data: null };
   const changes = (data as Instruction[]).filter(({ op }) => op !== 'ELSE' && !op.startsWith('ASSERT'));
-  return { index, term, kind, data: changes.slice(0, MAX_CHANGES).map(shortenChange) };
+  return { ...entry, data: changes.slice(0, MAX_CHANGES).map(shortenChange) };
 }
 
 /** Keeps the end of the key and the start of the value, as the box does. */

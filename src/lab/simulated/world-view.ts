@@ -19,6 +19,7 @@ import { detailOf, registersOf, votersOf } from '../node/detail.ts';
 import { copyOf, lastWriteOf } from '../node/last-write.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { newerWrite } from '../node/newer-write.ts';
+import { runUpTo } from '../node/script-runs.ts';
 import { describeEvent } from '../node/notices.ts';
 import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../view.ts';
 import type { MessageView } from './contract.ts';
@@ -268,7 +269,7 @@ export class WorldView {
       detail:
         this.run.violation === null
           ? detail
-          : { ...detail, log: { ...detail.log, entries: this.#describe(newestEntries(raft.log)) } },
+          : { ...detail, log: { ...detail.log, entries: this.#describe(raft.log, newestEntries(raft.log)) } },
       at: this.run.now(),
       seq: this.run.seqOf(id),
     };
@@ -280,21 +281,23 @@ export class WorldView {
     const rafts = this.run.world
       .members()
       .flatMap((node) => (node.isUp ? [node.raft] : [node.raft, shownRaft(node)]));
-    const entries = rafts.flatMap(({ log }) => [
-      ...newestEntries(log),
-      ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
-    ]);
+    const entries = rafts.flatMap(({ log }) =>
+      this.#describe(log, [
+        ...newestEntries(log),
+        ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
+      ]),
+    );
     const distinct = new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry]));
-    const shown = this.#describe([...distinct.values()]);
+    const shown = [...distinct.values()];
     const before = this.#shownEntries;
     const isSame = shown.length === before.length && shown.every((entry, place) => entry === before[place]);
     if (!isSame) this.#shownEntries = shown;
     return this.#shownEntries;
   }
 
-  #describe(entries: readonly LogEntry[]): LogEntryView[] {
+  #describe(log: Raft['log'], entries: readonly LogEntry[]): LogEntryView[] {
     return entries.map((entry) => {
-      const described = this.#described.get(entry) ?? describeEntry(entry);
+      const described = this.#described.get(entry) ?? { ...describeEntry(entry), run: runUpTo(log, entry) };
       this.#described.set(entry, described);
       return described;
     });

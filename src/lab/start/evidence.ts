@@ -1,7 +1,7 @@
 /** Reads from a view which steps of the tour the cluster has really done. */
 import type { LogEntryView, TestReport } from '../api.ts';
-import { LESSON_KEY } from '../common/entry-label.ts';
-import { isTestKey, RULE_PREFIX } from '../consistency/tests/catalog.ts';
+import { scriptOf } from '../common/script-keys.ts';
+import { RULE_PREFIX } from '../consistency/tests/catalog.ts';
 import { cellAt } from '../inspect/logs/grid.ts';
 import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
 import { isAway, type LiveNode, type PageView } from '../view.ts';
@@ -40,7 +40,7 @@ export function hasUserWrite({ live }: Pick<PageView, 'live'>): boolean {
 }
 
 function isUserKey(key: string): boolean {
-  return !key.startsWith(LESSON_KEY) && !isTestKey(key);
+  return scriptOf(key) === null;
 }
 
 function setsUserKey({ kind, data }: LogEntryView): boolean {

@@ -37,8 +37,12 @@ export class KnownEntries {
     const added = entries.filter((entry) => !this.#ids.has(idOf(entry)));
     if (added.length === 0) return;
     const all = [...this.list, ...added];
-    const oldestKept = all.length - MAX_KEPT;
-    this.list = all.filter((entry, place) => place >= oldestKept || this.#isAtAnEnd(entry));
+    // The entries of tests have their own bound, so that they push out none of the user's.
+    const kept = new Set([
+      ...all.filter(({ run }) => run === undefined).slice(-MAX_KEPT),
+      ...all.filter(({ run }) => run !== undefined).slice(-MAX_KEPT),
+    ]);
+    this.list = all.filter((entry) => kept.has(entry) || this.#isAtAnEnd(entry));
     this.#ids = new Set(this.list.map(idOf));
   }
 
@@ -56,6 +60,7 @@ export class KnownEntries {
   }
 }
 
-function idOf({ index, term }: LogPosition): string {
-  return `${index} ${term}`;
+/** A node of an earlier release tells an entry without its run. The page then keeps both forms. */
+function idOf({ index, term, run }: BriefEntry): string {
+  return `${index} ${term} ${run?.by ?? ''}`;
 }

@@ -151,6 +151,7 @@ export const BriefEntrySchema = v.object({
   ...POSITION,
   kind: Name,
   data: v.nullable(v.pipe(v.array(ChangeSchema), v.maxLength(MAX_CHANGES), v.readonly())),
+  run: v.optional(v.object({ by: v.picklist(['test', 'lesson']), from: Index })),
 }) satisfies v.GenericSchema<unknown, BriefEntry>;
 
 const KnownContentSchema = v.object({ logEnd: v.nullable(v.object(POSITION)), lastWrite: LastWriteSchema });

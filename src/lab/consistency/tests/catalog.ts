@@ -12,11 +12,6 @@ export interface TestDescription {
 /** Tells the fault rules of a test from those of a person. */
 export const RULE_PREFIX = 'test:';
 
-/** Whether `TestRun.key` has made the key. */
-export function isTestKey(key: string): boolean {
-  return /^test-[0-9a-z]{1,6}-/.test(key);
-}
-
 /** In a good order to run them. `runs.ts` has their code, so that a page need not load it. */
 export const TESTS = [
   {

@@ -34,7 +34,10 @@ it('a scene stays small with many long writes, and has the end of each log', asy
   expect(JSON.stringify(scene).length).toBeLessThan(20_000);
   const labelOf = labelsOf(received(scene)?.entries);
   const logs = ['A', 'C'].map((name) => played.node(name).raft.log);
-  expect(logs.map((log) => labelOf(log.lastIndex, log.lastTerm).text)).toEqual(['…kkkk=vvvvv…', 'x=1']);
+  expect(logs.map((log) => labelOf(log.lastIndex, log.lastTerm).text)).toEqual([
+    '…kkkkkkkkkkkkkkk=vvvvvvvvvvvvv…',
+    'x=1',
+  ]);
 });
 
 it('a follower draws the scene of a teacher of 0.3.0, which has no entries and no calls', async () => {

@@ -18,9 +18,10 @@ it.each<[string, Instruction[]]>([
   ['del x', [set('x', null)]],
   ['x=2', [{ op: 'ASSERT', key: 'x', val: '1' }, set('x', '2')]],
   ['x=1,…', [set('x', '1'), set('y', '2'), set('z', '3')]],
-  ['…ers/42=true', [set('users/42'.padStart(200, 'a'), 'true')]],
-  ['x=abcdefghi…', [set('x', 'abcdefghijk'.repeat(100))]],
-  [`x=${'😀'.repeat(9)}…`, [set('x', '😀'.repeat(50))]],
+  ['greeting=The quick brown fox', [set('greeting', 'The quick brown fox')]],
+  ['…aaaaaaausers/42=true', [set('users/42'.padStart(200, 'a'), 'true')]],
+  ['x=abcdefghijkabcdefghijkabcdef…', [set('x', 'abcdefghijk'.repeat(100))]],
+  [`x=${'😀'.repeat(14)}…`, [set('x', '😀'.repeat(50))]],
   ['del a/*', [{ op: 'DELETE_PREFIX', key: 'a/' }]],
   ['free door', [{ op: 'UNLOCK', key: 'door', id: 3 }]],
 ])('a write is labelled %s, from its brief form as from its full one', (text, instructions) => {

@@ -1,4 +1,5 @@
 import type { EntryLabel, LabelOf } from '../../../common/entry-label.ts';
+import type { ScriptKind } from '../../../common/script-keys.ts';
 import { cellAt, type Cell } from '../../../inspect/logs/grid.ts';
 import type { LogSummary } from '../../../node/contract.ts';
 
@@ -8,7 +9,9 @@ const CHARACTER = 0.54;
 const TERM = 2.9;
 const DIGIT = 0.47;
 const PADDING = 1.3;
-const LEAST_WIDTH = { entry: 3.9, fold: 3.3 };
+const LEAST_WIDTH = { entry: 3.9, fold: 3.3, script: 7 };
+/** A long label takes this share of the room, or this width in em if that is more. */
+const WIDEST = { share: 0.45, least: 8.4 };
 /** The page knows the content of no more entries at the end of a log. */
 const MAX_SCANNED = 256;
 
@@ -28,8 +31,24 @@ interface Span {
 /** The same index of all logs, or a run of indexes that is folded into one narrow cell. */
 export type LogColumn =
   | (Span & { readonly kind: 'entry'; /** One for each log. */ readonly boxes: readonly Box[] })
-  /** `isOwn`: the run has only the cluster's own entries. Otherwise it has older ones for which there is no room. */
-  | (Span & { readonly kind: 'fold'; readonly isOwn: boolean });
+  | (Span & Folded & { readonly kind: 'fold' });
+
+/** What a fold holds. If neither field says so, it has older entries for which there is no room. */
+interface Folded {
+  /** It has only the cluster's own entries. */
+  readonly isOwn: boolean;
+  /** It has only entries of these scripts, and the cluster's own. */
+  readonly scripts: readonly ScriptKind[];
+}
+
+/** One index of all logs, or the run of a script. */
+interface Stretch {
+  readonly from: number;
+  readonly to: number;
+  /** The entries at `to`. */
+  readonly boxes: readonly Box[];
+  readonly script: ScriptKind | null;
+}
 
 export interface Folding {
   /** These indexes get a column, however old they are. */
@@ -42,33 +61,25 @@ type Logs = readonly (LogSummary | null)[];
 
 /**
  * The columns that cover all indexes and fit into `room`, oldest first. The wanted indexes get their columns first, and
- * then the newest entries that are shown. An index at which two logs conflict is always shown.
+ * then the newest entries that are shown. An index at which two logs conflict is shown, unless it is within a script's run.
  */
 export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: number): LogColumn[] {
   const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
-  const oldestScanned = Math.max(1, last - MAX_SCANNED + 1);
   const known = new Map<number, Box[]>();
   const boxesAt = (index: number): Box[] => {
     const boxes = known.get(index) ?? logs.map((log) => boxAt(log, index, labelOf));
     known.set(index, boxes);
     return boxes;
   };
-  const isOwnRun = (from: number, to: number): boolean => {
-    for (let index = to; index >= from; index -= 1)
-      if (index < oldestScanned || !isOwnEntry(boxesAt(index))) return false;
-    return true;
-  };
+  const stretches = stretchesOf(last, boxesAt, folding);
   const layOut = (indexes: readonly number[]): LogColumn[] => {
     const columns: LogColumn[] = [];
     const add = (column: Omit<Span, 'left'>): Span => ({ ...column, left: widthOf(columns) });
     const foldUpTo = (to: number): void => {
       const from = (columns.at(-1)?.to ?? 0) + 1;
       if (from > to) return;
-      columns.push({
-        kind: 'fold',
-        isOwn: isOwnRun(from, to),
-        ...add({ from, to, width: foldWidth(from, to) }),
-      });
+      const folded = foldedIn(stretches, from, to);
+      columns.push({ kind: 'fold', ...folded, ...add({ from, to, width: foldWidth(from, to, folded) }) });
     };
     for (const index of [...new Set(indexes)].sort((one, other) => one - other)) {
       foldUpTo(index - 1);
@@ -76,7 +87,7 @@ export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: 
       columns.push({
         kind: 'entry',
         boxes,
-        ...add({ from: index, to: index, width: entryWidth(index, boxes) }),
+        ...add({ from: index, to: index, width: entryWidth(index, boxes, room) }),
       });
     }
     foldUpTo(last);
@@ -84,14 +95,37 @@ export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: 
   };
 
   const taken = folding.wanted.filter((index) => index >= 1 && index <= last);
-  for (let index = last; index >= oldestScanned; index -= 1) {
-    const boxes = boxesAt(index);
+  for (const { to: index, boxes } of stretches) {
     if (!conflict(boxes) && !boxes.some(({ term, label }) => term !== null && folding.isShown(label)))
       continue;
     if (widthOf(layOut([...taken, index])) > room) break;
     taken.push(index);
   }
   return layOut(taken);
+}
+
+/** The end of the logs, the newest first. */
+function stretchesOf(last: number, boxesAt: (index: number) => Box[], folding: Folding): Stretch[] {
+  const stretches: Stretch[] = [];
+  let to = last;
+  while (to >= 1 && stretches.length < MAX_SCANNED) {
+    const boxes = boxesAt(to);
+    const folded = boxes.find(({ label }) => label.run !== undefined && !folding.isShown(label));
+    const run = conflict(boxes) ? undefined : folded?.label.run;
+    const from = Math.min(to, run?.from ?? to);
+    stretches.push({ from, to, boxes, script: run?.by ?? null });
+    to = from - 1;
+  }
+  return stretches;
+}
+
+function foldedIn(stretches: readonly Stretch[], from: number, to: number): Folded {
+  const within = stretches.filter((one) => one.to >= from && one.from <= to);
+  const isScanned = within.some((one) => one.from <= from);
+  if (!isScanned || within.some(({ script, boxes }) => script === null && !isOwnEntry(boxes)))
+    return { isOwn: false, scripts: [] };
+  const scripts = [...new Set(within.flatMap(({ script }) => script ?? []))];
+  return { isOwn: scripts.length === 0, scripts };
 }
 
 export function boxAt(log: LogSummary | null, index: number, labelOf: LabelOf): Box {
@@ -114,17 +148,21 @@ export function widthOf(columns: readonly Span[]): number {
   return last === undefined ? 0 : last.left + last.width;
 }
 
-function entryWidth(index: number, boxes: readonly Box[]): number {
+function entryWidth(index: number, boxes: readonly Box[], room: number): number {
+  const widest = Math.max(WIDEST.least, WIDEST.share * room);
   const characters = Math.max(...boxes.map(({ label }) => label.text.length));
   return Math.max(
     LEAST_WIDTH.entry,
-    PADDING + CHARACTER * characters + (conflict(boxes) ? TERM : 0),
+    Math.min(widest, PADDING + CHARACTER * characters) + (conflict(boxes) ? TERM : 0),
     DIGIT * (String(index).length + 1),
   );
 }
 
-function foldWidth(from: number, to: number): number {
-  return Math.max(LEAST_WIDTH.fold, DIGIT * (rangeOf({ from, to }).length + 1));
+function foldWidth(from: number, to: number, { scripts }: Folded): number {
+  return Math.max(
+    LEAST_WIDTH[scripts.length === 0 ? 'fold' : 'script'],
+    DIGIT * (rangeOf({ from, to }).length + 1),
+  );
 }
 
 export function rangeOf({ from, to }: Pick<Span, 'from' | 'to'>): string {

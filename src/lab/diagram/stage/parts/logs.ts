@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { EntryLabel } from '../../../common/entry-label.ts';
+import { isAmong, startOf, type EntryLabel } from '../../../common/entry-label.ts';
 import { internal } from '../../../common/texts/entry-label.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import type { Figure } from '../figures.ts';
@@ -23,8 +23,10 @@ import * as text from '../../texts/stage/logs.ts';
 
 /** The width of a number beside a log, in em: the least, and that of a digit. */
 const NUMBER = { least: 3.1, digit: 0.56 };
-/** A screen reader hears of the newest write among so many entries. */
-const SPOKEN_ENTRIES = 24;
+/** A screen reader hears of the newest write that has a column in this room, in em. */
+const SPOKEN_ROOM = 30;
+/** The note has so many characters of a label: the least, and for each em of the room. */
+const NOTED = { least: 14, perEm: 0.65 };
 /** In em. */
 const NOTE_WIDTH = 7;
 const FOLDED = '⋯';
@@ -62,7 +64,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
       >`,
   );
   return {
-    note: noteOf(columns, logs),
+    note: noteOf(columns, logs, room),
     heading: html`<div class="track">${bands}</div>
       <div class="track indexes">
         ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
@@ -125,11 +127,12 @@ function foldOf(column: LogColumn & { kind: 'fold' }, log: LogSummary, term: num
   if (log.last < column.from) return nothing;
   const isCommitted = log.commitIndex >= column.to;
   const isInMemory = log.durableIndex < Math.min(log.last, column.to);
+  const script = column.scripts.length === 0 ? null : text.entriesOf(column.scripts);
   return html`<i
-    class="box fold ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
+    class="box fold ${script === null ? '' : 'script'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
     style="--term: ${term ?? 0}"
     title=${text.fold(column, log.last, isCommitted)}
-    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : FOLDED}</i
+    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : (script ?? FOLDED)}</i
   >`;
 }
 
@@ -147,7 +150,7 @@ function boxOf(
   if (box === undefined || (box.kind === 'none' && !isMarked)) return nothing;
   const { kind, term, label } = box;
   const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(name));
-  const isNamed = isOfNamed && (named.indexes.includes(index) || named.writes.includes(label.text));
+  const isNamed = isOfNamed && (named.indexes.includes(index) || isAmong(named.writes, label.text));
   const isSpelled =
     label.kind !== 'internal' || isMarked || unfolded.includes(index) || isUnfolded(sight, label);
   const looks = [
@@ -177,7 +180,7 @@ function entryText(index: number, box: Box, log: LogSummary, isMarked: boolean):
 }
 
 /** How far the newest write has got. */
-function noteOf(columns: readonly LogColumn[], logs: readonly (LogSummary | null)[]): string {
+function noteOf(columns: readonly LogColumn[], logs: readonly (LogSummary | null)[], room: number): string {
   const isWrite = ({ label }: Box): boolean => label.kind === 'write';
   const column = columns.findLast((one) => one.kind === 'entry' && one.boxes.some(isWrite));
   if (column?.kind !== 'entry') return text.noWrites;
@@ -190,7 +193,7 @@ function noteOf(columns: readonly LogColumn[], logs: readonly (LogSummary | null
     return isSame ? { isCommitted, isStored: box.kind !== 'volatile' } : [];
   });
   return text.newestWrite({
-    label: newest?.label.text ?? '',
+    label: startOf(newest?.label.text ?? '', Math.max(NOTED.least, Math.floor(NOTED.perEm * room))),
     isCommitted: copies.some(({ isCommitted }) => isCommitted),
     disks: copies.filter(({ isStored }) => isStored).length,
     members: logs.length,
@@ -201,8 +204,9 @@ function noteOf(columns: readonly LogColumn[], logs: readonly (LogSummary | null
 export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
   const at = (index: number): Box => boxAt(log, index, sight.labelOf);
   const marked = sight.picture.live.marks?.index ?? null;
-  const newest = Array.from({ length: Math.min(SPOKEN_ENTRIES, log.last) }, (_, back) => log.last - back);
-  const index = marked ?? newest.find((one) => at(one).label.kind === 'write');
+  const writes = { wanted: [], isShown: ({ kind }: EntryLabel) => kind === 'write' };
+  const columns = columnsOf([log], sight.labelOf, writes, SPOKEN_ROOM);
+  const index = marked ?? columns.findLast(({ kind }) => kind === 'entry')?.from;
   const entry = index === undefined ? '' : entryText(index, at(index), log, marked !== null);
   return `${entry} ${reports.indexes(log, progressOf(sight, figure))}`;
 }

@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
+import { isAmong, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { NodeDetail, Phases, RegisterDetail } from '../../../node/contract.ts';
 import type { LiveNode } from '../../../view.ts';
 import type { Cells, Sight } from './sight.ts';
@@ -53,7 +53,7 @@ function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string)
   const register = held.find((one) => one.key === key);
   if (register === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
   const { value, counter } = register;
-  const isNamed = named.writes.includes(writeLabel(key, value));
+  const isNamed = isAmong(named.writes, writeLabel(key, value));
   return html`<i
     class="box write committed ${isNamed ? 'named' : ''}"
     style="--term: ${counter}"

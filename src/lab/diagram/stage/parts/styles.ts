@@ -612,6 +612,9 @@ const boxStyles = css`
   .box.fold {
     font-weight: 400;
   }
+  .box.script {
+    font-family: var(--font);
+  }
   .box:is(.internal, .fold).committed {
     border-color: transparent;
     background-color: color-mix(in oklab, var(--tint) 60%, var(--surface));

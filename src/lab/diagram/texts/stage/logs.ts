@@ -1,3 +1,4 @@
+import type { ScriptKind } from '../../../common/script-keys.ts';
 import { formatCount } from '../../../common/texts/format.ts';
 
 export const logs = 'Logs';
@@ -22,6 +23,12 @@ export function newestWrite({ label, isCommitted, disks, members }: NewestWrite)
 /** In a folded cell of a log that ends within it. */
 export function upTo(last: number): string {
   return `≤ ${last}`;
+}
+
+/** In the folded cell of tests, of finished lessons, or of both. */
+export function entriesOf(scripts: readonly ScriptKind[]): string {
+  if (scripts.length > 1) return 'test, lesson';
+  return scripts.includes('test') ? 'test entries' : 'lesson entries';
 }
 
 /** `last`: the index at which this log ends. */

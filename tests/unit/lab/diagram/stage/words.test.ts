@@ -4,9 +4,9 @@ import { labelsOf } from '../../../../../src/lab/common/entry-label.ts';
 import { topicsIn } from '../../../../../src/lab/diagram/texts/stage/topics.ts';
 import { namedIn } from '../../../../../src/lab/diagram/texts/ring/named.ts';
 
-test('a label shows the last change of a key, without the prefix of lessons', () => {
+test('a label shows the last change of a key, and marks the key of a lesson', () => {
   const data = ['padding', '1'].map((val) => ({ op: 'SET', key: 'lesson:x', val }));
-  expect(labelsOf([{ index: 1, term: 1, kind: 'transaction', data }])(1, 1).text).toBe('x=1');
+  expect(labelsOf([{ index: 1, term: 1, kind: 'transaction', data }])(1, 1).text).toBe('†x=1');
 });
 
 describe('a sentence', () => {

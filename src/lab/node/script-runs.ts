@@ -1,0 +1,72 @@
+import type { Instruction } from '../../core/kv/instruction.ts';
+import { RESERVED } from '../../core/kv/reserved.ts';
+import type { RaftLog } from '../../core/raft/log.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
+import { scriptOf, type ScriptKind, type ScriptRun } from '../common/script-keys.ts';
+import { isTooLongToDecode } from './ignored-entries.ts';
+import { describeEntry } from './log-view.ts';
+
+const CHANGES: readonly Instruction['op'][] = ['SET', 'OWN', 'DELETE_PREFIX', 'LOCK', 'UNLOCK'];
+
+/** `clean-up`: a lesson deletes its keys. An entry that cannot be read counts as the user's. */
+type Author = ScriptKind | 'clean-up' | 'cluster' | 'user';
+
+const authors = new WeakMap<LogEntry, Author>();
+/** An entry has the same predecessors in every log (§5.3), so its run never changes. */
+const runs = new WeakMap<LogEntry, ScriptRun>();
+
+/** The run that ends with this entry. Undefined: the entry is neither a test's nor a lesson's clean-up. */
+export function runUpTo(log: RaftLog, entry: LogEntry): ScriptRun | undefined {
+  const author = authorOf(entry);
+  if (author !== 'test' && author !== 'clean-up') return undefined;
+  const by = author === 'test' ? 'test' : 'lesson';
+  const run = runs.get(entry) ?? { by, from: startOf(log, entry.index, by) };
+  runs.set(entry, run);
+  return run;
+}
+
+/** The entries of a log, the newest first. After the first `unfolded` ones, the last entry of a run stands for all of it. */
+export function* foldedEntries(log: RaftLog, unfolded = 0): Generator<LogEntry> {
+  let entry = entryAt(log, log.lastIndex);
+  while (entry !== undefined) {
+    yield entry;
+    const run = log.lastIndex - entry.index < unfolded ? undefined : runUpTo(log, entry);
+    entry = entryAt(log, (run?.from ?? entry.index) - 1);
+  }
+}
+
+function startOf(log: RaftLog, last: number, by: ScriptKind): number {
+  let start = last;
+  for (let entry = entryAt(log, last - 1); entry !== undefined; entry = entryAt(log, entry.index - 1)) {
+    const known = runs.get(entry);
+    if (known?.by === by) return known.from;
+    const author = authorOf(entry);
+    if (author === by) start = entry.index;
+    else if (author !== 'cluster') break;
+  }
+  return start;
+}
+
+function entryAt(log: RaftLog, index: number): LogEntry | undefined {
+  return index < log.firstIndex ? undefined : log.range(index, index)[0];
+}
+
+function authorOf(entry: LogEntry): Author {
+  const author = authors.get(entry) ?? decodeAuthor(entry);
+  authors.set(entry, author);
+  return author;
+}
+
+function decodeAuthor(entry: LogEntry): Author {
+  if (isTooLongToDecode(entry)) return 'user';
+  const { kind, data } = describeEntry(entry);
+  if (kind !== 'transaction') return 'cluster';
+  if (!Array.isArray(data)) return 'user';
+  const changes = (data as Instruction[]).filter(
+    ({ op, key }) => CHANGES.includes(op) && !key.startsWith(RESERVED),
+  );
+  if (changes.length === 0) return 'cluster';
+  if (changes.every(({ key }) => scriptOf(key) === 'test')) return 'test';
+  if (!changes.every(({ key }) => scriptOf(key) === 'lesson')) return 'user';
+  return changes.every((change) => change.op === 'SET' && change.val === null) ? 'clean-up' : 'lesson';
+}
