@@ -57,6 +57,7 @@ export class LabController implements PageController {
   readonly #awaiting = new Set<() => void>();
   readonly #refresher = new Refresher(() => {
     this.view = this.#buildView();
+    if (this.#notices.addFaults(this.view)) this.#changed();
     for (const listener of this.#listeners) listener();
   });
 

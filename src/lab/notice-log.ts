@@ -1,15 +1,17 @@
 import type { PageConfig } from '../config/schema.ts';
 import type { NodeNotice } from '../node/contract/contract.ts';
 import { logToConsole } from './console.ts';
+import { FaultNotices, type Faults, type NewNotice } from './inspect/fault-notices.ts';
 import { pageTime } from './page-time.ts';
 import type { Notice } from './view.ts';
 
 const MAX_NOTICES = 200;
 
-/** What the page has told its user, the newest last. It also goes to the console. */
+/** What the page has told its user, the newest last. The node's notices also go to the console. */
 export class NoticeLog {
   notices: readonly Notice[] = [];
   #next = 1;
+  readonly #faults = new FaultNotices();
 
   constructor(
     private readonly servers: PageConfig['servers'],
@@ -19,7 +21,18 @@ export class NoticeLog {
 
   add({ level, text }: NodeNotice): void {
     this.#writeToConsole(level, text);
-    const notice = { id: this.#next, time: pageTime(), level, text };
+    this.#keep({ level, text });
+  }
+
+  /** Adds the faults that have begun or ended. Returns whether there were any. */
+  addFaults(now: Faults): boolean {
+    const changes = this.#faults.take(now);
+    for (const change of changes) this.#keep(change);
+    return changes.length > 0;
+  }
+
+  #keep(added: NewNotice): void {
+    const notice = { ...added, id: this.#next, time: pageTime() };
     this.#next += 1;
     this.notices = [...this.notices, notice].slice(-MAX_NOTICES);
   }

@@ -77,6 +77,8 @@ export interface Notice {
   time: number;
   level: 'info' | 'warning' | 'error';
   text: string;
+  /** It reports the start of a fault. */
+  isFault?: boolean;
 }
 
 /** A consistency test of this page. It runs while `report` is null. */

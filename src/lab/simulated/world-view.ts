@@ -20,6 +20,7 @@ import { copyOf, lastWriteOf } from '../node/last-write.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { newerWrite } from '../node/newer-write.ts';
 import { runUpTo } from '../node/script-runs.ts';
+import { FaultNotices, type NewNotice } from '../inspect/fault-notices.ts';
 import { describeEvent } from '../node/notices.ts';
 import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../view.ts';
 import type { MessageView } from './contract.ts';
@@ -40,6 +41,7 @@ const MEMBER_ID = /member-0000-\d{4}/g;
 export class WorldView {
   readonly moments = new Moments(KEPT_MS / MOMENT_MS);
   notices: Notice[] = [];
+  readonly #faults = new FaultNotices();
   #events: readonly TraceEvent[] = [];
   #newEvents: TraceEvent[] = [];
   readonly #invariants = new TraceInvariants(true, KEPT_ENTRIES);
@@ -52,11 +54,13 @@ export class WorldView {
   constructor(private readonly run: SteeredRun) {
     run.onNodeEvent = ({ id }, event) => {
       const notice = describeEvent(event, nameOf);
-      if (notice === null) return;
-      const text = `${nameOf(id)}: ${notice.text}`;
-      const added = { ...notice, text, id: (this.notices.at(-1)?.id ?? 0) + 1, time: run.now() };
-      this.notices = [...this.notices.slice(1 - MAX_NOTICES), added];
+      if (notice !== null) this.#notify({ ...notice, text: `${nameOf(id)}: ${notice.text}` });
     };
+  }
+
+  #notify(notice: NewNotice): void {
+    const added = { ...notice, id: (this.notices.at(-1)?.id ?? 0) + 1, time: this.run.now() };
+    this.notices = [...this.notices.slice(1 - MAX_NOTICES), added];
   }
 
   /** Takes what has happened since the last call. */
@@ -75,11 +79,15 @@ export class WorldView {
     if (this.#newEvents.length > MAX_EVENTS) this.#allEvents();
     if (run.now() < this.#momentAt + MOMENT_MS) return;
     this.#momentAt = run.now();
-    this.moments.add(momentOf(this.#state(), run.now()));
+    const state = this.#state();
+    for (const notice of this.#faults.take(state)) this.#notify(notice);
+    this.moments.add(momentOf(state, run.now()));
   }
 
   picture(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
     const { live, ...state } = this.#state();
+    // A paused run gets faults too.
+    for (const notice of this.#faults.take(state)) this.#notify(notice);
     const marks = this.#marks();
     const events = this.#allEvents();
     const verdicts = this.#invariants.verdicts();

@@ -1,0 +1,60 @@
+import type { FaultRule } from '../api.ts';
+import type { Notice, PageView, ShownNodeState } from '../view.ts';
+import * as text from './texts/fault-notices.ts';
+import { faultSentence } from './texts/fault-rule.ts';
+
+export type Faults = Pick<PageView, 'rules' | 'nodes'>;
+export type NewNotice = Omit<Notice, 'id' | 'time'>;
+
+/** Reports the start and the end of each fault, of links and of members, whichever tab has caused it. */
+export class FaultNotices {
+  #faults: readonly string[] = [];
+  #states = new Map<string, ShownNodeState>();
+
+  /** What has changed since the last call. */
+  take(now: Faults): NewNotice[] {
+    // A node that starts knows neither the members nor the rules.
+    if (now.nodes.length === 0) return [];
+    return [...this.#ofRules(now), ...this.#ofNodes(now)];
+  }
+
+  #ofRules(now: Faults): NewNotice[] {
+    const faults = describeRules(now);
+    const ended = this.#faults.filter((fault) => !faults.includes(fault));
+    const begun = faults.filter((fault) => !this.#faults.includes(fault));
+    this.#faults = faults;
+    const notices: NewNotice[] = [];
+    if (ended.length > 0) notices.push(noticeOf(text.ended(ended), false));
+    if (begun.length > 0) notices.push(noticeOf(text.began(begun), true));
+    return notices;
+  }
+
+  #ofNodes({ nodes }: Faults): NewNotice[] {
+    const before = this.#states;
+    // Each member is out of reach until its link opens. That is no fault.
+    const heard = nodes.filter(({ name, state }) => state !== 'gone' || before.has(name));
+    this.#states = new Map(heard.map(({ name, state }) => [name, state]));
+    return heard
+      .filter(({ name, state }) => state !== (before.get(name) ?? 'running'))
+      .map(({ name, state }) => noticeOf(text.became(name, state), state !== 'running'));
+  }
+}
+
+function noticeOf(sentence: string, isFault: boolean): NewNotice {
+  return { level: isFault ? 'warning' : 'info', text: sentence, isFault };
+}
+
+/** The two rules that isolate a member count as one fault. */
+function describeRules({ rules, nodes }: Faults): string[] {
+  const cuts = rules.filter(
+    ({ kind, messages, probability = 1 }) => kind === 'drop' && messages === undefined && probability === 1,
+  );
+  const isolations = new Map<FaultRule, string>();
+  for (const { name } of nodes) {
+    const outgoing = cuts.find(({ from, to }) => String(from) === name && to === undefined);
+    const incoming = cuts.find(({ from, to }) => String(to) === name && from === undefined);
+    if (outgoing === undefined || incoming === undefined) continue;
+    for (const rule of [outgoing, incoming]) isolations.set(rule, text.isolation(name));
+  }
+  return [...new Set(rules.map((rule) => isolations.get(rule) ?? faultSentence(rule)))];
+}
