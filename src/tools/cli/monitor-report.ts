@@ -12,16 +12,61 @@ const SHOWN = 10;
 /** A smaller change of a clock's offset within a run is not worth a line. */
 const LEAST_CHANGE_MS = 1000;
 
-/** Describes the report for people. */
-export function describeReport(report: MonitorReport): string {
+const MISSING_MEANS =
+  'MISSING marks events that happened, but that no file has. This is normal after a crash, and if the\n' +
+  'traces were saved at different times. It does not mean that the cluster lost data.';
+const DAMAGED_MEANS = 'DAMAGED marks lines that cannot be read. The monitor skips them.';
+const HOLDS_MEANS =
+  'HOLDS means that no event breaks the invariant. The number says how often it was checked.';
+const VIOLATED_MEANS = 'VIOLATED means that the events listed under the invariant break it.';
+const NUMBER_MEANS = 'An event number such as 2:5 means the 5th event after the 2nd start of its node.';
+
+/** Describes the report for people. The verdict is the last line, and `notes` stand before it. */
+export function describeReport(report: MonitorReport, notes: readonly string[] = []): string {
   const { files, events, nodes, messages } = report;
   return [
     `${events} events of ${nodes.length} nodes, ${messages} log messages, from ${files.length} files`,
     ...nodes.map(({ name, events: own, runs }) => `  ${name}: ${own} events in ${plural(runs, 'run')}`),
     ...offsetLines(report),
     ...problemLines(report),
+    '',
     ...report.verdicts.flatMap(verdictLines),
+    '',
+    ...legendLines(report),
+    ...notes,
+    '',
+    `Verdict: ${conclusionOf(report)}`,
   ].join('\n');
+}
+
+/** Explains only the marks that this report has. */
+function legendLines(report: MonitorReport): string[] {
+  const hasGaps = report.gaps.length > 0;
+  const isViolated = invariantsWith('violated', report).length > 0;
+  return [
+    ...(invariantsWith('holds', report).length > 0 ? [HOLDS_MEANS] : []),
+    ...(isViolated ? [VIOLATED_MEANS] : []),
+    ...(hasGaps ? [MISSING_MEANS] : []),
+    ...(report.damagedLines > 0 ? [DAMAGED_MEANS] : []),
+    ...(hasGaps || isViolated ? [NUMBER_MEANS] : []),
+  ];
+}
+
+function conclusionOf(report: MonitorReport): string {
+  const violated = invariantsWith('violated', report);
+  if (violated.length > 0)
+    return `the trace violates ${plural(violated.length, 'invariant')}: ${violated.join(', ')}.`;
+  const { length: checked } = invariantsWith('holds', report);
+  if (checked === 0) return 'unknown. The trace has no event that tests an invariant.';
+  const isComplete = report.gaps.length + report.damagedLines + report.misplaced === 0;
+  const caveat = isComplete ? '' : ' It is incomplete, and a gap can hide a violation.';
+  return `the trace violates no invariant (${checked} of ${report.verdicts.length} checked).${caveat}`;
+}
+
+function invariantsWith(wanted: TraceVerdict['verdict'], { verdicts }: MonitorReport): string[] {
+  return verdicts.flatMap(({ invariant, verdict }) =>
+    verdict === wanted ? TRACE_INVARIANTS[invariant].name : [],
+  );
 }
 
 function offsetLines({ offsets }: MonitorReport): string[] {

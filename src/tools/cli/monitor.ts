@@ -26,13 +26,26 @@ invariants of Raft that the trace violates. See ${HOME.doc('testing/traces.md')}
   --json           print the report as one JSON object; needs --output
   --help           print this text
 
-With --output the report goes to standard output, otherwise to standard error.
+With --output the report goes to standard output, otherwise to standard error. Its last line is the verdict.
+A terminal gets the merged trace only with --format. A pipe or a file always gets it.
 
 Exit status: 0 the trace shows no violated invariant; 1 it shows one; 2 bad usage; 130 interrupted.
 Missing and damaged events do not change the exit status.`;
 
 const FORMATS = [...TRACE_FORMATS, 'html'] as const;
 type Format = (typeof FORMATS)[number];
+
+interface Options {
+  readonly directory: string;
+  /** Null: standard output. */
+  readonly output: string | null;
+  readonly format: Format;
+  readonly json: boolean;
+  /** The merged trace is checked, but not written. */
+  readonly isReportOnly: boolean;
+}
+
+const HOW_TO_SEE_EVENTS = 'To see the events, add --format text, or --format html --output trace.html.';
 
 let isInterrupted = false;
 process.once('SIGINT', () => {
@@ -46,7 +59,7 @@ async function main(): Promise<number> {
     options: {
       'log-dir': { type: 'string', default: 'logs' },
       output: { type: 'string' },
-      format: { type: 'string', default: 'text' },
+      format: { type: 'string' },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
@@ -55,19 +68,18 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const format = FORMATS.find((name) => name === values.format);
+  const format = FORMATS.find((name) => name === (values.format ?? 'text'));
   if (format === undefined)
     throw new UsageError(`--format: expected ${FORMATS.join(', ')}, received "${values.format}"`);
   if (values.json && values.output === undefined) throw new UsageError('--json goes with --output');
-  return monitor(values['log-dir'], values.output ?? null, format, values.json);
+  const output = values.output ?? null;
+  // Thousands of events would bury the report.
+  const isReportOnly = output === null && values.format === undefined && process.stdout.isTTY;
+  return monitor({ directory: values['log-dir'], output, format, json: values.json, isReportOnly });
 }
 
-async function monitor(
-  directory: string,
-  output: string | null,
-  format: Format,
-  json: boolean,
-): Promise<number> {
+async function monitor(options: Options): Promise<number> {
+  const { directory, output, format, isReportOnly } = options;
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`--log-dir: there is no directory ${directory}`);
   const files = findTraceFiles(directory);
@@ -77,6 +89,7 @@ async function monitor(
     );
   const target = output === null ? null : openOutput(output);
   const write = (text: string): void => {
+    if (isReportOnly) return;
     if (target === null) process.stdout.write(text);
     else target.write(text);
   };
@@ -98,7 +111,7 @@ async function monitor(
   if (page !== null) write(await page.finish(describeReport(report)));
   progress.clear();
   target?.finish();
-  tell(report, output, json);
+  tell(report, options);
   return report.verdicts.some(({ verdict }) => verdict === 'violated') ? 1 : 0;
 }
 
@@ -117,8 +130,8 @@ function outputOf(format: Format): MergeOutput {
   };
 }
 
-function tell(report: MonitorReport, output: string | null, json: boolean): void {
+function tell(report: MonitorReport, { output, json, isReportOnly }: Options): void {
   if (json) console.log(JSON.stringify(report));
-  else if (output !== null) console.log(`${describeReport(report)}\nMerged trace: ${output}`);
-  else console.error(describeReport(report));
+  else if (output !== null) console.log(describeReport(report, [`Merged trace: ${output}`]));
+  else console.error(describeReport(report, isReportOnly ? [HOW_TO_SEE_EVENTS] : []));
 }

@@ -3,7 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { formatEvent, RUN_LENGTH, type TraceEvent } from '../../../../src/trace/events/event.ts';
-import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
+import {
+  COMMAND_LIMIT_MS,
+  fastCommandLine,
+  runCommand,
+  runNode,
+  type CommandResult,
+} from '../../../e2e/support/command.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { byNode, randomTrace } from '../../../support/random-trace.ts';
 import { saved, type SAVED_AS } from '../../../support/saved-text.ts';
@@ -43,6 +49,37 @@ describe('npm run monitor', () => {
     expect(err).toMatch(/Clock of [ABC] in run \d: \d+\.\d{3} ms (ahead|behind), ± [\d.]+ ms; corrected/);
     expect(err).not.toMatch(/MISSING|DAMAGED|VIOLATED/);
     expect(status).toBe(0);
+  });
+
+  it('a terminal gets only the report, unless a format is given', LIMIT, async () => {
+    writeTraces(events);
+    const inTerminal = async (...args: string[]): Promise<CommandResult> => {
+      const command = await fastCommandLine('monitor', ['--log-dir', directory, ...args]);
+      return runNode(
+        ['--import', 'data:text/javascript,process.stdout.isTTY=true', ...command],
+        process.env,
+        '',
+      );
+    };
+    const { status, out, err } = await inTerminal();
+    expect([status, out]).toEqual([0, '']);
+    expect(err).toMatch(/add --format text.*\n\nVerdict: unknown\. .*\n$/);
+    expect(await inTerminal('--format', 'text')).toEqual(await monitor());
+  });
+
+  it.each([
+    ['', ''],
+    ['{"half\n', ' It is incomplete, and a gap can hide a violation.'],
+  ])('the last line says how much was checked, if a trace ends with %j', LIMIT, async (end, caveat) => {
+    const seq = RUN_LENGTH + 1;
+    const head = { seq, node: id('A'), name: 'A', time: START_MS, clock: { [id('A')]: seq } };
+    writeTraces([{ ...head, kind: 'role', role: 'leader', term: 1 }]);
+    appendFileSync(join(directory, 'A.trace.jsonl'), end);
+    const { out } = await monitor('--output', join(directory, 'merged.txt'));
+    expect(out).toContain('HOLDS means');
+    expect(out.split('\n').at(-2)).toBe(
+      `Verdict: the trace violates no invariant (1 of 6 checked).${caveat}`,
+    );
   });
 
   it('traces and logs are read however they were saved', LIMIT, async () => {
@@ -115,6 +152,7 @@ describe('npm run monitor', () => {
     const { status, err } = await monitor();
     expect(err).toContain(`DAMAGED: ${file}:4: it is not JSON`);
     expect(err).toContain('MISSING: event 1:4 of A');
+    expect(err).toMatch(/MISSING marks .*DAMAGED marks .*An event number/s);
     expect(status).toBe(0);
   });
 
@@ -154,6 +192,7 @@ describe('npm run monitor', () => {
     expect(err).toMatch(
       /election safety \(§5\.2.*\): VIOLATED\n {2}[AB] and [AB] both lead term 7\n( {4}2026\S+ [AB] \d+:\d+\n){2}/,
     );
+    expect(err).toMatch(/\nVerdict: the trace violates 1 invariant: election safety\.\n$/);
     expect(status).toBe(1);
   });
 
