@@ -19,7 +19,7 @@ export interface NemesisPlan<T> {
   isOver(): boolean;
   /** The kinds that come next, in a random order. */
   nextKinds(): readonly NemesisKind<T>[];
-  onInjected(kind: NemesisKind<T>, what: string): void;
+  onInjected(kind: NemesisKind<T>, what: string, victim: string): void;
   beforeRepair?(): Promise<void>;
   /** Called after a fault that must be alone. Resolves once the cluster has recovered. */
   recover?(): Promise<void>;
@@ -34,7 +34,7 @@ export async function runNemesis<T extends NemesisTarget>(target: T, plan: Nemes
     const victim = leader !== null && nextFraction(random) < 0.5 ? leader : target.pick(target.voters);
     const { what, undo } = await kind.inject(target, victim);
     target.onBroken(undo);
-    plan.onInjected(kind, what);
+    plan.onInjected(kind, what, victim);
   };
   let bag: NemesisKind<T>[] = [];
   while (!plan.isOver()) {

@@ -145,6 +145,15 @@ export interface TestFigure {
   p99Ms: number;
 }
 
+/**
+ * A fault that a test has met, but has not caused. `rule`: any fault rule but an isolation. `replaced`: the test's own tab
+ * has become another member. `too-few`: the test needs more tabs.
+ */
+export interface TestObstacle {
+  kind: 'isolate' | 'rule' | 'pause' | 'crash' | 'asleep' | 'closed' | 'replaced' | 'too-few';
+  member: string | null;
+}
+
 /** The result of a consistency test. `operations` counts all that ended, whatever their outcome. */
 export interface TestReport {
   name: string;
@@ -156,8 +165,12 @@ export interface TestReport {
   error?: string;
   /** The test was cancelled. */
   cancelled?: true;
-  /** Too little happened to judge the cluster by. */
+  /** The test could not do its job, and has found no broken guarantee. */
   inconclusive?: true;
+  /** Absent: the test has met only its own faults. */
+  obstacles?: TestObstacle[];
+  /** The operations that the checker has judged, including the library's calls. Absent: it has judged none. */
+  checked?: number;
   seed: number;
   /** The operations that succeeded. */
   completed: number;

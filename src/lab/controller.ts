@@ -219,6 +219,7 @@ export class LabController implements PageController {
   #createTests(port: ClusterPort): Tests {
     return new Tests({
       port,
+      condition: () => this.#buildView(),
       ruleIds: () => this.#ruleIds(),
       testers: () => this.#testers(),
       runningLesson: () => this.#lessons.running,

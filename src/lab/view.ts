@@ -1,8 +1,18 @@
 import type { StopCode } from '../runtime/driver/stop-code.ts';
-import type { FaultRule, LinkCounters, LogEntryView, Status, Tabraft, TestReport, Algorithm } from './api.ts';
+import type {
+  FaultRule,
+  LinkCounters,
+  LogEntryView,
+  Status,
+  Tabraft,
+  TestObstacle,
+  TestReport,
+  Algorithm,
+} from './api.ts';
 import { whyNotStartAnew } from '../cluster/lab.ts';
 import type { Pairing } from './pairing/pairing.ts';
 import type { CheckResult } from '../check/linearizability.ts';
+import type { Course } from './consistency/course.ts';
 import type { OpenWrite } from './consistency/open-write.ts';
 import type { TraceVerdict } from '../check/traces/trace-invariants.ts';
 import type { TraceEvent } from '../trace/events/event.ts';
@@ -90,7 +100,15 @@ export interface TestView {
   /** `fraction` from 0 to 1. */
   progress: { readonly fraction: number; readonly text: string };
   isCancelling: boolean;
+  /** The options of the nemesis. */
+  durationMs: number;
+  faults: readonly string[];
+  /** The faults that are on now, and that the test has not caused. */
+  obstacles: readonly TestObstacle[];
   report: TestReport | null;
+  /** The reports of the runs before this one: the last for each test and algorithm. */
+  earlier: readonly TestReport[];
+  course: Course | null;
   /** The checker's findings, for the picture. */
   check: CheckResult | null;
   /** When the clock of the test's history was at zero, by the page's clock. */

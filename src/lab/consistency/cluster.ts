@@ -20,6 +20,16 @@ export interface ClusterPort {
   act(action: MemberAction, member: string): Promise<void>;
 }
 
+/** What a page shows of the cluster's faults, whoever has caused them. */
+export interface ClusterCondition {
+  readonly status: Pick<Status, 'clusterId' | 'memberId' | 'name' | 'members'>;
+  readonly rules: readonly { readonly id: string }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly state: 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
+  }[];
+}
+
 /** A cluster of tabs, with an endpoint for each member. */
 export class ClusterUnderTest {
   constructor(readonly port: ClusterPort) {}

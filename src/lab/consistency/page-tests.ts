@@ -1,7 +1,8 @@
 import * as Comlink from 'comlink';
 import type { TestReport, TestRunOptions, Tabraft } from '../api.ts';
 import type { HistoryEvent } from '../../check/history/history.ts';
-import type { ClusterPort, MemberAction } from './cluster.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
+import { reportsOf } from './report.ts';
 import type { TestResult } from './runner.ts';
 import type { TestOptions } from './test-run.ts';
 import { findTest, RULE_PREFIX, TESTS } from './tests/catalog.ts';
@@ -19,6 +20,7 @@ const CANCEL_TIMEOUT_MS = 15_000;
 
 export interface TestsDeps {
   readonly port: ClusterPort;
+  condition(): ClusterCondition;
   /** The ids of the fault rules in force. */
   ruleIds(): readonly string[];
   /** The names of other members whose tabs run a test or a lesson. */
@@ -67,11 +69,12 @@ export class Tests {
       throw new Error('A lesson is under way: play it to its end, or leave it.');
     if (other !== undefined)
       throw new Error(`The tab of ${other} runs a test or a lesson: two at a time would disturb each other.`);
-    const { seed } = checked;
     this.#show({
       name: test.name,
-      algorithm,
-      seed,
+      ...checked,
+      obstacles: [],
+      earlier: reportsOf(this.view),
+      course: null,
       steps: [],
       progress: { fraction: 0, text: 'starting' },
       isCancelling: false,
@@ -84,9 +87,9 @@ export class Tests {
     this.#running = running;
     this.deps.onRunning();
     try {
-      const { report, history, historyBegin, openWrites, check } = await running;
+      const { report, history, historyBegin, openWrites, check, course } = await running;
       this.#history = history;
-      this.#change({ report, check, historyBegin: pageTimeOf(historyBegin), openWrites });
+      this.#change({ report, check, course, historyBegin: pageTimeOf(historyBegin), openWrites });
       return report;
     } catch (error) {
       const steps = [...(this.view?.steps ?? [])];
@@ -124,6 +127,11 @@ export class Tests {
     const listener: TestListener = {
       onStep: (text) => this.#change({ steps: [...(this.view?.steps ?? []), text] }),
       onProgress: (progress) => this.#change({ progress }),
+      onObstacles: (obstacles) => this.#change({ obstacles }),
+      condition: () => {
+        const { status, rules, nodes } = this.deps.condition();
+        return Promise.resolve({ status, rules, nodes });
+      },
     };
     const abandoned = new Promise<never>((_, reject) => {
       this.#abandon = reject;
@@ -185,6 +193,7 @@ function broken(name: string, { algorithm, seed }: TestOptions, steps: string[],
     seed,
     error,
     passed: false,
+    inconclusive: true,
     operations: 0,
     completed: 0,
     durationMs: 0,

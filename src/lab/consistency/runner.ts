@@ -1,11 +1,14 @@
-import type { TestReport } from '../api.ts';
+import type { TestObstacle, TestReport } from '../api.ts';
 import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { createRandom } from '../../core/common/random.ts';
+import type { Course } from './course.ts';
+import { describeObstacles } from './obstacles.ts';
 import type { OpenWrite } from './open-write.ts';
 import {
   Cancelled,
   Inconclusive,
+  Overdue,
   TestFailure,
   TestRun,
   type TestOptions,
@@ -13,6 +16,8 @@ import {
 } from './test-run.ts';
 import type { TestName } from './tests/catalog.ts';
 import { RUNS } from './tests/runs.ts';
+import { sleep } from './time.ts';
+import { WatchedPort } from './watched-port.ts';
 
 /** The report of a test, and the data behind it. */
 export interface TestResult {
@@ -23,66 +28,129 @@ export interface TestResult {
   readonly openWrites: readonly OpenWrite[];
   /** Null: there was nothing to judge. */
   readonly check: CheckResult | null;
+  readonly course: Course | null;
+}
+
+export interface RunnerDeps extends Omit<TestRunDeps, 'random' | 'onFault' | 'onRepaired'> {
+  /** Called when the faults change that the test has not caused. */
+  onObstacles?(obstacles: readonly TestObstacle[]): void;
 }
 
 const CHECK_LIMIT_MS = 60_000;
+const LOOK_MS = 200;
 
 /** Runs one test to its end, heals what it broke, and judges what its clients were told. */
 export async function runTest(
   { name, voters }: { readonly name: TestName; readonly voters: number },
   options: TestOptions,
-  deps: Omit<TestRunDeps, 'random'>,
+  deps: RunnerDeps,
 ): Promise<TestResult> {
   const start = performance.now();
   const steps: string[] = [];
+  const port = new WatchedPort(deps.port, voters);
+  const ending = new AbortController();
   const run = new TestRun(options, {
     ...deps,
+    port,
+    signal: ending.signal,
     random: createRandom(options.seed),
     onStep: (text) => {
       steps.push(text);
       deps.onStep(text);
     },
+    onFault: (kind, member) => port.onFault(kind, member),
+    onRepaired: () => port.onRepaired(),
   });
-  let error = await failureOf(async () => {
+  const watching = failureOf(() => watch(port, deps, ending));
+  const thrown = await failureOf(async () => {
     await run.settle(voters);
     await RUNS[name](run);
   });
+  const isCancelled = thrown instanceof Cancelled && deps.signal.aborted;
+  // A test that throws may leave clients running.
+  ending.abort();
+  const unwatched = await watching;
+  const { obstacles, course } = port;
+  // The report names the obstacles, so the steps keep the symptom.
+  if (obstacles.length > 0 && thrown !== null && !(thrown instanceof Cancelled)) run.step(thrown.message);
   const uncleaned = await failureOf(() => run.cleanUp());
-  error ??= uncleaned;
-  const check = error instanceof Cancelled || run.history.length === 0 ? null : judge(run.history);
-  if (check !== null && check.verdict !== 'linearizable')
-    error ??= new (check.verdict === 'unknown' ? Inconclusive : TestFailure)(
-      `The history is judged ${check.verdict}.`,
-    );
-  error ??= run.sideFailure;
+  // The answers of two clusters make no history.
+  const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
+  const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
   if (check !== null) run.step(`the checker: ${check.operations} operations, ${check.verdict}`);
+  const errors = isMixed
+    ? [new Inconclusive(describeObstacles(obstacles))]
+    : [thrown, errorOf(check), run.sideFailure, uncleaned, unwatched].filter((error) => error !== null);
   const report: TestReport = {
     name,
     algorithm: options.algorithm,
-    passed: error === null,
+    ...(isCancelled
+      ? { passed: false, error: thrown.message, cancelled: true }
+      : conclude(errors, obstacles)),
     operations: run.operations,
     durationMs: performance.now() - start,
     steps,
-    ...(error === null ? {} : { error: error.message }),
-    ...(error instanceof Cancelled ? { cancelled: true } : {}),
-    ...(error instanceof Inconclusive && check?.verdict !== 'not linearizable' ? { inconclusive: true } : {}),
     seed: options.seed,
     completed: run.completed,
     verdict: check?.verdict ?? null,
     faults: run.faults,
     figures: run.figures,
+    ...(check !== null && { checked: check.operations }),
+    ...(obstacles.length > 0 && { obstacles }),
   };
   const { history, openWrites } = run;
-  return { report, history, historyBegin: performance.timeOrigin, openWrites, check };
+  return { report, history, historyBegin: performance.timeOrigin, openWrites, check, course };
 }
 
-/** Any error fails a test. An unexpected one also says where it came from. */
+/** Ends the run when it is cancelled or blocked. Looks a last time after its end, to find the cause of a sudden error. */
+async function watch(port: WatchedPort, deps: RunnerDeps, ending: AbortController): Promise<void> {
+  let told = '[]';
+  const look = async (): Promise<void> => {
+    if (deps.condition === undefined) return;
+    const obstacles = port.look(await deps.condition());
+    const found = JSON.stringify(obstacles);
+    if (found !== told) deps.onObstacles?.(obstacles);
+    told = found;
+  };
+  deps.signal.addEventListener('abort', () => ending.abort(), { signal: ending.signal });
+  while (!ending.signal.aborted) {
+    await look();
+    if (deps.signal.aborted || port.isBlocked) ending.abort();
+    await sleep(LOOK_MS, ending.signal);
+  }
+  await look();
+}
+
+/** A broken guarantee fails the test, whatever else has happened. Any other error leaves it inconclusive. */
+function conclude(
+  errors: readonly Error[],
+  obstacles: readonly TestObstacle[],
+): Pick<TestReport, 'passed' | 'error' | 'inconclusive'> {
+  const [first] = errors;
+  if (first === undefined) return { passed: true };
+  const isUndisturbed = obstacles.length === 0;
+  const broken =
+    errors.find((error) => error instanceof TestFailure) ??
+    errors.find((error) => error instanceof Overdue && isUndisturbed);
+  if (broken !== undefined) return { passed: false, error: broken.message };
+  return {
+    passed: false,
+    inconclusive: true,
+    error: isUndisturbed ? first.message : describeObstacles(obstacles),
+  };
+}
+
+function errorOf(check: CheckResult | null): Error | null {
+  if (check === null || check.verdict === 'linearizable') return null;
+  const message = `The history is judged ${check.verdict}.`;
+  return check.verdict === 'unknown' ? new Inconclusive(message) : new TestFailure(message);
+}
+
 async function failureOf(work: () => Promise<void>): Promise<Error | null> {
   try {
     await work();
     return null;
   } catch (error) {
-    if (error instanceof TestFailure || error instanceof Cancelled) return error;
     return error instanceof Error ? error : new Error(String(error));
   }
 }

@@ -1,4 +1,5 @@
-import type { ClusterPort, MemberAction } from './cluster.ts';
+import type { TestObstacle } from '../api.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
 import type { TestResult } from './runner.ts';
 import type { TestProgress, TestOptions } from './test-run.ts';
 import type { TestName } from './tests/catalog.ts';
@@ -19,4 +20,6 @@ export interface TestWorkerApi {
 export interface TestListener {
   onStep(text: string): void;
   onProgress(progress: TestProgress): void;
+  onObstacles(obstacles: readonly TestObstacle[]): void;
+  condition(): Promise<ClusterCondition>;
 }

@@ -5,17 +5,26 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { Undo } from '../../faults/kinds.ts';
 import { presetRules } from '../../faults/presets.ts';
 import { TestClient, type Patience } from './client.ts';
-import { ClusterUnderTest, unsettled, type ClusterPort, type MemberAction } from './cluster.ts';
+import {
+  ClusterUnderTest,
+  unsettled,
+  type ClusterCondition,
+  type ClusterPort,
+  type MemberAction,
+} from './cluster.ts';
 import type { Algorithm } from './endpoint.ts';
 import type { OpenWrite } from './open-write.ts';
 import { RULE_PREFIX } from './tests/catalog.ts';
 import { sleep } from './time.ts';
 
-/** A claim of the test does not hold, or the test could not do its job. */
+/** The cluster has broken a guarantee. */
 export class TestFailure extends Error {}
 
-/** Too little happened to judge the cluster by. */
-export class Inconclusive extends TestFailure {}
+/** The cluster has not recovered in time. That breaks a guarantee only if no other fault was on. */
+export class Overdue extends Error {}
+
+/** The test could not do its job. */
+export class Inconclusive extends Error {}
 
 /** The test was cancelled. */
 export class Cancelled extends Error {}
@@ -43,6 +52,10 @@ export interface TestRunDeps {
   readonly signal: AbortSignal;
   onStep(text: string): void;
   onProgress(progress: TestProgress): void;
+  /** Absent: only the test can cause faults in this cluster. */
+  condition?(): Promise<ClusterCondition>;
+  onFault?(kind: string, member: string): void;
+  onRepaired?(): void;
 }
 
 const SETTLE_TIMEOUT_MS = 120_000;
@@ -149,13 +162,20 @@ export class TestRun {
 
   pick<T>(choices: readonly T[]): T {
     const choice = choices[nextInteger(this.random, 0, choices.length - 1)];
-    if (choice === undefined) throw new TestFailure('There is nothing to choose from.');
+    if (choice === undefined) throw new Inconclusive('There is nothing to choose from.');
     return choice;
   }
 
+  /** For what an answer says. No fault excuses a wrong answer. */
   expect(holds: boolean, claim: string): asserts holds {
-    this.checkCancelled();
     if (!holds) throw new TestFailure(claim);
+    this.checkCancelled();
+  }
+
+  /** For what the cluster must achieve within a generous time after the test's faults. */
+  expectInTime(holds: boolean, claim: string): asserts holds {
+    this.checkCancelled();
+    if (!holds) throw new Overdue(claim);
   }
 
   /** Without this, the test says nothing about the cluster. */
@@ -254,15 +274,35 @@ export class TestRun {
     this.#atEnd.push(undo);
   }
 
+  /** Tells the picture of the run that a fault has struck. It lasts until `repair`. */
+  onFault(kind: string, member: string): void {
+    this.deps.onFault?.(kind, member);
+  }
+
   /** Undoes all faults, the last one first. */
   async repair(): Promise<void> {
     for (let undo = this.#broken.pop(); undo !== undefined; undo = this.#broken.pop()) await undo();
+    this.deps.onRepaired?.();
+  }
+
+  /** Cuts a member off during `work`. If somebody heals it earlier, the work has shown nothing. */
+  async whileIsolated(member: string, work: () => Promise<void>): Promise<void> {
+    const ids = await this.setRules(this.preset('isolate', member));
+    this.onBroken(() => this.clearRules(ids));
+    this.onFault('isolate', member);
+    await work();
+    const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;
+    this.need(
+      ids.every((id) => inForce.includes(id)),
+      `${member} was healed while the test needed it cut off.`,
+    );
+    await this.repair();
   }
 
   /** The rules of a preset, with ids of this run. */
   preset(name: string, ...names: string[]): FaultRule[] {
     const rules = presetRules(name, { names, members: this.members });
-    if (typeof rules === 'string') throw new TestFailure(rules);
+    if (typeof rules === 'string') throw new Inconclusive(rules);
     return rules;
   }
 
@@ -283,9 +323,17 @@ export class TestRun {
 
   /** Removes all faults, rules and keys of this run as far as possible. Reports what is left. */
   async cleanUp(): Promise<void> {
-    await this.clearRules();
-    await this.repair();
-    for (const undo of this.#atEnd) await undo();
+    try {
+      await this.clearRules();
+      await this.repair();
+    } finally {
+      // A member whose tab has closed cannot be repaired, but the keys must still go.
+      for (const undo of this.#atEnd) await undo();
+      await this.#deleteKeys();
+    }
+  }
+
+  async #deleteKeys(): Promise<void> {
     const client = new TestClient({
       name: 'cleaner',
       algorithm: this.options.algorithm,

@@ -15,6 +15,8 @@ const api: TestWorkerApi = {
       signal: cancelling.signal,
       onStep: (text) => listener.onStep(text),
       onProgress: (progress) => listener.onProgress(progress),
+      onObstacles: (obstacles) => listener.onObstacles(obstacles),
+      condition: () => listener.condition(),
     });
   },
   cancel: () => cancelling.abort(),

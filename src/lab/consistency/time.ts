@@ -1,13 +1,28 @@
+/** All sleepers of a signal share one listener, because Node warns of more than ten. */
+const sleepersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
+
 /** Resolves after `delayMs`, or at once when `signal` is aborted. */
 export async function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted === true) return;
+  const sleepers = signal === undefined ? null : sleepersOf(signal);
   await new Promise<void>((resolve) => {
-    const timer = setTimeout(done, delayMs);
-    signal?.addEventListener('abort', done, { once: true });
-    function done(): void {
+    const timer = setTimeout(wake, delayMs);
+    sleepers?.add(wake);
+    function wake(): void {
       clearTimeout(timer);
-      signal?.removeEventListener('abort', done);
+      sleepers?.delete(wake);
       resolve();
     }
   });
+}
+
+function sleepersOf(signal: AbortSignal): Set<() => void> {
+  const known = sleepersBySignal.get(signal);
+  if (known !== undefined) return known;
+  const sleepers = new Set<() => void>();
+  sleepersBySignal.set(signal, sleepers);
+  signal.addEventListener('abort', () => {
+    for (const wake of sleepers) wake();
+  });
+  return sleepers;
 }

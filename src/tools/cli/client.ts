@@ -1,10 +1,10 @@
-import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { TestReport } from '../../lab/api.ts';
 import { formatHistory } from '../../check/history/history.ts';
 import type { Algorithm } from '../../lab/consistency/endpoint.ts';
+import { countOf, endOf } from '../../lab/consistency/report.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
 import { findTest, TESTS } from '../../lab/consistency/tests/catalog.ts';
 import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
@@ -52,14 +52,19 @@ Each run first removes the nodes' files of the run before.
 
 WebRTC needs a network interface besides loopback (${HOME.doc('testing/consistency-tests.md')}).
 
-Exit status: 0 all tests passed; 1 a test failed, the cluster did not form, or Playwright or the browser is
-missing; 2 bad usage; 130 interrupted.`;
+Exit status: 0 all tests passed; 1 a test failed or was inconclusive, the cluster did not form, or Playwright
+or the browser is missing; 2 bad usage; 130 interrupted.`;
+
+const ENDS = {
+  passed: 'passed',
+  failed: 'FAILED',
+  inconclusive: 'inconclusive',
+  cancelled: 'cancelled',
+} as const;
 
 const RESPONSE_TIMEOUT_MS = 10_000;
 
 const interrupt = new AbortController();
-// Every waiting client adds a listener.
-setMaxListeners(0, interrupt.signal);
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.on(signal, () => {
     // A second signal ends the process without healing the faults.
@@ -258,7 +263,7 @@ async function runOne(
   }
   if (json) console.log(JSON.stringify(report));
   if (report.passed) tell(`  passed in ${(report.durationMs / 1000).toFixed(1)} s`);
-  else tell(`  FAILED: ${report.error}\n  again: ${repeating(options, planned)}`);
+  else tell(`  ${ENDS[endOf(report)]}: ${report.error}\n  again: ${repeating(options, planned)}`);
   return report;
 }
 
@@ -280,17 +285,20 @@ function repeating(
 
 function summarize(reports: readonly TestReport[]): void {
   console.log('');
-  for (const { name, algorithm, passed, operations, durationMs, verdict } of reports) {
+  const ends = reports.map(endOf);
+  const width = Math.max(...ends.map((end) => end.length));
+  for (const report of reports) {
+    const { name, algorithm, durationMs, verdict } = report;
     const columns = [
-      passed ? 'passed' : 'FAILED',
+      ENDS[endOf(report)].padEnd(width),
       algorithm.padEnd(4),
       name.padEnd(31),
-      `${operations} operations`.padStart(16),
+      `${countOf(report)} operations`.padStart(16),
       `${(durationMs / 1000).toFixed(1)} s`.padStart(8),
       verdict ?? '',
     ];
     console.log(columns.join('  ').trimEnd());
   }
-  const failed = reports.filter(({ passed }) => !passed).length;
-  console.log(`${reports.length - failed} passed, ${failed} failed`);
+  const named = [...new Set(['passed', 'failed', ...ends])];
+  console.log(named.map((end) => `${ends.filter((other) => other === end).length} ${end}`).join(', '));
 }

@@ -40,6 +40,11 @@ export class LibraryWorkload {
     this.#start('writer', 1, (caller) => this.#useKey(caller));
   }
 
+  /** The events that are not in the run's history yet. */
+  get history(): readonly HistoryEvent[] {
+    return this.#history;
+  }
+
   /** Rejects if a watch has broken its guarantees. */
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -149,7 +154,7 @@ export class LibraryWorkload {
   async #eventually(otherwise: string, attempt: () => Promise<boolean>): Promise<void> {
     const deadline = performance.now() + RECOVERY_MS;
     while (!(await attempt())) {
-      this.run.expect(performance.now() < deadline, `${otherwise}, although all faults have ended`);
+      this.run.expectInTime(performance.now() < deadline, `${otherwise}, although all faults have ended`);
       await this.run.pause(THINK_MS);
     }
   }

@@ -10,15 +10,15 @@ export async function eventualConsistency(run: TestRun): Promise<void> {
   const expected = new Map(
     Array.from({ length: WRITES }, (_, number) => [run.key(`number-${number}`), `value ${number}`]),
   );
-  await run.setRules(run.preset('isolate', isolated));
-  run.step(`isolated ${isolated}`);
-  const writer = run.client('writer', { at: run.members.filter((name) => name !== isolated) });
-  for (const [key, value] of expected) {
-    const written = await writer.put(key, value);
-    run.expect(written.outcome === 'ok', `a write without ${isolated} came to nothing: ${reasonOf(written)}`);
-  }
-  run.step(`wrote ${WRITES} keys at the others`);
-  await run.clearRules();
+  await run.whileIsolated(isolated, async () => {
+    run.step(`isolated ${isolated}`);
+    const writer = run.client('writer', { at: run.members.filter((name) => name !== isolated) });
+    for (const [key, value] of expected) {
+      const written = await writer.put(key, value);
+      run.need(written.outcome === 'ok', `a write without ${isolated} came to nothing: ${reasonOf(written)}`);
+    }
+    run.step(`wrote ${WRITES} keys at the others`);
+  });
   const healedAt = performance.now();
   for (const [position, member] of run.members.entries()) {
     await pollUntilAgreed(run, member, expected, healedAt);
@@ -42,7 +42,7 @@ async function pollUntilAgreed(
     for (;;) {
       const read = await client.get(key, 'local');
       if (read.outcome === 'ok' && read.value === value) break;
-      run.expect(
+      run.expectInTime(
         performance.now() - healedAt < BOUND_MS,
         `${member} had not caught up ${BOUND_MS / 1000} s after it was healed`,
       );

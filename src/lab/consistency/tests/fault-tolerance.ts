@@ -14,23 +14,22 @@ async function isolateOne(run: TestRun, isolated: string): Promise<void> {
   const rest = run.members.filter((name) => name !== isolated);
   const hasLed = (await run.leader()) === isolated;
   const before = await run.client('first writer').put(key, 'before');
-  run.expect(before.outcome === 'ok', `the first write came to nothing: ${reasonOf(before)}`);
-  await run.setRules(run.preset('isolate', isolated));
-  run.step(`isolated ${isolated}${hasLed ? ', which led' : ''}`);
+  run.need(before.outcome === 'ok', `the first write came to nothing: ${reasonOf(before)}`);
+  await run.whileIsolated(isolated, async () => {
+    run.step(`isolated ${isolated}${hasLed ? ', which led' : ''}`);
 
-  const writer = run.pick(rest);
-  const written = await run.client(`writer at ${writer}`, { at: [writer] }).put(key, 'meanwhile');
-  run.expect(written.outcome === 'ok', `${writer} could not write without ${isolated}: ${reasonOf(written)}`);
-  for (const reader of rest) await expectMeanwhile(run, reader, key);
-  run.step(`${writer} wrote, and ${rest.join(', ')} read it`);
-  // The isolated node may not answer at all. If it does, the checker judges the answer.
-  const hasty = { attemptMs: 500, totalMs: 500 };
-  const alone = await run.client(`reader at ${isolated}`, { at: [isolated], patience: hasty }).get(key);
-  run.step(
-    `${isolated}, alone, ${alone.outcome === 'ok' ? `read ${shown(alone.value)}` : 'rightly read nothing'}`,
-  );
-
-  await run.clearRules();
+    const writer = run.pick(rest);
+    const written = await run.client(`writer at ${writer}`, { at: [writer] }).put(key, 'meanwhile');
+    run.need(written.outcome === 'ok', `${writer} could not write without ${isolated}: ${reasonOf(written)}`);
+    for (const reader of rest) await expectMeanwhile(run, reader, key);
+    run.step(`${writer} wrote, and ${rest.join(', ')} read it`);
+    // The isolated node may not answer at all. If it does, the checker judges the answer.
+    const hasty = { attemptMs: 500, totalMs: 500 };
+    const alone = await run.client(`reader at ${isolated}`, { at: [isolated], patience: hasty }).get(key);
+    run.step(
+      `${isolated}, alone, ${alone.outcome === 'ok' ? `read ${shown(alone.value)}` : 'rightly read nothing'}`,
+    );
+  });
   await expectMeanwhile(run, isolated, key);
   run.step(`healed: ${isolated} read at once what was written without it`);
   await run.settle(3);
@@ -38,6 +37,6 @@ async function isolateOne(run: TestRun, isolated: string): Promise<void> {
 
 async function expectMeanwhile(run: TestRun, reader: string, key: string): Promise<void> {
   const read = await run.client(`reader at ${reader}`, { at: [reader] }).get(key);
-  run.expect(read.outcome === 'ok', `${reader} could not read: ${reasonOf(read)}`);
+  run.need(read.outcome === 'ok', `${reader} could not read: ${reasonOf(read)}`);
   run.expect(read.value === 'meanwhile', `${reader} read ${shown(read.value)}, an overwritten value`);
 }

@@ -1,5 +1,5 @@
 import { COMMON_FAULTS, type NemesisKind } from '../../../faults/kinds.ts';
-import { TestFailure, type TestRun } from '../test-run.ts';
+import { Inconclusive, type TestRun } from '../test-run.ts';
 import { reasonOf } from '../words.ts';
 
 /**
@@ -15,7 +15,7 @@ const wipe: NemesisKind<TestRun> = {
     const undo = async (): Promise<void> => {
       const removed = await run.removeMember(victim);
       if (removed.outcome !== 'ok')
-        throw new TestFailure(`${victim}, which was wiped, could not be removed: ${reasonOf(removed)}`);
+        throw new Inconclusive(`${victim}, which was wiped, could not be removed: ${reasonOf(removed)}`);
     };
     return { what: `wipe of ${victim}`, undo };
   },

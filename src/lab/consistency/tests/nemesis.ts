@@ -44,8 +44,10 @@ export async function nemesis(run: TestRun): Promise<void> {
   const library = run.options.algorithm === 'raft' ? new LibraryWorkload(run) : null;
   run.onEnd(async () => library?.endWatches());
   const seen = new FaultsSeen(run);
+  const count = (): number =>
+    run.history.concat(library?.history ?? []).filter(({ type }) => type === 'invoke').length;
   try {
-    await strikeAll(run, kinds, seen);
+    await strikeAll(run, kinds, seen, count);
   } finally {
     await workload.stop().finally(() => run.checkBeside(() => library?.stop()));
   }
@@ -54,7 +56,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   await run.settle(RETURN_TIMEOUT_VOTERS);
   run.step('all faults have ended, and all members are back');
   await workload.readAll();
-  run.step(`${CLIENTS} clients did ${run.completed} operations; faults: ${seen.describe()}`);
+  run.step(`faults: ${seen.describe()}`);
   if (run.sideFailure === null) await run.checkBeside(() => library?.finish());
   const rate = run.options.faults.length === 0 ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
   const wanted = Math.ceil((run.options.durationMs / 1000) * rate);
@@ -71,12 +73,17 @@ function kindsOf(run: TestRun): FaultKind[] {
   const unknown = faults.filter(
     (name) => !FAULT_KINDS.some((kind) => kind.name === name && isPossible(kind)),
   );
-  run.expect(unknown.length === 0, `there is no fault ${unknown.join(', ')} here`);
+  run.need(unknown.length === 0, `there is no fault ${unknown.join(', ')} here`);
   return FAULT_KINDS.filter((kind) => (faults.length === 0 ? isPossible(kind) : faults.includes(kind.name)));
 }
 
 /** Runs the nemesis until the time is up and each kind of fault has had an effect. */
-async function strikeAll(run: TestRun, kinds: readonly FaultKind[], seen: FaultsSeen): Promise<void> {
+async function strikeAll(
+  run: TestRun,
+  kinds: readonly FaultKind[],
+  seen: FaultsSeen,
+  count: () => number,
+): Promise<void> {
   const { durationMs } = run.options;
   const limitMs = Math.max(durationMs * MAX_OVERTIME, kinds.length * MIN_LIMIT_PER_KIND_MS);
   const start = performance.now();
@@ -88,9 +95,10 @@ async function strikeAll(run: TestRun, kinds: readonly FaultKind[], seen: Faults
     },
     nextKinds: () =>
       elapsed() < durationMs || seen.missing(kinds).length === 0 ? kinds : seen.missing(kinds),
-    onInjected: ({ name }, what) => {
+    onInjected: ({ name }, what, victim) => {
       seen.add(name);
-      run.progress(elapsed() / durationMs, `${run.completed} operations; now ${what}`);
+      run.onFault(name, victim);
+      run.progress(elapsed() / durationMs, `${count()} operations; now ${what}`);
     },
     beforeRepair: () => seen.lookAtLinks(),
     recover: () => run.settle(RETURN_TIMEOUT_VOTERS),
@@ -163,7 +171,7 @@ class Workload {
       const client = this.run.client(`last reader at ${member}`, { at: [member] });
       for (const key of this.#keys) {
         const read = await client.get(key);
-        this.run.expect(read.outcome === 'ok', `${member} cannot read although all faults have ended`);
+        this.run.expectInTime(read.outcome === 'ok', `${member} cannot read although all faults have ended`);
       }
     }
   }

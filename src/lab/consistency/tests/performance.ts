@@ -53,7 +53,7 @@ async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): 
   const start = performance.now();
   await Promise.all(
     Array.from({ length: inFlight }, async () => {
-      while (asked < total && !run.signal.aborted) {
+      while (asked < total && failed === 0 && !run.signal.aborted) {
         asked += 1;
         const before = performance.now();
         if (!(await ask(run.pick(run.members), asked))) failed += 1;
@@ -62,7 +62,7 @@ async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): 
     }),
   );
   const seconds = (performance.now() - start) / 1000;
-  run.expect(failed === 0, `${what}: ${failed} of ${total} came to nothing`);
+  run.need(failed === 0, `${what}: ${failed} of ${asked} came to nothing`);
   times.sort((a, b) => a - b);
   const quantile = (fraction: number): number => times[Math.ceil(fraction * times.length) - 1] ?? 0;
   const figure = {

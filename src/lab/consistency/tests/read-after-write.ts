@@ -12,7 +12,7 @@ export async function readAfterWrite(run: TestRun): Promise<void> {
       ['deleted', null],
     ] as const) {
       const written = await client.put(key, value);
-      run.expect(written.outcome === 'ok', `${writer} ${what} nothing: ${reasonOf(written)}`);
+      run.need(written.outcome === 'ok', `${writer} ${what} nothing: ${reasonOf(written)}`);
       await readEverywhere(run, key, value);
       run.step(`${writer} ${what} a key; ${run.members.join(', ')} read it at once`);
     }
@@ -24,7 +24,7 @@ async function readEverywhere(run: TestRun, key: string, expected: string | null
   await Promise.all(
     run.members.map(async (reader) => {
       const read = await run.client(`reader at ${reader}`, { at: [reader] }).get(key);
-      run.expect(read.outcome === 'ok', `${reader} could not read: ${reasonOf(read)}`);
+      run.need(read.outcome === 'ok', `${reader} could not read: ${reasonOf(read)}`);
       run.expect(
         read.value === expected,
         `${reader} read ${shown(read.value)} after ${shown(expected)} was acknowledged`,

@@ -59,7 +59,7 @@ class Sequence {
       { op: 'SET', key: this.#version, val: String(count + 1) },
     ]);
     if (result.outcome === 'ok') return true;
-    this.run.expect(
+    this.run.need(
       result.outcome === 'failed' && result.code === 'assertion',
       `an append came to no end: ${reasonOf(result)}`,
     );
@@ -71,9 +71,9 @@ class Sequence {
     const client = this.run.client(racer, { isRecorded: false });
     const places: number[] = [];
     for (let tries = 0; places.length < wanted; tries += 1) {
-      this.run.expect(tries < MAX_TRIES, `${racer} lost ${MAX_TRIES} times in a row`);
+      this.run.need(tries < MAX_TRIES, `${racer} lost ${MAX_TRIES} times in a row`);
       const version = await client.get(this.#version);
-      this.run.expect(version.outcome === 'ok', `${racer} could not read the version: ${reasonOf(version)}`);
+      this.run.need(version.outcome === 'ok', `${racer} could not read the version: ${reasonOf(version)}`);
       const count = Number(version.value ?? 0);
       if (await this.append(client, count)) places.push(count);
     }
@@ -85,15 +85,14 @@ class Sequence {
     for (const member of this.run.members) {
       const client = this.run.client(`reader at ${member}`, { at: [member], isRecorded: false });
       const version = await client.get(this.#version);
-      this.run.expect(
-        version.outcome === 'ok' && version.value === String(count),
-        `${member} has another count than ${count}`,
-      );
+      this.run.need(version.outcome === 'ok', `${member} could not read: ${reasonOf(version)}`);
+      this.run.expect(version.value === String(count), `${member} has another count than ${count}`);
       for (let place = 0; place <= count; place += 1) {
         const expected = place < count ? fibonacci(place) : null;
         const read = await client.get(this.#item(place));
+        this.run.need(read.outcome === 'ok', `${member} could not read: ${reasonOf(read)}`);
         this.run.expect(
-          read.outcome === 'ok' && read.value === expected,
+          read.value === expected,
           `${member} has another number in place ${place} than ${expected ?? 'none'}`,
         );
       }

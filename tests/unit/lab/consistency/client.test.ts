@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Failure, LabInstruction, LinkCounters, Status } from '../../../../src/lab/api.ts';
+import type { Failure, LabInstruction } from '../../../../src/lab/api.ts';
 import type { HistoryEvent } from '../../../../src/check/history/history.ts';
 import { TestClient } from '../../../../src/lab/consistency/client.ts';
 import type { OpenWrite } from '../../../../src/lab/consistency/open-write.ts';
 import { ClusterUnderTest, type ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
+import { endOf } from '../../../../src/lab/consistency/report.ts';
 import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
 import { TestRun } from '../../../../src/lab/consistency/test-run.ts';
 import { findTest, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
@@ -13,86 +14,12 @@ import type { SessionPlace } from '../../../../src/core/session/client.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
 import { ClientSessions } from '../../../../src/runtime/session/client-sessions.ts';
 import { payloadDigest } from '../../../../src/trace/events/digest.ts';
+import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 import { useVirtualTime } from '../../../support/virtual-time.ts';
 
 useVirtualTime();
 
-const MEMBERS = ['A', 'B', 'C'];
 const unknown: Failure = { outcome: 'unknown', code: 'timed-out', reason: 'silence' };
-const failed: Failure = { outcome: 'failed', code: 'no-leader', reason: 'nobody leads' };
-
-/** What a broken cluster does instead; undefined: what a good one does. */
-type Bug = (member: string, method: string, args: readonly unknown[], store: Map<string, string>) => unknown;
-
-/** One map behind three names, with sessions; its bug, if it has one, shows in what the clients are told. */
-class FakeCluster implements ClusterPort {
-  readonly store = new Map<string, string>();
-  readonly calls: string[] = [];
-  readonly rules = new Set<string>();
-  readonly #responses = new Map<string, unknown>();
-  #sessions = 0;
-
-  constructor(
-    private readonly bug: Bug = () => undefined,
-    private readonly haveRulesEffect = true,
-  ) {}
-
-  status(): Promise<Status> {
-    const members = MEMBERS.map((name) => ({ id: name, name, kind: 'voter' as const, reachable: true }));
-    const registers = { epoch: 1, replicas: MEMBERS, ready: MEMBERS };
-    return Promise.resolve({ members, leader: 'A', registers } as unknown as Status);
-  }
-
-  async call(member: string, method: string, args: readonly unknown[]): Promise<unknown> {
-    await Promise.resolve();
-    this.calls.push(`${member} ${method}`);
-    const broken = this.bug(member, method, args, this.store);
-    if (broken !== undefined) return broken;
-    const [first, second] = args;
-    if (method.endsWith('.get')) return { outcome: 'ok', value: this.store.get(String(first)) ?? null };
-    if (method === 'raft.openSession') return { outcome: 'ok', session: ++this.#sessions };
-    // The library's calls have tests of their own, on simulated tabs.
-    if (method === 'tests.agent') return failed;
-    if (method === 'ping') return { ok: true, rttMs: 0 };
-    if (method === 'abd.put')
-      return this.#apply([{ op: 'SET', key: String(first), val: second as string | null }]);
-    const place = JSON.stringify((second as { session?: unknown }).session);
-    if (!this.#responses.has(place)) this.#responses.set(place, this.#apply(first as LabInstruction[]));
-    return this.#responses.get(place);
-  }
-
-  #apply(instructions: readonly LabInstruction[]): unknown {
-    const isHeld = ({ op, key, val }: LabInstruction): boolean =>
-      op === 'SET' || (this.store.get(key) ?? null) === val;
-    if (!instructions.every(isHeld)) return { outcome: 'failed', code: 'assertion', reason: 'another value' };
-    for (const { op, key, val } of instructions) {
-      if (op === 'ASSERT') continue;
-      if (val === null) this.store.delete(key);
-      else this.store.set(key, val);
-    }
-    return { outcome: 'ok', index: 1, term: 1 };
-  }
-
-  setRules(rules: readonly { id: string }[]): Promise<void> {
-    for (const { id } of rules) this.rules.add(id);
-    return Promise.resolve();
-  }
-
-  clearRules(ids: readonly string[]): Promise<void> {
-    for (const id of ids) this.rules.delete(id);
-    return Promise.resolve();
-  }
-
-  links(): Promise<LinkCounters[]> {
-    const dropped = this.haveRulesEffect && this.rules.size > 0 ? 1 : 0;
-    const others = { sent: 1, delivered: 0, delayed: 0, held: 0, duplicated: 0, reordered: 0, lost: 0 };
-    return Promise.resolve([{ from: 'A', to: 'B', dropped, ...others }]);
-  }
-
-  act(): Promise<void> {
-    return Promise.resolve();
-  }
-}
 
 function clientOf(
   port: ClusterPort,
@@ -232,17 +159,6 @@ async function run(
   return { ...result, rules: port.rules.size };
 }
 
-/** C answers reads with what the last write overwrote. */
-function staleReads(): Bug {
-  const overwritten = new Map<string, string | null>();
-  return (member, method, [first], store) => {
-    if (method === 'raft.transact')
-      for (const { key } of first as LabInstruction[]) overwritten.set(key, store.get(key) ?? null);
-    if (member !== 'C' || method !== 'raft.get') return undefined;
-    return { outcome: 'ok', value: overwritten.get(String(first)) ?? null };
-  };
-}
-
 /** Every seventh write is acknowledged, and lost. */
 function lostWrites(): Bug {
   let count = 0;
@@ -302,7 +218,7 @@ describe('the tests', () => {
     ['nemesis', staleReads(), /^The history is judged not linearizable\.$/],
   ])('%s fails on one that is not', async (name, bug, error) => {
     const { report, rules } = await run(name, bug);
-    expect(report.passed).toBe(false);
+    expect(endOf(report)).toBe('failed');
     expect(report.error).toMatch(error);
     expect(rules).toBe(0);
   });

@@ -1,0 +1,59 @@
+/** A run over time, for its picture. Times are milliseconds by the clock of its history. */
+export interface Course extends Period {
+  readonly lanes: readonly CourseLane[];
+  readonly faults: readonly FaultPeriod[];
+}
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** `answered`: a request got its answer in this slice of time. `waiting`: none did, but one was in flight or failed. */
+export type SliceState = 'idle' | 'waiting' | 'answered';
+
+/** The requests to one member, in slices of equal length. */
+export interface CourseLane {
+  readonly member: string;
+  readonly slices: readonly SliceState[];
+}
+
+export interface FaultPeriod extends Period {
+  /** A kind of the nemesis, or of an obstacle. */
+  readonly kind: string;
+  readonly member: string | null;
+  readonly isOfTest: boolean;
+}
+
+/** One attempt of a client. */
+export interface TimedRequest extends Period {
+  readonly member: string;
+  readonly isAnswered: boolean;
+}
+
+/** The picture has the same size for a run of any length. */
+const SLICES = 72;
+
+/** The course lasts from the first request until `toMs`. Null: there was no request. */
+export function courseOf(
+  requests: readonly TimedRequest[],
+  faults: readonly FaultPeriod[],
+  toMs: number,
+): Course | null {
+  if (requests.length === 0) return null;
+  const fromMs = requests.reduce((first, request) => Math.min(first, request.fromMs), toMs - 1);
+  const sliceAt = (ms: number): number =>
+    Math.min(SLICES - 1, Math.floor((SLICES * (ms - fromMs)) / (toMs - fromMs)));
+  const members = [...new Set(requests.map(({ member }) => member))].sort();
+  const lanes = members.map((member) => {
+    const slices = Array<SliceState>(SLICES).fill('idle');
+    const own = requests.filter((request) => request.member === member);
+    for (const request of own) slices.fill('waiting', sliceAt(request.fromMs), sliceAt(request.toMs) + 1);
+    for (const request of own) if (request.isAnswered) slices[sliceAt(request.toMs)] = 'answered';
+    return { member, slices };
+  });
+  const within = faults
+    .filter((fault) => fault.toMs >= fromMs)
+    .map((fault) => ({ ...fault, fromMs: Math.max(fault.fromMs, fromMs), toMs: Math.min(fault.toMs, toMs) }));
+  return { fromMs, toMs, lanes, faults: within };
+}

@@ -1,0 +1,105 @@
+import type { TestObstacle } from '../api.ts';
+import type { ClusterCondition, MemberAction } from './cluster.ts';
+import { RULE_PREFIX } from './tests/catalog.ts';
+
+type Halt = Exclude<ClusterCondition['nodes'][number]['state'], 'running'>;
+
+const KINDS = { paused: 'pause', stopped: 'crash', asleep: 'asleep', gone: 'closed' } as const;
+/** The states that a member may show after an action of the test. A node that restarts also connects anew. */
+const STATES_AFTER: Partial<Record<MemberAction, readonly Halt[]>> = {
+  pause: ['paused'],
+  resume: ['paused'],
+  crash: ['stopped', 'gone'],
+  restart: ['stopped', 'gone'],
+};
+/** How long a member may take to come back from a fault of the test. */
+const RETURN_MS = 20_000;
+/** How far the reports of another tab may lag behind. */
+const REPORT_LAG_MS = 2000;
+
+/** A state that the test itself has caused. */
+interface Expected {
+  readonly member: string;
+  readonly state: Halt;
+  /** The member on which the test has acted. */
+  readonly target: string;
+  /** Infinity: the test has not ended this fault yet. */
+  untilMs: number;
+}
+
+/** Tells the faults that a test has not caused from its own. */
+export class ObstacleFinder {
+  #expected: Expected[] = [];
+  /** The voters, and all members whose tabs were open during the run. A learner that left earlier is in nobody's way. */
+  readonly #members = new Set<string>();
+  #own: ClusterCondition['status'] | null = null;
+
+  constructor(private readonly neededTabs: number) {}
+
+  /** Call this before the action. The returned function takes it back, if the action fails. */
+  onAction(action: MemberAction, target: string, nowMs: number): () => void {
+    const untilMs = action === 'pause' || action === 'crash' ? Infinity : nowMs + RETURN_MS;
+    const added = (STATES_AFTER[action] ?? []).flatMap((state) => {
+      // A tab whose node restarts loses sight of all others.
+      const members = state === 'gone' && target === this.#own?.name ? [...this.#members] : [target];
+      return members.map((member) => ({ member, state, target, untilMs }));
+    });
+    const isKept = (one: Expected): boolean => one.target !== target || one.untilMs !== Infinity;
+    this.#expected = [...this.#expected.filter(isKept), ...added];
+    return () => {
+      this.#expected = this.#expected.filter((one) => !added.includes(one));
+    };
+  }
+
+  find({ status, rules, nodes }: ClusterCondition, nowMs: number): TestObstacle[] {
+    const ofRules = obstaclesOfRules(rules.map(({ id }) => id));
+    // A node that starts knows no members yet.
+    if (status.name === null) return ofRules;
+    this.#own ??= status;
+    if (status.clusterId !== this.#own.clusterId || status.memberId !== this.#own.memberId)
+      return [{ kind: 'replaced', member: this.#own.name }];
+    for (const { name, kind } of status.members) if (kind === 'voter') this.#members.add(name);
+    for (const { name, state } of nodes) if (state !== 'gone') this.#members.add(name);
+    const ofNodes = this.#halted(nodes, nowMs);
+    if (this.#members.size < this.neededTabs) ofNodes.push({ kind: 'too-few', member: null });
+    return [...ofRules, ...ofNodes];
+  }
+
+  #halted(nodes: ClusterCondition['nodes'], nowMs: number): TestObstacle[] {
+    this.#expected = this.#expected.filter(({ untilMs }) => untilMs > nowMs);
+    return [...this.#members].flatMap((member) => {
+      const state = nodes.find(({ name }) => name === member)?.state ?? 'gone';
+      const expected = this.#expected.filter((one) => one.member === member);
+      if (state !== 'running')
+        return expected.some((one) => one.state === state) ? [] : [{ kind: KINDS[state], member }];
+      for (const one of expected)
+        if (one.untilMs !== Infinity) one.untilMs = Math.min(one.untilMs, nowMs + REPORT_LAG_MS);
+      return [];
+    });
+  }
+}
+
+/** One obstacle for each member that is cut off, and one for all other rules. */
+function obstaclesOfRules(ids: readonly string[]): TestObstacle[] {
+  const members = ids
+    .filter((id) => !id.startsWith(RULE_PREFIX))
+    .map((id) => /^isolate:(.+):(?:in|out)$/.exec(id)?.[1] ?? null);
+  return [...new Set(members)].map((member) => ({ kind: member === null ? 'rule' : 'isolate', member }));
+}
+
+const CLAUSES: Record<TestObstacle['kind'], string> = {
+  isolate: 'was cut off',
+  rule: 'a fault rule was on',
+  pause: 'was paused',
+  crash: 'had crashed',
+  asleep: 'was asleep',
+  closed: 'had no open tab',
+  replaced: 'was wiped or left the cluster',
+  'too-few': 'too few tabs were open',
+};
+
+/** The `error` of a report. */
+export function describeObstacles(obstacles: readonly TestObstacle[]): string {
+  const clauses = obstacles.map(({ kind, member }) => `${member ?? ''} ${CLAUSES[kind]}`.trim());
+  return `The test could not finish, because ${clauses.join(' and ')}. The test did not cause that.`;
+}

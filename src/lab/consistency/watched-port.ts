@@ -1,0 +1,133 @@
+import type { FaultRule, LinkCounters, Status, TestObstacle } from '../api.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
+import { courseOf, type Course, type FaultPeriod, type TimedRequest } from './course.ts';
+import type { Method } from './endpoint.ts';
+import { ObstacleFinder } from './obstacles.ts';
+import { RULE_PREFIX } from './tests/catalog.ts';
+
+/** A test gives up if it gets no answer for this long beside an obstacle. */
+const STALL_MS = 10_000;
+const DRAWN_METHODS: readonly Method[] = ['raft.get', 'raft.transact', 'abd.get', 'abd.put'];
+/** These faults are over as soon as they have struck. */
+const INSTANT_KINDS: readonly string[] = ['restart', 'campaign'];
+
+/** Its end is Infinity while it lasts. */
+type OpenPeriod = Omit<FaultPeriod, 'toMs'> & { toMs: number };
+
+/** The port of one run. It records the run's requests and faults, and looks for faults that the run has not caused. */
+export class WatchedPort implements ClusterPort {
+  readonly #finder: ObstacleFinder;
+  readonly #requests: TimedRequest[] = [];
+  readonly #faults: OpenPeriod[] = [];
+  /** The test's faults that the page has shown. One that it no longer shows was healed. */
+  readonly #shown = new Set<OpenPeriod>();
+  readonly #obstacles: (OpenPeriod & TestObstacle)[] = [];
+  #answeredAtMs = performance.now();
+
+  constructor(
+    private readonly port: ClusterPort,
+    neededTabs: number,
+  ) {
+    this.#finder = new ObstacleFinder(neededTabs);
+  }
+
+  status(): Promise<Status> {
+    return this.port.status();
+  }
+
+  links(): Promise<LinkCounters[]> {
+    return this.port.links();
+  }
+
+  setRules(rules: readonly FaultRule[]): Promise<void> {
+    return this.port.setRules(rules);
+  }
+
+  clearRules(ids: readonly string[]): Promise<void> {
+    return this.port.clearRules(ids);
+  }
+
+  async call(member: string, method: Method, args: readonly unknown[]): Promise<unknown> {
+    const fromMs = performance.now();
+    const result = await this.port.call(member, method, args);
+    const { ok, outcome, code } = result as { ok?: boolean; outcome?: string; code?: string };
+    const isAnswered = ok === true || outcome === 'ok' || code === 'assertion';
+    if (isAnswered) this.#answeredAtMs = performance.now();
+    if (DRAWN_METHODS.includes(method))
+      this.#requests.push({ member, fromMs, toMs: performance.now(), isAnswered });
+    return result;
+  }
+
+  async act(action: MemberAction, member: string): Promise<void> {
+    const takeBack = this.#finder.onAction(action, member, performance.now());
+    try {
+      await this.port.act(action, member);
+    } catch (error) {
+      takeBack();
+      throw error;
+    }
+  }
+
+  onFault(kind: string, member: string): void {
+    const fromMs = performance.now();
+    const toMs = INSTANT_KINDS.includes(kind) ? fromMs : Infinity;
+    this.#faults.push({ kind, member, isOfTest: true, fromMs, toMs });
+  }
+
+  onRepaired(): void {
+    for (const fault of this.#faults.filter(lasts)) fault.toMs = performance.now();
+  }
+
+  /** Compares the cluster with what the test has done to it. Returns the obstacles that are there now. */
+  look(condition: ClusterCondition): TestObstacle[] {
+    const nowMs = performance.now();
+    for (const fault of this.#faults.filter(lasts)) {
+      if (isInForce(fault, condition)) this.#shown.add(fault);
+      else if (this.#shown.has(fault)) fault.toMs = nowMs;
+    }
+    const found = this.#finder.find(condition, nowMs);
+    const before = this.#obstacles.filter(lasts);
+    for (const obstacle of before) if (!includes(found, obstacle)) obstacle.toMs = nowMs;
+    for (const obstacle of found)
+      if (!includes(before, obstacle))
+        this.#obstacles.push({ ...obstacle, isOfTest: false, fromMs: nowMs, toMs: Infinity });
+    return found;
+  }
+
+  /** An obstacle keeps the test from going on. */
+  get isBlocked(): boolean {
+    const isStalledSince = (ms: number): boolean =>
+      performance.now() - Math.max(ms, this.#answeredAtMs) >= STALL_MS;
+    return this.#obstacles
+      .filter(lasts)
+      .some(({ kind, fromMs }) => kind === 'replaced' || isStalledSince(fromMs));
+  }
+
+  /** The obstacles of the run, each once. Those that were healed before its first request do not count. */
+  get obstacles(): TestObstacle[] {
+    const startMs = this.#requests[0]?.fromMs ?? Infinity;
+    const met: TestObstacle[] = [];
+    for (const { kind, member, toMs } of this.#obstacles)
+      if (toMs >= startMs && !includes(met, { kind, member })) met.push({ kind, member });
+    return met;
+  }
+
+  get course(): Course | null {
+    const faults = [...this.#faults, ...this.#obstacles].sort((one, other) => one.fromMs - other.fromMs);
+    return courseOf(this.#requests, faults, performance.now());
+  }
+}
+
+function lasts({ toMs }: OpenPeriod): boolean {
+  return toMs === Infinity;
+}
+
+function includes(obstacles: readonly TestObstacle[], { kind, member }: TestObstacle): boolean {
+  return obstacles.some((other) => other.kind === kind && other.member === member);
+}
+
+function isInForce({ kind, member }: FaultPeriod, { rules, nodes }: ClusterCondition): boolean {
+  if (kind === 'pause' || kind === 'crash')
+    return nodes.some(({ name, state }) => name === member && state !== 'running');
+  return rules.some(({ id }) => id.startsWith(RULE_PREFIX));
+}

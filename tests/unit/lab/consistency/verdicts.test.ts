@@ -1,0 +1,180 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { TestObstacle } from '../../../../src/lab/api.ts';
+import type { ClusterCondition, ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
+import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
+import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
+import { TESTS, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
+import { sleep } from '../../../../src/lab/consistency/time.ts';
+import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+type State = ClusterCondition['nodes'][number]['state'];
+
+/** A cluster whose user can cause faults. A member with a fault answers nothing. */
+class UsedCluster {
+  readonly fake: FakeCluster;
+  readonly states = new Map<string, State>(MEMBERS.map((name) => [name, 'running']));
+  clusterId = 'first';
+
+  constructor(bug?: Bug) {
+    this.fake = new FakeCluster(bug);
+  }
+
+  readonly port: ClusterPort = {
+    status: async () => {
+      const status = await this.fake.status();
+      const members = status.members
+        .filter(({ name }) => this.states.has(name))
+        .map((member) => ({ ...member, reachable: this.#answers(member.name) }));
+      return { ...status, members, name: 'A', memberId: 'A', clusterId: this.clusterId };
+    },
+    call: async (member, method, args) => {
+      await sleep(30);
+      return this.#answers(member) ? this.fake.call(member, method, args) : failed;
+    },
+    setRules: (rules) => this.fake.setRules(rules),
+    clearRules: (ids) => this.fake.clearRules(ids),
+    links: () => this.fake.links(),
+    act: async (action, member) => {
+      await sleep(1);
+      if (this.states.get(member) === 'gone') throw new Error('There is no connection.');
+      if (action === 'pause') this.states.set(member, 'paused');
+      else if (action === 'crash') this.states.set(member, 'stopped');
+      // The report of a member's return comes late.
+      else setTimeout(() => this.states.set(member, 'running'), 190);
+    },
+  };
+
+  #answers(member: string): boolean {
+    const cuts = [`isolate:${member}:in`, `test:isolate:${member}:in`, `drop to ${member}`];
+    return this.states.get(member) === 'running' && !cuts.some((id) => this.fake.rules.has(id));
+  }
+
+  /** The fake has none of the library's calls, which the nemesis makes with Raft. */
+  async run(name: TestName, faults = ['isolate']): Promise<TestResult> {
+    const running = runTest(
+      { name, voters: 3 },
+      { algorithm: name === 'nemesis' ? 'abd' : 'raft', seed: 1, durationMs: 3000, faults },
+      {
+        port: this.port,
+        actions: ['pause', 'resume', 'crash', 'restart'],
+        signal: new AbortController().signal,
+        onStep: () => undefined,
+        onProgress: () => undefined,
+        condition: async () => ({
+          status: await this.port.status(),
+          rules: [...this.fake.rules].map((id) => ({ id })),
+          nodes: [...this.states].map(([member, state]) => ({ name: member, state })),
+        }),
+      },
+    );
+    await vi.advanceTimersByTimeAsync(200_000);
+    return running;
+  }
+}
+
+const FAULTS: [TestObstacle['kind'], string | null, (cluster: UsedCluster) => unknown][] = [
+  ['isolate', 'C', ({ fake }) => fake.rules.add('isolate:C:in').add('isolate:C:out')],
+  ['rule', null, ({ fake }) => fake.rules.add('drop to C')],
+  ['pause', 'C', ({ states }) => states.set('C', 'paused')],
+  ['crash', 'C', ({ states }) => states.set('C', 'stopped')],
+  ['asleep', 'C', ({ states }) => states.set('C', 'asleep')],
+  ['closed', 'C', ({ states }) => states.set('C', 'gone')],
+];
+
+describe.each(TESTS.map(({ name }) => name))('%s', (name) => {
+  describe.each(['before', 'during'])('with a fault of the user %s the run', (when) => {
+    it.each(FAULTS)('ends soon, is inconclusive, and names the fault: %s', async (kind, member, cause) => {
+      const cluster = new UsedCluster();
+      if (when === 'before') cause(cluster);
+      else setTimeout(() => cause(cluster), 100);
+      const { report } = await cluster.run(name);
+      expect(report).toMatchObject({ passed: false, inconclusive: true, obstacles: [{ kind, member }] });
+      expect(report.error).toMatch(/^The test could not finish, because (C|a fault rule) /);
+      expect(report.durationMs).toBeLessThan(25_000);
+      expect([...cluster.fake.rules].filter((id) => id.startsWith('test:'))).toEqual([]);
+      expect(cluster.fake.store.size).toBe(0);
+    });
+  });
+
+  it('passes beside a rule that is not in its way', async () => {
+    const cluster = new UsedCluster();
+    cluster.fake.rules.add('a short delay');
+    expect((await cluster.run(name)).report).toMatchObject({ passed: true, obstacles: [{ kind: 'rule' }] });
+  });
+});
+
+it('a test goes on when the user heals the fault in time', async () => {
+  const cluster = new UsedCluster();
+  cluster.states.set('C', 'paused');
+  setTimeout(() => cluster.states.set('C', 'running'), 8000);
+  expect(endOf((await cluster.run('read-after-write')).report)).toBe('passed');
+});
+
+it.each<TestName>(['fault-tolerant-linearizability', 'eventual-consistency'])(
+  '%s is inconclusive if the user heals its isolation',
+  async (name) => {
+    const cluster = new UsedCluster();
+    setTimeout(() => cluster.fake.rules.clear(), 150);
+    const { report } = await cluster.run(name);
+    expect(endOf(report)).toBe('inconclusive');
+    expect(report.error).toMatch(/^[ABC] was healed while the test needed it cut off/);
+  },
+);
+
+it('the picture ends a fault of the nemesis when the user heals it', async () => {
+  const cluster = new UsedCluster();
+  setTimeout(() => cluster.fake.rules.clear(), 300);
+  const { report, course } = await cluster.run('nemesis');
+  expect(endOf(report)).toBe('passed');
+  expect(course?.faults.map(({ fromMs, toMs }) => toMs - fromMs)[0]).toBe(400);
+});
+
+it('the nemesis takes none of its own faults for an obstacle, and draws each', async () => {
+  const { report, course } = await new UsedCluster().run('nemesis', ['pause', 'crash', 'isolate']);
+  expect([endOf(report), report.obstacles]).toEqual(['passed', undefined]);
+  expect(course?.faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'isolate', 'pause']);
+  expect(course?.lanes.map(({ member }) => member)).toEqual(MEMBERS);
+});
+
+it('a wrong answer fails a test that a fault of the user has stopped', async () => {
+  const cluster = new UsedCluster((member, method) =>
+    member === 'C' && method === 'abd.get' ? { outcome: 'ok', value: 'never written' } : undefined,
+  );
+  setTimeout(() => cluster.states.set('B', 'paused'), 100);
+  const { report } = await cluster.run('nemesis');
+  expect([endOf(report), report.error]).toEqual(['failed', 'The history is judged not linearizable.']);
+});
+
+it('a copy that never catches up fails a test only if no other fault is on', async () => {
+  const cluster = new UsedCluster(staleReads());
+  expect(endOf((await cluster.run('eventual-consistency')).report)).toBe('failed');
+  cluster.fake.rules.add('drop appends');
+  expect(endOf((await cluster.run('eventual-consistency')).report)).toBe('inconclusive');
+});
+
+it('a test does not judge the answers of two clusters', async () => {
+  const cluster = new UsedCluster();
+  setTimeout(() => {
+    cluster.clusterId = 'second';
+    cluster.fake.store.clear();
+  }, 500);
+  const { report } = await cluster.run('nemesis');
+  expect(report).toMatchObject({ inconclusive: true, verdict: null, obstacles: [{ kind: 'replaced' }] });
+});
+
+it('a test says that it needs more tabs', async () => {
+  const cluster = new UsedCluster();
+  cluster.states.delete('C');
+  const { report, course } = await cluster.run('nemesis');
+  expect(report.error).toContain('too few tabs were open');
+  expect([report.durationMs, course]).toEqual([10_000, null]);
+});
+
+it('a run has one count, which is that of its history', async () => {
+  const { report, history } = await new UsedCluster().run('nemesis');
+  expect(countOf(report)).toBe(history.filter(({ type }) => type === 'invoke').length);
+  expect(report.steps.join().match(/\d+ operations/g)).toEqual([`${countOf(report)} operations`]);
+});
