@@ -1,3 +1,4 @@
+import { pathTo, replaceFragment } from './address-bar.ts';
 import type { Pairing } from './pairing/pairing.ts';
 import {
   DAMAGED_LINK,
@@ -175,7 +176,7 @@ export class LabController implements PageController {
   async #start(): Promise<void> {
     let { keys } = this.tab.supervisor;
     await this.tab.start({
-      onNamed: (secret) => history.replaceState(null, '', fragmentOf(secret)),
+      onNamed: (secret) => replaceFragment(fragmentOf(secret)),
       onChange: () => this.#changed(),
       onNotice: (notice) => this.#notify(notice),
       createHandle: (options) => {
@@ -278,7 +279,7 @@ export class LabController implements PageController {
     return buildPageView(this.#member, {
       clusterId,
       signalingUrl: this.signalingUrl,
-      joinLink: `${location.origin}${location.pathname}${location.search}${fragmentOf(secret)}`,
+      joinLink: `${location.origin}${pathTo(null)}${fragmentOf(secret)}`,
       notices: [...this.#notices.notices],
       offline: this.copy.view,
       targetVoters: this.config.servers.length,
@@ -317,6 +318,6 @@ function takeCarriedLink(): string | null {
   const { hash } = location;
   const fragment = parseFragment(hash);
   if (fragment.kind !== 'secret' || offerIn(hash) === null) return null;
-  history.replaceState(null, '', fragmentOf(fragment.secret));
+  replaceFragment(fragmentOf(fragment.secret));
   return hash;
 }

@@ -1,6 +1,7 @@
 import type { PageConfig } from '../config/schema.ts';
 import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/lab.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol/messages.ts';
+import { addressedView, followHistory, pushView, replaceView } from './address-bar.ts';
 import { classLinkIn } from './classroom/link.ts';
 import { LabController } from './controller.ts';
 import { loadConfig } from './load-config.ts';
@@ -11,7 +12,8 @@ import './shell/app.ts';
 import type { LabApp } from './shell/app.ts';
 import type { Tabraft } from './api.ts';
 import type { SimulateWish } from './simulated/contract.ts';
-import { SHOWN_KEY } from './simulated/shown.ts';
+import { closeDialogs } from './shell/close-dialogs.ts';
+import { destinationOf, viewName } from './shell/view-name.ts';
 
 declare global {
   interface Window {
@@ -57,13 +59,34 @@ async function start(): Promise<void> {
     await LabController.open(config, signalingUrl(config), copy, (controller) => {
       window.tabraft = controller.api;
       app.controller = controller;
+      openFirstView(app, controller);
       onConnected(controller, () => copy.check());
     });
     copy.start(config);
-    if (sessionStorage.getItem(SHOWN_KEY) === location.hash) void simulate({});
+    if (destinationOf(addressedView()).isSimulated) void withApp(showAddressed);
   } catch (error) {
     app.fatal = fatalOf(error);
   }
+}
+
+/** A link with another device's code opens the place that answers it. */
+function openFirstView(app: LabApp, { carriedLink }: LabController): void {
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  // A page of 0.4.0 kept its place only in the tab's memory.
+  const name = addressedView() ?? (navigation?.type === 'reload' ? app.here : null);
+  const first = destinationOf(carriedLink === null ? name : 'join');
+  replaceView(viewName(first));
+  if (!first.isSimulated) app.arriveAt(first.place);
+}
+
+async function showAddressed(real: LabApp): Promise<void> {
+  const needsSimulator = real.hidden !== false || destinationOf(addressedView()).isSimulated;
+  const simulator = needsSimulator ? await import('./simulated/page.ts') : null;
+  // The user may have moved on while the simulator was loading.
+  const { isSimulated, place } = destinationOf(addressedView());
+  if (simulator === null) real.showPlace(place);
+  else if (isSimulated) await simulator.showSimulated(real, { place });
+  else await simulator.showReal(real, place);
 }
 
 /** The first connection counts, too: the server may have been replaced since the page came from it. */
@@ -80,8 +103,12 @@ function onConnected(controller: LabController, act: () => void): void {
 addEventListener('pageshow', (event) => {
   if (event.persisted) location.reload();
 });
-// The user has pasted another link into this tab, which is another cluster.
-addEventListener('hashchange', () => location.reload());
+followHistory(() => {
+  closeDialogs(document);
+  // The page of a class has no views.
+  if (classLinkIn(location.hash) === null) void withApp(showAddressed);
+});
+document.body.addEventListener('tabraft-arrived', ({ detail }) => pushView(viewName(detail)));
 
 /** The address of a class shows what its teacher shows. */
 async function follow(link: Fragment): Promise<void> {

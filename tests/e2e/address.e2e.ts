@@ -4,7 +4,7 @@ import WebSocket from 'ws';
 import { writeCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
 import { startServer } from '../../signaling/http.ts';
 import { findFreePort } from '../support/free-port.ts';
-import { agreedLeader, expect, openCluster, ROOT, Tab } from './support/fixtures.ts';
+import { agreedLeader, expect, goTo, openCluster, ROOT, Tab } from './support/fixtures.ts';
 import { documentedLocation, NGINX, startNginx } from './support/nginx.ts';
 import { startStaticHost, test } from './support/sites.ts';
 
@@ -28,6 +28,11 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
       await tab.show();
       await expect(tab.page.getByText(`wss://tabs.test:${port}/tabraft/signaling`)).toBeVisible();
     }
+    await leader.show();
+    await goTo(leader.page, 'Inspect', 'Faults');
+    expect(leader.page.url()).toContain(`${site}/tabraft/?view=faults#c=`);
+    await leader.reload();
+    await expect(leader.page.getByRole('region', { name: 'Faults' })).toBeVisible();
   } finally {
     await stop();
   }

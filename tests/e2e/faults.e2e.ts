@@ -184,7 +184,7 @@ test('rules outlive the tab that set them, reach who comes later, and a reload',
   await c.page.close();
   await a.show();
   await goTo(a.page, 'Inspect', 'Faults');
-  await expect(a.page.getByRole('rowheader', { name: 'C gone' })).toBeVisible();
+  await expect(a.page.locator('tabraft-faults').getByText('C is away')).toBeVisible();
   const late = (await cluster.tabs()).find((tab) => !tabs.includes(tab));
   if (late === undefined) throw new Error('a new tab');
   const rules = (tab: Tab): Promise<string[]> =>
@@ -210,7 +210,7 @@ test(
     expect((await b.status()).role).toBe('stopped');
     await a.show();
     await goTo(a.page, 'Inspect', 'Faults');
-    await expect(a.page.getByRole('rowheader', { name: 'B stopped' })).toBeVisible();
+    await expect(a.page.getByRole('button', { name: 'Restart: B has crashed' })).toBeVisible();
     await expect.poll(() => canPing(a, 'B')).toBe(false);
     expect(await a.put('key', '2', 30_000)).toMatchObject({ outcome: 'ok' });
     await act(c, 'restart', 'B');
@@ -220,7 +220,7 @@ test(
     await act(c, 'pause', 'A');
     await b.show();
     await goTo(b.page, 'Inspect', 'Faults');
-    await expect(b.page.getByRole('rowheader', { name: 'A paused' })).toBeVisible();
+    await expect(b.page.getByRole('button', { name: 'Resume: A is paused' })).toBeVisible();
     expect(await b.put('key', '3', 30_000)).toMatchObject({ outcome: 'ok' });
     await act(b, 'resume', 'A');
     await expect.poll(() => a.get('key')).toEqual({ outcome: 'ok', value: '3' });

@@ -268,7 +268,7 @@ test('a tab whose node has crashed keeps its connections, and another tab restar
   await third.ready();
   await third.show();
   await goTo(third.page, 'Inspect', 'Faults');
-  await expect(third.page.getByRole('rowheader', { name: 'B stopped' })).toBeVisible();
+  await expect(third.page.getByRole('button', { name: 'Restart: B has crashed' })).toBeVisible();
   const states = (tab: Tab): Promise<string[]> =>
     tab.page.evaluate(() => window.connections.map(({ signalingState }) => signalingState));
   // A page checks each new connection once: the second tab has one to the third, and the third has two.

@@ -121,7 +121,7 @@ test('a reload keeps a challenge, and the steps after its link', async ({ contex
   const link = await panel.getByLabel('Link to this moment').inputValue();
   await button(page, 'Real tabs').click();
   await tab.reload();
-  expect(await page.evaluate(() => sessionStorage.getItem('tabraft.simulated'))).toBeNull();
+  expect(new URL(page.url()).search).toBe('');
   await expect(page.getByText('A is alone.')).toBeVisible();
 
   const teacher = await context.newPage();

@@ -68,7 +68,8 @@ const STATES: Readonly<Record<string, State>> = {
   'rules and presets': async (_, show) => {
     show({});
     await page.getByText('Add a rule').click();
-    await page.getByText('What the presets do').click();
+    await page.getByText('More presets').click();
+    await page.getByText('Crash or pause a member').click();
   },
   'operations and outcomes': async (_, show) => {
     const controller = show({});
@@ -109,7 +110,7 @@ const STATES: Readonly<Record<string, State>> = {
   'a violation at the votes of nine members': (_, show) => {
     show(clusterOf(9, 9, { members: ['A', 'B'], index: null, term: 3 }));
   },
-  'faults and notices': (_, show) => {
+  'faults and notices': async (_, show) => {
     const { status } = readyView();
     const members = [member('A'), member('B'), member('C', { reachable: false })];
     // So many that those without a vote are drawn small.
@@ -134,9 +135,11 @@ const STATES: Readonly<Record<string, State>> = {
       },
       notices: (['info', 'warning', 'error'] as const).map((level, i) => notice(i, 'It happened.', level)),
     });
+    await page.getByText('Each link').click();
   },
   'a rule that is edited': async (_, show) => {
     show({ rules: [{ id: 'mine', kind: 'delay', from: 'A', to: 'B', delayMs: [50, 200] }] });
+    await page.getByText('Add a rule').click();
     await button('Edit rule mine').click();
   },
   'no quorum, paused, signaling lost': (_, show) => {

@@ -172,7 +172,7 @@ export class FakeController implements PageController {
       faults: {
         set: async (rule) => {
           await this.#called('faults.set', rule);
-          this.change({ rules: [...this.view.rules, rule] });
+          this.change({ rules: [...this.view.rules.filter(({ id }) => id !== rule.id), rule] });
         },
         clear: async (ids) => {
           await this.#called('faults.clear', ids);

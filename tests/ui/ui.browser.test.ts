@@ -493,6 +493,7 @@ describe('actions', () => {
     await inMembers('Heal A').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['isolate:A:out', 'isolate:A:in']] });
     await goTo('faults');
+    await page.getByText('Add a rule').click();
     await button('Heal: rule mine').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['mine']] });
   });
@@ -615,6 +616,7 @@ describe('actions', () => {
 
   test('a link is cut by its cell and joined again; its counters are told', async () => {
     await goTo('faults');
+    await page.getByText('Each link').click();
     await button('A to B: open').click();
     const rule = { id: 'link:A>B', kind: 'drop', from: 'A', to: 'B' };
     expect(lastCall()).toEqual({ name: 'faults.set', args: [rule] });
@@ -628,6 +630,7 @@ describe('actions', () => {
 
   test('the matrix is one stop of the Tab key, and arrows move in it, over the diagonal', async () => {
     await goTo('faults');
+    await page.getByText('Each link').click();
     await button('A to B: open').click();
     await userEvent.keyboard('{ArrowDown}');
     await expect.poll(() => hasFocus('C to B: open')).toBe(true);
@@ -639,6 +642,7 @@ describe('actions', () => {
 
   test('what rules do to a link is said in words, and a node that does not run is named', async () => {
     await goTo('faults');
+    await page.getByText('Each link').click();
     controller.change({
       rules: [
         { id: 's', kind: 'delay', from: 'A', to: 'B', delayMs: [1, 2] },
@@ -665,19 +669,20 @@ describe('actions', () => {
 
   test('presets are for the members ticked; those that make no sense cannot be clicked', async () => {
     await goTo('faults');
-    await expect.element(button('isolate')).toBeDisabled();
-    await expect.element(button('majorities-ring')).toBeEnabled();
+    await page.getByText('More presets').click();
+    await expect.element(button('No shared majority majorities-ring')).toBeEnabled();
     await page
       .getByRole('group', { name: /^Presets/ })
       .getByLabelText('B')
       .click();
-    await expect.element(button('majorities-ring')).toBeDisabled();
-    await button('bridge').click();
+    await expect.element(button('No shared majority tick other members')).toBeDisabled();
+    await button('Only through one bridge').click();
     expect(lastCall()).toEqual({ name: 'faults.preset', args: ['bridge', 'B'] });
   });
 
   test('the node of any tab can be crashed and brought back', async () => {
     await goTo('faults');
+    await page.getByText('Crash or pause a member').click();
     await field('Node').selectOptions('B');
     await expect.element(button('Resume: node B')).toBeDisabled();
     await button('Crash: node B').click();
@@ -691,6 +696,7 @@ describe('actions', () => {
 
   test('a rule can be edited, and keeps its id', async () => {
     await goTo('faults');
+    await page.getByText('Add a rule').click();
     controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A', to: 'B', probability: 0.4 }] });
     await button('Edit rule mine').click();
     await field('Kind').selectOptions('hold');

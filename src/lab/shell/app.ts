@@ -10,6 +10,7 @@ import { showInTabStrip } from './document-face.ts';
 import './fatal-error.ts';
 import type { Fatal } from './fatal-error.ts';
 import './footer.ts';
+import { ArrivedEvent } from './go-to.ts';
 import './header.ts';
 import './library.ts';
 import type { TourRecorder } from '../start/tour-recorder.ts';
@@ -38,7 +39,7 @@ import {
   type PageView,
   type TimelineSpan,
 } from '../view.ts';
-import { firstPlace, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
+import { firstPlace, PRESENT, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
 import { whenVisible } from './when-visible.ts';
 
 const SECTIONS = '.columns [id]';
@@ -77,6 +78,7 @@ export class LabApp extends LitElement {
     () => this.controller,
     () => !this.isSimulated && this.#views.isInSight('data'),
   );
+  /** The address names only what shows. This also keeps the place of the other cluster, and the one behind Present. */
   readonly #memory = new TabMemory(this, this.isSimulated ? 'simulated-place' : 'place', () => ({
     here: this.here,
   }));
@@ -184,7 +186,11 @@ export class LabApp extends LitElement {
       <main class="page" ?data-task=${this.#hasTask(current)}>
         <button class="skip" @click=${this.#skip}>${text.skip}</button>
         <tabraft-announcer .view=${current}></tabraft-announcer>
-        <tabraft-header .view=${current} .here=${this.here} @present=${this.#present}></tabraft-header>
+        <tabraft-header
+          .view=${current}
+          .here=${this.here}
+          @present=${() => this.showPlace(PRESENT)}
+        ></tabraft-header>
         ${this.#renderFatal()}
         <div class="columns" data-view=${this.#shownView.id}>
           <tabraft-cluster
@@ -215,7 +221,7 @@ export class LabApp extends LitElement {
               .moments=${this.#moments}
               .latest=${this.#actions.operations.list[0] ?? null}
               .classroom=${this.#actions.class?.view ?? null}
-              @close=${() => (this.isPresenting = false)}
+              @close=${() => this.arriveAt(this.here)}
             ></tabraft-present>`
           : nothing
       }
@@ -278,14 +284,7 @@ export class LabApp extends LitElement {
         .at=${this.#playback.mode === 'live' || isElsewhere('logs') ? null : this.#playback.at}
         .read=${this.#readEntry}
       ></tabraft-logs>
-      <tabraft-faults
-        id="faults"
-        ?hidden=${isElsewhere('faults')}
-        .rules=${view('faults').rules}
-        .links=${view('faults').links}
-        .nodes=${view('faults').nodes}
-        .isSimulated=${this.isSimulated}
-      ></tabraft-faults>
+      <tabraft-faults id="faults" ?hidden=${isElsewhere('faults')} .view=${view('faults')}></tabraft-faults>
       <tabraft-tests id="tests" ?hidden=${isElsewhere('tests')} .test=${view('tests').test}></tabraft-tests>
       <tabraft-curves
         id="curves"
@@ -323,8 +322,17 @@ export class LabApp extends LitElement {
       : html`<tabraft-fatal-error .fatal=${this.fatal}></tabraft-fatal-error>`;
   }
 
+  /** Shows a place without scrolling to it. */
+  arriveAt(place: string): void {
+    this.isPresenting = place === PRESENT;
+    if (this.isPresenting) void this.#loadPresent();
+    else this.here = place;
+    this.dispatchEvent(new ArrivedEvent({ isSimulated: this.isSimulated, place }));
+  }
+
   showPlace(id: string): void {
-    this.here = id;
+    this.arriveAt(id);
+    if (this.isPresenting) return;
     void this.updateComplete.then(() => {
       const scroller = this.renderRoot.querySelector('.scroller');
       if (scroller === null) return;
@@ -341,14 +349,14 @@ export class LabApp extends LitElement {
       focusFirstControl(this.renderRoot.querySelector(`#${this.here}`));
     });
 
-  readonly #present = async (): Promise<void> => {
+  async #loadPresent(): Promise<void> {
     try {
       await import('../classroom/present.ts');
-      this.isPresenting = true;
     } catch (error) {
+      this.arriveAt(this.here);
       this.#actions.tell({ level: 'error', text: text.notPresented(messageOf(error)) });
     }
-  };
+  }
 
   readonly #readEntry: ReadEntry = async (index) => {
     const [entry] = (await this.controller?.api.raft.log({ from: index, to: index })) ?? [];
@@ -379,7 +387,7 @@ export class LabApp extends LitElement {
   }
 
   async #reveal({ node, seq }: EventPlace): Promise<void> {
-    this.here = 'timeline';
+    this.arriveAt('timeline');
     await this.#load();
     // Out of sight, the timeline may not know the newest events yet.
     this.#views.renew('timeline');

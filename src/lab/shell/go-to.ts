@@ -1,3 +1,5 @@
+import type { Destination } from './view-name.ts';
+
 /** Asks the page to show another place. */
 export class GoToEvent extends CustomEvent<string> {
   constructor(id: string) {
@@ -5,8 +7,16 @@ export class GoToEvent extends CustomEvent<string> {
   }
 }
 
+/** Tells that the page shows another place now. */
+export class ArrivedEvent extends CustomEvent<Destination> {
+  constructor(destination: Destination) {
+    super('tabraft-arrived', { detail: destination, bubbles: true });
+  }
+}
+
 declare global {
   interface HTMLElementEventMap {
     'tabraft-go-to': GoToEvent;
+    'tabraft-arrived': ArrivedEvent;
   }
 }

@@ -13,6 +13,9 @@ export interface View extends ViewPlace {
   readonly load: () => Promise<unknown>;
 }
 
+/** The place that covers the whole page, for a projector. It belongs to no view. */
+export const PRESENT = 'present';
+
 const START: View = {
   id: 'start',
   label: text.start,

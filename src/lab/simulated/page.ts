@@ -1,14 +1,15 @@
+import { addressedView, pathTo, replaceView } from '../address-bar.ts';
 import { challengeNamedBy } from '../challenges/catalog.ts';
 import '../challenges/panel.ts';
 import type { ActionEvent } from '../common/action.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { LabApp } from '../shell/app.ts';
+import { destinationOf, viewName } from '../shell/view-name.ts';
 import type { SimulateWish } from './contract.ts';
 import { SimulatedController } from './controller.ts';
 import './free-play.ts';
 import { keep, restore, type KeptRun } from './kept-run.ts';
 import './rule-switches.ts';
-import { SHOWN_KEY } from './shown.ts';
 import * as text from './texts/player.ts';
 import './time-bar.ts';
 
@@ -30,24 +31,46 @@ export async function showSimulated(real: LabApp, { lesson, place, link }: Simul
   const page = (shown ??= createPage(real));
   const { app, controller } = page;
   const kept = isNew ? keptRunOf(page, link) : null;
+  const addressed = destinationOf(addressedView());
+  if (isNew && real.controller === null) {
+    document.title = text.title;
+    startAt(app, place ?? (addressed.isSimulated ? addressed.place : 'play'));
+  }
   if (kept !== null && lesson === undefined) controller.report(restore(controller, kept));
-  else if (link !== undefined) controller.report(openLink(page, link));
-  if (real.controller === null) document.title = text.title;
-  noteShown(true);
+  else if (link !== undefined) controller.report(openLink(page, link, addressed.isSimulated));
+  const wanted = lesson === undefined ? place : 'lessons';
+  app.arriveAt(wanted ?? app.here);
   if (!real.hidden) await swap(real, app);
-  if (place !== undefined) app.showPlace(place);
+  if (wanted !== undefined) app.showPlace(wanted);
   if (lesson !== undefined) {
     // A lesson gives the focus to its button, unless something else has it.
     app.blur();
-    app.showPlace('lessons');
     controller.lesson({ do: 'begin', name: lesson });
   }
 }
 
-async function openLink({ app, controller }: Page, link: string): Promise<void> {
-  app.here = 'play';
+/** Shows the real cluster again. */
+export async function showReal(real: LabApp, place: string): Promise<void> {
+  // A page that was opened by the link to a moment has no node yet.
+  if (real.controller === null) {
+    location.assign(pathTo(null));
+    return;
+  }
+  real.arriveAt(place);
+  if (shown !== null) await swap(shown.app, real);
+}
+
+/** The first view of a link takes the link's own entry in the history, so that one Back leaves it. */
+function startAt(app: LabApp, place: string): void {
+  replaceView(viewName({ isSimulated: true, place }));
+  app.here = place;
+}
+
+async function openLink({ app, controller }: Page, link: string, namesView: boolean): Promise<void> {
   await controller.perform({ do: 'open', link });
-  if (challengeNamedBy(controller.player.timeline.setup) !== undefined) app.showPlace('challenges');
+  if (namesView || challengeNamedBy(controller.player.timeline.setup) === undefined) return;
+  startAt(app, 'challenges');
+  app.showPlace('challenges');
 }
 
 /** Keeps the page's run from now on. Returns the run from before the reload, unless a newly opened link replaces it. */
@@ -58,15 +81,6 @@ function keptRunOf({ app, controller }: Page, link: string | undefined): KeptRun
   return isNewLink ? null : (before.run ?? null);
 }
 
-function noteShown(isShown: boolean): void {
-  try {
-    if (isShown) sessionStorage.setItem(SHOWN_KEY, location.hash);
-    else sessionStorage.removeItem(SHOWN_KEY);
-  } catch {
-    // A link works also if the browser stores nothing for this page.
-  }
-}
-
 function createPage(real: LabApp): Page {
   const controller = new SimulatedController(location.origin + location.pathname);
   const app = new LabApp(true);
@@ -74,11 +88,7 @@ function createPage(real: LabApp): Page {
   app.hidden = true;
   controller.playback.subscribe(() => app.requestUpdate());
   app.addEventListener('tabraft-action', ({ detail }: ActionEvent) => {
-    if (detail.kind !== 'show-real') return;
-    noteShown(false);
-    // A page that was opened by the link to a moment has no node yet.
-    if (real.controller === null) location.assign(location.pathname + location.search);
-    else void swap(app, real);
+    if (detail.kind === 'show-real') void showReal(real, real.here);
   });
   real.after(app);
   runFrames(app, controller);

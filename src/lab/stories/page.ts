@@ -1,3 +1,4 @@
+import { pathTo, replaceFragment } from '../address-bar.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import type { LabApp } from '../shell/app.ts';
 import { StoryDialog, type StoryChoice } from './story-dialog.ts';
@@ -19,14 +20,14 @@ export async function showStory(real: LabApp, name: string, isLinked: boolean): 
     dialog.remove();
     isOpen = false;
   }
-  if (isLinked) history.replaceState(null, '', location.pathname + location.search);
+  if (isLinked) replaceFragment('');
   leave(real, dialog.choice, isLinked);
 }
 
 function leave(real: LabApp, choice: StoryChoice | null, isLinked: boolean): void {
   const ask = (action: Action): boolean => real.dispatchEvent(new ActionEvent(action));
   if (choice === 'tab') {
-    if (real.controller === null) location.assign(location.pathname + location.search);
+    if (real.controller === null) location.assign(pathTo(null));
     else ask({ kind: 'open-tab' });
   } else if (isLinked) ask({ kind: 'simulate', place: choice ?? 'rules' });
   else if (choice === 'lessons')

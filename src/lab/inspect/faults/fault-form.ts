@@ -8,6 +8,7 @@ import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
 import { faultSentence } from '../texts/fault-rule.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
+import { styles } from './styles.ts';
 import * as actions from '../../common/texts/actions.ts';
 import * as text from '../texts/fault-form.ts';
 
@@ -46,18 +47,8 @@ export class FaultForm extends LitElement {
 
   static override readonly styles = [
     controls,
+    styles,
     css`
-      details {
-        border-block-start: 1px solid var(--line);
-        padding-block-start: var(--gap-3);
-      }
-      summary {
-        cursor: pointer;
-        font-size: 0.875rem;
-        font-weight: 650;
-        padding-block: 0.35rem;
-        border-radius: var(--radius-small);
-      }
       form {
         display: grid;
         grid-template-columns: repeat(3, minmax(0, 1fr));
@@ -101,7 +92,8 @@ export class FaultForm extends LitElement {
         .open=${this.isOpen}
         @toggle=${(event: Event) => (this.isOpen = (event.currentTarget as HTMLDetailsElement).open)}
       >
-        <summary>${edited === null ? text.addRule : text.editRule(edited.id)}</summary>
+        <summary>${edited === null ? text.addOrEdit : text.editRule(edited.id)}</summary>
+        <slot></slot>
         <form @submit=${this.#submit}>
           <div class="field">
             <label class="label" for="kind">${text.kind}</label>

@@ -1,97 +1,167 @@
-import { LitElement, css, html } from 'lit';
+import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { FaultRule, LinkCounters } from '../../api.ts';
+import type { FaultRule } from '../../api.ts';
+import { PRESETS, type Preset } from '../../../faults/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
+import './active-faults.ts';
+import { amountOf } from './all-links.ts';
 import './fault-form.ts';
+import './fault-slider.ts';
 import { faultSentence } from '../texts/fault-rule.ts';
-import { icon } from '../../common/icons.ts';
 import { label } from '../../common/label.ts';
 import './link-matrix.ts';
 import '../../common/node-faults.ts';
 import './presets.ts';
+import { styles } from './styles.ts';
 import type { PageView } from '../../view.ts';
 import * as actions from '../../common/texts/actions.ts';
 import * as text from '../texts/faults.ts';
+import * as presetText from '../texts/presets.ts';
 import * as views from '../../shell/texts/views.ts';
 
-/** The rules that disturb messages, in all tabs, and a way to add one. */
+const FOLDED_PRESETS = PRESETS.filter(({ name }) => name === 'majorities-ring' || name === 'swizzle');
+const MAIN_PRESETS = PRESETS.filter((preset) => !FOLDED_PRESETS.includes(preset));
+
+/** The faults that are on, then the usual ways to add one, and the rest in folds. */
 @customElement('tabraft-faults')
 export class FaultsPanel extends LitElement {
-  @property({ attribute: false }) rules: FaultRule[] = [];
-  @property({ attribute: false }) links: LinkCounters[] = [];
-  @property({ attribute: false }) nodes: PageView['nodes'] = [];
-  @property({ attribute: false }) isSimulated = false;
+  @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: 'hidden', type: Boolean }) isHidden = false;
   @state() private edited: FaultRule | null = null;
+  /** The members for the presets. */
+  @state() private ticked: readonly string[] = [];
 
   static override readonly styles = [
     controls,
+    styles,
     css`
-      li {
-        display: grid;
-        grid-template-columns: auto minmax(0, 1fr) auto;
-        align-items: center;
-        gap: var(--gap-3);
-        padding-block: var(--gap-1);
+      h3 {
+        color: var(--ink-soft);
       }
-      li + li {
-        border-block-start: 1px solid var(--line);
+      .title {
+        justify-content: space-between;
+        margin-block-end: var(--gap-2);
       }
-      li > .icon {
-        color: var(--doubt);
+      .title .row {
+        column-gap: var(--gap-3);
       }
-      li div {
-        overflow-wrap: anywhere;
+      .check {
+        gap: var(--gap-1);
       }
-      .rules {
-        max-block-size: 16rem;
-        overflow: auto;
+      details h3,
+      dt {
+        margin-block-start: var(--gap-3);
       }
     `,
   ];
 
+  override shouldUpdate(): boolean {
+    return !this.isHidden;
+  }
+
   override render(): unknown {
-    const { rules } = this;
-    const names = this.nodes.map(({ name }) => name);
+    const { view } = this;
+    if (view === null) return nothing;
     return html`
-      <section aria-labelledby="heading">
-        <header>
-          <h2 id="heading">${views.faults}</h2>
-          <span class="small soft">${text.active(rules.length)}</span>
-        </header>
+      <section aria-label=${views.faults}>
+        <tabraft-active-faults .view=${view}></tabraft-active-faults>
+        <div>
+          <div class="row title">
+            <h3>${presetText.breakNetwork}</h3>
+            ${this.#renderTicks(view)}
+          </div>
+          ${this.#renderPresets(MAIN_PRESETS, view)}
+        </div>
+        <div role="group" aria-labelledby="all-links">
+          <h3 id="all-links">${text.allLinks}</h3>
+          <tabraft-fault-slider kind="delay" .amount=${amountOf('delay', view.rules)}></tabraft-fault-slider>
+          <tabraft-fault-slider kind="drop" .amount=${amountOf('drop', view.rules)}></tabraft-fault-slider>
+        </div>
+        <div>${this.#renderFolds(view)}</div>
+      </section>
+    `;
+  }
+
+  #renderTicks({ nodes }: PageView): unknown {
+    return html`<div class="row" role="group" aria-label=${presetText.presets}>
+      <span class="label" aria-hidden="true">${presetText.aimAt}</span>
+      ${nodes.map(
+        ({ name }) =>
+          html`<label class="check">
+            <input
+              type="checkbox"
+              .checked=${this.ticked.includes(name)}
+              @change=${() => this.#toggle(name)}
+            />${name}
+          </label>`,
+      )}
+    </div>`;
+  }
+
+  #toggle(name: string): void {
+    const { ticked } = this;
+    this.ticked = ticked.includes(name) ? ticked.filter((other) => other !== name) : [...ticked, name];
+  }
+
+  #renderPresets(presets: readonly Preset[], { nodes, rules }: PageView): unknown {
+    const chosen = nodes.map(({ name }) => name).filter((name) => this.ticked.includes(name));
+    return html`<tabraft-presets
+      .presets=${presets}
+      .nodes=${nodes}
+      .rules=${rules}
+      .chosen=${chosen}
+    ></tabraft-presets>`;
+  }
+
+  #renderFolds(view: PageView): unknown {
+    const { rules, links, nodes, simulated } = view;
+    return html`
+      <details>
+        <summary>${presetText.more}</summary>
+        ${this.#renderPresets(FOLDED_PRESETS, view)}
+        <h3>${presetText.what}</h3>
+        <dl class="small soft">
+          ${PRESETS.map(
+            ({ about, usage }) =>
+              html`<dt class="mono">${usage}</dt>
+                <dd>${about}</dd>`,
+          )}
+        </dl>
+      </details>
+      <details>
+        <summary>${text.members}</summary>
+        <tabraft-node-faults .nodes=${nodes}></tabraft-node-faults>
+      </details>
+      <details>
+        <summary>${text.eachLink}</summary>
         <tabraft-link-matrix
           .rules=${rules}
-          .links=${this.links}
-          .nodes=${this.nodes}
-          .isSimulated=${this.isSimulated}
+          .links=${links}
+          .nodes=${nodes}
+          .isSimulated=${simulated !== undefined}
         ></tabraft-link-matrix>
-        <tabraft-presets .names=${names}></tabraft-presets>
-        ${
-          rules.length === 0
-            ? html`<p class="soft">${text.undisturbed}</p>`
-            : html`<ul class="rules">
-                ${repeat(
-                  rules,
-                  ({ id }) => id,
-                  (rule) => this.#renderRule(rule),
-                )}
-              </ul>`
-        }
-        <tabraft-fault-form
-          .names=${names}
-          .usedIds=${rules.map(({ id }) => id)}
-          .edited=${this.edited}
-          @done=${() => (this.edited = null)}
-        ></tabraft-fault-form>
-        <tabraft-node-faults .nodes=${this.nodes}></tabraft-node-faults>
-      </section>
+      </details>
+      <tabraft-fault-form
+        .names=${nodes.map(({ name }) => name)}
+        .usedIds=${rules.map(({ id }) => id)}
+        .edited=${this.edited}
+        @done=${() => (this.edited = null)}
+      >
+        <ul>
+          ${repeat(
+            rules,
+            ({ id }) => id,
+            (rule) => this.#renderRule(rule),
+          )}
+        </ul>
+      </tabraft-fault-form>
     `;
   }
 
   #renderRule(rule: FaultRule): unknown {
     return html`<li>
-      ${icon('warning')}
       <div>
         <span>${faultSentence(rule)}</span>
         <div class="small soft mono">${rule.id}</div>

@@ -1,89 +1,87 @@
 import { LitElement, css, html } from 'lit';
-import { customElement, property, state } from 'lit/decorators.js';
-import { PRESETS } from '../../../faults/presets.ts';
+import { customElement, property } from 'lit/decorators.js';
+import type { FaultRule } from '../../api.ts';
+import type { Preset } from '../../../faults/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
+import type { PageView } from '../../view.ts';
+import { offerOf, type PresetOffer } from './preset-offer.ts';
+import { pictureStyles, presetPicture } from './preset-picture.ts';
 import * as text from '../texts/presets.ts';
 
-/** Presets for the chosen members, with what each does. */
+/** Presets as pictures. A click sets one, and another click heals it. */
 @customElement('tabraft-presets')
 export class Presets extends LitElement {
-  @property({ attribute: false }) names: string[] = [];
-  @state() private chosen: readonly string[] = [];
+  @property({ attribute: false }) presets: readonly Preset[] = [];
+  @property({ attribute: false }) rules: FaultRule[] = [];
+  @property({ attribute: false }) nodes: PageView['nodes'] = [];
+  /** The members that the user has ticked. */
+  @property({ attribute: false }) chosen: readonly string[] = [];
 
   static override readonly styles = [
     controls,
+    pictureStyles,
     css`
-      fieldset {
-        margin: 0;
-        min-inline-size: 0;
-        padding: 0;
-        border: 0;
+      :host {
+        display: grid;
+        grid-template-columns: repeat(3, minmax(0, 1fr));
+        gap: var(--gap-2);
       }
-      legend {
-        padding: 0;
+      button {
+        display: flex;
+        flex-direction: column;
+        gap: 0.125rem;
+        padding: var(--gap-2);
+        border: 1px solid var(--line);
+        border-radius: var(--radius);
+        background: var(--surface);
+        color: inherit;
+        font: 0.8125rem/1.25 var(--font);
+        align-items: center;
+        overflow-wrap: anywhere;
+        cursor: pointer;
+        touch-action: manipulation;
       }
-      .members {
-        gap: var(--gap-3);
-        padding-block: var(--gap-1) var(--gap-2);
+      button:hover {
+        border-color: var(--line-strong);
       }
-      dt {
-        margin-block-start: var(--gap-2);
+      button[aria-pressed='true'] {
+        padding: calc(var(--gap-2) - 1px);
+        border: 2px solid var(--bad);
       }
-      summary {
-        padding-block: var(--gap-2);
+      button:disabled {
+        cursor: not-allowed;
+        opacity: 0.5;
+      }
+      strong {
+        font-weight: 650;
       }
     `,
   ];
 
   override render(): unknown {
-    const chosen = this.names.filter((name) => this.chosen.includes(name));
-    return html`
-      <fieldset>
-        <legend class="label">${text.presets}</legend>
-        <div class="row members">
-          ${this.names.map(
-            (name) =>
-              html`<label class="check">
-                <input
-                  type="checkbox"
-                  .checked=${chosen.includes(name)}
-                  @change=${() => this.#toggle(name)}
-                />${name}
-              </label>`,
-          )}
-        </div>
-        <div class="row">
-          ${PRESETS.map(
-            (preset) =>
-              html`<wa-button
-                appearance="outlined"
-                title="${preset.about}"
-                ?disabled=${typeof preset.rules({ names: chosen, members: this.names }) === 'string'}
-                @click=${() =>
-                  this.dispatchEvent(new ActionEvent({ kind: 'preset', preset: preset.name, names: chosen }))}
-                >${preset.name}</wa-button
-              >`,
-          )}
-        </div>
-      </fieldset>
-      <details class="small soft">
-        <summary>${text.what}</summary>
-        <dl>
-          ${PRESETS.map(
-            ({ about, usage }) =>
-              html`<dt class="mono">${usage}</dt>
-                <dd>${about}</dd>`,
-          )}
-        </dl>
-      </details>
-    `;
+    const members = this.nodes.map(({ name }) => name);
+    return this.presets.map((preset) => {
+      const offer = offerOf(preset, this, this.chosen);
+      const need = this.chosen.length === 0 ? text.needsMembers : text.needsOtherChoice;
+      return html`<button
+        title=${preset.about}
+        aria-pressed=${offer.kind === 'heal'}
+        ?disabled=${offer.kind === 'impossible'}
+        @click=${() => this.#take(preset, offer)}
+      >
+        ${presetPicture(preset, offer, members)}
+        <strong>${text.plainNames[preset.name]}</strong>
+        <span class="soft">${offer.kind === 'impossible' ? need : preset.name}</span>
+      </button>`;
+    });
   }
 
-  #toggle(name: string): void {
-    this.chosen = this.chosen.includes(name)
-      ? this.chosen.filter((other) => other !== name)
-      : [...this.chosen, name];
+  #take({ name }: Preset, offer: PresetOffer): void {
+    if (offer.kind === 'set')
+      this.dispatchEvent(new ActionEvent({ kind: 'preset', preset: name, names: offer.names }));
+    if (offer.kind === 'heal')
+      for (const { id } of offer.rules) this.dispatchEvent(new ActionEvent({ kind: 'clear-rule', id }));
   }
 }
 

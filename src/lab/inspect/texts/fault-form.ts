@@ -1,4 +1,4 @@
-export const addRule = 'Add a rule';
+export const addOrEdit = 'Add a rule of your own, or edit one';
 export const kind = 'Kind';
 export const chance = 'Chance in %';
 export const atLeast = 'At least, in ms';

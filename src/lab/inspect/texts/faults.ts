@@ -1,12 +1,19 @@
 import * as actions from '../../common/texts/actions.ts';
-import { plural } from '../../common/texts/format.ts';
 export { editRule } from './fault-form.ts';
 
-export const undisturbed = 'Messages pass undisturbed. A rule set in one tab holds in all of them.';
+export const allLinks = 'All links';
+export const delay = 'Delay';
+export const drop = 'Drop';
+export const members = 'Crash or pause a member';
+export const eachLink = 'Each link, with its counters';
 export const edit = 'Edit';
 
-export function active(rules: number): string {
-  return rules === 0 ? 'none active' : `${plural(rules, 'rule')} active`;
+export function milliseconds(amount: number): string {
+  return `${amount} ms`;
+}
+
+export function percent(amount: number): string {
+  return `${amount} %`;
 }
 
 export function healRule(id: string): string {

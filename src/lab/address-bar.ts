@@ -1,0 +1,65 @@
+/**
+ * The page's address and its entries in the browser's history. The query names the view (`?view=faults`). The fragment
+ * names the cluster, the class, the story or the simulated moment.
+ */
+
+const PARAMETER = 'view';
+
+/** The state of all entries that were made after one link was opened. They differ only in their view. */
+interface Visit {
+  readonly id: number;
+}
+
+let visit: Visit | null = null;
+/** The fragment of what this page runs. */
+let fragment = '';
+
+/** Null: the address names no view. */
+export function addressedView(): string | null {
+  return new URLSearchParams(location.search).get(PARAMETER);
+}
+
+/** The path and the query for another view, or for none. All other options stay as they were typed. */
+export function pathTo(view: string | null): string {
+  const options = location.search
+    .slice(1)
+    .split('&')
+    .filter((option) => option !== '' && !new URLSearchParams(option).has(PARAMETER));
+  if (view !== null) options.push(`${PARAMETER}=${view}`);
+  return options.length === 0 ? location.pathname : `${location.pathname}?${options.join('&')}`;
+}
+
+/** Adds an entry to the history, unless the address already names this view. */
+export function pushView(view: string | null): void {
+  if (view !== addressedView()) history.pushState(visit, '', location.origin + pathTo(view) + location.hash);
+}
+
+export function replaceView(view: string | null): void {
+  history.replaceState(visit, '', location.origin + pathTo(view) + location.hash);
+}
+
+/** Changes the fragment without a reload. */
+export function replaceFragment(hash: string): void {
+  fragment = hash;
+  history.replaceState(visit, '', location.origin + location.pathname + location.search + hash);
+}
+
+/** Calls `onMove` when Back or Forward leads to another view. Another link in this tab reloads the page. */
+export function followHistory(onMove: () => void): void {
+  visit = visitOfEntry() ?? { id: Math.random() };
+  replaceFragment(location.hash);
+  // Browsers also send this event when a link changes only the fragment.
+  addEventListener('popstate', () => {
+    if (visitOfEntry()?.id !== visit?.id && location.hash !== fragment) {
+      location.reload();
+      return;
+    }
+    // The tab may have founded another cluster since this entry was made. Back must not lead into the old one.
+    replaceFragment(fragment);
+    onMove();
+  });
+}
+
+function visitOfEntry(): Visit | null {
+  return history.state as Visit | null;
+}

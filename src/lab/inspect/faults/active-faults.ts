@@ -1,0 +1,89 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { repeat } from 'lit/directives/repeat.js';
+import { ActionEvent, type PageCommand } from '../../common/action.ts';
+import { controls } from '../../common/controls.ts';
+import { label } from '../../common/label.ts';
+import type { PageView } from '../../view.ts';
+import { faultRows, type FaultRow } from './fault-rows.ts';
+import { styles } from './styles.ts';
+import * as text from '../texts/active-faults.ts';
+
+/** Says which faults are on, and ends them. */
+@customElement('tabraft-active-faults')
+export class ActiveFaults extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+
+  static override readonly styles = [
+    controls,
+    styles,
+    css`
+      header.row {
+        justify-content: space-between;
+        min-block-size: var(--control);
+        margin-block-end: var(--gap-2);
+      }
+      strong {
+        font-weight: 650;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    if (this.view === null) return nothing;
+    const rows = faultRows(this.view);
+    const unheard = this.view.nodes.filter(({ state }) => state === 'gone' || state === 'asleep');
+    return html`
+      <header class="row">
+        <h2 tabindex="-1">${text.faultsOn(rows.length)}</h2>
+        ${
+          rows.some(({ remedy }) => remedy !== null)
+            ? html`<wa-button
+                appearance="outlined"
+                size="s"
+                @click=${() => this.#ask([{ kind: 'clear-all-rules' }])}
+                >${label(text.healAll, text.healAllFaults)}</wa-button
+              >`
+            : nothing
+        }
+      </header>
+      <ul>
+        ${rows.length === 0 ? html`<li class="soft">${text.invitation}</li>` : nothing}
+        ${repeat(
+          rows,
+          ({ id }) => id,
+          (row) => this.#renderRow(row),
+        )}
+        ${unheard.length === 0 ? nothing : html`<li class="soft">${text.unheard(unheard.map(({ name }) => name))}</li>`}
+      </ul>
+    `;
+  }
+
+  #renderRow({ sentence, detail, remedy }: FaultRow): unknown {
+    return html`<li>
+      <div>
+        <strong>${sentence}</strong>
+        <p class="small soft number">${detail}</p>
+      </div>
+      ${
+        remedy === null
+          ? html`<span class="small soft">${text.ofLesson}</span>`
+          : html`<wa-button variant="brand" size="s" @click=${() => this.#ask(remedy.commands)}
+              >${label(remedy.name, text.remedyFor(remedy.name, sentence))}</wa-button
+            >`
+      }
+    </li>`;
+  }
+
+  #ask(commands: readonly PageCommand[]): void {
+    // The button goes with its fault, and the focus must stay in the panel.
+    this.renderRoot.querySelector('h2')?.focus({ preventScroll: true });
+    for (const command of commands) this.dispatchEvent(new ActionEvent(command));
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-active-faults': ActiveFaults;
+  }
+}

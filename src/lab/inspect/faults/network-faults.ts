@@ -1,0 +1,96 @@
+import type { FaultRule, LinkCounters } from '../../api.ts';
+import { linkState } from '../../../faults/rules.ts';
+import { TRANSIENT } from '../../tabs/transient-rules.ts';
+
+/** What a rule does, without its links. */
+export interface FaultEffect {
+  readonly kind: FaultRule['kind'];
+  readonly messages: FaultRule['messages'];
+  readonly probability: number;
+  readonly delayMs: FaultRule['delayMs'];
+}
+
+/** Links that suffer the same effects. An empty side stands for all members. */
+export interface FaultPart {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  /** The opposite direction suffers them too. */
+  readonly isMutual: boolean;
+  readonly effects: readonly FaultEffect[];
+}
+
+/** The rules that one action has set, such as both directions of an isolation. */
+export interface NetworkFault {
+  readonly id: string;
+  readonly rules: readonly FaultRule[];
+  readonly parts: readonly FaultPart[];
+}
+
+/** The ids only group the rules. The parts come from their content, because a user can edit or clear any single rule. */
+export function networkFaults(all: readonly FaultRule[]): NetworkFault[] {
+  return [...groupBy(all, faultIdOf)].map(([id, rules]) => ({ id, rules, parts: partsOf(rules) }));
+}
+
+function faultIdOf({ id }: FaultRule): string {
+  const link = /^link:(.+)>(.+)$/.exec(id);
+  if (link !== null) return `link:${link.slice(1).sort().join('+')}`;
+  return id
+    .replace(new RegExp(`:(?:in|out|there|back)(?=${TRANSIENT}$|$)`), '')
+    .replace(/^flaky:\w+:/, 'flaky:')
+    .replace(/^(majorities-ring|swizzle):.+/, '$1');
+}
+
+function partsOf(rules: readonly FaultRule[]): FaultPart[] {
+  const directions = [...groupBy(rules, ({ from, to }) => JSON.stringify([side(from), side(to)])).values()];
+  const parts = new Map<string, FaultPart>();
+  for (const direction of directions) {
+    const from = side(direction[0].from);
+    const to = side(direction[0].to);
+    const effects = direction.map(effectOf);
+    const oppositeKey = JSON.stringify([to, from, effects]);
+    const opposite = parts.get(oppositeKey);
+    if (opposite === undefined)
+      parts.set(JSON.stringify([from, to, effects]), { from, to, isMutual: false, effects });
+    else parts.set(oppositeKey, { ...opposite, isMutual: true });
+  }
+  return [...parts.values()];
+}
+
+function side(names: FaultRule['from']): string[] {
+  return [names ?? []].flat();
+}
+
+function effectOf({ kind, messages, probability = 1, delayMs }: FaultRule): FaultEffect {
+  return { kind, messages, probability, delayMs };
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, [T, ...T[]]> {
+  const groups = new Map<string, [T, ...T[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
+const COUNTERS = {
+  drop: 'dropped',
+  delay: 'delayed',
+  hold: 'held',
+  duplicate: 'duplicated',
+  reorder: 'reordered',
+} as const;
+
+/** The counters of a fault's links, for each of its kinds. They include what earlier faults did on these links. */
+export function countsOf(
+  { rules }: NetworkFault,
+  links: readonly LinkCounters[],
+): { kind: FaultRule['kind']; count: number }[] {
+  const own = links.filter(({ from, to }) => linkState(rules, from, to).state !== 'open');
+  const kinds = new Set(rules.map(({ kind }) => kind));
+  return [...kinds].map((kind) => ({
+    kind,
+    count: own.reduce((sum, link) => sum + link[COUNTERS[kind]], 0),
+  }));
+}

@@ -1,0 +1,43 @@
+import type { FaultRule } from '../../api.ts';
+import type { Preset } from '../../../faults/presets.ts';
+import { TRANSIENT } from '../../tabs/transient-rules.ts';
+import type { PageView } from '../../view.ts';
+
+/** What a click on a preset does. */
+export type PresetOffer =
+  | { readonly kind: 'set'; readonly names: readonly string[]; readonly rules: readonly FaultRule[] }
+  | { readonly kind: 'heal'; readonly rules: readonly FaultRule[] }
+  | { readonly kind: 'impossible' };
+
+/** `chosen`: the members that the user has ticked. */
+export function offerOf(
+  preset: Preset,
+  { nodes, rules }: Pick<PageView, 'nodes' | 'rules'>,
+  chosen: readonly string[],
+): PresetOffer {
+  const on = rules.filter(({ id }) => id.startsWith(`${preset.name}:`) && !id.endsWith(TRANSIENT));
+  if (chosen.length === 0 && on.length > 0) return { kind: 'heal', rules: on };
+  const names = chosen.length === 0 ? defaultNames(preset, nodes) : chosen;
+  const planned = preset.rules({ names, members: nodes.map(({ name }) => name) });
+  if (typeof planned === 'string') return { kind: 'impossible' };
+  const same = on.filter((rule) => planned.some(({ id }) => id === rule.id));
+  return same.length === planned.length
+    ? { kind: 'heal', rules: same }
+    : { kind: 'set', names, rules: planned };
+}
+
+/** A preset that needs names gets running members, so that its effect shows. The others cover all links. */
+function defaultNames(preset: Preset, nodes: PageView['nodes']): string[] {
+  const running = nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
+  switch (preset.name) {
+    case 'isolate':
+      return running.slice(-1);
+    case 'split':
+      return running.slice(0, Math.floor(running.length / 2));
+    case 'bridge':
+    case 'one-way':
+      return running.slice(0, 1);
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,91 @@
+import type { FaultKind } from '../../api.ts';
+import { formatCount, plural } from '../../common/texts/format.ts';
+import type { FaultEffect, FaultPart } from '../faults/network-faults.ts';
+
+export const healAll = 'Heal all';
+export const healAllFaults = 'Heal all faults';
+export const invitation = 'Choose a picture below, or click a member to crash it.';
+export const ofLesson = 'in a lesson';
+export const downDetail = 'A restart reads its disk.';
+export const pausedDetail = 'It keeps its memory, and answers nobody.';
+
+const LIST = new Intl.ListFormat('en-GB');
+const PERCENT = new Intl.NumberFormat('en', { maximumSignificantDigits: 4 });
+const DONE: Record<FaultKind, string> = {
+  drop: 'dropped',
+  delay: 'delayed',
+  hold: 'held back',
+  duplicate: 'duplicated',
+  reorder: 'reordered',
+};
+
+export function faultsOn(count: number): string {
+  if (count === 0) return 'No fault is on';
+  return count === 1 ? 'One fault is on' : `${formatCount(count)} faults are on`;
+}
+
+export function isDown(name: string): string {
+  return `${name} has crashed`;
+}
+
+export function isPaused(name: string): string {
+  return `${name} is paused`;
+}
+
+export function unheard(names: readonly string[]): string {
+  return `${subject(names)} away: closed, asleep or out of reach.`;
+}
+
+/** The whole name of a button, for screen readers. */
+export function remedyFor(action: string, fault: string): string {
+  return `${action}: ${fault}`;
+}
+
+export function counted(counts: readonly { kind: FaultKind; count: number }[]): string {
+  const parts = counts.map(
+    ({ kind, count }, at) => `${at === 0 ? plural(count, 'message') : formatCount(count)} ${DONE[kind]}`,
+  );
+  return `${parts.join(', ')} on these links`;
+}
+
+export function networkFault(parts: readonly FaultPart[]): string {
+  return parts.map((part) => (part.effects.some(dropsAll) ? cut(part) : disturbed(part))).join('. ');
+}
+
+function dropsAll({ kind, messages, probability }: FaultEffect): boolean {
+  return kind === 'drop' && messages === undefined && probability === 1;
+}
+
+function cut({ from, to, isMutual }: FaultPart): string {
+  if (from.length > 0 && to.length > 0)
+    return isMutual
+      ? `${subject(from)} cut off from ${LIST.format(to)}`
+      : `${LIST.format(to)} cannot hear ${LIST.format(from)}`;
+  if (isMutual) return `${subject([...from, ...to])} cut off`;
+  if (from.length > 0) return `Nobody hears ${LIST.format(from)}`;
+  return to.length > 0 ? `${LIST.format(to)} cannot hear anybody` : 'All links are cut';
+}
+
+function disturbed(part: FaultPart): string {
+  return `${route(part)}: ${part.effects.map(effect).join(', ')}`;
+}
+
+function route({ from, to, isMutual }: FaultPart): string {
+  if (from.length > 0 && to.length > 0)
+    return `Messages from ${LIST.format(from)} to ${LIST.format(to)}${isMutual ? ' and back' : ''}`;
+  if (isMutual) return `Messages to and from ${LIST.format([...from, ...to])}`;
+  if (from.length > 0) return `Messages from ${LIST.format(from)}`;
+  return to.length > 0 ? `Messages to ${LIST.format(to)}` : 'All messages';
+}
+
+function effect({ kind, messages, probability, delayMs }: FaultEffect): string {
+  const share = probability === 1 ? '' : `${PERCENT.format(100 * probability)}\u00a0% `;
+  const time =
+    kind === 'delay' && delayMs !== undefined ? ` by ${[...new Set(delayMs)].join('–')}\u00a0ms` : '';
+  const types = messages === undefined ? '' : ` (only ${LIST.format(messages)})`;
+  return share + DONE[kind] + time + types;
+}
+
+function subject(names: readonly string[]): string {
+  return `${LIST.format(names)} ${names.length === 1 ? 'is' : 'are'}`;
+}

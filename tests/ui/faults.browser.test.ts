@@ -1,0 +1,47 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import './all-views.ts';
+import { LabApp } from '../../src/lab/shell/app.ts';
+import '../../src/lab/shell/theme.css';
+import { FakeController, readyView } from './fake-controller.ts';
+import { untilPainted } from './painting.ts';
+import { expectReachable } from './reachable.ts';
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const heading = (name: string) => page.getByRole('heading', { name });
+let controller: FakeController;
+
+beforeEach(async () => {
+  await page.viewport(390, 844);
+  controller = new FakeController(readyView());
+  document.body.append(Object.assign(new LabApp(), { here: 'faults', controller }));
+  await untilPainted();
+});
+
+afterEach(() => {
+  document.querySelector('tabraft-app')?.remove();
+  sessionStorage.clear();
+});
+
+test('a picture sets its fault, and Heal ends it and keeps the focus in the panel', async () => {
+  await button('Cut one off isolate').click();
+  await expect.element(heading('One fault is on')).toBeVisible();
+  await expect.element(button('Cut one off isolate')).toHaveAttribute('aria-pressed', 'true');
+  expectReachable();
+  await button('Heal: C is cut off').click();
+  await expect.element(heading('No fault is on')).toBeVisible();
+  expect(heading('No fault is on').element().matches(':focus')).toBe(true);
+  expect(controller.view.rules).toEqual([]);
+});
+
+test.each([
+  ['Delay', { id: 'all-links:delay', kind: 'delay', delayMs: [20, 20] }],
+  ['Drop', { id: 'all-links:drop', kind: 'drop', probability: 0.02 }],
+])('the keyboard sets %s, and Heal all returns it to zero', async (name, rule) => {
+  const slider = page.getByRole('slider', { name });
+  slider.element().focus();
+  await userEvent.keyboard('{ArrowRight}{ArrowRight}');
+  await expect.poll(() => controller.view.rules).toEqual([rule]);
+  await button('Heal all faults').click();
+  await expect.element(slider).toHaveValue('0');
+});

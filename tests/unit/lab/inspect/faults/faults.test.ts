@@ -1,0 +1,121 @@
+import { describe, expect, test } from 'vitest';
+import { isolation, PRESETS, presetRules } from '../../../../../src/faults/presets.ts';
+import type { FaultRule } from '../../../../../src/lab/api.ts';
+import { amountOf, commandFor } from '../../../../../src/lab/inspect/faults/all-links.ts';
+import { faultRows } from '../../../../../src/lab/inspect/faults/fault-rows.ts';
+import { offerOf } from '../../../../../src/lab/inspect/faults/preset-offer.ts';
+import { transientIsolation } from '../../../../../src/lab/tabs/transient-rules.ts';
+import type { PageView, ShownNodeState } from '../../../../../src/lab/view.ts';
+
+const nodesIn = (...states: ShownNodeState[]): PageView['nodes'] =>
+  states.map((state, at) => ({ name: 'ABCDE'.charAt(at), state }));
+const THREE = nodesIn('running', 'running', 'running');
+const rowsOf = (rules: FaultRule[], nodes = THREE) => faultRows({ rules, nodes, links: [] });
+const sentencesOf = (rules: FaultRule[]) =>
+  rowsOf(rules).map(({ sentence }) => sentence.replaceAll('\u00a0', ' '));
+
+function rulesOf(command: string): FaultRule[] {
+  const [name = '', ...names] = command.split(' ');
+  const rules = presetRules(name, { names, members: ['A', 'B', 'C'] });
+  if (typeof rules === 'string') throw new Error(rules);
+  return rules;
+}
+
+describe('the list of faults', () => {
+  test.each([
+    ['isolate C', 'C is cut off'],
+    ['split A B', 'A and B are cut off from C'],
+    ['bridge A', 'B is cut off from C'],
+    ['one-way A', 'Nobody hears A'],
+    ['one-way A B', 'B cannot hear A'],
+    ['flaky', 'All messages: 20 % dropped, 10 % duplicated, 20 % reordered'],
+    ['slow B', 'Messages to and from B: delayed by 200–600 ms'],
+    ['swizzle A', 'Messages to and from A: held back'],
+    ['majorities-ring', 'A cannot hear C. B cannot hear A. C cannot hear B'],
+  ])('shows "%s" as one fault, whose button clears all its rules', (command, sentence) => {
+    const rules = rulesOf(command);
+    expect(sentencesOf(rules)).toEqual([sentence]);
+    expect(rowsOf(rules)[0]?.remedy?.commands).toEqual(rules.map(({ id }) => ({ kind: 'clear-rule', id })));
+  });
+
+  test('says what is left of a preset after a rule was cleared or edited', () => {
+    const half = isolation('C').slice(1);
+    expect(sentencesOf(half)).toEqual(['C cannot hear anybody']);
+    expect(
+      sentencesOf([...half, { id: 'isolate:C:out', kind: 'drop', from: 'C', messages: ['heartbeat'] }]),
+    ).toEqual(['C cannot hear anybody. Messages from C: dropped (only heartbeat)']);
+  });
+
+  test('joins both directions of a link, and of the isolation in a test', () => {
+    const there: FaultRule = { id: 'link:B>A', kind: 'hold', from: 'B', to: 'A' };
+    const back: FaultRule = { id: 'link:A>B', kind: 'hold', from: 'A', to: 'B' };
+    expect(sentencesOf([there, ...transientIsolation('C'), back])).toEqual([
+      'Messages from B to A and back: held back',
+      'C is cut off',
+    ]);
+  });
+
+  test('has crashed and paused members, and no closed tab', () => {
+    expect(rowsOf([], nodesIn('running', 'paused', 'stopped', 'gone'))).toMatchObject([
+      { sentence: 'B is paused', remedy: { commands: [{ kind: 'resume', name: 'B' }] } },
+      { sentence: 'C has crashed', remedy: { commands: [{ kind: 'restart', name: 'C' }] } },
+    ]);
+  });
+
+  test('leaves the faults of a lesson to the lesson', () => {
+    const rows = rowsOf([{ id: 'lesson:cut', kind: 'drop' }, ...isolation('A')], nodesIn('paused'));
+    expect(rows.map(({ remedy }) => remedy?.name)).toEqual([undefined, undefined, 'Heal']);
+  });
+
+  test('counts only on the links of the fault', () => {
+    const others = { sent: 99, delivered: 9, delayed: 9, held: 9, duplicated: 9, reordered: 9, lost: 9 };
+    const links = [
+      { from: 'A', to: 'C', dropped: 40, ...others },
+      { from: 'C', to: 'B', dropped: 1, ...others },
+      { from: 'A', to: 'B', dropped: 7, ...others },
+    ];
+    expect(faultRows({ rules: isolation('C'), nodes: THREE, links })[0]?.detail).toBe(
+      '41 messages dropped on these links',
+    );
+  });
+});
+
+describe('a preset', () => {
+  function offer(name: string, rules: FaultRule[], chosen: string[] = [], nodes = THREE) {
+    const preset = PRESETS.find((one) => one.name === name);
+    if (preset === undefined) throw new Error(`There is no preset ${name}.`);
+    return offerOf(preset, { nodes, rules }, chosen);
+  }
+
+  test.each(['isolate C', 'split A', 'bridge A', 'one-way A', 'flaky', 'slow', 'swizzle', 'majorities-ring'])(
+    'is "%s" without a ticked member, and the second click heals it',
+    (command) => {
+      const [name = '', ...names] = command.split(' ');
+      const rules = rulesOf(command);
+      expect(offer(name, [])).toEqual({ kind: 'set', names, rules });
+      expect(offer(name, [...rules, ...transientIsolation('B')])).toEqual({ kind: 'heal', rules });
+    },
+  );
+
+  test('sets and heals only the ticked members', () => {
+    expect(offer('isolate', isolation('C'), ['A'])).toMatchObject({ kind: 'set', names: ['A'] });
+    expect(offer('isolate', rulesOf('isolate A C'), ['A'])).toEqual({ kind: 'heal', rules: isolation('A') });
+  });
+
+  test('aims at a running member, and needs enough members', () => {
+    const nodes = nodesIn('running', 'stopped');
+    expect(offer('isolate', [], [], nodes)).toMatchObject({ names: ['A'] });
+    expect(offer('bridge', [], [], nodes)).toEqual({ kind: 'impossible' });
+  });
+});
+
+test.each(['delay', 'drop'] as const)(
+  'the slider for %s shows its own rule, and clears it at zero',
+  (kind) => {
+    const command = commandFor(kind, 29);
+    if (command.kind !== 'set-rule') throw new Error('The slider sets no rule.');
+    expect(amountOf(kind, [...rulesOf('slow'), ...rulesOf('flaky'), command.rule])).toBe(29);
+    expect(amountOf(kind, [{ ...command.rule, to: 'A' }])).toBe(0);
+    expect(commandFor(kind, 0)).toEqual({ kind: 'clear-rule', id: command.rule.id });
+  },
+);
