@@ -1,3 +1,4 @@
+import { networkFaults } from '../inspect/faults/network-faults.ts';
 import { sentence } from '../common/texts/format.ts';
 import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
 import { hearsNoLeader, stateOf, type PageView } from '../view.ts';
@@ -64,5 +65,5 @@ function lackOfMajority({ status, signaling, nodes }: PageView): Lack {
 
 function causesIn(rules: PageView['rules']): string[] {
   if (rules.length === 0) return [];
-  return [rules.some(isOfLesson) ? text.lessonBroke : text.faultsBroke(rules.length)];
+  return [rules.some(isOfLesson) ? text.lessonBroke : text.faultsBroke(networkFaults(rules).length)];
 }

@@ -25,7 +25,7 @@ export const pictureStyles = css`
   }
   text {
     fill: var(--surface);
-    font: 700 11px var(--font);
+    font: 700 10px var(--font);
     text-anchor: middle;
     dominant-baseline: central;
   }
@@ -38,6 +38,7 @@ export const pictureStyles = css`
   }
   path.open {
     stroke: var(--line-strong);
+    stroke-width: 1.5;
   }
   path.cut {
     stroke: var(--bad);
@@ -50,7 +51,7 @@ export const pictureStyles = css`
     stroke-dasharray: 8 4 0.5 4;
   }
   path.slow {
-    stroke-width: 3.5;
+    stroke-width: 2.5;
   }
 `;
 

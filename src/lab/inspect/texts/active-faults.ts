@@ -4,7 +4,7 @@ import type { FaultEffect, FaultPart } from '../faults/network-faults.ts';
 
 export const healAll = 'Heal all';
 export const healAllFaults = 'Heal all faults';
-export const invitation = 'Choose a picture below, or click a member to crash it.';
+export const invitation = 'Click a picture to break the network.';
 export const ofLesson = 'in a lesson';
 export const downDetail = 'A restart reads its disk.';
 export const pausedDetail = 'It keeps its memory, and answers nobody.';
