@@ -11,6 +11,7 @@ async function look(page: Page): Promise<void> {
   await page.emulateMedia({ reducedMotion: 'no-preference' });
   await page.setViewportSize({ width: 1280, height: 2400 });
   await goTo(page, 'Inspect', 'Timeline');
+  await page.getByRole('checkbox', { name: 'Heartbeats' }).check();
 }
 
 /** How long ago the newest event in words happened, by the clock of this page. */

@@ -45,6 +45,7 @@ test('a tab beyond the member limit observes, and uses Raft and the registers', 
 
   // The timeline shows the long id of a node without a name in one line.
   await goTo(page, 'Inspect', 'Timeline');
+  await page.getByRole('checkbox', { name: 'Heartbeats' }).check();
   const { memberId } = await tab.status();
   const name = page.locator('tabraft-event-log .row strong', { hasText: memberId }).last();
   await expect.poll(async () => (await name.boundingBox())?.height).toBeLessThan(30);

@@ -65,6 +65,7 @@ test('what is left out is not pointed at, and a received message leads to where 
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);
   await expect(diagram(page)).toHaveAccessibleName(/A, B, C/);
+  await timeline(page).getByRole('checkbox', { name: 'Heartbeats' }).check();
   await timeline(page).getByText('Filter').click();
   for (const group of ['elections', 'log', 'clients', 'storage', 'faults', 'errors', 'votes', 'appends'])
     await timeline(page).getByRole('checkbox', { name: group }).uncheck();
@@ -170,6 +171,14 @@ test('a member is acted on on the stage: by mouse, keyboard and touch', async ()
   await expect.poll(() => page.evaluate(() => window.tabraft.faults.list())).toHaveLength(2);
   await touch(stage.getByRole('button', { name: `Heal ${name}` }));
   await expect.poll(() => page.evaluate(() => window.tabraft.faults.list())).toHaveLength(0);
+
+  await goTo(page, 'Inspect', 'Events');
+  await expect(page.locator('tabraft-notice-list li')).toContainText([
+    `${name} was paused.`,
+    `${name} came back.`,
+    `A fault began: the isolation of ${name}.`,
+    `A fault ended: the isolation of ${name}.`,
+  ]);
 });
 
 test('the curves tell how fast the cluster commits', async () => {
@@ -179,7 +188,7 @@ test('the curves tell how fast the cluster commits', async () => {
   await goTo(viewer.page, 'Inspect', 'Curves');
   await expect(curves.locator('canvas')).toHaveCount(3);
   // Each is of the newest second in which there was anything: of a second without writes there is less to tell.
-  for (const text of [/^median —, worst ┄: [\d.]+ ms, [\d.]+ ms$/, /^committed: [1-9]\d*$/])
+  for (const text of [/^median: [\d.]+ ms, worst \(dashed\): [\d.]+ ms$/, /^committed: [1-9]\d*$/])
     await expect
       .poll(async () => {
         for (let at = 0; at < 20; at += 1) await viewer.put(`key${at}`, 'value');
@@ -187,10 +196,15 @@ test('the curves tell how fast the cluster commits', async () => {
       })
       .toBe(true);
   await expect(curves.getByText(/^behind: \d+$/)).toBeVisible();
+  await expect(curves.getByText(/^A typical commit took [\d.]+ m?s\.$/)).toBeVisible();
 
   // A click chooses the moment that all pictures show.
   await curves.locator('.u-over').first().click();
-  await expect(curves.getByText(/^committed: (?:\d+|–) at [\d:]+/)).toBeVisible();
+  await expect(
+    curves
+      .getByRole('figure', { name: 'Entries committed' })
+      .getByText(/^(?:committed: \d+|nothing measured) at [\d:]+/),
+  ).toBeVisible();
   await viewer.page.getByRole('button', { name: 'Live' }).click();
   await expect(curves.getByText(/ at [\d:]+/)).toHaveCount(0);
 });

@@ -31,6 +31,8 @@ beforeEach(async () => {
   document.body.append(app);
   await app.updateComplete;
   await expect.element(list()).toBeInTheDocument();
+  // The messages of the trace are pings.
+  await page.getByRole('checkbox', { name: 'Heartbeats' }).click();
   // What is out of sight is renewed seldom.
   log().scrollIntoView();
 });

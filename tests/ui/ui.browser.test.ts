@@ -1126,10 +1126,10 @@ describe('the search', () => {
       ],
     };
     controller.change({ live });
-    await goTo('promises');
+    await goTo('timeline');
     await field('Search what happened').fill('votes term 3');
     await page.getByRole('button', { name: /B votes for A in term 3/ }).click();
-    await expect.element(page.getByRole('heading', { name: 'Timeline' })).toBeVisible();
+    await expect.element(button('Range to here')).toBeVisible();
     await expect.element(button('Play')).toBeVisible();
     await field('Search what happened').fill('nonsense');
     await expect.element(page.getByText('Nothing that this page knows of.')).toBeVisible();

@@ -7,6 +7,7 @@ import { icon } from '../common/icons.ts';
 import { Resized } from '../common/resized.ts';
 import { deviceTime } from '../page-time.ts';
 import type { Notice } from '../view.ts';
+import { answerStyles, panelAnswer, panelHeading } from './panel-answer.ts';
 import * as text from './texts/notice-list.ts';
 import * as views from '../shell/texts/views.ts';
 
@@ -38,6 +39,7 @@ export class NoticeList extends LitElement {
 
   static override readonly styles = [
     controls,
+    answerStyles,
     css`
       :host {
         display: grid;
@@ -57,18 +59,13 @@ export class NoticeList extends LitElement {
       }
       li {
         display: grid;
-        grid-template-columns: 4.6rem 5.4rem minmax(0, 1fr);
+        grid-template-columns: auto 1em minmax(0, 1fr);
         gap: 0 var(--gap-2);
         padding-block: 0.2rem;
         overflow-wrap: anywhere;
       }
-      @media (max-width: 40rem) {
-        li {
-          grid-template-columns: auto minmax(0, 1fr);
-        }
-        li > :last-child {
-          grid-column: 1 / -1;
-        }
+      .mark {
+        position: relative;
       }
     `,
   ];
@@ -100,10 +97,7 @@ export class NoticeList extends LitElement {
   override render(): unknown {
     return html`
       <section aria-labelledby="heading">
-        <header>
-          <h2 id="heading">${views.events}</h2>
-          <span class="small soft">${text.order}</span>
-        </header>
+        ${panelHeading(views.events)} ${answerOf(this.notices)}
         <div
           class="scroller small"
           role="region"
@@ -111,7 +105,6 @@ export class NoticeList extends LitElement {
           tabindex="0"
           @scroll=${this.#onScroll}
         >
-          ${this.rows.length === 0 ? html`<p class="soft">${text.nothingYet}</p>` : null}
           <ol>
             ${repeat(this.rows, ({ id }) => id, noticeRow)}
           </ol>
@@ -135,11 +128,23 @@ export class NoticeList extends LitElement {
   }
 }
 
-function noticeRow({ time, level, text }: Notice): unknown {
+function answerOf(notices: readonly Notice[]): unknown {
+  const [oldest] = notices;
+  if (oldest === undefined) return panelAnswer(text.nothingYet);
+  const faults = notices.filter(({ isFault }) => isFault === true);
+  const errors = notices.filter(({ level }) => level === 'error');
+  return panelAnswer(text.seen(faults.length, errors.length), text.since(formatTime(oldest.time)));
+}
+
+function noticeRow({ time, level, text: sentence, isFault = false }: Notice): unknown {
   return html`<li>
     <time class="soft number" datetime=${new Date(deviceTime(time)).toISOString()}>${formatTime(time)}</time>
-    <span class="mark ${TONES[level]}">${icon(level)}${level}</span>
-    <span>${text}</span>
+    <span class="mark ${TONES[level]}"
+      >${level === 'info' ? null : icon(level)}<span class="hidden-text"
+        >${isFault ? text.fault : level}</span
+      ></span
+    >
+    <span>${isFault ? html`<strong>${sentence}</strong>` : sentence}</span>
   </li>`;
 }
 

@@ -10,8 +10,9 @@ import * as text from '../texts/curves/curves.ts';
 import * as views from '../../shell/texts/views.ts';
 import type { LiveNodesView } from '../../view.ts';
 import type { Playback } from '../../common/playback/playback.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../panel-answer.ts';
 import type { Line, Plot } from './plot.ts';
-import { CurveCollector, SHOWN_S, type CurveSeries as CurveData } from './series.ts';
+import { CurveCollector, type CurveSeries as CurveData, type Latency } from './series.ts';
 
 const PERIOD_MS = 1000;
 const HEIGHT = 130;
@@ -55,6 +56,7 @@ export class Curves extends LitElement {
   @property({ attribute: false }) live: LiveNodesView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @state() private problem: string | null = null;
+  @state() private latency: Latency | null = null;
   /** The newest values in words, for people who cannot see the curves. */
   @state() private latest: readonly string[] = CURVES.map(() => text.nothing);
 
@@ -64,7 +66,9 @@ export class Curves extends LitElement {
   #isLoading = false;
   #unsubscribe: (() => void) | null = null;
   readonly #inSight = new InSight(this, (isInSight) => {
-    if (isInSight) void this.#load();
+    if (!isInSight) return;
+    this.#show();
+    void this.#load();
   });
   readonly #palette = new Palette(this, () => {
     for (const plot of this.#plots ?? []) plot.repaint();
@@ -75,6 +79,7 @@ export class Curves extends LitElement {
 
   static override readonly styles = [
     controls,
+    answerStyles,
     css`
       .plot {
         block-size: ${HEIGHT}px;
@@ -82,7 +87,14 @@ export class Curves extends LitElement {
       }
       .title {
         display: grid;
-        min-block-size: 2.8em;
+        min-block-size: 2lh;
+        align-content: start;
+      }
+      /* The two latencies may need a second line. */
+      @media (max-width: 30rem) {
+        figure:first-of-type .title {
+          min-block-size: 3lh;
+        }
       }
     `,
   ];
@@ -112,19 +124,15 @@ export class Curves extends LitElement {
   override render(): unknown {
     return html`
       <section aria-labelledby="heading">
-        <header>
-          <h2 id="heading">${views.curves}</h2>
-          <span class="small soft">${text.shown(SHOWN_S / 60)}</span>
-        </header>
+        ${panelHeading(views.curves)}
+        ${this.latency === null ? panelAnswer(text.noCommit, text.howToMeasure) : panelAnswer(text.typical(this.latency), text.measured(this.latency))}
         ${this.problem === null ? null : html`<p class="bad">${this.problem}</p>`}
         ${CURVES.map(
-          ({ id, title, lines }, at) =>
+          ({ id, title }, at) =>
             html`<figure style="margin: 0" aria-labelledby="title-${id}">
               <figcaption class="title small">
-                <span id="title-${id}">${title}</span>
-                <span class="soft number"
-                  >${text.latest(lines.map(keyOf).join(', '), this.latest[at] ?? '')}</span
-                >
+                <strong id="title-${id}">${title}</strong>
+                <span class="soft number">${this.latest[at]}</span>
               </figcaption>
               <div class="plot" aria-hidden="true"></div>
             </figure>`,
@@ -166,49 +174,40 @@ export class Curves extends LitElement {
     const data = this.#collector.curves;
     const isLive = (this.playback?.mode ?? 'live') === 'live';
     const moment = isLive || this.playback === null ? null : this.playback.at / 1000;
-    this.latest = CURVES.map(({ lines, unit }) =>
-      valuesOf(
-        lines.map(({ of }) => of(data)),
-        unit,
-        moment === null ? null : { at: data.seconds.indexOf(Math.floor(moment)), ms: 1000 * moment },
-      ),
+    this.latency = this.#collector.latency;
+    this.latest = CURVES.map((curve) =>
+      moment === null ? newestValues(curve, data) : valuesAt(curve, data, moment),
     );
     for (const [at, { lines }] of CURVES.entries())
       this.#plots?.[at]?.show([data.seconds, ...lines.map(({ of }) => of(data))], moment);
   }
 }
 
-/**
- * Names a line, and how it is drawn if there are several. It is short, because it must not wrap when numbers grow.
- */
-function keyOf({ label, dash }: Line, _at: number, { length }: readonly unknown[]): string {
-  return length === 1 ? label : `${label} ${dash === undefined ? '—' : '┄'}`;
+/** The values of the newest second with a measurement, and its age if it is not the last one. */
+function newestValues(curve: Curve, data: CurveData): string {
+  const place = curve.lines[0]?.of(data).findLastIndex((value) => value !== null) ?? -1;
+  const values = valuesOf(curve, data, place);
+  if (values === null) return text.nothing;
+  const ago = data.seconds.length - 1 - place;
+  return ago <= 1 ? values : text.ago(values, ago);
 }
 
-/**
- * The values at this moment: its place in the lines, and its time. Without one, those of the newest second with a
- * measurement, and how long ago that is if it is not the last one.
- */
-function valuesOf(
-  lines: readonly (readonly (number | null)[])[],
-  unit: string,
-  moment: { readonly at: number; readonly ms: number } | null,
-): string {
-  if (moment !== null) {
-    const then = lines.map((line) => textOf(line[moment.at] ?? null, unit));
-    return text.at(then.join(', '), formatTime(moment.ms));
-  }
-  const [first = []] = lines;
-  const at = first.findLastIndex((value) => value !== null);
-  if (at < 0) return '–';
-  const values = lines.map((line) => textOf(line[at] ?? null, unit));
-  const ago = first.length - 1 - at;
-  return ago <= 1 ? values.join(', ') : text.ago(values.join(', '), ago);
+/** `moment`: seconds since the epoch. */
+function valuesAt(curve: Curve, data: CurveData, moment: number): string {
+  const values = valuesOf(curve, data, data.seconds.indexOf(Math.floor(moment)));
+  const time = formatTime(1000 * moment);
+  return values === null ? text.nothingAt(time) : text.at(values, time);
 }
 
-function textOf(value: number | null, unit: string): string {
-  if (value === null) return '–';
-  return `${unit === '' ? String(value) : value.toFixed(1)}${unit}`;
+/** Each line's name with its value. Null: this second has no measurement. */
+function valuesOf({ lines, unit }: Curve, data: CurveData, place: number): string | null {
+  const values = lines.flatMap(({ label, dash, of }) => {
+    const value = of(data)[place] ?? null;
+    if (value === null) return [];
+    const name = dash === undefined ? label : text.dashed(label);
+    return text.latest(name, unit === '' ? String(value) : `${value.toFixed(1)}${unit}`);
+  });
+  return values.length === 0 ? null : values.join(', ');
 }
 
 declare global {

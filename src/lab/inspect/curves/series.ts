@@ -2,13 +2,14 @@ import type { TraceEvent } from '../../../trace/events/event.ts';
 import type { LiveNode, LiveNodesView } from '../../view.ts';
 
 /** The time that the curves show, in seconds. */
-export const SHOWN_S = 120;
+const SHOWN_S = 120;
 
 /** What happened in one second. */
 interface Second {
   readonly second: number;
   latencies: number[];
-  committed: number;
+  /** Null: the second was over before the collector began. */
+  committed: number | null;
   lag: number | null;
 }
 
@@ -24,6 +25,13 @@ export interface CurveSeries {
   readonly lag: readonly (number | null)[];
 }
 
+/** The commit latencies of all seconds that the curves show. */
+export interface Latency {
+  readonly commits: number;
+  readonly medianMs: number;
+  readonly worstMs: number;
+}
+
 /** Collects the curves from the events of all nodes. It leaves gaps where events are missing. */
 export class CurveCollector {
   readonly #seconds: Second[] = [];
@@ -35,14 +43,15 @@ export class CurveCollector {
 
   /** `now`: milliseconds since the epoch. */
   take({ nodes, events }: LiveNodesView, now: number): void {
+    if (this.#seconds.length === 0) this.#addPast(events[0]?.time ?? now, now);
     const second = this.#at(now);
     const leader = leaderOf(nodes);
     this.#takeEvents(events, leader);
     const committed = Math.max(0, ...nodes.map(({ detail }) => detail.log.commitIndex));
     if (this.#committed !== null && committed > this.#committed)
-      second.committed += committed - this.#committed;
+      second.committed = (second.committed ?? 0) + committed - this.#committed;
     if (nodes.length > 0) this.#committed = Math.max(this.#committed ?? 0, committed);
-    const lag = leader === null ? null : lagOf(leader);
+    const lag = leader === null ? null : lagOf(leader, nodes);
     if (lag !== null) second.lag = Math.max(second.lag ?? 0, lag);
   }
 
@@ -56,6 +65,23 @@ export class CurveCollector {
       throughput: over.map(({ committed }) => committed),
       lag: over.map(({ lag }) => lag),
     };
+  }
+
+  /** Null: no commit was measured. */
+  get latency(): Latency | null {
+    const all = sorted(this.#seconds.slice(0, -1).flatMap(({ latencies }) => latencies));
+    const medianMs = all[Math.floor(all.length / 2)];
+    const worstMs = all.at(-1);
+    return medianMs === undefined || worstMs === undefined
+      ? null
+      : { commits: all.length, medianMs, worstMs };
+  }
+
+  /** The page has events from before the reader opened the curves. They give the latency of those seconds. */
+  #addPast(since: number, now: number): void {
+    const end = Math.floor(now / 1000);
+    for (let second = Math.max(Math.floor(since / 1000), end - SHOWN_S); second < end; second += 1)
+      this.#seconds.push({ second, latencies: [], committed: null, lag: null });
   }
 
   /** Adds seconds without events too, so that a pause looks like one. */
@@ -79,14 +105,15 @@ export class CurveCollector {
     for (const event of events.slice(from)) {
       if (event.seq <= (this.#taken.get(event.node) ?? 0)) continue;
       this.#taken.set(event.node, event.seq);
-      if (event.node === leader?.memberId) this.#takeLeaderEvent(event);
+      if (event.node === leader?.memberId) this.#takeLeaderEvent(event, leader.term);
     }
   }
 
-  #takeLeaderEvent(event: TraceEvent): void {
+  #takeLeaderEvent(event: TraceEvent, term: number): void {
     let waiting = this.#appended.get(event.node);
     if (waiting === undefined) this.#appended.set(event.node, (waiting = []));
-    if (event.kind === 'append') {
+    // It may have appended the entries of earlier terms as a follower.
+    if (event.kind === 'append' && event.terms.at(-1) === term) {
       waiting.push({ last: event.first + event.terms.length - 1, time: event.time });
       if (waiting.length > 10_000) waiting.shift();
     }
@@ -116,11 +143,15 @@ function leaderOf(nodes: readonly LiveNode[]): LiveNode | null {
   );
 }
 
-/** Null: nobody knows. A leader that is new or does not reach a member does not know what that member has. */
-function lagOf({ detail: { log, progress } }: LiveNode): number | null {
+/** Null: nobody knows. A leader that has not reached a member does not know its log, so the members' reports count then. */
+function lagOf({ memberId, detail: { log, progress } }: LiveNode, nodes: readonly LiveNode[]): number | null {
   const known = progress.filter(({ state, matchIndex }) => state !== 'probe' || matchIndex > 0);
-  if (known.length === 0) return null;
-  return Math.max(...known.map(({ matchIndex }) => Math.max(0, log.last - matchIndex)));
+  const reports = known.length < progress.length ? nodes.filter((node) => node.memberId !== memberId) : [];
+  const ends = [
+    ...known.map(({ matchIndex }) => matchIndex),
+    ...reports.map(({ detail }) => detail.log.last),
+  ];
+  return ends.length === 0 ? null : Math.max(0, log.last - Math.min(...ends));
 }
 
 function sorted(values: readonly number[]): number[] {

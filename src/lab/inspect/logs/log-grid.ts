@@ -8,13 +8,13 @@ import { controls } from '../../common/controls.ts';
 import { formatCount } from '../../common/texts/format.ts';
 import { icon } from '../../common/icons.ts';
 import { hueOf } from '../../common/names.ts';
+import { columnOf, foldsOf, runAt, type Run } from './folds.ts';
 import { baseOf, cellAt, columnsInSight, lastIndexOf, type LogRow } from './grid.ts';
 import { gridStyles } from './styles.ts';
-import { cellText, withContent } from '../texts/logs/grid.ts';
+import { cellText, foldText, unknownText, withContent } from '../texts/logs/grid.ts';
 import * as text from '../texts/logs/log-grid.ts';
 
-/** Every such entry has its index above it. */
-const LABELLED = 5;
+const FOLD_MARK = '⋯';
 const PAGE_COLUMNS = 20;
 
 interface Place {
@@ -40,13 +40,18 @@ export class LogGrid extends LitElement {
   @property({ attribute: false }) entries: readonly LogEntryView[] | undefined;
   /** Whether the newest entry stays in sight. */
   @property({ type: Boolean }) following = true;
+  /** Whether each of the cluster's own entries has a column, and each row shows its indexes. */
+  @property({ type: Boolean }) detailed = false;
   /** The cell in the tab order. Null: the newest of the first row. */
   @state() private active: Place | null = null;
   @state() private columns = { first: 1, last: 0 };
   @query('.scroller') private readonly scroller!: HTMLElement;
   @query('.unit') private readonly unit!: HTMLElement;
 
+  #folds: readonly Run[] = [];
+  /** How many of the oldest columns are left out. */
   #base = 0;
+  /** The index of the newest entry. */
   #last = 0;
   /**
    * In pixels: the width of a column and of the visible part, and the scroll position. Reading them from the
@@ -61,6 +66,8 @@ export class LogGrid extends LitElement {
    */
   #followedTo = 0;
   #hadFocus = false;
+  /** The columns have moved. The scroller follows once the track has its new width. */
+  #hasMoved = false;
   readonly #resized = new ResizeObserver(() => this.#measure());
 
   static override readonly styles = [controls, gridStyles];
@@ -81,29 +88,47 @@ export class LogGrid extends LitElement {
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
     this.#hadFocus = this.shadowRoot?.activeElement?.getAttribute('role') === 'gridcell';
-    if (changed.has('rows')) this.#renew();
+    if (changed.has('rows') || changed.has('entries') || changed.has('detailed')) this.#renew();
     if (this.following) this.#followedTo = this.#endScrolled();
     // Before the update, so that it renders the columns that will be visible.
     this.#look(this.following ? this.#followedTo : this.#scrolled);
   }
 
   #renew(): void {
-    this.#last = lastIndexOf(this.rows);
-    const base = baseOf(this.#last);
     // What the reader looks at stays in place.
-    if (this.hasUpdated && !this.following)
-      this.#scrollTo(this.#scrolled - (base - this.#base) * this.#width);
-    this.#base = base;
+    const column = this.#width === 0 ? 1 : Math.floor(this.#scrolled / this.#width) + 1;
+    const anchor = this.#runAt(column).from;
+    const folds = this.detailed ? [] : foldsOf(this.rows, this.entries);
+    // The rows are drawn again only for another array.
+    if (JSON.stringify(folds) !== JSON.stringify(this.#folds)) this.#folds = folds;
+    this.#last = lastIndexOf(this.rows);
+    this.#base = baseOf(columnOf(folds, this.#last));
+    const movedBy = (this.#columnOf(anchor) - column) * this.#width;
+    if (!this.following && movedBy !== 0) {
+      this.#scrolled = Math.max(0, this.#scrolled + movedBy);
+      this.#hasMoved = true;
+    }
     if (this.active !== null) this.active = this.#within(this.active);
   }
 
+  /** The column of an entry on the track, counted from 1. */
+  #columnOf(index: number): number {
+    return columnOf(this.#folds, index) - this.#base;
+  }
+
+  #runAt(column: number): Run {
+    return runAt(this.#folds, this.#base + column);
+  }
+
   override updated(): void {
+    if (this.#hasMoved) this.#scrollTo(this.#scrolled);
+    this.#hasMoved = false;
     if (this.following && Math.abs(this.#followedTo - this.#scrolled) >= 1) this.#scrollTo(this.#followedTo);
-    if (this.#hadFocus && this.shadowRoot?.activeElement === null) this.#focusActive();
+    if (this.#hadFocus) this.#focusActive();
   }
 
   override render(): TemplateResult {
-    const count = this.#last - this.#base;
+    const count = this.#columnOf(this.#last);
     const active = this.active ?? { row: 0, index: this.#last };
     return html`
       <div class="scroller" @scroll=${this.#onScroll}>
@@ -113,7 +138,7 @@ export class LogGrid extends LitElement {
           role="grid"
           aria-label=${text.logs}
           aria-rowcount=${this.rows.length}
-          aria-colcount=${this.#last}
+          aria-colcount=${this.#base + count}
           style="--columns: ${count}"
           @click=${this.#onClick}
           @keydown=${this.#onKey}
@@ -132,69 +157,79 @@ export class LogGrid extends LitElement {
   }
 
   #indexes(): unknown {
-    const labelled = this.#shownIndexes(null).filter((index) => index === 1 || index % LABELLED === 0);
     return repeat(
-      labelled,
-      (index) => index,
-      (index) => html`<span style=${this.#placeAt(index)}>${formatCount(index)}</span>`,
+      this.#shownRuns(null),
+      (run) => this.#keyOf(run),
+      ({ from, to }) =>
+        html`<span style=${this.#placeAt(from)}>${from === to ? formatCount(from) : `${from}–${to}`}</span>`,
     );
+  }
+
+  /** An entry gets another element when it changes its column, so that no element shifts. */
+  #keyOf({ from, to }: Run): string {
+    return `${columnOf(this.#folds, from)} ${from} ${to}`;
   }
 
   #row(row: LogRow, at: number, active: number | null): TemplateResult {
     return html`<div role="row" aria-rowindex=${at + 1}>
-      <div role="rowheader" class="about small">${about(row)}</div>
+      <div role="rowheader" class="about small">${about(row, this.detailed)}</div>
       <div class="cells" role="presentation">
-        ${guard([row.log, row.name, at, active, this.#base, this.columns, this.entries], () =>
+        ${guard([row.log, row.name, at, active, this.#base, this.#folds, this.columns, this.entries], () =>
           repeat(
-            this.#shownIndexes(active),
-            (index) => index,
-            (index) => this.#cell(row, at, index, index === active),
+            this.#shownRuns(active),
+            (run) => this.#keyOf(run),
+            (run) => this.#cell(row, at, run, active !== null && active >= run.from && active <= run.to),
           ),
         )}
       </div>
-      <div class="marks" aria-hidden="true">
+      <div class="marks" aria-hidden="true" ?hidden=${!this.detailed}>
         ${this.#mark(text.match, row.matchIndex)} ${this.#mark(text.next, row.nextIndex)}
       </div>
     </div>`;
   }
 
-  #cell({ name, log }: LogRow, row: number, index: number, isActive: boolean): TemplateResult {
+  #cell({ name, log }: LogRow, row: number, run: Run, isActive: boolean): TemplateResult {
+    const index = run.from;
+    const isFold = run.to > index;
     const cell = cellAt(log, index);
     const { kind, term } = cell;
-    const spoken = cellText(name, index, cell);
+    const known = isFold ? foldText(name, run, cell) : cellText(name, index, cell);
+    const spoken = log === null ? unknownText(name, index) : known;
     const label = labelsOf(this.entries)(index, term, log?.entries);
+    const content = isFold && term !== null ? FOLD_MARK : label.text;
     return html`<div
       role="gridcell"
       class="${kind} ${label.kind}"
       style="${this.#placeAt(index)}; --term: ${term ?? 0}"
-      aria-colindex=${index}
-      aria-label=${label.kind === 'unknown' ? spoken : withContent(spoken, term, label.text)}
+      aria-colindex=${columnOf(this.#folds, index)}
+      aria-label=${label.kind === 'unknown' ? spoken : withContent(spoken, term, content)}
       tabindex=${isActive ? 0 : -1}
       data-row=${row}
       data-index=${index}
     >
       <span>${term ?? (kind === 'none' || kind === 'compacted' ? nothing : '?')}</span>
-      <bdi>${label.text}</bdi>
+      <bdi>${content}</bdi>
     </div>`;
   }
 
   #mark(word: string, index: number | null): unknown {
     const { first, last } = this.columns;
-    if (index === null || index < this.#base + first || index > this.#base + last + 1) return nothing;
+    if (index === null || this.#columnOf(index) < first || this.#columnOf(index) > last + 1) return nothing;
     return html`<span style=${this.#placeAt(index)}>${word}</span>`;
   }
 
   #placeAt(index: number): string {
-    return `--column: ${index - this.#base - 1}`;
+    return `--column: ${this.#columnOf(index) - 1}`;
   }
 
-  #shownIndexes(active: number | null): number[] {
+  #shownRuns(active: number | null): Run[] {
     const { first, last } = this.columns;
-    const indexes: number[] = [];
-    for (let column = first; column <= last; column += 1) indexes.push(this.#base + column);
-    if (active === null || active <= this.#base || active > this.#last || indexes.includes(active))
-      return indexes;
-    return active < (indexes[0] ?? 0) ? [active, ...indexes] : [...indexes, active];
+    const runs: Run[] = [];
+    for (let column = first; column <= last; column += 1) runs.push(this.#runAt(column));
+    if (active === null || active > this.#last) return runs;
+    const column = this.#columnOf(active);
+    if (column < 1 || (column >= first && column <= last)) return runs;
+    return column < first ? [this.#runAt(column), ...runs] : [...runs, this.#runAt(column)];
   }
 
   #observe(): void {
@@ -211,7 +246,7 @@ export class LogGrid extends LitElement {
   /** Finds the visible columns at this scroll position. */
   #look(scrolled: number): void {
     if (this.#width === 0) return;
-    const count = this.#last - this.#base;
+    const count = this.#columnOf(this.#last);
     const columns = columnsInSight(scrolled, this.#widthInSight, this.#width, count);
     const { first, last } = this.columns;
     if (columns.first !== first || columns.last !== last) this.columns = columns;
@@ -219,7 +254,7 @@ export class LogGrid extends LitElement {
 
   /** The scroll position that shows the newest entry. */
   #endScrolled(): number {
-    return Math.max(0, (this.#last - this.#base + 1) * this.#width - this.#widthInSight);
+    return Math.max(0, (this.#columnOf(this.#last) + 1) * this.#width - this.#widthInSight);
   }
 
   #scrollTo(left: number): void {
@@ -248,10 +283,17 @@ export class LogGrid extends LitElement {
 
   #open(place: Place): void {
     const row = this.rows[place.row];
-    if (row === undefined) return;
+    if (row === undefined || row.log === null) return;
     this.active = place;
     this.#setFollowing(false);
+    if (this.#folds.some(({ from }) => from === place.index)) void this.#unfold(place);
     this.dispatchEvent(new OpenEntryEvent(row, place.index));
+  }
+
+  async #unfold(place: Place): Promise<void> {
+    this.detailed = true;
+    this.dispatchEvent(new CustomEvent('tabraft-unfold'));
+    await this.#goTo(place);
   }
 
   readonly #onFocus = (event: Event): void => {
@@ -278,21 +320,25 @@ export class LogGrid extends LitElement {
   };
 
   #nextPlace(key: string, { row, index }: Place): Place | null {
+    const beside = (columns: number): Place => ({
+      row,
+      index: this.#runAt(this.#columnOf(index) + columns).to,
+    });
     switch (key) {
       case 'ArrowLeft':
-        return { row, index: index - 1 };
+        return beside(-1);
       case 'ArrowRight':
-        return { row, index: index + 1 };
+        return beside(1);
       case 'ArrowUp':
         return { row: row - 1, index };
       case 'ArrowDown':
         return { row: row + 1, index };
       case 'PageUp':
-        return { row, index: index - PAGE_COLUMNS };
+        return beside(-PAGE_COLUMNS);
       case 'PageDown':
-        return { row, index: index + PAGE_COLUMNS };
+        return beside(PAGE_COLUMNS);
       case 'Home':
-        return { row, index: this.#base + 1 };
+        return { row, index: this.#runAt(1).from };
       case 'End':
         return { row, index: this.#last };
       default:
@@ -303,13 +349,13 @@ export class LogGrid extends LitElement {
   #within({ row, index }: Place): Place {
     return {
       row: Math.max(0, Math.min(row, this.rows.length - 1)),
-      index: Math.max(this.#base + 1, Math.min(index, this.#last)),
+      index: Math.max(this.#runAt(1).from, Math.min(index, this.#last)),
     };
   }
 
   async #goTo(place: Place): Promise<void> {
     this.active = place;
-    this.#setFollowing(place.index === this.#last);
+    this.#setFollowing(this.#columnOf(place.index) === this.#columnOf(this.#last));
     await this.updateComplete;
     this.#bringIntoSight(place.index);
     this.#focusActive();
@@ -317,7 +363,7 @@ export class LogGrid extends LitElement {
 
   #bringIntoSight(index: number): void {
     const { scroller } = this;
-    const start = (index - this.#base - 1) * this.#width;
+    const start = (this.#columnOf(index) - 1) * this.#width;
     const end = start + this.#width;
     // The scroll event comes with the next frame. An update before it must not scroll back.
     if (start < scroller.scrollLeft) this.#scrollTo(start);
@@ -340,7 +386,7 @@ function placeOf(target: EventTarget | null): Place | null {
   return cell === null ? null : { row: Number(cell.dataset['row']), index: Number(cell.dataset['index']) };
 }
 
-function about(row: LogRow): TemplateResult {
+function about(row: LogRow, isDetailed: boolean): TemplateResult {
   const { name, role, term, log, isInPreVote, isLeader, matchIndex, nextIndex } = row;
   return html`
     <span class="badge" style="--hue: ${hueOf(name)}">${name}</span>
@@ -350,10 +396,12 @@ function about(row: LogRow): TemplateResult {
         : html`<span class="mark"
               >${icon(isInPreVote ? 'unknown' : role)}${isInPreVote ? text.inPreVote(term) : text.role(role, term)}</span
             >
-            <span class="soft number"> ${text.progress(log.commitIndex, log.appliedIndex)}</span>`
+            <span class="soft number" ?hidden=${!isDetailed}>
+              ${text.progress(log.commitIndex, log.appliedIndex)}</span
+            >`
     }
     ${
-      isLeader || matchIndex === null || nextIndex === null
+      !isDetailed || isLeader || matchIndex === null || nextIndex === null
         ? nothing
         : html`<span class="soft number">${text.known(matchIndex, nextIndex)}</span>`
     }

@@ -7,8 +7,10 @@ import { label } from '../../common/label.ts';
 import { momentAt } from '../../common/playback/moment-at.ts';
 import type { Moments } from '../../common/playback/moments.ts';
 import type { PageView } from '../../view.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../panel-answer.ts';
+import { compareLogs } from './comparison.ts';
 import { entryContent, type ReadEntry } from './entry.ts';
-import { cellAt, lastIndexOf, logRows, type Cell, type LogRow } from './grid.ts';
+import { cellAt, logRows, type Cell, type LogRow } from './grid.ts';
 import './log-grid.ts';
 import type { OpenEntryEvent } from './log-grid.ts';
 import { cellStyles } from './styles.ts';
@@ -40,10 +42,12 @@ export class Logs extends LitElement {
   /** Reads an entry of this tab's own log. */
   @property({ attribute: false }) read: ReadEntry | null = null;
   @state() private isFollowing = true;
+  @state() private isDetailed = false;
   @state() private opened: Opened | null = null;
 
   static override readonly styles = [
     controls,
+    answerStyles,
     cellStyles,
     css`
       .legend {
@@ -86,16 +90,16 @@ export class Logs extends LitElement {
     const view = this.#shownView();
     if (view === null) return null;
     const rows = logRows(view.status.members, view.live.nodes);
+    const silent = rows.flatMap(({ name, role }) => (role === null || role === 'stopped' ? name : []));
     return html`
       <section aria-labelledby="heading">
-        <header>
-          <h2 id="heading">${views.logs}</h2>
-          <span class="small soft">${text.about}</span>
-        </header>
+        ${panelHeading(views.logs)}
+        ${panelAnswer(text.comparison(compareLogs(rows)), silent.length === 0 ? '' : text.notHeard(silent))}
         ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows, view)}
         <ul class="legend small soft" aria-label=${text.legend}>
           ${text.cells.map(([kind, word]) => html`<li><i class=${kind} aria-hidden="true">1</i>${word}</li>`)}
           <li>${text.numbers}</li>
+          <li>${text.folded}</li>
         </ul>
         <div class="opened small" aria-live="polite">${this.#details(rows)}</div>
       </section>
@@ -106,17 +110,24 @@ export class Logs extends LitElement {
     return html`
       <div class="row">
         <wa-button
-          variant=${this.isFollowing ? 'brand' : 'neutral'}
-          appearance=${this.isFollowing ? 'accent' : 'outlined'}
+          appearance=${this.isFollowing ? 'filled' : 'plain'}
           size="s"
           @click=${() => (this.isFollowing = true)}
           >${label(text.newest, this.isFollowing ? text.followOn : text.follow)}</wa-button
         >
-        <span class="small soft number">${text.newestEntry(lastIndexOf(rows))}</span>
+        <label class="check"
+          ><input
+            type="checkbox"
+            .checked=${this.isDetailed}
+            @change=${() => (this.isDetailed = !this.isDetailed)}
+          />${text.everyEntry}</label
+        >
       </div>
       <tabraft-log-grid
         .rows=${rows}
         .entries=${live.entries}
+        .detailed=${this.isDetailed}
+        @tabraft-unfold=${() => (this.isDetailed = true)}
         .following=${this.isFollowing}
         @tabraft-following=${({ detail }: CustomEvent<boolean>) => (this.isFollowing = detail)}
         @tabraft-open-entry=${this.#open}

@@ -104,6 +104,9 @@ export const gridStyles = [
       inset-inline-start: 0;
       translate: calc(var(--column) * var(--cell));
     }
+    [role='row'] + [role='row'] {
+      margin-block-start: var(--gap-2);
+    }
     .about {
       position: sticky;
       inset-inline-start: 0;

@@ -1,2 +1,14 @@
-export const order = 'newest last';
+import { plural } from '../../common/texts/format.ts';
+
 export const nothingYet = 'Nothing has happened yet.';
+export const fault = 'fault';
+
+export function seen(faults: number, errors: number): string {
+  const count = (number: number, noun: string): string =>
+    number === 0 ? `no ${noun}` : plural(number, noun);
+  return `This tab has seen ${count(faults, 'fault')} and ${count(errors, 'error')}.`;
+}
+
+export function since(time: string): string {
+  return `Since ${time}, the newest event last.`;
+}

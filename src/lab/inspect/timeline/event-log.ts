@@ -211,11 +211,7 @@ export class EventLog extends LitElement {
 
   #followButton(): unknown {
     const isFollowing = this.held === null;
-    return html`<wa-button
-      variant=${isFollowing ? 'brand' : 'neutral'}
-      appearance=${isFollowing ? 'accent' : 'outlined'}
-      size="s"
-      @click=${this.#follow}
+    return html`<wa-button appearance=${isFollowing ? 'filled' : 'plain'} size="s" @click=${this.#follow}
       >${label(text.follow, isFollowing ? text.followInWordsOn : text.followInWords)}</wa-button
     >`;
   }

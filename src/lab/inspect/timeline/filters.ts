@@ -1,5 +1,5 @@
 import { html } from 'lit';
-import { GROUPS } from './groups.ts';
+import { MAIN_GROUPS } from './groups.ts';
 import type { Lane } from './model.ts';
 import type { Filter } from './rows.ts';
 import * as text from '../texts/timeline/filters.ts';
@@ -10,22 +10,26 @@ export function filters(
   { groups, leftOut }: Filter,
   onChange: (filter: Filter) => void,
 ): unknown {
-  const left = leftOut.size + GROUPS.length - groups.size;
-  return html`<details class="filters">
-    <summary>${text.filter(left)}</summary>
-    <fieldset>
-      <legend class="small soft">${text.members}</legend>
-      ${lanes.map(({ node, name }) =>
-        check(name, !leftOut.has(node), () => onChange({ groups, leftOut: toggled(leftOut, node) })),
-      )}
-    </fieldset>
-    <fieldset>
-      <legend class="small soft">${text.events}</legend>
-      ${GROUPS.map((group) =>
-        check(group, groups.has(group), () => onChange({ groups: toggled(groups, group), leftOut })),
-      )}
-    </fieldset>
-  </details>`;
+  const left = leftOut.size + MAIN_GROUPS.filter((group) => !groups.has(group)).length;
+  const toggleHeartbeats = (): void => onChange({ groups: toggled(groups, 'heartbeats'), leftOut });
+  return html`<div class="filters">
+    ${check(text.heartbeats, groups.has('heartbeats'), toggleHeartbeats)}
+    <details>
+      <summary>${text.filter(left)}</summary>
+      <fieldset>
+        <legend class="small soft">${text.members}</legend>
+        ${lanes.map(({ node, name }) =>
+          check(name, !leftOut.has(node), () => onChange({ groups, leftOut: toggled(leftOut, node) })),
+        )}
+      </fieldset>
+      <fieldset>
+        <legend class="small soft">${text.events}</legend>
+        ${MAIN_GROUPS.map((group) =>
+          check(group, groups.has(group), () => onChange({ groups: toggled(groups, group), leftOut })),
+        )}
+      </fieldset>
+    </details>
+  </div>`;
 }
 
 function check(label: string, isOn: boolean, onToggle: () => void): unknown {

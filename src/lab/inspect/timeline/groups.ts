@@ -16,6 +16,9 @@ export const GROUPS = [
 ] as const;
 export type Group = (typeof GROUPS)[number];
 
+/** The timeline starts with these groups. Heartbeats would outnumber all other events. */
+export const MAIN_GROUPS: readonly Group[] = GROUPS.filter((group) => group !== 'heartbeats');
+
 const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy'>, Group>> = {
   role: 'elections',
   leader: 'elections',
@@ -49,6 +52,8 @@ export function groupOf(event: TraceEvent): Group {
     case 'send':
     case 'receive':
     case 'proxy': {
+      // Pings are the heartbeats of links.
+      if (event.message === 'ping' || event.message === 'pong') return 'heartbeats';
       const kind = flightKind(event.message);
       if (kind === 'vote') return 'votes';
       if (kind === 'append') return 'appends';

@@ -54,12 +54,13 @@ export type FirstRoles = ReadonlyMap<string, LaneRole>;
 /** The names of members, by node. Each has a lane even before its first event. */
 export type TimelineMembers = ReadonlyMap<string, string>;
 
-/** `events` are in the order of time. `until`: the earliest end of the picture. */
+/** `events` are in the order of time. `until`: the earliest end of the picture. `away`: the nodes that do not run now. */
 export function timelineModel(
   events: readonly TraceEvent[],
   firstRoles: FirstRoles,
   until = Number.NEGATIVE_INFINITY,
   members: TimelineMembers = new Map(),
+  away: ReadonlySet<string> = new Set(),
 ): TimelineModel {
   const from = events[0]?.time ?? (Number.isFinite(until) ? until - 1000 : 0);
   const whole = { from, to: Math.max(until, events.at(-1)?.time ?? 0, from + 1) };
@@ -72,7 +73,9 @@ export function timelineModel(
     if (event.name !== null) names.set(event.node, event.name);
   }
   const lanes = [...byNode]
-    .map(([node, own]) => laneOf(node, names.get(node) ?? node.slice(0, 6), own, firstRoles, whole))
+    .map(([node, own]) =>
+      laneOf(node, names.get(node) ?? node.slice(0, 6), own, firstRoles, whole, away.has(node)),
+    )
     .sort((a, b) => a.name.localeCompare(b.name));
   const at = new Map(lanes.map(({ node }, index) => [node, index]));
   const arrows = events.flatMap((event) => arrowOf(event, at) ?? []);
@@ -85,6 +88,7 @@ function laneOf(
   events: readonly TraceEvent[],
   firstRoles: FirstRoles,
   whole: Span,
+  isAway: boolean,
 ): Lane {
   const roles: RoleSpan[] = [];
   const faults: FaultSpan[] = [];
@@ -96,6 +100,11 @@ function laneOf(
     since = at;
     role = next;
   };
+  let heardAt = whole.from;
+  // A crash leaves no event, so the role is known only until the last event before it.
+  const fallSilent = (): void => {
+    if (role !== 'stopped') become('unknown', heardAt);
+  };
   const open = new Map<FaultSpan['kind'], { readonly from: number; readonly label: string }>();
   const close = (kind: FaultSpan['kind'], to: number): void => {
     const begun = open.get(kind);
@@ -105,7 +114,11 @@ function laneOf(
   for (const event of events) {
     const { time } = event;
     if (event.kind === 'role') become(event.role, time);
-    if (event.kind === 'start') become('follower', time);
+    if (event.kind === 'start') {
+      fallSilent();
+      become('follower', time);
+    }
+    heardAt = time;
     if (event.kind === 'stop' || event.kind === 'removed') become('stopped', time);
     if (event.kind === 'paused') open.set('paused', { from: time, label: text.paused });
     if (event.kind === 'resumed') close('paused', time);
@@ -116,6 +129,7 @@ function laneOf(
       if (event.own.length > 0) open.set('rules', { from: time, label: rulesText(event.own) });
     }
   }
+  if (isAway) fallSilent();
   for (const kind of [...open.keys()]) close(kind, whole.to);
   // A node without events has no known role since then.
   if (events.length > 0) roles.push({ from: since, to: whole.to, role });

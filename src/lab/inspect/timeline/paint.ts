@@ -14,6 +14,7 @@ const MAX_ARROWS = 1200;
 /** Messages that arrive later than this after the end of the picture are not looked for. */
 const MAX_FLIGHT_MS = 10_000;
 const TICK_WIDTH = 120;
+const STOP_GAP = 11;
 
 export interface TimelinePicture {
   readonly model: TimelineModel;
@@ -259,6 +260,11 @@ function arrowsIn({ picture }: Layout): Arrow[] {
   return found;
 }
 
+/** A message that does not arrive ends just before its receiver's line, whichever lanes it crosses. */
+export function stopBefore(fromY: number, toY: number): number {
+  return toY - Math.sign(toY - fromY) * STOP_GAP;
+}
+
 function paintArrow(context: CanvasRenderingContext2D, layout: Layout, arrow: Arrow, colour: ColourOf): void {
   const { model, chosen } = layout.picture;
   const rows = [arrow.from, arrow.to].map((lane) => layout.rowOf(model.lanes[lane]?.node ?? '') ?? 0);
@@ -268,13 +274,13 @@ function paintArrow(context: CanvasRenderingContext2D, layout: Layout, arrow: Ar
   context.globalAlpha = chosen !== null && relationTo(chosen, arrow.event) === 'concurrent' ? 0.12 : 0.75;
   context.lineWidth = 1.25;
   if (arrow.arrivedAt === null) {
-    const middle = fromY + (toY - fromY) * 0.4;
+    const endY = stopBefore(fromY, toY);
     context.strokeStyle = colour('--bad');
     context.setLineDash([4, 3]);
-    line(context, fromX, fromY, fromX, middle);
+    line(context, fromX, fromY, fromX, endY);
     context.setLineDash([]);
-    if (arrow.isHeld) line(context, fromX - 4, middle, fromX + 4, middle);
-    else cross(context, fromX, middle);
+    if (arrow.isHeld) line(context, fromX - 4, endY, fromX + 4, endY);
+    else cross(context, fromX, endY);
     return;
   }
   const toX = layout.x(arrow.arrivedAt);

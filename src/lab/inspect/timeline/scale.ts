@@ -75,6 +75,6 @@ export function timeLabel(at: number, stepMs: number): string {
 /** The length of a span, in a suitable unit. */
 export function spanText(ms: number): string {
   if (ms >= 60_000) return `${(ms / 60_000).toFixed(1)} min`;
-  if (ms >= 1000) return `${(ms / 1000).toFixed(2)} s`;
+  if (ms >= 1000) return `${(ms / 1000).toFixed(ms >= 10_000 ? 0 : 2)} s`;
   return `${ms.toFixed(ms >= 10 ? 1 : 3)} ms`;
 }

@@ -6,8 +6,9 @@ import { InSight } from '../../common/in-sight.ts';
 import type { Moments } from '../../common/playback/moments.ts';
 import type { Playback } from '../../common/playback/playback.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
-import type { PageView } from '../../view.ts';
+import { isAway, stateOf, type PageView } from '../../view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
+import { answerStyles, panelHeading } from '../panel-answer.ts';
 import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';
 import * as text from '../texts/timeline/section.ts';
@@ -28,6 +29,7 @@ export class TimelineSection extends LitElement {
 
   static override readonly styles = [
     controls,
+    answerStyles,
     css`
       :host {
         scroll-margin-block-start: 4rem;
@@ -68,17 +70,16 @@ export class TimelineSection extends LitElement {
     if (view === null || playback === null || moments === null) return null;
     return html`
       <section aria-labelledby="heading">
-        <header>
-          <h2 id="heading">${views.timeline}</h2>
-          <span class="small soft">${text.about}</span>
-        </header>
+        ${panelHeading(views.timeline)}
         <tabraft-timeline
           .events=${view.live.events}
           .firstRoles=${moments.firstRoles}
           .members=${new Map(view.status.members.map(({ id, name }) => [id, name]))}
+          .away=${awayIn(view)}
           .cursor=${playback.at}
           .read=${this.read}
           @tabraft-seek=${({ detail }: SeekEvent) => playback.seek(detail)}
+          ><slot></slot
         ></tabraft-timeline>
         <p class="small soft number flights">${flightCounts(view, playback)}</p>
       </section>
@@ -103,6 +104,10 @@ export class TimelineSection extends LitElement {
       this.#animate();
     });
   }
+}
+
+function awayIn({ status, nodes }: PageView): Set<string> {
+  return new Set(status.members.flatMap(({ id, name }) => (isAway(stateOf(nodes, name)) ? id : [])));
 }
 
 /** How many messages the ring draws at this moment, and how many it leaves out. */

@@ -11,6 +11,22 @@ export const styles = css`
     display: inline-flex;
     gap: 2px;
   }
+  /* It keeps its room, so that the first election or error moves nothing. */
+  .pair.unused {
+    visibility: hidden;
+  }
+  .tools {
+    gap: 2px;
+  }
+  .filters {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: start;
+    gap: 0 var(--gap-4);
+  }
+  .filters details {
+    flex: 1;
+  }
   .picture {
     position: relative;
     block-size: calc(${AXIS_HEIGHT}px + var(--lanes) * ${LANE_HEIGHT}px);
@@ -30,12 +46,13 @@ export const styles = css`
   canvas:focus-visible {
     outline-offset: -2px;
   }
-  .empty {
-    position: absolute;
-    inset: 0;
-    display: grid;
-    place-items: center;
-    pointer-events: none;
+  .legend {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--gap-3);
+  }
+  .legend li::before {
+    content: attr(data-glyph) ' ';
   }
   .counts {
     min-block-size: 1lh;

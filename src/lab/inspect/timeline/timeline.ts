@@ -9,21 +9,24 @@ import { label } from '../../common/label.ts';
 import { Palette } from '../../common/palette.ts';
 import { causeOf, eventDetails } from './event-details.ts';
 import type { ReadEntry } from '../logs/entry.ts';
+import { answerStyles, panelAnswer } from '../panel-answer.ts';
 import './event-log.ts';
 import type { ChooseEvent } from './event-log.ts';
 import { filters } from './filters.ts';
-import { GROUPS, LANDMARKS, groupOf, type Group, type Landmark } from './groups.ts';
+import { LANDMARKS, MAIN_GROUPS, groupOf, type Group, type Landmark } from './groups.ts';
+import { legend } from './legend.ts';
 import { timelineModel, type FirstRoles, type TimelineMembers, type TimelineModel } from './model.ts';
 import { Layout, paint, type Painted } from './paint.ts';
 import { Pointing } from './pointing.ts';
 import type { Filter } from './rows.ts';
 import { centred, pan, spanOf, spanText, timeLabel, zoom } from './scale.ts';
 import { styles } from './styles.ts';
+import { summaryOf } from './summary.ts';
 import { neighbour, nextLandmark } from './walk.ts';
 import * as text from '../texts/timeline/timeline.ts';
 
 /** The span that is shown at first, and again after "Follow". */
-const FOLLOWED_MS = 3000;
+const FOLLOWED_MS = 20_000;
 const MODEL_PERIOD_MS = 200;
 /** How often the words about the picture are updated while it moves. */
 const WORDS_PERIOD_MS = 200;
@@ -58,6 +61,8 @@ export class Timeline extends LitElement {
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) firstRoles: FirstRoles = new Map();
   @property({ attribute: false }) members: TimelineMembers = new Map();
+  /** The members that have no running node now. */
+  @property({ attribute: false }) away: ReadonlySet<string> = new Set();
   /**
    * The moment that the page shows. Null: the page shows none. The picture follows it until the reader looks
    * elsewhere.
@@ -65,7 +70,7 @@ export class Timeline extends LitElement {
   @property({ attribute: false }) cursor: number | null = null;
   /** Null: there is no log to read from. */
   @property({ attribute: false }) read: ReadEntry | null = null;
-  @state() private groups: ReadonlySet<Group> = new Set(GROUPS);
+  @state() private groups: ReadonlySet<Group> = new Set(MAIN_GROUPS);
   @state() private leftOut: ReadonlySet<string> = new Set();
   @state() private chosen: TraceEvent | null = null;
   /** The span that the reader chose. While the picture follows the cursor, only its width counts. */
@@ -100,7 +105,7 @@ export class Timeline extends LitElement {
     onTap: (x, y) => this.#tap(x, y),
   });
 
-  static override readonly styles = [controls, styles];
+  static override readonly styles = [controls, answerStyles, styles];
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
@@ -129,6 +134,8 @@ export class Timeline extends LitElement {
   /** Called with each frame of the page. The picture moves at once, and the words about it some frames later. */
   moveTo(cursor: number): void {
     if (performance.now() - this.#saidAt >= WORDS_PERIOD_MS) this.cursor = cursor;
+    const pixelMs = spanOf(this.#shown) / this.#width;
+    if (this.#at !== null && Math.abs(cursor - this.#at) < pixelMs) return;
     this.#at = cursor;
     this.#paint();
   }
@@ -139,14 +146,20 @@ export class Timeline extends LitElement {
    */
   #renewModel(): void {
     const now = performance.now();
-    const members = [...this.members].join();
+    const members = [...this.members, ...this.away].join();
     const isDue = this.events !== this.#modelled && now - this.#modelledAt >= MODEL_PERIOD_MS;
     if (!isDue && members === this.#modelledMembers) return;
     this.#modelled = this.events;
     this.#modelledAt = now;
     this.#modelledMembers = members;
     for (const event of this.events) this.#names.add(event);
-    this.#model = timelineModel(this.events, this.firstRoles, this.cursor ?? undefined, this.members);
+    this.#model = timelineModel(
+      this.events,
+      this.firstRoles,
+      this.cursor ?? undefined,
+      this.members,
+      this.away,
+    );
   }
 
   /** Shows an event wherever it is. False: it is not among `events`. */
@@ -159,29 +172,31 @@ export class Timeline extends LitElement {
 
   override render(): unknown {
     const { lanes } = this.#model;
+    const summary = summaryOf(this.events, this.#shown, this.#filter);
     return html`
+      ${panelAnswer(this.events.length === 0 ? text.nothingYet : text.summary(summary, spanText(spanOf(this.#shown))))}
+      <slot></slot>
       <div class="row tools" role="toolbar" aria-label=${text.timeline}>
-        <wa-button appearance="outlined" size="s" @click=${() => this.#zoomBy(1 / ZOOM_STEP)}
+        <wa-button appearance="plain" size="s" @click=${() => this.#zoomBy(1 / ZOOM_STEP)}
           >${label('+', text.zoomIn)}</wa-button
         >
-        <wa-button appearance="outlined" size="s" @click=${() => this.#zoomBy(ZOOM_STEP)}
+        <wa-button appearance="plain" size="s" @click=${() => this.#zoomBy(ZOOM_STEP)}
           >${label('−', text.zoomOut)}</wa-button
         >
-        <wa-button appearance="outlined" size="s" @click=${() => this.#panBy(-PAN_STEP * 3)}
+        <wa-button appearance="plain" size="s" @click=${() => this.#panBy(-PAN_STEP * 3)}
           >${label('←', text.earlier)}</wa-button
         >
-        <wa-button appearance="outlined" size="s" @click=${() => this.#panBy(PAN_STEP * 3)}
+        <wa-button appearance="plain" size="s" @click=${() => this.#panBy(PAN_STEP * 3)}
           >${label('→', text.later)}</wa-button
         >
-        <wa-button appearance="outlined" size="s" @click=${() => this.#show(this.#model.whole)}
+        <wa-button appearance="plain" size="s" @click=${() => this.#show(this.#model.whole)}
           >${text.all}</wa-button
         >
         ${
           this.cursor === null
             ? nothing
             : html`<wa-button
-                variant=${this.isFollowing ? 'brand' : 'neutral'}
-                appearance=${this.isFollowing ? 'accent' : 'outlined'}
+                appearance=${this.isFollowing ? 'filled' : 'plain'}
                 size="s"
                 @click=${() => this.#follow()}
                 >${label(text.follow, this.isFollowing ? text.followOn : text.follow)}</wa-button
@@ -206,11 +221,8 @@ export class Timeline extends LitElement {
           @pointerup=${(event: PointerEvent) => this.#pointing.onUp(event)}
           @pointercancel=${(event: PointerEvent) => this.#pointing.onUp(event)}
         ></canvas>
-        ${this.events.length > 0 ? nothing : html`<p class="empty soft">${text.nothingYet}</p>`}
       </div>
-      <p class="small soft number counts">${this.#countsText()}</p>
       <div class="chosen" id="chosen" aria-live="polite">${this.#details()}</div>
-      ${this.#exportRow()}
       <tabraft-event-log
         .events=${this.events}
         .groups=${this.groups}
@@ -219,6 +231,11 @@ export class Timeline extends LitElement {
         .cursor=${this.cursor}
         @tabraft-choose=${({ detail }: ChooseEvent) => this.#choose(detail)}
       ></tabraft-event-log>
+      <details ?open=${this.range !== null}>
+        <summary>${text.exporting}</summary>
+        ${this.#exportRow()}
+        <p class="small soft number counts">${this.#countsText()}</p>
+      </details>
     `;
   }
 
@@ -231,11 +248,11 @@ export class Timeline extends LitElement {
 
   #jump(landmark: Landmark): unknown {
     const isNone = !this.events.some(LANDMARKS[landmark]);
-    return html`<span class="pair">
-      <wa-button appearance="outlined" size="s" ?disabled=${isNone} @click=${() => this.#jumpTo(landmark, -1)}
+    return html`<span class="pair ${isNone ? 'unused' : ''}">
+      <wa-button appearance="plain" size="s" @click=${() => this.#jumpTo(landmark, -1)}
         >${label('‹', text.previous(landmark))}</wa-button
       >
-      <wa-button appearance="outlined" size="s" ?disabled=${isNone} @click=${() => this.#jumpTo(landmark, 1)}
+      <wa-button appearance="plain" size="s" @click=${() => this.#jumpTo(landmark, 1)}
         >${label(`${landmark} ›`, text.next(landmark))}</wa-button
       >
     </span>`;
@@ -243,7 +260,9 @@ export class Timeline extends LitElement {
 
   #details(): unknown {
     const { chosen } = this;
-    if (chosen === null) return html`<p class="small soft">${text.choose}</p>`;
+    if (chosen === null)
+      return html`${legend()}
+        <p class="small soft">${text.choose}</p>`;
     const cause = causeOf(chosen, this.events);
     return html`${eventDetails(chosen, this.events, this.#names.of, this.read)}
       <div class="row">

@@ -1,9 +1,14 @@
-export const nothing = 'nothing measured yet';
+import type { Latency } from '../../curves/series.ts';
+import { formatMs, plural } from '../../../common/texts/format.ts';
+
+export const noCommit = 'No recent commit was measured.';
+export const howToMeasure = 'Write a value under Use to measure one.';
+export const nothing = 'nothing measured';
 
 export const titles = {
-  latency: 'Commit latency, append to commit at the leader',
-  throughput: 'Throughput, entries committed a second',
-  lag: 'Replication lag, entries that the slowest follower lacks',
+  latency: 'Time from append to commit',
+  throughput: 'Entries committed per second',
+  lag: 'Entries that the slowest follower lacks',
 } as const;
 
 export const median = 'median';
@@ -11,8 +16,21 @@ export const worst = 'worst';
 export const committed = 'committed';
 export const behind = 'behind';
 
-export function shown(minutes: number): string {
-  return `the last ${minutes} minutes, as far as this page looked`;
+export function typical({ medianMs }: Latency): string {
+  return `A typical commit took ${formatMs(medianMs)}.`;
+}
+
+export function measured({ commits, worstMs }: Latency): string {
+  if (commits === 1) return 'Only one commit was measured, at the leader.';
+  return `That is the median of ${plural(commits, 'commit')} at the leader. The slowest took ${formatMs(worstMs)}.`;
+}
+
+export function dashed(line: string): string {
+  return `${line} (dashed)`;
+}
+
+export function nothingAt(time: string): string {
+  return `nothing measured at ${time}`;
 }
 
 export function latest(lines: string, values: string): string {

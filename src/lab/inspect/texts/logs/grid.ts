@@ -1,4 +1,5 @@
-import type { CellKind } from '../../logs/grid.ts';
+import type { Run } from '../../logs/folds.ts';
+import type { Cell, CellKind } from '../../logs/grid.ts';
 
 const KINDS: Readonly<Record<CellKind, string>> = {
   none: 'no entry',
@@ -21,4 +22,14 @@ export function cellText(
 /** `cell`: what `cellText` says. The end repeats the visible words in their order, so that voice control finds them. */
 export function withContent(cell: string, term: number | null, content: string): string {
   return `${cell}, shown as ${term} ${content}`;
+}
+
+/** A cell that stands for several of the cluster's own entries. */
+export function foldText(name: string, { from, to }: Run, { kind, term }: Cell): string {
+  return `${name}, the cluster’s own entries ${from} to ${to}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
+}
+
+/** A cell of a log that this page cannot see. */
+export function unknownText(name: string, index: number): string {
+  return `${name}, entry ${index}, not known here`;
 }

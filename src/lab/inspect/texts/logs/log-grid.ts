@@ -3,7 +3,7 @@ import { preVote, roles } from '../../../common/texts/roles.ts';
 import type { Role } from '../../../api.ts';
 
 export const logs = 'Logs of all members';
-export const silent = 'has told nothing: no tab of it is heard';
+export const silent = 'This page cannot see its log.';
 export const match = 'match';
 export const next = 'next';
 

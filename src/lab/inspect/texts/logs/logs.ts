@@ -1,8 +1,9 @@
+import type { Comparison } from '../../logs/comparison.ts';
 import type { CellKind } from '../../logs/grid.ts';
 import { formatCount } from '../../../common/texts/format.ts';
 export { noMembers } from '../../../diagram/texts/members.ts';
 
-export const about = 'an entry a cell: its term, and what it writes';
+export const everyEntry = 'Every entry and index';
 
 export const legend = 'What the cells mean';
 export const cells: readonly (readonly [kind: CellKind, word: string])[] = [
@@ -13,6 +14,7 @@ export const cells: readonly (readonly [kind: CellKind, word: string])[] = [
   ['compacted', 'in the snapshot'],
 ];
 export const numbers = 'number and colour: the term';
+export const folded = '⋯ entries that the cluster wrote for itself';
 
 export const newest = 'Newest';
 export const follow = 'Follow the newest entries';
@@ -23,9 +25,30 @@ export const noEntry = 'There is no entry here.';
 export const reading = 'Reading it …';
 export const notHeld = 'This tab does not hold it, so that it cannot be shown here.';
 
-/** `last`: the index of the newest entry, or 0. */
-export function newestEntry(last: number): string {
-  return last === 0 ? 'No entries yet.' : `The newest is entry ${formatCount(last)}.`;
+export function comparison(logs: Comparison): string {
+  switch (logs.kind) {
+    case 'unknown':
+      return 'No member has reported its log yet.';
+    case 'conflict':
+      return `The logs of ${listOf(logs.names)} conflict.`;
+    case 'behind': {
+      const entries = logs.entries === 1 ? '1 entry' : `${formatCount(logs.entries)} entries`;
+      return `${listOf(logs.names)} ${logs.names.length === 1 ? 'is' : 'are up to'} ${entries} behind.`;
+    }
+    case 'level': {
+      const entries = logs.last === 0 ? 'no entry yet' : `every entry up to ${formatCount(logs.last)}`;
+      return `${listOf(logs.names)} ${logs.names.length === 1 ? 'has' : 'have'} ${entries}.`;
+    }
+  }
+}
+
+/** These members do not report now. */
+export function notHeard(names: readonly string[]): string {
+  return `This page has no current report from ${listOf(names)}.`;
+}
+
+function listOf(names: readonly string[]): string {
+  return names.length > 3 ? `${names.length} members` : new Intl.ListFormat('en-GB').format(names);
 }
 
 export function replaced(term: number): string {

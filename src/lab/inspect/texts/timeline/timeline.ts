@@ -1,4 +1,6 @@
 import type { Landmark } from '../../timeline/groups.ts';
+import type { SpanSummary } from '../../timeline/summary.ts';
+import { formatCount, plural } from '../../../common/texts/format.ts';
 export { timeline } from '../../../shell/texts/views.ts';
 
 export const zoomIn = 'Zoom in';
@@ -20,10 +22,34 @@ export const rangeFrom = 'Range from here';
 export const rangeTo = 'Range to here';
 export const letGo = 'Let go';
 
+export const exporting = 'Export';
 export const format = 'Format';
 export const exportShown = 'Export what is shown';
 export const exportRange = 'Export the range';
 export const clearRange = 'Clear range';
+
+export const marks = {
+  leads: 'leads',
+  elected: 'elected',
+  election: 'election',
+  call: 'call',
+  entry: 'entry',
+  commit: 'commit',
+  disk: 'disk',
+  fault: 'fault, start or link',
+  lost: 'lost, or error',
+};
+
+/** `length`: the time that the picture covers. */
+export function summary({ elected, commitIndex, lostMessages }: SpanSummary, length: string): string {
+  const parts: string[] = [];
+  if (elected.length > 0)
+    parts.push(elected.length === 1 ? `${elected[0]}’s election` : plural(elected.length, 'election'));
+  if (commitIndex !== null) parts.push(`commits up to entry ${formatCount(commitIndex)}`);
+  if (lostMessages > 0) parts.push(plural(lostMessages, 'lost message'));
+  if (parts.length === 0) return `These ${length} show no new leader and no commit.`;
+  return `These ${length} show ${new Intl.ListFormat('en-GB').format(parts)}.`;
+}
 
 export function diagramOf(members: readonly string[]): string {
   return `Space-time diagram of ${members.join(', ') || 'no nodes yet'}. Arrow keys go from event to event, plus and minus zoom, brackets mark a range.`;

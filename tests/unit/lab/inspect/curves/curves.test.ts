@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CurveCollector, placesAlone } from '../../../../../src/lab/inspect/curves/series.ts';
 import type { LiveNode } from '../../../../../src/lab/view.ts';
+import { A, eventOf } from '../../../../support/trace-events.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 
 describe('what stands alone in a line with gaps', () => {
@@ -44,8 +45,35 @@ describe('how far the slowest follower is behind', () => {
     expect(lagWith(follower('snapshot', 0))).toBe(100);
   });
 
+  it('follows from a member’s own report, if the leader has not reached it', () => {
+    const { detail } = liveNode('A');
+    const withLast = (last: number) => ({ ...detail, log: { ...detail.log, last } });
+    const progress = [follower('probe', 0), follower('replicate', 100)];
+    const nodes = [
+      liveNode('A', { role: 'leader', detail: { ...withLast(100), progress } }),
+      liveNode('B', { detail: withLast(93) }),
+    ];
+    const collector = new CurveCollector();
+    for (const now of [1000, 2000]) collector.take({ nodes, events: [], skipped: 0, verdicts: [] }, now);
+    expect(collector.curves.lag).toEqual([7]);
+  });
+
   it('is unknown where the leader has not heard what it has', () => {
     expect(lagWith(follower('probe', 0), follower('replicate', 98))).toBe(2);
     expect(lagWith(follower('probe', 0))).toBeNull();
   });
+});
+
+it('commits from before the curves opened count, unless the leader was a follower then', () => {
+  const commit = (index: number, term: number, ms: number) => [
+    { ...eventOf({ kind: 'append', first: index, terms: [term] }, 2 * index), node: A, time: 1000 * index },
+    { ...eventOf({ kind: 'commit', to: index }, 2 * index + 1), node: A, time: 1000 * index + ms },
+  ];
+  const events = [commit(1, 1, 500), commit(2, 2, 9), commit(3, 2, 2), commit(4, 2, 4)].flat();
+  const nodes = [liveNode('A', { memberId: A, role: 'leader', term: 2 })];
+  const collector = new CurveCollector();
+  expect(collector.latency).toBeNull();
+  collector.take({ nodes, events, skipped: 0, verdicts: [] }, 5000);
+  expect(collector.latency).toEqual({ commits: 3, medianMs: 4, worstMs: 9 });
+  expect(collector.curves.throughput).toEqual([null, null, null, null]);
 });

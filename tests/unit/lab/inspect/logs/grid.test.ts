@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../../../../../src/lab/api.ts';
-import { cellAt, columnsInSight, lastIndexOf, logRows } from '../../../../../src/lab/inspect/logs/grid.ts';
+import {
+  cellAt,
+  columnsInSight,
+  lastIndexOf,
+  logRows,
+  type LogRow,
+} from '../../../../../src/lab/inspect/logs/grid.ts';
+import { compareLogs } from '../../../../../src/lab/inspect/logs/comparison.ts';
+import { columnOf, foldsOf, runAt } from '../../../../../src/lab/inspect/logs/folds.ts';
+import { comparison } from '../../../../../src/lab/inspect/texts/logs/logs.ts';
 import { cellText } from '../../../../../src/lab/inspect/texts/logs/grid.ts';
 import type { LiveNode } from '../../../../../src/lab/view.ts';
 
@@ -89,5 +98,70 @@ describe('the grid of logs', () => {
     expect(columnsInSight(0, 400, 40, 5000)).toEqual({ first: 1, last: 16 });
     expect(columnsInSight(40_000, 400, 40, 5000)).toEqual({ first: 995, last: 1016 });
     expect(columnsInSight(199_600, 400, 40, 5000)).toEqual({ first: 4985, last: 5000 });
+  });
+});
+
+type LogChange = Partial<typeof LOG> | null;
+
+/** The rows of A, B and so on. Null: the member has not reported. */
+function rowsWith(...logs: LogChange[]): LogRow[] {
+  const members = logs.map((_, at) => member('ABC'.charAt(at)));
+  return logRows(members, []).map((row, at) => ({
+    ...row,
+    log: logs[at] === null ? null : { ...LOG, ...logs[at] },
+  }));
+}
+
+it.each<[string, LogChange[]]>([
+  ['No member has reported its log yet.', [null]],
+  ['A and C have every entry up to 12.', [{}, null, {}]],
+  ['A and B have every entry up to 12.', [{}, { first: 13, terms: [] }]],
+  ['B is 1 entry behind.', [{}, { last: 11 }]],
+  ['A and C are up to 5 entries behind.', [{ last: 7 }, {}, { last: 11 }]],
+  ['The logs of B and C conflict.', [{ last: 7 }, {}, { last: 11, terms: [[6, 2]] }]],
+])('the logs say "%s" for %j', (sentence, logs) => {
+  expect(comparison(compareLogs(rowsWith(...logs)))).toBe(sentence);
+});
+
+describe('the cluster’s own entries', () => {
+  const applied = { first: 1, appliedIndex: 12, durableIndex: 12, terms: [[1, 1]] } as const;
+  const entries = Array.from({ length: 12 }, (_, at) => ({
+    index: at + 1,
+    term: 1,
+    kind: at === 4 ? 'transaction' : 'epoch',
+    data: at === 4 ? [{ op: 'SET', key: 'x', val: '1' }] : null,
+  }));
+
+  it.each<[string, LogChange, string]>([
+    ['is the same', {}, '1-4 6-12'],
+    ['is unknown', null, '1-4 6-12'],
+    ['is shorter', { last: 8 }, '1-4 6-8 9-12'],
+    ['has not stored the last one', { durableIndex: 11 }, '1-4 6-11'],
+    [
+      'has entries of unknown content',
+      {
+        terms: [
+          [1, 1],
+          [9, 2],
+        ],
+      },
+      '1-4 6-8',
+    ],
+  ])('fold around a write, and hide no difference, if another log %s', (_, other, expected) => {
+    const folds = foldsOf(rowsWith(applied, other && { ...applied, ...other }), entries);
+    expect(folds.map(({ from, to }) => `${from}-${to}`).join(' ')).toBe(expected);
+  });
+
+  it('share a column, and each other entry has its own', () => {
+    const folds = [
+      { from: 2, to: 4 },
+      { from: 5, to: 6 },
+    ];
+    expect([1, 2, 3, 4, 5, 6, 7].map((index) => columnOf(folds, index))).toEqual([1, 2, 2, 2, 3, 3, 4]);
+    expect([1, 2, 3, 4].map((column) => runAt(folds, column))).toEqual([
+      { from: 1, to: 1 },
+      ...folds,
+      { from: 7, to: 7 },
+    ]);
   });
 });

@@ -2,9 +2,17 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TraceDetail, TraceEvent } from '../../../../../src/trace/events/event.ts';
 import { firstAt } from '../../../../../src/trace/merging/first-at.ts';
-import { groupOf, GROUPS, LANDMARKS, relationTo } from '../../../../../src/lab/inspect/timeline/groups.ts';
+import {
+  groupOf,
+  GROUPS,
+  LANDMARKS,
+  MAIN_GROUPS,
+  relationTo,
+} from '../../../../../src/lab/inspect/timeline/groups.ts';
 import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
-import { Layout } from '../../../../../src/lab/inspect/timeline/paint.ts';
+import { summaryOf } from '../../../../../src/lab/inspect/timeline/summary.ts';
+import { summary } from '../../../../../src/lab/inspect/texts/timeline/timeline.ts';
+import { LANE_HEIGHT, Layout, stopBefore } from '../../../../../src/lab/inspect/timeline/paint.ts';
 import {
   centred,
   pan,
@@ -207,4 +215,45 @@ it('what is pointed at is the nearest event that is shown, a telling one before 
   const filtered = new Layout({ ...picture, groups: new Set(['heartbeats'] as const) }, 1044);
   expect(filtered.eventAt(filtered.x(100.6), filtered.y(0), 14)?.kind).toBe('send');
   expect(layout.eventAt(layout.x(150), layout.y(0), 14)).toBeNull();
+});
+
+it.each([-4, -2, -1, 1, 2, 4])('a lost message across %i lanes ends just before its receiver', (lanes) => {
+  const rest = Math.sign(lanes) * (lanes * LANE_HEIGHT - stopBefore(0, lanes * LANE_HEIGHT));
+  expect(rest).toBeGreaterThan(0);
+  expect(rest).toBeLessThan(LANE_HEIGHT / 4);
+});
+
+it('a crashed leader leads only until its last event', () => {
+  const led = [at(10, { kind: 'role', role: 'leader' }, 1), at(20, { kind: 'commit' }, 2)];
+  const roles = (events: TraceEvent[], away: string[]): string[] | undefined =>
+    timelineModel(events, new Map(), 50, new Map(), new Set(away)).lanes[0]?.roles.map(
+      ({ role, to }) => `${role} ${to}`,
+    );
+  expect(roles(led, [])).toEqual(['leader 50']);
+  expect(roles(led, [A])).toEqual(['leader 20', 'unknown 50']);
+  expect(roles([...led, at(40, { kind: 'start' }, 3)], [])).toEqual([
+    'leader 20',
+    'unknown 40',
+    'follower 50',
+  ]);
+});
+
+it('the sentence counts what the picture shows, and at first no heartbeat or ping', () => {
+  const events = [
+    at(10, { kind: 'role', role: 'leader' }, 1),
+    at(20, { kind: 'commit', from: 0, to: 7 }, 2),
+    at(21, { kind: 'commit', from: 0, to: 5 }, 1, B),
+    at(30, { kind: 'proxy', act: 'dropped', to: B, message: 'appendRequest' }, 3),
+    at(31, { kind: 'proxy', act: 'delayed', to: B, message: 'appendRequest' }, 4),
+    at(32, { kind: 'proxy', act: 'dropped', to: B, message: 'heartbeat' }, 5),
+    at(33, { kind: 'proxy', act: 'dropped', to: B, message: 'ping' }, 6),
+  ];
+  const said = (from: number, to: number, ...leftOut: string[]): string =>
+    summary(
+      summaryOf(events, { from, to }, { groups: new Set(MAIN_GROUPS), leftOut: new Set(leftOut) }),
+      '2 s',
+    );
+  expect(said(0, 40)).toBe('These 2 s show A’s election, commits up to entry 7 and 1 lost message.');
+  expect(said(21, 29)).toBe('These 2 s show commits up to entry 5.');
+  expect(said(21, 40, B)).toBe('These 2 s show no new leader and no commit.');
 });

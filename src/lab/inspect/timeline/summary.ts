@@ -1,0 +1,26 @@
+import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { Span } from '../../api.ts';
+import { placeAt, rowsOf, type Filter } from './rows.ts';
+
+/** The main events of the picture. */
+export interface SpanSummary {
+  /** The winners of elections, the newest last. */
+  readonly elected: readonly string[];
+  /** The highest index that a member has committed. Null: the picture has no commit. */
+  readonly commitIndex: number | null;
+  readonly lostMessages: number;
+}
+
+/** Counts only what the filter shows. `events` are in the order of time. */
+export function summaryOf(events: readonly TraceEvent[], { from, to }: Span, filter: Filter): SpanSummary {
+  const elected: string[] = [];
+  let commitIndex: number | null = null;
+  let lostMessages = 0;
+  for (const event of rowsOf(events.slice(placeAt(events, from)), filter, to)) {
+    if (event.kind === 'role' && event.role === 'leader') elected.push(event.name ?? event.node);
+    if (event.kind === 'commit') commitIndex = Math.max(commitIndex ?? 0, event.to);
+    if (event.kind !== 'proxy' || filter.leftOut.has(event.to)) continue;
+    if (event.act === 'dropped' || event.act === 'lost') lostMessages += 1;
+  }
+  return { elected, commitIndex, lostMessages };
+}
