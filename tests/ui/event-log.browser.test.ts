@@ -98,7 +98,7 @@ describe('the picture in words', () => {
     await leaveOutB();
     const left = TRACE.slice(0, 12).filter(({ name }) => name !== 'B');
     await expect.element(options()).toHaveLength(left.length);
-    await page.getByRole('checkbox', { name: 'other messages' }).click();
+    await page.getByRole('checkbox', { name: 'Heartbeats' }).click();
     const fewer = left.filter(({ kind }) => kind !== 'send' && kind !== 'receive');
     await expect.element(options()).toHaveLength(fewer.length);
     await expect.element(page.getByText(`${fewer.length} events, newest last`)).toBeVisible();

@@ -53,6 +53,11 @@ export class Search extends LitElement {
     if (changed.has('wanted') && this.wanted !== '') this.#search(this.wanted);
   }
 
+  override updated(changed: PropertyValues<this>): void {
+    // The control that asked for the search is in another panel, which is hidden now.
+    if (changed.has('wanted') && this.wanted !== '') this.renderRoot.querySelector('wa-input')?.focus();
+  }
+
   override render(): unknown {
     const { found } = this;
     return html`

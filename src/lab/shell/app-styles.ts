@@ -85,9 +85,6 @@ export const styles = css`
     display: block;
     min-block-size: 36rem;
   }
-  .place > tabraft-search:not(:defined) {
-    min-block-size: var(--control);
-  }
   /* On a phone, a lesson or a challenge shares the window with the stage, and each scrolls by itself. */
   @media (width < 40rem) and (height >= 30rem),
     (width < 64rem) and (orientation: portrait) and (height >= 30rem) {

@@ -202,7 +202,7 @@ export class LabApp extends LitElement {
           ></tabraft-cluster>
           <div class="panel">
             <div class="scroller">
-              <div class="place">${this.#nav(current)} ${this.#places(current, view)}</div>
+              <div class="place">${this.#nav()} ${this.#places(current, view)}</div>
               <tabraft-footer .view=${this.isSimulated ? null : current}></tabraft-footer>
             </div>
             <tabraft-report-bar
@@ -235,16 +235,10 @@ export class LabApp extends LitElement {
     return this.here === 'challenges' && (simulated?.grade ?? null) !== null;
   }
 
-  #nav({ live }: PageView): unknown {
-    const { id, places } = this.#shownView;
+  #nav(): unknown {
+    const { places } = this.#shownView;
     if (places.length === 1) return nothing;
-    return html`<tabraft-section-nav .places=${places} .here=${this.here}></tabraft-section-nav>
-      <tabraft-search
-        ?hidden=${id !== 'inspect'}
-        .events=${live.events}
-        .playback=${this.#playback}
-        .wanted=${this.wanted}
-      ></tabraft-search>`;
+    return html`<tabraft-section-nav .places=${places} .here=${this.here}></tabraft-section-nav>`;
   }
 
   /** All places stay in the document, so that each keeps what a person has typed and chosen there. */
@@ -275,7 +269,13 @@ export class LabApp extends LitElement {
         .moments=${this.#moments}
         .read=${this.#readEntry}
         @tabraft-export-range=${this.#exportRange}
-      ></tabraft-timeline-section>
+      >
+        <tabraft-search
+          .events=${current.live.events}
+          .playback=${this.#playback}
+          .wanted=${this.wanted}
+        ></tabraft-search>
+      </tabraft-timeline-section>
       <tabraft-logs
         id="logs"
         ?hidden=${isElsewhere('logs')}
@@ -380,6 +380,7 @@ export class LabApp extends LitElement {
   }
 
   async #searchFor(words: string): Promise<void> {
+    this.arriveAt('timeline');
     // The person may have typed something else since the last time.
     this.wanted = '';
     await this.updateComplete;
