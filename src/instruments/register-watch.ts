@@ -1,3 +1,4 @@
+import { scriptOf } from '../base/script-keys.ts';
 import type { RegisterEffect, RegisterInput, RegisterResult } from '../core/abd/interface.ts';
 import type { Found, Register } from '../core/abd/register.ts';
 import type { MemberId, RequestId } from '../core/common/ids.ts';
@@ -29,11 +30,13 @@ export class RegisterWatch implements RegisterSight {
   hasMore = false;
   operation: Watched | null = null;
 
-  /** Takes registers that the replica has stored. */
-  add(registers: readonly Register[]): this {
+  /** Takes registers that the replica has stored. Those of tests and of finished lessons must not push out the user's. */
+  add(stored: readonly Register[]): this {
+    const registers = stored.filter(({ key }) => scriptOf(key) !== 'test');
     this.hasMore ||= registers.length > MAX_HELD;
     for (const register of registers.slice(-MAX_HELD))
       this.held = [...this.held.filter(({ key }) => key !== register.key), register];
+    this.held = this.held.filter(({ key, value }) => value !== null || scriptOf(key) === null);
     this.hasMore ||= this.held.length > MAX_HELD;
     this.held = this.held.slice(-MAX_HELD);
     return this;
@@ -45,7 +48,7 @@ export class RegisterWatch implements RegisterSight {
   }
 
   #onInput(input: RegisterInput): void {
-    if (input.type === 'request') {
+    if (input.type === 'request' && scriptOf(input.operation.key) !== 'test') {
       const { request, operation } = input;
       const answers = { queried: new Set<MemberId>(), stored: new Set<MemberId>() };
       this.operation = {

@@ -46,12 +46,12 @@ const button = (name: string) => page.getByRole('button', { name, exact: true })
 test('a reloaded tab has what was typed and chosen in its forms', async () => {
   await textbox('Key').fill('seat');
   await textbox('Value').fill('Ada');
-  await page.getByText('Compare and set, registers').click();
+  await page.getByText('Compare and set, keys').click();
   await page.getByRole('checkbox', { name: 'Expect absent' }).click();
-  await field('Algorithm').selectOptions('abd');
   await page.getByText('Transaction', { exact: true }).first().click();
   await button('Add row').click();
   await field('Row 3 key').fill('third');
+  await button('ABD').click();
   await goTo('tests');
   await field('Seed').fill('12');
   reload();
@@ -59,9 +59,9 @@ test('a reloaded tab has what was typed and chosen in its forms', async () => {
   await goTo('data');
   await expect.element(textbox('Key')).toHaveValue('seat');
   await expect.element(textbox('Value')).toHaveValue('Ada');
-  await page.getByText('Compare and set, registers').click();
+  await page.getByText('Compare and set, keys').click();
   await expect.element(page.getByRole('checkbox', { name: 'Expect absent' })).toBeChecked();
-  await expect.element(field('Algorithm')).toHaveValue('abd');
+  await expect.element(button('ABD')).toHaveAttribute('aria-pressed', 'true');
   await expect.element(field('Row 3 key')).toHaveValue('third');
   await expect.element(field('Seed')).toHaveValue('12');
 });

@@ -66,14 +66,17 @@ test('the page’s panel reads and writes registers', async () => {
   const [tab] = tabs;
   await tab.show();
   await goTo(tab.page, 'Use');
-  await tab.page.getByText('Compare and set, registers').click();
-  await tab.page.getByLabel('Algorithm', { exact: true }).selectOption('abd');
+  await tab.page.getByText('Compare and set, keys').click();
+  await tab.page.getByRole('button', { name: 'ABD', exact: true }).click();
   await expect(tab.page.getByRole('button', { name: 'Compare and set' })).toBeDisabled();
   await tab.page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('panel');
   await tab.page.locator('tabraft-data').getByLabel('Value', { exact: true }).fill('written');
   await tab.page.getByRole('button', { name: 'Put', exact: true }).click();
   await expect(tab.page.locator('tabraft-data').getByText('abd put panel = "written"')).toBeVisible();
   await expect.poll(() => get(tab, 'panel')).toEqual({ outcome: 'ok', value: 'written' });
+  const tag = `tag 1·${(await tab.status()).name}`;
+  await expect(tab.page.getByRole('status', { name: 'Latest outcome' })).toContainText(tag);
+  await expect(tab.page.locator('.card .term')).toHaveText([tag, tag, tag]);
 });
 
 test('registers survive the reload of all tabs, and move with the voters', async () => {

@@ -86,6 +86,12 @@ async function expectFirstScreen(page: Page): Promise<void> {
   await page.setViewportSize(WINDOW);
 }
 
+/** The test has left the stage to the user's write. */
+async function expectOwnWrite(page: Page): Promise<void> {
+  await expect(page.locator('[data-row="A"] .box')).toHaveText(['⋯', 'x=hello', 'test entries']);
+  await expect(page.locator('.card .value')).toHaveText(Array<string>(3).fill('x = hello'));
+}
+
 /** Records each new thing that the stage shows of a write, in order. */
 async function watchWrite(page: Page): Promise<void> {
   await page.locator('tabraft-stage').evaluate(({ shadowRoot: root }) => {
@@ -168,7 +174,9 @@ for (const [how, press] of [
     await press(button(b.page, 'Run the test'));
     const verdict = b.page.getByRole('status', { name: 'Verdict' });
     await expect(verdict).toContainText('Consistent.', { timeout: 120_000 });
+    await expectOwnWrite(b.page);
     await b.reload();
     await expectDone(b, 5);
+    await expectOwnWrite(b.page);
     await expect(verdict).toContainText('Consistent.');
   });

@@ -73,7 +73,7 @@ const STATES: Readonly<Record<string, State>> = {
   },
   'operations and outcomes': async (_, show) => {
     const controller = show({});
-    await page.getByText('Compare and set, registers').click();
+    await page.getByText('Compare and set, keys').click();
     await page.getByRole('textbox', { name: 'Key', exact: true }).fill('k');
     await button('Put').click();
     controller.nextResult = { outcome: 'failed', code: 'assertion', reason: 'k: expected "a"' };

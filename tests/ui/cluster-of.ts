@@ -91,6 +91,13 @@ export function onLink(one: string, other: string, fault: Omit<FaultRule, 'id'>)
   ];
 }
 
+export function splitOf(one: string[], other: string[]): FaultRule[] {
+  return [
+    { id: 'split:out', kind: 'drop', from: one, to: other },
+    { id: 'split:in', kind: 'drop', from: other, to: one },
+  ];
+}
+
 export function isolationOf(name: string): FaultRule[] {
   return [
     { id: `isolate:${name}:out`, kind: 'drop', from: name },

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { FaultRule } from '../../src/lab/api.ts';
 import type { PageView } from '../../src/lab/view.ts';
-import { clusterOf, isolationOf, onLink, withStates } from './cluster-of.ts';
+import { clusterOf, isolationOf, onLink, splitOf, withStates } from './cluster-of.ts';
 import { FONTS, setFont } from './fonts.ts';
 import { shiftsWhile } from './painting.ts';
 import {
@@ -18,7 +18,7 @@ import {
 openPageForEachTest();
 
 const PARTS = [
-  '.say, .tool, .calls',
+  '.say, .tool, .calls, .algorithms, .footnotes',
   '.card, .seat, .handle, .remedy',
   '.note, .heading .place, .member :is(.badge, .facts > *, .box, .memory), .numbers',
   '.legend span',
@@ -89,6 +89,7 @@ function statesOf(count: number, voters: number): Record<string, Partial<PageVie
     violated: clusterOf(count, voters, { members: ['A', 'B'], index: 6, term: 3 }),
     'with members down': withStates(cluster, { A: 'stopped', C: 'paused' }),
     'with a member isolated': { ...cluster, rules: isolationOf('B') },
+    split: { ...cluster, rules: splitOf(['A', 'B'], 'CDEFGHI'.split('')) },
     'with faulty links': {
       ...cluster,
       rules: [...onLink('A', 'B', { kind: 'drop' }), ...onLink('B', 'C', SLOW)],

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent, type Locator } from 'vitest/browser';
 import type { FaultRule } from '../../src/lab/api.ts';
 import type { Action } from '../../src/lab/common/action.ts';
-import { clusterOf, isolationOf, onLink, withStates } from './cluster-of.ts';
+import { clusterOf, isolationOf, onLink, splitOf, withStates } from './cluster-of.ts';
 import { FONTS, setFont } from './fonts.ts';
 import { expectInSight } from './reachable.ts';
 import {
@@ -15,6 +15,7 @@ import {
   show,
   stage,
   textsOf,
+  toggleDetails,
   untilDrawn,
 } from './stage-page.ts';
 
@@ -289,6 +290,29 @@ describe('a broken thing', () => {
     await show({});
     expect(all(MENDERS)).toEqual([]);
     expect(hasFocus(object())).toBe(true);
+  });
+
+  test('that parts five members has one line and one Heal, and with Details a tag on each link', async () => {
+    const rules = splitOf(['A', 'B'], ['C', 'D', 'E']);
+    await show({ ...clusterOf(5), rules });
+    expect(textsOf('.cut .words')).toEqual(['A, B cut off']);
+    expect(all('.wall line')).toHaveLength(1);
+    await button('Heal the partition').click();
+    expect(asked).toEqual(clearing(rules));
+    expect(hasFocus(card('A'))).toBe(true);
+    await toggleDetails();
+    expect(textsOf('.cut .words')).toEqual(Array<string>(6).fill('cut'));
+  });
+
+  test('has buttons that no message covers', async () => {
+    await show({ rules: [...cut, ...isolationOf('C')] });
+    const heightsOf = (selector: string): number[] =>
+      all(selector).map((part) => Number(getComputedStyle(part).zIndex));
+    const [messages = Infinity] = heightsOf('.raised');
+    expect(heightsOf('.remedy, .handle:has(.link + button)').map((height) => height > messages)).toEqual([
+      true,
+      true,
+    ]);
   });
 
   test('is mended by Heal all, which leaves the focus on the stage', async () => {

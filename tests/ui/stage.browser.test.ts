@@ -320,13 +320,15 @@ describe('the client', () => {
     const one = withReport(clusterOf(3), 1, {}, { registers: { held, hasMore: false, operation } });
     const cluster = withReport(one, 2, {}, { registers: { held: [], hasMore: false, operation: null } });
     await show({ ...cluster, live: { ...cluster.live, calls: [call({ algorithm: 'abd', answer: null })] } });
-    expect(all('.member .box').map(textOf)).toEqual(['1 2·B', '']);
+    await page.getByRole('button', { name: 'ABD', exact: true }).click();
+    expect(all('.member .box').map(textOf)).toEqual(['1 tag 2·B', '']);
+    expect(textsOf('.card .term')).toEqual(['', 'tag 2·B', '']);
+    expect(textsOf('.stage').join()).not.toMatch(/term|index/i);
     expect(row('B', '.phases').map(textOf)).toEqual(['1 query (write x): B C 2 store 2·B: B']);
     expect(textsOf('.card .value')).toEqual(['', 'x = 1', 'No value for x']);
     expect(textsOf('.card .role')).toEqual(['Replica', 'Replica', 'Replica']);
     expect(all('.leads, .role .icon')).toEqual([]);
-    await toggleDetails();
-    await page.getByRole('button', { name: 'ABD view' }).click();
+    await page.getByRole('button', { name: 'Raft', exact: true }).click();
     await expect.element(card('A')).toHaveAccessibleName(/^A: Leader/);
   });
 });

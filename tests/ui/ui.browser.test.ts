@@ -403,7 +403,7 @@ describe('operations on data', () => {
   });
 
   test('a button that is disabled does nothing', async () => {
-    await field('Algorithm').selectOptions('ABD');
+    await button('ABD').click();
     await field('Key').fill('k');
     await expect.element(button('Compare and set')).toBeDisabled();
     await button('Compare and set').click({ force: true });

@@ -3,20 +3,26 @@ import { ActionEvent } from './action.ts';
 import { formatMs } from './texts/format.ts';
 import { icon } from './icons.ts';
 import { label } from './label.ts';
-import { describeOperation, describeOutcome } from '../use/texts/operation.ts';
+import { describeOperation, describeOutcome, describeTag } from '../use/texts/operation.ts';
 import type { OperationRecord } from '../use/operation.ts';
 import { RevealEvent } from './reveal.ts';
 import * as text from './texts/outcome.ts';
 
 export const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
 /** How an operation ended: an icon, the word, its result, and the time that it took. */
-export function outcomeView({ result }: OperationRecord): TemplateResult {
+export function outcomeView({ operation, result, at }: OperationRecord): TemplateResult {
   if (result === null) return html`<span class="mark soft">${icon('running')}${text.running}</span>`;
   const { outcome } = result.outcome;
+  // ABD returns the counter of its tag as `index`.
+  const isAbd = 'algorithm' in operation && operation.algorithm === 'abd';
+  const detail =
+    isAbd && 'index' in result.outcome
+      ? describeTag(result.outcome.index, at ?? null)
+      : describeOutcome(result.outcome);
   return html`<strong class="mark ${TONES[outcome]}" title=${text.meanings[outcome]}
       >${icon(outcome)}${outcome}</strong
     >
-    <span class="detail">${describeOutcome(result.outcome)}</span>
+    <span class="detail">${detail}</span>
     <span class="number soft">${formatMs(result.durationMs)}</span>`;
 }
 

@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import type { Algorithm } from '../api.ts';
 import { controls } from '../common/controls.ts';
 import type { Moments } from '../common/playback/moments.ts';
 import type { Playback } from '../common/playback/playback.ts';
@@ -14,6 +15,7 @@ const DETAILS_KEY = 'tabraft.details';
 @customElement('tabraft-cluster')
 export class ClusterPanel extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
   /** The sentence of a lesson that the reader looks at. */
@@ -83,6 +85,7 @@ export class ClusterPanel extends LitElement {
         <tabraft-stage
           .view=${view}
           .showsDetails=${showsDetails}
+          .algorithm=${this.algorithm}
           .self=${simulated ? null : status.memberId}
           .seats=${simulated ? 0 : view.targetVoters}
           .playback=${this.playback}

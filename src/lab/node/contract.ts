@@ -4,7 +4,7 @@ import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import type { TracePage } from '../../trace/log/log.ts';
-import type { ScriptRun } from '../common/script-keys.ts';
+import type { ScriptRun } from '../../base/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
 import type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 

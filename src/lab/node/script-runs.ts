@@ -2,7 +2,7 @@ import type { Instruction } from '../../core/kv/instruction.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
-import { scriptOf, type ScriptKind, type ScriptRun } from '../common/script-keys.ts';
+import { scriptOf, type ScriptKind, type ScriptRun } from '../../base/script-keys.ts';
 import { isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 

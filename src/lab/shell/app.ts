@@ -4,6 +4,7 @@ import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import './announcer.ts';
 import { styles } from './app-styles.ts';
+import { ChosenAlgorithm } from './chosen-algorithm.ts';
 import '../diagram/cluster.ts';
 import type { ConfirmDialog } from './confirm-dialog.ts';
 import { showInTabStrip } from './document-face.ts';
@@ -67,6 +68,7 @@ export class LabApp extends LitElement {
   @query('tabraft-timeline-section') private readonly timeline!: TimelineSection | null;
 
   readonly #own = { playback: new Playback(), moments: new Moments() };
+  readonly #algorithm = new ChosenAlgorithm(this, this.isSimulated ? 'simulated-algorithm' : 'algorithm');
   readonly #views = new SectionViews(this, SECTIONS, LISTS);
   readonly #states = new LocalStates(
     this,
@@ -196,6 +198,7 @@ export class LabApp extends LitElement {
           <tabraft-cluster
             id="cluster"
             .view=${view('cluster')}
+            .algorithm=${this.#algorithm.of(current)}
             .said=${this.here === 'lessons' && current.lesson !== null ? this.said : null}
             .playback=${this.#playback}
             .moments=${this.#moments}
@@ -245,7 +248,7 @@ export class LabApp extends LitElement {
   #places(current: PageView, view: (id: string) => PageView): unknown {
     const isElsewhere = (id: string): boolean => id !== this.here;
     return html`
-      ${this.isSimulated ? nothing : html`<tabraft-start id="start" ?hidden=${isElsewhere('start')} .view=${view('start')} .records=${this.#actions.operations.list} .progress=${this.#tour?.progress}></tabraft-start>`}
+      ${this.isSimulated ? nothing : html`<tabraft-start id="start" ?hidden=${isElsewhere('start')} .view=${view('start')} .algorithm=${this.#algorithm.of(current)} .records=${this.#actions.operations.list} .progress=${this.#tour?.progress}></tabraft-start>`}
       <tabraft-lessons
         id="lessons"
         ?hidden=${isElsewhere('lessons')}
@@ -257,6 +260,7 @@ export class LabApp extends LitElement {
         ?hidden=${isElsewhere('data')}
         .records=${this.#actions.operations.list}
         .states=${this.#states.view}
+        .algorithm=${this.#algorithm.of(current)}
         .locks=${this.isSimulated ? null : this.#locks.view}
         .keeping=${this.isSimulated ? null : current.keeping}
         @tabraft-filter-keys=${({ detail }: FilterKeysEvent) => this.#states.setFilter(detail)}
@@ -303,7 +307,7 @@ export class LabApp extends LitElement {
         ?hidden=${isElsewhere('events')}
         .notices=${view('events').notices}
       ></tabraft-notice-list>
-      ${current.simulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')}></tabraft-free-play><tabraft-challenges id="challenges" ?hidden=${isElsewhere('challenges')} .view=${view('challenges')}></tabraft-challenges><tabraft-rule-switches id="rules" ?hidden=${isElsewhere('rules')} .setup=${current.simulated.setup}></tabraft-rule-switches>` : nothing}
+      ${current.simulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')} .records=${this.#actions.operations.list} .algorithm=${this.#algorithm.of(current)}></tabraft-free-play><tabraft-challenges id="challenges" ?hidden=${isElsewhere('challenges')} .view=${view('challenges')}></tabraft-challenges><tabraft-rule-switches id="rules" ?hidden=${isElsewhere('rules')} .setup=${current.simulated.setup}></tabraft-rule-switches>` : nothing}
       <tabraft-join
         id="join"
         ?hidden=${isElsewhere('join')}

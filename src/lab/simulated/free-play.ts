@@ -1,8 +1,11 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { NODES, type Setup } from '../../sim/steered/script.ts';
+import type { Algorithm } from '../api.ts';
 import { controls } from '../common/controls.ts';
 import * as views from '../shell/texts/views.ts';
+import '../start/client.ts';
+import type { OperationRecord } from '../use/operation.ts';
 import { stateOf, type PageView } from '../view.ts';
 import type { SimulatedView } from './contract.ts';
 import { FIRST_SETUP } from './player.ts';
@@ -15,10 +18,13 @@ const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
 const LOADS = ['none', 'raft', 'abd'] as const;
 
-/** What only a simulated cluster offers: its setup, its timers, and a link. */
+/** What only a simulated cluster offers: its setup, its timers, and a link. A client comes first. */
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  /** The newest comes first. */
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
 
   static override readonly styles = [
     controls,
@@ -47,6 +53,11 @@ export class FreePlay extends LitElement {
           >${text.run(simulated.setup.seed)} <span class="mono hash">${simulated.hash}</span></span
         >
       </header>
+      <tabraft-client
+        .heading=${text.clientAt(simulated.seat)}
+        .records=${this.records}
+        .algorithm=${this.algorithm}
+      ></tabraft-client>
       ${this.#setup(view, simulated)} ${ruleThatIsOff(simulated.setup)}
       <div class="part">
         <h3>${text.share}</h3>

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { TestRunOptions } from '../api.ts';
+import type { Algorithm, TestRunOptions } from '../api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { cancel } from '../common/texts/actions.ts';
@@ -20,6 +20,7 @@ export const VERDICT_TONES = { passed: 'good', inconclusive: 'doubt', failed: 'b
 @customElement('tabraft-check')
 export class Check extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) verdict: EvidenceVerdict | null = null;
   /** The tour has come to this step. */
   @property({ attribute: false }) isCurrent = false;
@@ -100,7 +101,13 @@ export class Check extends LitElement {
   /** The test waits until the cluster has recovered. */
   #run(view: PageView): void {
     if (isBroken(view)) this.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
-    this.dispatchEvent(new ActionEvent({ kind: 'run-test', name: 'nemesis', options: SHORT_TEST }));
+    this.dispatchEvent(
+      new ActionEvent({
+        kind: 'run-test',
+        name: 'nemesis',
+        options: { ...SHORT_TEST, algorithm: this.algorithm },
+      }),
+    );
   }
 
   #cancel(): void {

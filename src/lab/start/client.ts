@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
+import type { Algorithm } from '../api.ts';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
@@ -7,6 +8,7 @@ import { TONES } from '../common/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { formatMs } from '../common/texts/format.ts';
 import { meanings } from '../common/texts/outcome.ts';
+import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
 import type { PageOperation, OperationRecord } from '../use/operation.ts';
 import * as form from '../use/texts/key-value-form.ts';
 import { describeOperation } from '../use/texts/operation.ts';
@@ -14,6 +16,8 @@ import { startStyles } from './styles.ts';
 import * as text from './texts/client.ts';
 
 const SHOWN_CALLS = 3;
+/** The line of a read has room for so many characters of its call and its value. */
+const LINE_ROOM = 20;
 const FIRST_KEY = 'x';
 const FIRST_VALUE = 'hello';
 
@@ -22,6 +26,8 @@ const FIRST_VALUE = 'hello';
 export class ClientPanel extends LitElement {
   /** The newest comes first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
+  @property({ attribute: false }) heading = text.client;
   @query('.key') private readonly keyField?: HTMLInputElement;
   @query('.value') private readonly valueField?: HTMLInputElement;
 
@@ -30,6 +36,7 @@ export class ClientPanel extends LitElement {
   static override readonly styles = [
     controls,
     startStyles,
+    wholeValueStyles,
     css`
       form {
         display: grid;
@@ -95,12 +102,17 @@ export class ClientPanel extends LitElement {
 
   override render(): unknown {
     const { key = FIRST_KEY, value = FIRST_VALUE } = this.#memory.before;
-    const newest = this.records[0]?.result?.outcome;
-    // The reason takes the room of the older calls.
+    const [record] = this.records;
+    const newest = record?.result?.outcome;
+    const long =
+      record === undefined
+        ? null
+        : longValueOf(newest, Math.max(0, LINE_ROOM - describeOperation(record.operation).length));
+    // A reason or a long value takes the room of the older calls.
     const reason = newest === undefined || newest.outcome === 'ok' ? null : newest.reason;
-    const shown = this.records.slice(0, reason === null ? SHOWN_CALLS : 1);
+    const shown = this.records.slice(0, reason === null && long === null ? SHOWN_CALLS : 1);
     return html`<section aria-labelledby="heading">
-      <h2 id="heading">${text.client}</h2>
+      <h2 id="heading">${this.heading}</h2>
       <form autocomplete="off" autocapitalize="off" spellcheck="false" @submit=${this.#submit}>
         <input class="key" aria-label=${form.key} placeholder=${form.key} required value=${key} />
         <input class="value" aria-label=${form.value} placeholder=${form.value} value=${value} />
@@ -114,10 +126,15 @@ export class ClientPanel extends LitElement {
           shown.length === 0
             ? html`<p class="soft">${text.noCalls}</p>`
             : html`<ol>
-                ${repeat(shown, ({ id }) => id, callRow)}
+                ${repeat(
+                  shown,
+                  ({ id }) => id,
+                  (one) => callRow(one, long === null),
+                )}
               </ol>`
         }
         ${reason === null ? nothing : html`<p class="reason soft" title=${reason}>${reason}</p>`}
+        ${wholeValue(long)}
       </div>
     </section>`;
   }
@@ -128,15 +145,16 @@ export class ClientPanel extends LitElement {
     const { key, value } = this.#typed;
     const isGet = event.submitter instanceof HTMLButtonElement && event.submitter.value === 'get';
     const operation: PageOperation = isGet
-      ? { kind: 'get', algorithm: 'raft', key, consistency: 'linearizable' }
-      : { kind: 'put', algorithm: 'raft', key, value };
+      ? { kind: 'get', algorithm: this.algorithm, key, consistency: 'linearizable' }
+      : { kind: 'put', algorithm: this.algorithm, key, value };
     this.dispatchEvent(new ActionEvent({ kind: 'operation', operation }));
   };
 }
 
-function callRow({ operation, result }: OperationRecord): unknown {
+function callRow({ operation, result }: OperationRecord, showsValue: boolean): unknown {
   const outcome = result?.outcome;
-  const found = outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;
+  const found =
+    showsValue && outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;
   return html`<li aria-atomic="true">
     <span class="call">${describeOperation(operation)} ${found}</span>
     ${result === null ? html`<span class="soft">${text.waits}</span>` : resultView(result)}

@@ -1,6 +1,6 @@
 /** Reads from a view which steps of the tour the cluster has really done. */
 import type { LogEntryView, TestReport } from '../api.ts';
-import { scriptOf } from '../common/script-keys.ts';
+import { scriptOf } from '../../base/script-keys.ts';
 import { RULE_PREFIX } from '../consistency/tests/catalog.ts';
 import { cellAt } from '../inspect/logs/grid.ts';
 import { isOfLesson } from '../learn/lessons/rule-prefix.ts';

@@ -1,5 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import type { Algorithm } from '../api.ts';
 import { controls } from '../common/controls.ts';
 import { openingLink } from '../learn/opening-link.ts';
 import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
@@ -13,6 +14,7 @@ import './tour.ts';
 @customElement('tabraft-start')
 export class Start extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
   /** The newest comes first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   /** Undefined: it is not known yet. */
@@ -53,8 +55,12 @@ export class Start extends LitElement {
         <p class="soft">${whyConsensus}</p>
         ${openingLink()}
       </section>
-      <tabraft-client .records=${this.records}></tabraft-client>
-      <tabraft-tour .view=${this.view} .progress=${this.progress ?? NO_PROGRESS}></tabraft-tour>
+      <tabraft-client .algorithm=${this.algorithm} .records=${this.records}></tabraft-client>
+      <tabraft-tour
+        .algorithm=${this.algorithm}
+        .view=${this.view}
+        .progress=${this.progress ?? NO_PROGRESS}
+      ></tabraft-tour>
     `;
   }
 }

@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import type { Algorithm } from '../api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import { icon, type IconName } from '../common/icons.ts';
@@ -27,6 +28,7 @@ const MARKS: Readonly<Record<EvidenceVerdict['end'], IconName>> = {
 @customElement('tabraft-tour')
 export class Tour extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) progress: TourProgress = NO_PROGRESS;
 
   static override readonly styles = [
@@ -136,6 +138,7 @@ export class Tour extends LitElement {
   #body(step: TourStep, isCurrent: boolean): unknown {
     if (step === 'check')
       return html`<tabraft-check
+        .algorithm=${this.algorithm}
         .view=${this.view}
         .verdict=${this.progress.verdict}
         .isCurrent=${isCurrent}

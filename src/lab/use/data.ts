@@ -1,5 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import type { Algorithm } from '../api.ts';
 import { controls } from '../common/controls.ts';
 import type { PersistenceView } from '../persistence.ts';
 import './persistence.ts';
@@ -19,6 +20,7 @@ import * as views from '../shell/texts/views.ts';
 export class Data extends LitElement {
   /** The newest comes first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
   /** Null: this kind of cluster offers no locks. */
   @property({ attribute: false }) locks: LocksView | null = { rows: [], notice: null };
@@ -34,6 +36,9 @@ export class Data extends LitElement {
       details > :not(summary) {
         margin-block-start: var(--gap-3);
       }
+      [hidden] {
+        display: none;
+      }
       .views {
         display: grid;
         grid-template-columns: repeat(auto-fit, minmax(min(100%, 19rem), 1fr));
@@ -47,21 +52,26 @@ export class Data extends LitElement {
   override render(): unknown {
     const latestOf = (isTransaction: boolean): OperationRecord | null =>
       this.records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
+    // The copy, transactions and locks belong to Raft's log.
+    const isAbd = this.algorithm === 'abd';
     return html`
       <section aria-labelledby="heading">
         <header>
           <h2 id="heading">${views.data}</h2>
         </header>
-        <tabraft-key-value-form .latest=${latestOf(false)}></tabraft-key-value-form>
+        <tabraft-key-value-form
+          .algorithm=${this.algorithm}
+          .latest=${latestOf(false)}
+        ></tabraft-key-value-form>
         <div class="views">
-          <tabraft-states-table .states=${this.states}></tabraft-states-table>
+          <tabraft-states-table ?hidden=${isAbd} .states=${this.states}></tabraft-states-table>
           <tabraft-operation-history .records=${this.records}></tabraft-operation-history>
         </div>
-        <details>
+        <details ?hidden=${isAbd}>
           <summary>${text.transaction}</summary>
           <tabraft-transaction-form .latest=${latestOf(true)}></tabraft-transaction-form>
         </details>
-        <details ?hidden=${this.locks === null}>
+        <details ?hidden=${isAbd || this.locks === null}>
           <summary>${text.locks}</summary>
           ${this.locks === null ? null : html`<tabraft-locks .locks=${this.locks}></tabraft-locks>`}
         </details>

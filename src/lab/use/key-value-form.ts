@@ -1,8 +1,7 @@
 import type WaButton from '@awesome.me/webawesome/dist/components/button/button.js';
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html } from 'lit';
-import { customElement, property, query, state } from 'lit/decorators.js';
-import type { Consistency } from '../api.ts';
+import { customElement, property, query } from 'lit/decorators.js';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/controls.ts';
 import type { Algorithm, PageOperation, OperationRecord } from './operation.ts';
@@ -10,7 +9,8 @@ import { latestOutcome } from '../common/outcome.ts';
 import './value-field.ts';
 import type { ValueField } from './value-field.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import * as algorithms from '../common/texts/algorithms.ts';
+import { SHOWN_CHARACTERS } from '../common/texts/format.ts';
+import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
 import * as text from './texts/key-value-form.ts';
 
 type Kind = 'get' | 'put' | 'put-cut-off' | 'cas' | 'delete';
@@ -19,17 +19,15 @@ type Kind = 'get' | 'put' | 'put-cut-off' | 'cas' | 'delete';
 @customElement('tabraft-key-value-form')
 export class KeyValueForm extends LitElement {
   @property({ attribute: false }) latest: OperationRecord | null = null;
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
 
   readonly #memory = new TabMemory(this, 'key-value', () => ({
     key: this.key?.value ?? '',
     value: this.valueField?.value ?? null,
     expected: this.expectedField?.value ?? null,
-    algorithm: this.algorithm,
     consistency: this.consistency?.value ?? '',
     isEphemeral: this.ephemeral?.checked ?? false,
   }));
-
-  @state() private algorithm: Algorithm = this.#memory.before.algorithm ?? 'raft';
 
   @query('#key') private readonly key?: WaInput;
   @query('#value') private readonly valueField?: ValueField;
@@ -39,6 +37,7 @@ export class KeyValueForm extends LitElement {
 
   static override readonly styles = [
     controls,
+    wholeValueStyles,
     css`
       form {
         display: grid;
@@ -49,9 +48,6 @@ export class KeyValueForm extends LitElement {
       wa-input::part(label) {
         min-block-size: 1.6rem;
         align-items: center;
-      }
-      .narrow {
-        inline-size: auto;
       }
       .buttons {
         grid-column: 1 / -1;
@@ -121,7 +117,7 @@ export class KeyValueForm extends LitElement {
           <wa-button type="submit" appearance="outlined" value="put-cut-off">${text.putCutOff}</wa-button>
         </div>
         <details class="buttons">
-          <summary>${text.more}</summary>
+          <summary>${text.moreOfRaft}</summary>
           <div class="more">
             <tabraft-value-field
               id="expected"
@@ -134,11 +130,6 @@ export class KeyValueForm extends LitElement {
               <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!isRaft}
                 >${text.compareAndSet}</wa-button
               >
-              <label class="check" for="algorithm">${text.algorithm}</label>
-              <select id="algorithm" class="narrow" @change=${this.#choose}>
-                <option value="raft">${algorithms.raft}</option>
-                <option value="abd" ?selected=${!isRaft}>${algorithms.abd}</option>
-              </select>
               <label class="check"
                 ><input
                   id="ephemeral"
@@ -152,16 +143,13 @@ export class KeyValueForm extends LitElement {
         </details>
       </form>
       ${latestOutcome(this.latest, isRaft ? text.raftHint : text.abdHint)}
+      ${wholeValue(longValueOf(this.latest?.result?.outcome, SHOWN_CHARACTERS))}
     `;
   }
 
   #enter(kind: Kind): void {
     this.renderRoot.querySelector<WaButton>(`wa-button[value="${kind}"]`)?.click();
   }
-
-  readonly #choose = (event: Event): void => {
-    this.algorithm = (event.currentTarget as HTMLSelectElement).value as Algorithm;
-  };
 
   /** The library's buttons submit through a native button that has their value. */
   readonly #submit = (event: SubmitEvent): void => {
@@ -180,7 +168,7 @@ export class KeyValueForm extends LitElement {
           kind,
           algorithm,
           key,
-          consistency: (this.consistency?.value ?? 'linearizable') as Consistency,
+          consistency: algorithm === 'raft' && this.consistency?.value === 'local' ? 'local' : 'linearizable',
         };
       case 'put':
         return {

@@ -33,6 +33,7 @@ export class OperationRecords {
     const record: OperationRecord = {
       id: this.#nextId,
       operation,
+      at: view.status.name,
       startedAt: timeOf(view),
       result: null,
       lead: { leader, term },

@@ -33,6 +33,8 @@ export interface OperationRecord {
   /** Milliseconds since the epoch. */
   startedAt: number;
   result: { outcome: PageOutcome; durationMs: number } | null;
+  /** The member that was asked. Absent in the records of earlier releases. */
+  at?: string | null;
   /** Whom this tab followed when it was asked, by name. */
   lead?: { leader: string | null; term: number };
   /** Why it ended as unknown. Absent: nobody has asked yet. */

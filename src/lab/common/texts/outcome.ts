@@ -10,6 +10,7 @@ export const why = 'Why?';
 export const askAgain = 'Ask again';
 export const showInTimeline = 'Show it in the timeline';
 export const latest = 'Latest outcome';
+export const wholeValue = 'The whole value';
 export const readKeys = 'Read the keys to find out.';
 
 export function whyOf(operation: string): string {

@@ -1,5 +1,6 @@
 import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import type { Algorithm } from '../../api.ts';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
@@ -26,6 +27,8 @@ export class Stage extends LitElement {
   @property({ attribute: false }) isFixed = false;
   /** Shows every entry, the commit, match and next indexes, each heartbeat, and the legend. */
   @property({ attribute: false }) showsDetails = false;
+  /** The position of the page's switch. Null: the stage has no switch, and follows the client's calls. */
+  @property({ attribute: false }) algorithm: Algorithm | null = null;
   /** The id of this tab's member. Null: the members are not this browser's tabs. */
   @property({ attribute: false }) self: string | null = null;
   /** How many members the cluster wants. Missing ones are empty places that open a tab. */
@@ -93,7 +96,7 @@ export class Stage extends LitElement {
       @keydown=${parts?.choice.onKey ?? nothing}
     >
       <div class="top">${sight && parts?.top(sight)}</div>
-      <div class="client">${sight && parts?.client(sight)}</div>
+      <div class="client">${sight && parts?.client(sight)}${sight && parts?.algorithmSwitch(sight)}</div>
       <div class="ring">
         <svg viewBox="0 0 ${room.width} ${room.height}" preserveAspectRatio="none" aria-hidden="true">
           ${links.map(lineOf)} ${emptyLinks(places, figures.length).map(lineOf)}
@@ -106,7 +109,7 @@ export class Stage extends LitElement {
         ${places.slice(figures.length).map((place) => this.#seat(place, figures.length > 0))}
         ${sight && parts?.onLinks(sight)}
       </div>
-      <div class="logs">${sight && parts?.rows(sight)}</div>
+      <div class="logs">${sight && parts?.rows(sight)}${sight && parts?.footnotes(sight)}</div>
       ${sight && parts?.below(sight)}
     </div>`;
   }

@@ -39,7 +39,7 @@ export const styles = css`
     margin: 0.2em 1px 0.9em;
   }
   .logs {
-    min-block-size: calc(var(--rows) * var(--row) + 5.6em);
+    min-block-size: calc(var(--rows) * var(--row) + 6.5em);
     padding: 0.55em 0.8em 0.4em;
     border: 1px solid var(--line);
     border-radius: 0.8em;

@@ -3,7 +3,7 @@ import type { ClusterPort } from '../../consistency/cluster.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { systemClock, type Clock } from '../../../base/clock.ts';
 import { timeOf, type FollowCall, type PageView, type Picture } from '../../view.ts';
-import { LESSON_KEY } from '../../common/script-keys.ts';
+import { LESSON_KEY } from '../../../base/script-keys.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from './rule-prefix.ts';
 import { describeScene, disorderIn, holders, leaderIn, sceneOf, type Scene } from './scene.ts';

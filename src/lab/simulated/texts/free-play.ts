@@ -18,6 +18,10 @@ export const timers = 'Election timers';
 export const aboutTimers =
   'Let a timer run out. Its node first asks whether it would get the votes (pre-vote).';
 
+export function clientAt(name: string): string {
+  return `Your client, at ${name}`;
+}
+
 export function run(seed: number): string {
   return `Seed ${seed}, trace hash`;
 }

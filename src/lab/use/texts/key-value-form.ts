@@ -12,9 +12,8 @@ export const put = 'Put';
 export const remove = 'Delete';
 export const putCutOff = 'Write while cut off';
 
-export const more = 'Compare and set, registers, keys of this tab';
+export const moreOfRaft = 'Compare and set, keys of this tab';
 export const compareAndSet = 'Compare and set';
-export const algorithm = 'Algorithm';
 export const ephemeral = 'Put only while this tab is open';
 
 export const raftHint = 'Any tab takes the request. Its leader confirms it once a majority has stored it.';

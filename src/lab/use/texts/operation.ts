@@ -32,3 +32,8 @@ export function describeOutcome(outcome: PageOutcome): string {
     ? `index ${formatCount(outcome.index)}, term ${formatCount(outcome.term)}`
     : formatValue(outcome.value);
 }
+
+/** The result of a write with ABD. `writer`: null if it is not known. */
+export function describeTag(counter: number, writer: string | null): string {
+  return writer === null ? `tag ${counter}` : `tag ${counter}·${writer}`;
+}

@@ -9,27 +9,22 @@ import { flights } from '../../texts/ring/ring.ts';
 /** The panel of a message, and the details below the logs: the legend and the tools. */
 export function below(sight: Sight): unknown {
   const { host } = sight;
-  return html`${host.showsDetails ? html`<div class="tools">${legend(sight)}${tools(sight)}</div>` : nothing}
+  return html`${host.showsDetails ? html`<div class="tools">${legend(sight)}${messagesButton(sight)}</div>` : nothing}
   ${panel(sight)}`;
 }
 
-function tools({ choice, figures, algorithm, isHeld }: Sight): unknown {
-  const tool = (label: string, isOn: boolean, onClick: () => void, name?: string): unknown =>
-    html`<button
-      class="tool"
-      data-name=${name ?? nothing}
-      aria-pressed=${isOn ? 'true' : 'false'}
-      @click=${onClick}
-    >
-      ${label}
-    </button>`;
+function messagesButton({ choice, figures, isHeld }: Sight): unknown {
+  if (figures.length < 2 || isHeld) return nothing;
   const messages = { kind: 'message', message: null } as const;
   const isOpen = choice.isChosen(messages);
-  const toggleMessages = (): void => (isOpen ? choice.close() : choice.chooseMessage());
-  const isAbd = algorithm === 'abd';
-  const hasRegisters = figures.some(({ live }) => live?.detail.registers !== undefined);
-  return html`${figures.length < 2 || isHeld ? nothing : tool(text.messages, isOpen, toggleMessages, openerOf(messages))}
-  ${hasRegisters ? tool(text.showRegisters, isAbd, () => choice.showAlgorithm(isAbd ? 'raft' : 'abd')) : nothing}`;
+  return html`<button
+    class="tool"
+    data-name=${openerOf(messages)}
+    aria-pressed=${isOpen ? 'true' : 'false'}
+    @click=${() => (isOpen ? choice.close() : choice.chooseMessage())}
+  >
+    ${text.messages}
+  </button>`;
 }
 
 function legend({ algorithm }: Sight): unknown {

@@ -8,7 +8,7 @@ import type { Figure } from '../figures.ts';
 import { isLarge } from '../places.ts';
 import { boxAt } from './columns.ts';
 import { spokenLog } from './logs.ts';
-import { newestRegister, spokenRegisters } from './registers.ts';
+import { newestRegister, spokenRegisters, tagOnCard } from './registers.ts';
 import type { Sight } from './sight.ts';
 import { vote } from '../../texts/ring/node.ts';
 import * as reports from '../../texts/ring/reports.ts';
@@ -25,7 +25,7 @@ export function factsOf(sight: Sight, figure: Figure): CardFacts {
   const isAbd = sight.algorithm === 'abd';
   const copy = isAbd ? newestRegister(sight, live) : live.detail.copy;
   const body = isLarge(place)
-    ? html`${isAbd ? html`<span></span>` : termOf(sight, figure, live)} ${valueOf(sight, live, copy)}`
+    ? html`${isAbd ? tagOnCard(sight, live) : termOf(sight, figure, live)} ${valueOf(sight, live, copy)}`
     : nothing;
   return {
     body: html`${body}${isAbd || place.card === 'dot' ? nothing : timerOf(live)}`,

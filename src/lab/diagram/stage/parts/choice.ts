@@ -32,7 +32,7 @@ export class Choice implements ReactiveController {
   /** A crowd has a row for each member. */
   showsAllRows = false;
   #lastHub: string | null = null;
-  /** The person's choice holds while the same algorithm is in use. */
+  /** A choice within a lesson holds while the same algorithm is in use. */
   #algorithm: { readonly shown: Algorithm; readonly inUse: Algorithm } | null = null;
   #inUse: Algorithm = 'raft';
   /** The person has left this picture for the present. */
@@ -127,7 +127,7 @@ export class Choice implements ReactiveController {
 
   algorithmFor(inUse: Algorithm): Algorithm {
     this.#inUse = inUse;
-    if (this.#algorithm?.inUse !== inUse) this.#algorithm = null;
+    if (this.#algorithm?.inUse !== inUse || this.host.sentence === '') this.#algorithm = null;
     return this.#algorithm?.shown ?? inUse;
   }
 

@@ -21,7 +21,9 @@ export function client({ calls, named, picture, isSlowed }: Sight): unknown {
   // The newest call comes first, so that the oldest ones leave a line that is full.
   const lines = calls.slice(-SHOWN_CALLS).reverse().map(lineOf);
   return html`<div class="calls" role="group" aria-label=${text.client}>
-    <strong class=${named.isClient ? 'named' : ''} aria-hidden="true">${PERSON} ${text.client}</strong>
+    <strong class=${named.isClient ? 'named' : ''} aria-hidden="true"
+      >${PERSON} <span>${text.client}</span></strong
+    >
     ${
       calls.length === 0
         ? html`<p class="soft">${areOthers ? text.onlyOthers : text.silent}</p>`

@@ -13,10 +13,11 @@ import { alongLink, freeSpot, type Area } from './free-spot.ts';
 import { faultOf } from './link-faults.ts';
 import { remedyAreas } from './member-menu.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
+import { partitionOf, type Partition } from './partition.ts';
 import type { Sight } from './sight.ts';
 import { linkText, paths, withPath } from '../../texts/ring/link.ts';
 import * as panelText from '../../texts/ring/link-panel.ts';
-import { faultsOfLink } from '../../texts/stage/link-faults.ts';
+import { cutOff, faultsOfLink, healPartition, spokenPartition } from '../../texts/stage/link-faults.ts';
 import * as text from '../../texts/stage/menu.ts';
 
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
@@ -45,9 +46,12 @@ export function handles(sight: Sight): unknown {
   const isBroken = ({ state }: DrawnLink): boolean => state === 'cut' || state === 'disturbed';
   const among = links.filter(({ ends }) => ends.every((name) => names.includes(name)));
   const isAtHub = ({ ends }: DrawnLink): boolean => choice.hub === null || ends.includes(choice.hub);
-  const broken = among.filter(isBroken);
+  const partition = host.showsDetails ? null : partitionOf(names, among);
+  const broken = among.filter((link) => isBroken(link) && partition?.links.includes(link) !== true);
   const working = host.isFixed ? [] : among.filter((link) => link.state === 'open' && isAtHub(link));
   const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
+  const wall = partition === null ? null : wallOf(sight, partition, taken);
+  if (wall !== null) taken.push(wall.area);
   // Words need more room than scissors, so they choose first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
     const tag = tagOf(sight, link);
@@ -57,11 +61,38 @@ export function handles(sight: Sight): unknown {
   });
   // The order of the Tab key stays the same.
   tags.sort((one, other) => links.indexOf(one.link) - links.indexOf(other.link));
-  return repeat(
+  const drawn = repeat(
     tags,
     ({ link }) => String(link.ends),
     (tag) => handleOf(sight, tag, tag.area),
   );
+  return [wall?.drawn, drawn];
+}
+
+/** One line and one tag stand for all links of a partition. */
+function wallOf(sight: Sight, partition: Partition, taken: readonly Area[]): { area: Area; drawn: unknown } {
+  const { smaller, larger, links, line } = partition;
+  const { room, view } = sight.host;
+  const words = cutOff(smaller);
+  const mendable = links.filter((link) => tagOf(sight, link).isMendable);
+  const heal = view === null ? null : healOffer(view, ...mendable.map(({ ends }) => ends));
+  const centre = { x: room.width / 2, y: room.height / 2 };
+  const [a, b] = line ?? [centre, centre];
+  const area = freeSpot(alongLink(a, b), sizeOf({ words, isMendable: heal !== null }), taken, room);
+  const stroke = html`<svg
+    class="wall"
+    viewBox="0 0 ${room.width} ${room.height}"
+    preserveAspectRatio="none"
+    aria-hidden="true"
+  >
+    <line x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>
+  </svg>`;
+  const focused = { kind: 'member', name: smaller[0] ?? '' } as const;
+  const tag = html`<div class="handle cut partition" style=${positionOf(area)}>
+    <span class="words" role="img" aria-label=${spokenPartition(smaller, larger)}>${words}</span>
+    ${heal === null ? nothing : buttonOf(sight, focused, { ...heal, spoken: healPartition })}
+  </div>`;
+  return { area, drawn: [line === null ? nothing : stroke, tag] };
 }
 
 interface Tag {
@@ -82,7 +113,7 @@ function tagOf({ host, moment, isPast }: Sight, link: DrawnLink): Tag {
   return { link, words, heal, isMendable: heal !== null && !isPast && !isOfIsolation(rules, ends) };
 }
 
-function sizeOf({ words, isMendable }: Tag): Size {
+function sizeOf({ words, isMendable }: Pick<Tag, 'words' | 'isMendable'>): Size {
   const lines = words.split('\n');
   const characters = Math.max(...lines.map(({ length }) => length));
   return {
@@ -145,15 +176,16 @@ function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unkno
   });
 }
 
-/** Clears each rule that disturbs this link. Null: there is none, apart from those that a lesson clears itself. */
-function healOffer(view: Picture, ends: Ends): Offer | null {
-  const own = rulesOn(view.rules, ends).filter((rule) => !(isOfLesson(rule) && isHeldByLesson(view)));
+/** Clears each rule that disturbs these links. Null: there is none, apart from those that a lesson clears itself. */
+function healOffer(view: Picture, ...links: readonly Ends[]): Offer | null {
+  const rules = new Set(links.flatMap((ends) => rulesOn(view.rules, ends)));
+  const own = [...rules].filter((rule) => !(isOfLesson(rule) && isHeldByLesson(view)));
   if (own.length === 0) return null;
   return { label: actions.heal, actions: own.map(({ id }) => ({ kind: 'clear-rule', id })) };
 }
 
 function rulesOn(rules: readonly FaultRule[], [one, other]: Ends): FaultRule[] {
-  return [...new Set([...linkState(rules, one, other).rules, ...linkState(rules, other, one).rules])];
+  return [...linkState(rules, one, other).rules, ...linkState(rules, other, one).rules];
 }
 
 /** The button that ends an isolation stands at the member. */

@@ -1,4 +1,5 @@
 import type { LitElement } from 'lit';
+import type { Algorithm } from '../../../api.ts';
 import type { Moments } from '../../../common/playback/moments.ts';
 import type { Playback } from '../../../common/playback/playback.ts';
 import type { Picture } from '../../../view.ts';
@@ -10,6 +11,7 @@ export interface StageHost extends LitElement {
   readonly view: Picture | null;
   readonly isFixed: boolean;
   readonly showsDetails: boolean;
+  readonly algorithm: Algorithm | null;
   readonly self: string | null;
   readonly seats: number;
   readonly playback: Playback | null;

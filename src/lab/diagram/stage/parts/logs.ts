@@ -29,7 +29,7 @@ const SPOKEN_ROOM = 30;
 const NOTED = { least: 14, perEm: 0.65 };
 /** In em. */
 const NOTE_WIDTH = 7;
-const FOLDED = '⋯';
+export const FOLDED = '⋯';
 
 /** The logs under their terms and indexes. The commit index and the leader's match and next indexes are a detail. */
 export function logCells(sight: Sight, figures: readonly Figure[], room: number): Cells {

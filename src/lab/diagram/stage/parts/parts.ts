@@ -3,10 +3,12 @@ import { momentAt } from '../../../common/playback/moment-at.ts';
 import { momentOf } from '../../../common/playback/moments.ts';
 import { isCalm } from '../../../common/reduced-motion.ts';
 import { timeOf, type Picture } from '../../../view.ts';
+import { algorithmSwitch } from './algorithm-switch.ts';
 import { below } from './below.ts';
 import { factsOf } from './card-facts.ts';
 import { Choice } from './choice.ts';
 import { client, request } from './client.ts';
+import { footnotes } from './footnotes.ts';
 import { handles } from './handles.ts';
 import type { StageHost } from './host.ts';
 import { atMember } from './member-menu.ts';
@@ -60,6 +62,8 @@ export class Parts {
   readonly rows = rows;
   readonly below = below;
   readonly client = client;
+  readonly algorithmSwitch = algorithmSwitch;
+  readonly footnotes = footnotes;
   readonly factsOf = factsOf;
 
   onLinks(sight: Sight): unknown {

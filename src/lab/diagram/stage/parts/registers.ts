@@ -7,7 +7,7 @@ import { tag } from '../../texts/ring/below.ts';
 import * as text from '../../texts/ring/registers.ts';
 
 /** In em. */
-const REGISTER_WIDTH = 7.4;
+const REGISTER_WIDTH = 10.5;
 const PHASES_WIDTH = { narrow: 10.5, wide: 19 };
 
 /** Each replica's registers with their tags, and both phases of its newest operation. */
@@ -49,6 +49,13 @@ export function newestRegister(sight: Sight, { detail: { registers } }: LiveNode
   return register ?? (registers.hasMore ? undefined : { key, value: null });
 }
 
+/** The tag of the value on a replica's card. */
+export function tagOnCard(sight: Sight, { detail: { registers } }: LiveNode): unknown {
+  const [key] = newestKeys(sight);
+  const register = registers?.held.find((one) => one.key === key);
+  return html`<span class="term">${register === undefined ? nothing : text.namedTag(register)}</span>`;
+}
+
 function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string): unknown {
   const register = held.find((one) => one.key === key);
   if (register === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
@@ -58,7 +65,8 @@ function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string)
     class="box write committed ${isNamed ? 'named' : ''}"
     style="--term: ${counter}"
     title=${text.register(register)}
-    ><bdi>${value === null ? text.deleted : shortValue(value)}</bdi><small>${text.tag(register)}</small></i
+    ><bdi>${value === null ? text.deleted : shortValue(value)}</bdi
+    ><small>${text.namedTag(register)}</small></i
   >`;
 }
 

@@ -1,4 +1,5 @@
 import type { Algorithm } from '../../../api.ts';
+import { busyAlgorithm } from '../../../common/busy-algorithm.ts';
 import { labelsOf, type LabelOf } from '../../../common/entry-label.ts';
 import type { Moment } from '../../../common/playback/moments.ts';
 import type { ClientCall, Picture } from '../../../view.ts';
@@ -51,9 +52,8 @@ export function sightOf(given: Given): Sight {
   const named = namedIn(host.sentence, names);
   const told = `${host.sentence} ${host.context}`;
   const topics = topicsIn(told);
-  const setup = picture.simulated?.setup;
-  const busyWith = setup?.kind === 'free' ? setup.load : setup?.kind === 'seed' ? setup.algorithm : null;
-  const inUse = named.algorithm ?? calls.at(-1)?.algorithm ?? (busyWith === 'abd' ? 'abd' : 'raft');
+  const chosen = host.sentence === '' ? host.algorithm : named.algorithm;
+  const inUse = chosen ?? calls.at(-1)?.algorithm ?? busyAlgorithm(picture.simulated?.setup);
   return {
     ...given,
     places,

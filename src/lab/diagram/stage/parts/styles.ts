@@ -54,8 +54,34 @@ const topStyles = css`
 `;
 
 const clientStyles = css`
-  .calls {
+  .client {
     position: relative;
+    display: flex;
+    align-items: center;
+    gap: 0.4em;
+  }
+  .algorithms {
+    display: flex;
+    border-radius: 1.1em;
+    background: color-mix(in oklab, var(--ink) 8%, var(--ground));
+    font-size: 0.9em;
+    font-weight: 600;
+  }
+  .algorithms button {
+    block-size: max(24px, 2.1em);
+    padding-inline: 0.75em;
+    border: 0;
+    border-radius: inherit;
+    background: none;
+  }
+  .algorithms [aria-pressed='true'] {
+    background: var(--ink);
+    color: var(--surface);
+    forced-color-adjust: none;
+  }
+  .calls {
+    flex: 1;
+    min-inline-size: 0;
     display: flex;
     align-items: center;
     gap: 0.5em;
@@ -89,10 +115,19 @@ const clientStyles = css`
     overflow: clip;
   }
   .calls li {
+    display: flex;
+    gap: 0.3em;
     max-inline-size: 100%;
-    overflow: hidden;
     color: var(--ink-soft);
+  }
+  .calls li > * {
+    overflow: hidden;
     text-overflow: ellipsis;
+  }
+  /* A long call leaves room for its answer. */
+  .calls li b {
+    flex: none;
+    max-inline-size: 33cqi;
   }
   .calls li:first-child {
     background: var(--surface);
@@ -111,6 +146,9 @@ const clientStyles = css`
     .calls li {
       padding-inline: 0.4em;
     }
+    .client:has(.algorithms) .calls:has(li) strong span {
+      display: none;
+    }
   }
 `;
 
@@ -128,6 +166,13 @@ const cardStyles = css`
     grid-column: 1 / -1;
     overflow: hidden;
     font: 600 1.1em/1.3 var(--mono);
+    text-overflow: ellipsis;
+  }
+  /* A long key leaves room for its value. */
+  .value bdi:first-child {
+    display: inline-block;
+    max-inline-size: 55%;
+    overflow: clip visible;
     text-overflow: ellipsis;
   }
   .snug .value {
@@ -198,10 +243,29 @@ const handleStyles = css`
   .handle.cut {
     --tone: var(--bad);
   }
+  /* Messages pass beneath a button that mends. */
+  .handle:has(button:nth-child(2)) {
+    z-index: 5;
+  }
+  .partition .words {
+    display: block;
+    padding-inline: 0.65em;
+    line-height: 24px;
+  }
+  .wall {
+    pointer-events: none;
+  }
+  .wall line {
+    stroke: var(--bad);
+    stroke-width: 3;
+  }
+  .ring:has(.wall) line.cut {
+    opacity: 0.4;
+  }
   .words {
     white-space: pre;
   }
-  .handle .link + button {
+  .handle button:nth-child(2) {
     margin: -1px;
     background: var(--ink);
     color: var(--surface);
@@ -220,7 +284,7 @@ const handleStyles = css`
 
 const menuStyles = css`
   .remedy {
-    z-index: 3;
+    z-index: 5;
   }
   /* It fills the area that was kept free for it. A wide font takes from the space around the word. */
   .remedy button {
@@ -233,7 +297,7 @@ const menuStyles = css`
     /* It is centred, unless wide words would put its first choice far from the object. */
     --before: min(50%, (var(--object-width) / 2 + 7) * var(--em));
     --lift: 0%;
-    z-index: 5;
+    z-index: 6;
     display: flex;
     flex-direction: column;
     translate: clamp(0px, var(--left) - var(--before), var(--room) * var(--em) - 100%)
@@ -347,6 +411,9 @@ const tokenStyles = css`
     white-space: nowrap;
   }
   .pill.write {
+    max-inline-size: 40cqi;
+    overflow: hidden;
+    text-overflow: ellipsis;
     border: 1.5px solid var(--edge);
     background: var(--tint);
     box-shadow: 0 0.2em 0.6em #10182830;
@@ -485,6 +552,25 @@ const rowStyles = css`
     color: var(--ink);
     font-weight: 650;
   }
+  .logs {
+    display: flex;
+    flex-direction: column;
+  }
+  .logs > .tool {
+    align-self: start;
+  }
+  /* Whole footnotes only: those that do not fit go to a second line, which is cut off. */
+  .footnotes {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: 1.2em;
+    block-size: 1lh;
+    margin-block-start: auto;
+    overflow: clip;
+    color: var(--ink-soft);
+    font-size: 0.78em;
+    line-height: 1.4;
+  }
   .table {
     white-space: nowrap;
   }
@@ -502,7 +588,7 @@ const rowStyles = css`
     contain: size layout;
   }
   .heading .track {
-    block-size: calc(1.35 * var(--em));
+    block-size: calc(1.25 * var(--em));
   }
   .member {
     display: flex;

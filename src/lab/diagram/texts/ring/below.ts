@@ -4,7 +4,6 @@ import type { Marks } from '../../../view.ts';
 export const isHeld = 'This is the moment of the sentence.';
 export const showPresent = 'Show now';
 export const messages = 'Messages';
-export const showRegisters = 'ABD view';
 
 export const committed = 'committed';
 export const pending = 'not yet';

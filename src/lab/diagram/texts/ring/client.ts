@@ -1,8 +1,8 @@
 import type { ClientCall } from '../../../view.ts';
 
 export const client = 'Client';
-export const silent = 'It has asked nothing yet.';
-export const onlyOthers = 'Yours has asked nothing yet. Other clients are busy.';
+export const silent = 'Its next call appears here.';
+export const onlyOthers = 'Other clients are busy.';
 export const waits = 'waits…';
 export const absent = 'nothing';
 

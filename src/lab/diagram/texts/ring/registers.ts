@@ -10,6 +10,11 @@ export function tag({ counter, writer }: Tagged): string {
   return `${counter}·${writer}`;
 }
 
+/** Beside a value. */
+export function namedTag(tagged: Tagged): string {
+  return `tag ${tag(tagged)}`;
+}
+
 export function register(held: Tagged & { readonly key: string }): string {
   return `${shortKey(held.key)} is ${held.value ?? deleted}, with the tag ${tag(held)}`;
 }

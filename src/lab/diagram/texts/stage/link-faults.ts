@@ -21,6 +21,17 @@ export function faultsOfLink(
   return lines.filter((line) => line !== '').join('\n');
 }
 
+export const healPartition = 'Heal the partition';
+
+/** The tag of a partition names its smaller group. */
+export function cutOff(names: readonly string[]): string {
+  return `${names.join(', ')} cut off`;
+}
+
+export function spokenPartition(one: readonly string[], other: readonly string[]): string {
+  return `All links from ${one.join(', ')} to ${other.join(', ')} are cut`;
+}
+
 function wordsOf(fault: LinkFault): string {
   switch (fault.kind) {
     case 'cut':

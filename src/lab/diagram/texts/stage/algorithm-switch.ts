@@ -1,0 +1,6 @@
+export const name = 'Raft or ABD';
+
+export const about = {
+  raft: 'A leader orders all writes in one log',
+  abd: 'No leader: each call asks a majority',
+};

@@ -1,0 +1,31 @@
+import type { LitElement } from 'lit';
+import type { Algorithm } from '../api.ts';
+import { busyAlgorithm } from '../common/busy-algorithm.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import type { PageView } from '../view.ts';
+
+/** The position of the switch between Raft and ABD. The stage, the forms and the tour's test follow it. */
+export class ChosenAlgorithm {
+  #algorithm: Algorithm;
+  /** The setup of the simulated run in which it was chosen, as JSON. Undefined: the tabs are real. */
+  #setup: string | undefined;
+
+  constructor(host: LitElement, name: string) {
+    const { before } = new TabMemory(host, name, () => ({ algorithm: this.#algorithm }));
+    this.#algorithm = before.algorithm === 'abd' ? 'abd' : 'raft';
+    host.addEventListener('tabraft-algorithm', ({ detail }) => {
+      this.#algorithm = detail;
+      host.requestUpdate();
+    });
+  }
+
+  /** A new simulated run sets the switch to the algorithm of its busy clients. */
+  of({ simulated }: PageView): Algorithm {
+    const setup = simulated?.setup;
+    if (setup !== undefined && JSON.stringify(setup) !== this.#setup) {
+      this.#setup = JSON.stringify(setup);
+      this.#algorithm = busyAlgorithm(setup);
+    }
+    return this.#algorithm;
+  }
+}

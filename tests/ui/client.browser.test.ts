@@ -1,0 +1,47 @@
+import { afterEach, expect, test } from 'vitest';
+import { page } from 'vitest/browser';
+import { LabApp } from '../../src/lab/shell/app.ts';
+import '../../src/lab/shell/theme.css';
+import '../../src/lab/simulated/free-play.ts';
+import type { PageController } from '../../src/lab/view.ts';
+import { elected, runFor } from '../unit/lab/simulated/support.ts';
+import './all-views.ts';
+import { FakeController, readyView } from './fake-controller.ts';
+import { button } from './stage-page.ts';
+
+let app: LabApp;
+
+function open(controller: PageController, place: string): void {
+  app = new LabApp(controller.view.simulated !== undefined);
+  app.controller = controller;
+  document.body.append(app);
+  app.showPlace(place);
+}
+
+afterEach(() => {
+  app.remove();
+  sessionStorage.clear();
+  localStorage.clear();
+});
+
+test.each(['start', 'data'])('Get shows all of a long value, in the place "%s"', async (place) => {
+  const value = '<b>word</b>'.repeat(40);
+  const controller = new FakeController(readyView());
+  controller.api.raft.get = () => Promise.resolve({ outcome: 'ok', value });
+  open(controller, place);
+  await page.getByRole('textbox', { name: 'Key', exact: true }).fill('x');
+  await button('Get').click();
+  const answer = page.getByRole('region', { name: 'The whole value' });
+  await expect.element(answer).toHaveTextContent(value);
+  expect(answer.element().scrollWidth).toBe(answer.element().clientWidth);
+});
+
+test('Put in free play writes with the algorithm of the switch', async () => {
+  const controller = await elected();
+  open(controller, 'play');
+  await button('ABD').click();
+  await button('Put').click();
+  await runFor(controller, 1000);
+  const held = controller.view.live.nodes.map(({ detail }) => detail.registers?.held[0]?.value);
+  expect(held).toEqual(['hello', 'hello', 'hello']);
+});
