@@ -38,6 +38,10 @@ export class Check extends LitElement {
       p {
         overflow-wrap: anywhere;
       }
+      [role='status'] strong {
+        display: block;
+        font-size: 1.25rem;
+      }
       .now {
         overflow: hidden;
         text-overflow: ellipsis;

@@ -39,8 +39,8 @@ export const styles = css`
     margin: 0.2em 1px 0.9em;
   }
   .logs {
-    min-block-size: calc(var(--rows) * var(--row) + 6.5em);
-    padding: 0.55em 0.8em 0.4em;
+    min-block-size: calc(var(--rows) * var(--row) + 5.6em);
+    padding: 0.45em 0.8em 0.3em;
     border: 1px solid var(--line);
     border-radius: 0.8em;
     background: var(--surface);

@@ -61,9 +61,10 @@ function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string)
   if (register === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
   const { value, counter } = register;
   const isNamed = isAmong(named.writes, writeLabel(key, value));
+  // The tint of 1 is red, and would make each first write look like an error.
   return html`<i
     class="box write committed ${isNamed ? 'named' : ''}"
-    style="--term: ${counter}"
+    style="--term: ${counter + 1}"
     title=${text.register(register)}
     ><bdi>${value === null ? text.deleted : shortValue(value)}</bdi
     ><small>${text.namedTag(register)}</small></i

@@ -543,7 +543,7 @@ const rowStyles = css`
     overflow: hidden;
     color: var(--ink-soft);
     font-size: 0.86em;
-    line-height: 1.8;
+    line-height: 1.4;
     text-overflow: ellipsis;
     white-space: nowrap;
   }
@@ -569,7 +569,7 @@ const rowStyles = css`
     overflow: clip;
     color: var(--ink-soft);
     font-size: 0.78em;
-    line-height: 1.4;
+    line-height: 1.3;
   }
   .table {
     white-space: nowrap;
@@ -588,7 +588,7 @@ const rowStyles = css`
     contain: size layout;
   }
   .heading .track {
-    block-size: calc(1.25 * var(--em));
+    block-size: calc(1.2 * var(--em));
   }
   .member {
     display: flex;
@@ -682,12 +682,16 @@ const boxStyles = css`
     /* Its fill carries the meaning. */
     forced-color-adjust: none;
   }
+  .box.write {
+    padding-inline: 0.2em;
+  }
   .box bdi {
     min-inline-size: 0;
     overflow: clip visible;
     text-overflow: ellipsis;
   }
   .box small {
+    flex: none;
     font: 0.85em/1 var(--font);
   }
   .box.committed {
