@@ -2,9 +2,10 @@ import { afterEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/shell/theme.css';
+import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/simulated/free-play.ts';
-import type { PageController } from '../../src/lab/view.ts';
-import { elected, runFor } from '../unit/lab/simulated/support.ts';
+import { FIRST_SETUP } from '../../src/lab/simulated/player.ts';
+import type { PageController, PageView } from '../../src/lab/view.ts';
 import './all-views.ts';
 import { FakeController, readyView } from './fake-controller.ts';
 import { button } from './stage-page.ts';
@@ -37,11 +38,20 @@ test.each(['start', 'data'])('Get shows all of a long value, in the place "%s"',
 });
 
 test('Put in free play writes with the algorithm of the switch', async () => {
-  const controller = await elected();
+  const controller = new SimulatedController('');
+  await controller.perform({ do: 'start', setup: FIRST_SETUP });
+  controller.player.speed = 1;
+  const run = async (): Promise<PageView> => {
+    for (let frame = 0; frame < 10; frame += 1) await controller.player.onFrame(100);
+    controller.refresh();
+    return controller.view;
+  };
+  const patient = { timeout: 20_000 };
+  await expect.poll(async () => (await run()).status.registers.ready, patient).toHaveLength(3);
   open(controller, 'play');
   await button('ABD').click();
   await button('Put').click();
-  await runFor(controller, 1000);
-  const held = controller.view.live.nodes.map(({ detail }) => detail.registers?.held[0]?.value);
-  expect(held).toEqual(['hello', 'hello', 'hello']);
+  const held = async (): Promise<unknown[]> =>
+    (await run()).live.nodes.map(({ detail }) => detail.registers?.held[0]?.value);
+  await expect.poll(held, patient).toEqual(['hello', 'hello', 'hello']);
 });

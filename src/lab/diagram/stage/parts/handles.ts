@@ -46,15 +46,17 @@ export function handles(sight: Sight): unknown {
   const isBroken = ({ state }: DrawnLink): boolean => state === 'cut' || state === 'disturbed';
   const among = links.filter(({ ends }) => ends.every((name) => names.includes(name)));
   const isAtHub = ({ ends }: DrawnLink): boolean => choice.hub === null || ends.includes(choice.hub);
-  const partition = host.showsDetails ? null : partitionOf(names, among);
-  const broken = among.filter((link) => isBroken(link) && partition?.links.includes(link) !== true);
+  const partition = partitionOf(names, among);
+  const isParted = (link: DrawnLink): boolean => partition?.links.includes(link) === true;
+  const broken = among.filter((link) => isBroken(link) && (host.showsDetails || !isParted(link)));
   const working = host.isFixed ? [] : among.filter((link) => link.state === 'open' && isAtHub(link));
   const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
-  const wall = partition === null ? null : wallOf(sight, partition, taken);
+  const wall = partition === null || host.showsDetails ? null : wallOf(sight, partition, taken);
   if (wall !== null) taken.push(wall.area);
   // Words need more room than scissors, so they choose first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
-    const tag = tagOf(sight, link);
+    // The links of a partition are too many for a button each. Their menus heal them.
+    const tag = isParted(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
     const area = freeSpot(alongLink(link.a, link.b), sizeOf(tag), taken, host.room);
     taken.push(area);
     return { ...tag, area };
