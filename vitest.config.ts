@@ -36,7 +36,9 @@ const HEAVY = [
   'tests/unit/testing/{auction,block-direct,slow-networks}.test.ts',
 ];
 /** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */
-const SWEEPS = ['tests/sim/{coordination-history,idle-states,recordings,simulator,steered}.test.ts'];
+const SWEEPS = [
+  'tests/sim/{coordination-history,idle-states,page-claims,recordings,simulator,steered}.test.ts',
+];
 /** The longest sweep. Projects start in the order of their names, so it does not end alone on one core. */
 const SEEDS = ['tests/sim/seeds.test.ts'];
 const PATIENT = { ...IN_NODE, testTimeout: 1_500_000 };

@@ -39,11 +39,14 @@ declare global {
 }
 
 const MEMBER_KEY = 'tabraft.member';
+/** A page stays so long before it reloads, because it may have to pass the request on to other pages. */
+const RELOAD_DELAY_MS = 200;
 
 /** The lab's page: puts its parts together, and tells the components what to show. */
 export class LabController implements PageController {
   view: PageView;
   readonly api: Tabraft;
+  readonly callMember: ClusterPort['call'];
   readonly carriedLink = takeCarriedLink();
   readonly #tests: Tests;
   readonly #lessons: LessonPlayer;
@@ -71,12 +74,12 @@ export class LabController implements PageController {
     signalingUrl: string,
     copy: OfflineCopy,
     onCreated: (controller: LabController) => void,
+    platform = browserPlatform(takeWorker),
   ): Promise<void> {
     const fragment = parseFragment(location.hash);
     if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
     const secret = fragment.kind === 'secret' ? fragment.secret : null;
     const bootstrap = secret !== null && takeFounding(secret);
-    const platform = browserPlatform(takeWorker);
     const setup = {
       platform,
       config,
@@ -104,9 +107,11 @@ export class LabController implements PageController {
     const deps = this.#apiDeps();
     this.api = createApi(deps);
     const port = createPort(deps, this.api);
+    this.callMember = (...call) => port.call(...call);
     this.#tests = this.#createTests(port);
     this.#lessons = this.#createLessons(port);
     addEventListener('pagehide', this.#lessons.onPageHide);
+    addEventListener('pagehide', () => this.#member?.live.remember());
     this.view = this.#buildView();
     document.addEventListener('visibilitychange', this.#look);
     void this.#keeping.look();
@@ -137,6 +142,21 @@ export class LabController implements PageController {
 
   async newCluster(): Promise<void> {
     await this.tab.supervisor.foundAnother();
+  }
+
+  reloadAll(): void {
+    this.#member?.reloadOthers();
+    this.#reload();
+  }
+
+  #reload(): void {
+    if (this.#canReload) setTimeout(() => location.reload(), RELOAD_DELAY_MS);
+  }
+
+  /** The page must load again, and its node must find its data. */
+  get #canReload(): boolean {
+    const loads = this.copy.view.state === 'ready' || this.#member?.signaling.state !== 'lost';
+    return loads && this.config.storage.kind !== 'memory';
   }
 
   async keepData(): Promise<void> {
@@ -188,6 +208,8 @@ export class LabController implements PageController {
           runningTest: () => this.#tests.running ?? this.#lessons.running,
           showsHeartbeats: () => this.#showsHeartbeats,
           sight: () => this.#sight.now,
+          canReload: () => this.#canReload,
+          onReload: () => this.#reload(),
           onTestAbandoned: () => this.#healAfterTest(),
         });
         handle.setWatching(this.#isWatching);
@@ -286,6 +308,7 @@ export class LabController implements PageController {
       test: this.#tests.view,
       lesson: this.#lessons.view,
       isScripted: this.#isScripted,
+      canReloadAll: this.#canReload && !this.#isScripted,
       keeping: this.#keeping.view,
       wasDiscarded: this.#wasDiscarded,
       calls: this.#calls.list,
@@ -303,7 +326,7 @@ export class LabController implements PageController {
   /** The names of other members whose tabs run a test or a lesson. */
   #testers(): string[] {
     const testing = this.#member?.testers() ?? [];
-    const members = this.#member?.status?.members ?? [];
+    const members = this.#member?.members ?? [];
     return members.filter(({ id }) => testing.includes(id)).map(({ name }) => name);
   }
 

@@ -10,14 +10,16 @@ import {
 import type { Pairing } from './pairing/pairing.ts';
 import type { PageConfig } from '../config/schema.ts';
 import type { FaultRule } from '../faults/rule.ts';
-import type { LinkCounters, LinkTraffic, NodeAction } from './api.ts';
+import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction } from './api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt } from './node/contract.ts';
 import { activityOf } from './node/idle.ts';
 import { createIceServers } from './ice-servers.ts';
 import { describeDevice } from './tabs/device.ts';
 import type { TabSight } from './tabs/visibility.ts';
 import { FaultGossip } from './tabs/fault-gossip.ts';
+import { LastSeen } from './tabs/last-seen.ts';
 import { LiveFeed } from './tabs/live.ts';
+import { observedMembers } from './tabs/observed.ts';
 import {
   isLabMessage,
   parseLabMessage,
@@ -45,6 +47,9 @@ export interface LabHandlers {
   sight(): TabSight;
   /** A tab that ran a consistency test or a lesson closed before the end. */
   onTestAbandoned(): void;
+  /** This page would come back from a reload with its data. */
+  canReload(): boolean;
+  onReload(): void;
 }
 
 /** If the worker is busy for longer, the page keeps the last report. */
@@ -64,6 +69,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   readonly live: LiveFeed;
   /** The node was crashed on purpose. */
   hasCrashed = false;
+  /** After the crash, another tab has taken the member over. This page only watches. */
+  isTakenOver = false;
   #hasVoted = false;
   #isWatching = false;
   /** Changes when something happens that this page learns without asking. */
@@ -96,6 +103,20 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   /** This page has seen the member as a voter, and it is a learner now. */
   get isReplaced(): boolean {
     return this.#hasVoted && this.status?.role === 'learner';
+  }
+
+  /** The members as this page knows them, which may be better than its node does. */
+  get members(): readonly MemberStatus[] {
+    return this.status === null ? [] : observedMembers(this.status, this.live.reports);
+  }
+
+  /** The name of the member that this tab runs, or can restart. */
+  get ownName(): string | null {
+    return this.isTakenOver ? null : (this.status?.name ?? null);
+  }
+
+  #isOwn(memberId: string): boolean {
+    return memberId === this.status?.memberId && !this.isTakenOver;
   }
 
   // ── Faults ────────────────────────────────────────────────────────────────────────────────────
@@ -135,15 +156,13 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   /** The state of a member's node, as its page last reported it. Null: there is no report. */
   stateOf(memberId: string): RemoteNodeReport['state'] | null {
-    if (memberId === this.status?.memberId) return this.#state;
-    return this.#remotes?.reportOf(memberId)?.state ?? null;
+    if (this.#isOwn(memberId)) return this.#state;
+    return this.mesh === null ? null : (this.#remotes?.reportOf(memberId)?.state ?? null);
   }
 
   /** The paths of the member's links that are not direct, as far as its tab has told. */
   pathsOf(memberId: string): RemoteNodeReport['paths'] {
-    return memberId === this.status?.memberId
-      ? this.#paths
-      : (this.#remotes?.reportOf(memberId)?.paths ?? {});
+    return this.#isOwn(memberId) ? this.#paths : (this.#remotes?.reportOf(memberId)?.paths ?? {});
   }
 
   /** The member's tab sleeps, as far as this page can know. */
@@ -153,7 +172,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   /** The device of a member's page, as that page last reported it. */
   deviceOf(memberId: string): TabDevice | null {
-    if (memberId === this.status?.memberId) return describeDevice(navigator);
+    if (this.#isOwn(memberId)) return describeDevice(navigator);
     return this.#remotes?.reportOf(memberId)?.device ?? null;
   }
 
@@ -161,8 +180,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const { status } = this;
     if (status === null) return [];
     const traffic = (memberId: string): readonly LinkTraffic[] =>
-      memberId === status.memberId ? status.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
-    return linkCounters(status.members, traffic);
+      this.#isOwn(memberId) ? status.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
+    return linkCounters(this.members, traffic);
   }
 
   async act(member: RemoteMember, action: NodeAction): Promise<void> {
@@ -197,6 +216,15 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   /** Sends this node's report to the other tabs at once. */
   tell(): void {
     this.#remotes?.tell();
+  }
+
+  /** Without the signaling server, the tabs of other devices would not find this one again. So they stay. */
+  reloadOthers(): void {
+    for (const { page, memberId, isLocal } of this.#knownPeers) {
+      const canReload = memberId !== null && this.#remotes?.reportOf(memberId)?.canReload === true;
+      if (canReload && (isLocal || this.signaling.state === 'connected'))
+        this.mesh?.send(page, { type: 'reload' });
+    }
   }
 
   /** This page watches all nodes only while somebody looks at it or a lesson runs. */
@@ -249,11 +277,15 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   /** Under a fault rule or without a quorum, this tab's node may not notice what happens to the others. */
+  get #isOutOfTouch(): boolean {
+    return this.#state !== 'running' || this.status?.hasQuorum !== true || this.rules().length > 0;
+  }
+
   #needsQuickPace(): boolean {
-    const isInTouch =
-      this.#state === 'running' && this.status?.hasQuorum === true && this.rules().length === 0;
     const isWanted = this.handlers.showsHeartbeats() || this.handlers.runningTest() !== null;
-    return !isInTouch || isWanted || this.options.config.timing.heartbeatMs < MIN_HEARTBEAT_AT_REST_MS;
+    return (
+      this.#isOutOfTouch || isWanted || this.options.config.timing.heartbeatMs < MIN_HEARTBEAT_AT_REST_MS
+    );
   }
 
   #createMessages(): PageMessages {
@@ -270,7 +302,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
         this.#remotes?.greet(page);
       },
       onGreeted: (_page, memberId) => {
-        if (this.hasCrashed && memberId === this.memberId) this.#giveMemberUp();
+        if (this.hasCrashed && !this.isTakenOver && memberId === this.memberId) this.#giveMemberUp();
       },
       onMessage: (page, value, use) => {
         if (!isLabMessage(value)) return false;
@@ -331,6 +363,9 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       case 'rules-ack':
         this.#gossip?.onConfirmed(page, message.token);
         return;
+      case 'reload':
+        this.handlers.onReload();
+        return;
       case 'ask':
         void this.#remotes?.onAsk(page);
         return;
@@ -361,17 +396,21 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   /**
    * A crashed node leaves its member to the tab that opens next. If both pages spoke for it, others would get
-   * contradictory reports.
+   * contradictory reports. So this page connects anew, under an id that is no member's.
    */
   #giveMemberUp(): void {
     this.stoppedReason =
       'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.';
-    this.closeMesh();
+    this.isTakenOver = true;
+    this.reopenMesh(this.options.platform.createSecret());
+    this.live.setWatching(this.#isWatching);
     this.options.onChange();
   }
 
   #createLive(): LiveFeed {
     return new LiveFeed({
+      lastSeen: new LastSeen(this.options.platform.tabStorage, this.options.keys.clusterId),
+      isOutOfTouch: () => this.#isOutOfTouch,
       snapshot: () => (this.stoppedReason === null ? this.status : null),
       watch: (after, limit, known) =>
         this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit, known).catch(nullIfGone)),
@@ -416,7 +455,17 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const device = describeDevice(navigator);
     const test = this.handlers.runningTest();
     const sight = this.handlers.sight();
-    return { type: 'report', state: this.#state, traffic, test, device, sight, paths: this.#paths };
+    const canReload = this.handlers.canReload();
+    return {
+      type: 'report',
+      state: this.#state,
+      traffic,
+      test,
+      device,
+      sight,
+      canReload,
+      paths: this.#paths,
+    };
   }
 
   get #paths(): RemoteNodeReport['paths'] {

@@ -2,7 +2,8 @@ import { hasWebRtc, missingPermission, phaseOf } from '../cluster/lab.ts';
 import type { PeerStatus, Status } from './api.ts';
 import type { LabHandle } from './lab-handle.ts';
 import type { LabStatus } from './node/contract.ts';
-import type { ClientCall, LiveNodesView, PageView } from './view.ts';
+import { observedLeader } from './tabs/observed.ts';
+import { isAway, stateOf, type ClientCall, type LiveNodesView, type PageView } from './view.ts';
 
 const NOTHING_LIVE: LiveNodesView = { nodes: [], events: [], skipped: 0, verdicts: [] };
 
@@ -16,6 +17,7 @@ export interface PageFacts extends Pick<
   | 'test'
   | 'lesson'
   | 'isScripted'
+  | 'canReloadAll'
   | 'keeping'
   | 'wasDiscarded'
 > {
@@ -29,7 +31,9 @@ export function buildPageView(
   member: LabHandle | null,
   { clusterId, signalingUrl, calls = [], ...facts }: PageFacts,
 ): PageView {
-  const status = statusOf(member, clusterId);
+  const nodes = nodesOf(member);
+  const live = { ...(member?.live.view ?? NOTHING_LIVE), calls };
+  const status = shownStatus(member, { status: statusOf(member, clusterId), nodes, live });
   const self = status.role === 'observer' ? status.memberId : null;
   const count = (member?.otherObservers() ?? 0) + (self === null ? 0 : 1);
   return {
@@ -38,17 +42,30 @@ export function buildPageView(
     paused: member?.status?.paused ?? false,
     isSupplied: member?.status?.arriving !== undefined,
     isRefused: typeof member?.status?.joinRefusal === 'string' && member.status.parent === null,
+    isTakenOver: member?.isTakenOver ?? false,
     isReplaced: member?.isReplaced ?? false,
     status,
     signaling: signalingView(member, signalingUrl),
     blockedBy: blockerOf(member),
     rules: member?.rules() ?? [],
     links: member?.links() ?? [],
-    nodes: nodesOf(member),
+    nodes,
     devices: devicesOf(member),
-    live: { ...(member?.live.view ?? NOTHING_LIVE), calls },
+    live,
     ...(count > 0 && { observers: { count, self } }),
   };
+}
+
+/** The last status of a crashed node soon becomes untrue, so the reports of the others replace it. */
+function shownStatus(member: LabHandle | null, view: Pick<PageView, 'status' | 'nodes' | 'live'>): Status {
+  if (member === null) return view.status;
+  if (!member.hasCrashed) return { ...view.status, members: [...member.members] };
+  const members = member.members.map((one) => ({
+    ...one,
+    reachable: !isAway(stateOf(view.nodes, one.name)),
+  }));
+  const status = { ...view.status, members, ...(member.isTakenOver && { memberId: '', name: null }) };
+  return { ...status, ...observedLeader({ ...view, status }) };
 }
 
 /** The result of `window.tabraft.status`. */
@@ -120,8 +137,9 @@ function blockerOf(member: LabHandle | null): PageView['blockedBy'] {
 }
 
 function nodesOf(member: LabHandle | null): PageView['nodes'] {
-  const members = member?.status?.members ?? [];
-  return members.map(({ id, name, reachable }) => {
+  const members = member?.members ?? [];
+  return members.map(({ id, name, reachable: wasReached }) => {
+    const reachable = wasReached && member?.stoppedReason === null;
     if (!reachable && member?.isAsleep(id) === true) return { name, state: 'asleep' };
     const told = member?.stateOf(id) ?? null;
     return { name, state: told ?? (reachable ? 'running' : 'gone'), paths: member?.pathsOf(id) ?? {} };
@@ -130,7 +148,7 @@ function nodesOf(member: LabHandle | null): PageView['nodes'] {
 
 function devicesOf(member: LabHandle | null): PageView['devices'] {
   const inThisBrowser = new Set(member?.neighbours());
-  return (member?.status?.members ?? []).map(({ id }) => {
+  return (member?.members ?? []).map(({ id }) => {
     const device = member?.deviceOf(id) ?? null;
     const text = device === null ? null : `${device.browser} on ${device.system}`;
     return { memberId: id, text, isThisBrowser: inThisBrowser.has(id) };

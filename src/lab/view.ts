@@ -13,6 +13,7 @@ import { whyNotStartAnew } from '../cluster/lab.ts';
 import type { Pairing } from './pairing/pairing.ts';
 import type { CheckResult } from '../check/linearizability.ts';
 import type { Course } from './consistency/course.ts';
+import type { ClusterPort } from './consistency/cluster.ts';
 import type { OpenWrite } from './consistency/open-write.ts';
 import type { TraceVerdict } from '../check/traces/trace-invariants.ts';
 import type { TraceEvent } from '../trace/events/event.ts';
@@ -174,6 +175,10 @@ export interface LiveNode {
   readonly at: number;
   /** The number of the node's newest event that this state contains. */
   readonly seq: number;
+  /** The members in the node's log. Absent: the page has not asked, or the node does not tell. */
+  readonly members?: readonly Omit<Status['members'][number], 'reachable'>[] | undefined;
+  /** The report is from before the tab's reload, or its node's restart. */
+  readonly isRemembered?: true;
 }
 
 /** What remains of a node's last report once the node has stopped: its persistent state. */
@@ -227,6 +232,8 @@ export type FollowCall = (
 /** What all nodes do, while this page watches them. */
 export interface LiveNodesView {
   readonly nodes: readonly LiveNode[];
+  /** The page knows only what running nodes report. Absent: it looks into a simulator. */
+  readonly isObserved?: true;
   /** By time. The newest events replace the oldest. */
   readonly events: readonly TraceEvent[];
   /** How many events the page did not get, because there were too many. */
@@ -265,6 +272,9 @@ export interface PageView {
   isSupplied: boolean;
   /** This page has seen the learner as a voter. While it was away, another member took its vote. */
   isReplaced: boolean;
+  /** This tab's node has crashed, and another tab runs its member. */
+  isTakenOver?: boolean;
+  /** That of this tab's node. What the node cannot know of the members and their leader comes from the others. */
   status: Status;
   signaling: SignalingView;
   offline: OfflineView;
@@ -289,6 +299,8 @@ export interface PageView {
   lesson: LessonView | null;
   /** A test or a lesson runs, in any tab. Absent: the nodes are simulated. */
   isScripted?: boolean;
+  /** This tab would come back from a reload with its data, and no test or lesson runs. */
+  canReloadAll?: boolean;
   live: LiveNodesView;
   keeping: PersistenceView;
   /** The browser had discarded this tab, and the person has not been told yet. */
@@ -300,7 +312,10 @@ export interface PageView {
 }
 
 /** What the picture of the cluster shows. */
-export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live' | 'simulated' | 'observers'> & {
+export type Picture = Pick<
+  PageView,
+  'rules' | 'nodes' | 'live' | 'simulated' | 'observers' | 'canReloadAll'
+> & {
   readonly status: Pick<Status, 'members' | 'leader'>;
 };
 
@@ -329,6 +344,10 @@ export interface PageController {
   readonly carriedLink: string | null;
   /** Lets others follow this page. `onChange`: somebody has come, gone or answered. */
   openClass(onChange: () => void): Promise<Classroom>;
+  /** Calls `window.tabraft` in the tab of a member. Absent: the nodes are simulated. */
+  readonly callMember?: ClusterPort['call'];
+  /** Reloads this tab, and all others that would come back with their data. Absent: the nodes are simulated. */
+  reloadAll?(): void;
   /** Leaves this cluster, and creates another one. */
   newCluster(): Promise<void>;
   /** Asks the browser to keep what this tab has stored. The view shows the answer. */

@@ -296,15 +296,20 @@ test('a crashed node’s member runs in the tab that is opened next, and its pag
   expect((await next.ready()).memberId).toBe(memberId);
 
   await expect.poll(async () => (await crashed.status()).stoppedReason).toContain('another tab');
-  await connectedTo(observer, 2);
+  // The page that has given way stays connected, without a name and without a link between nodes.
+  const peers = async (): Promise<string[]> =>
+    (await observer.status()).peers
+      .map((peer) => `${peer.name === null ? 'page' : 'member'} ${peer.state}`)
+      .sort();
+  await expect.poll(peers).toEqual(['member connected', 'member connected', 'page connecting']);
   await observer.page.evaluate((member) => window.tabraft.node.pause(member ?? ''), name);
   expect(await next.put('paused', 'x')).toMatchObject({ outcome: 'failed', code: 'not-running' });
   await observer.page.evaluate((member) => window.tabraft.node.resume(member ?? ''), name);
 
-  // No other tab would hear of them.
-  const cut = crashed.page.evaluate(() => window.tabraft.faults.set({ id: 'cut', kind: 'drop' }));
-  await expect(cut).rejects.toThrow(/runs no node/);
-  expect(await crashed.page.evaluate(() => window.tabraft.faults.list())).toEqual([]);
+  const rule = { id: 'twice', kind: 'duplicate' } as const;
+  await crashed.page.evaluate((set) => window.tabraft.faults.set(set), rule);
+  await expect.poll(() => observer.page.evaluate(() => window.tabraft.faults.list())).toMatchObject([rule]);
+  await crashed.page.evaluate(() => window.tabraft.faults.clear());
 
   // What it would find in its place is not its own to wipe.
   const wiped = crashed.page.evaluate(() => window.tabraft.node.wipe());

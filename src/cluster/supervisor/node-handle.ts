@@ -355,6 +355,14 @@ export class NodeHandle<
     this.#mesh = null;
   }
 
+  /** Connects to the other pages anew, under another id. Only for a run without a node. */
+  protected reopenMesh(id: string): void {
+    this.closeMesh();
+    this.#isClosed = false;
+    this.#socket = undefined;
+    this.#openMesh(id);
+  }
+
   /** Counts a rejected input, and tells the user about the first of each kind. */
   onRejected(what: string, reason: string): void {
     const counter = `refused-${what}`;

@@ -32,12 +32,11 @@ export function running(member: LabHandle | null): LabHandle {
 
 async function actOn(deps: NodeActionDeps, action: NodeAction, name: string | undefined): Promise<void> {
   const member = deps.member();
-  const snapshot = member?.status ?? null;
-  if (name === undefined || name === snapshot?.name) {
+  if (name === undefined || name === member?.ownName) {
     await actHere(deps, action);
     return;
   }
-  const members = snapshot?.members ?? [];
+  const members = member?.members ?? [];
   const stranger = strangerAmong(
     [name],
     members.map((each) => each.name),

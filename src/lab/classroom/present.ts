@@ -3,6 +3,7 @@ import { customElement, property, query, state } from 'lit/decorators.js';
 import { messageOf } from '../../core/common/error-text.ts';
 import { screensOf } from '../learn/lessons/screens.ts';
 import { pageTime } from '../page-time.ts';
+import { observedLeader } from '../tabs/observed.ts';
 import * as text from './texts/present.ts';
 import type { ClassView } from './teacher.ts';
 import type { PageView } from '../view.ts';
@@ -186,7 +187,7 @@ export class PresentView extends LitElement {
   }
 
   #kill(): void {
-    const leader = this.view?.status.leader ?? null;
+    const leader = this.view && (observedLeader(this.view)?.leader ?? this.view.status.leader);
     if (leader !== null) this.#ask({ kind: 'crash', name: leader });
   }
 

@@ -32,14 +32,14 @@ export function sceneOf(
     nodes: nodes.map(({ name, state }) => ({ name, state })),
     rules,
     live: live.nodes.map(({ memberId, role, term, leader, detail }) => {
-      const { votedFor, log, campaign, copy } = detail;
+      const { votedFor, log, campaign, copy, restored } = detail;
       const terms = log.terms.map(([first, each]): [number, number] => [first, each]);
       return {
         memberId,
         role,
         term,
         leader,
-        detail: { votedFor, timer: null, log: { ...log, terms }, progress: [], campaign, copy },
+        detail: { votedFor, timer: null, log: { ...log, terms }, progress: [], campaign, copy, restored },
       };
     }),
     entries: entriesOf(live),
@@ -63,7 +63,7 @@ export function pictureOf({
     status: { leader, members },
     nodes,
     rules,
-    live: { nodes: reports, events: [], skipped: 0, verdicts: [], entries, calls },
+    live: { nodes: reports, isObserved: true, events: [], skipped: 0, verdicts: [], entries, calls },
   };
 }
 

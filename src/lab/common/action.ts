@@ -6,7 +6,7 @@ import type { LessonAct } from '../view.ts';
 /** Something done to the cluster, the node or the rules. */
 export type PageCommand =
   | { kind: 'isolate' | 'heal' | 'promote' | 'lead' | 'remove'; name: string }
-  | { kind: 'snapshot' }
+  | { kind: 'snapshot' | 'reload-all' }
   /** Asks the browser to keep what this tab has stored. */
   | { kind: 'keep-data' }
   /** Without a name: on this tab's own node. */

@@ -9,7 +9,7 @@ import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 /** The entries of a log that grows faster than people can read. */
 const SHOWN_IF_BUSY = 16;
 /** The first copy of a command is looked for among so many earlier entries. */
-const LOOKED_BACK = 32;
+export const LOOKED_BACK = 32;
 
 export function briefEntry(entry: LogEntry): BriefEntry {
   const { index, term } = entry;

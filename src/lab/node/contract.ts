@@ -17,6 +17,8 @@ export interface LogSummary {
   readonly last: number;
   readonly snapshotIndex: number;
   readonly commitIndex: number;
+  /** The page has seen the entries up to this one committed. Absent: the node has forgotten no commit. */
+  readonly seenCommitted?: number | undefined;
   readonly appliedIndex: number;
   /** Entries up to this one are on the node's disk. */
   readonly durableIndex: number;
@@ -78,6 +80,18 @@ export interface Copy {
   readonly value: string | null;
 }
 
+/** What a node has read from its disk when it started. */
+export interface Restored {
+  /** Includes those that its snapshot covers. */
+  readonly entries: number;
+  readonly registers: number;
+  /**
+   * The last of these entries that changes the key of the node's `Copy`, while it is not applied. Without `value`, only
+   * the state machine can tell the result.
+   */
+  readonly unapplied?: { readonly index: number; readonly value?: string | null | undefined } | undefined;
+}
+
 /** The names of the voters in a node's own configuration in force. */
 export interface Voters {
   readonly current: readonly string[];
@@ -102,6 +116,8 @@ export interface NodeDetail {
   readonly registers?: RegisterDetail | undefined;
   /** The node's value of the last key written. Absent: nothing was written yet, or the node does not tell. */
   readonly copy?: Copy | undefined;
+  /** Absent: the node began with an empty disk, has applied a newer write since, or does not tell. */
+  readonly restored?: Restored | undefined;
   /** Absent: the node is a real one. */
   readonly voters?: Voters | undefined;
 }

@@ -23,7 +23,14 @@ import type { StorageError } from '../../storage/common/storage.ts';
 import type { Stamp, Tracer } from '../../trace/log/tracer.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../api.ts';
 import { CapturedStates } from './captured-states.ts';
-import type { KnownContent, LabStatus, StatesCapture, StatesExcerpt, StatesPage } from './contract.ts';
+import type {
+  KnownContent,
+  LabStatus,
+  NodeDetail,
+  StatesCapture,
+  StatesExcerpt,
+  StatesPage,
+} from './contract.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
@@ -31,6 +38,7 @@ import { registerRules } from '../../instruments/rules.ts';
 import { contentOf, type ContentAnswer } from './content.ts';
 import { describeEntry } from './log-view.ts';
 import { describeEvent } from './notices.ts';
+import { RestoredDisk } from './restored.ts';
 import { NodeTraffic } from './traffic.ts';
 
 export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> {
@@ -49,13 +57,15 @@ export class LabNode implements HostedReplica<LabStatus> {
     const plug = new Plug(parts, stored);
     const node = await NetworkedReplica.start(parts, plug);
     plug.instruments.registers.add(stored.registers);
-    return new LabNode(parts, plug, node);
+    const disk = parts.isFounder === true ? null : new RestoredDisk(node.core.raft, stored.registers.length);
+    return new LabNode(parts, plug, node, disk);
   }
 
   private constructor(
     private readonly parts: LabNodeParts,
     private readonly plug: Plug,
     node: NetworkedReplica<Stamp>,
+    private readonly disk: RestoredDisk | null,
   ) {
     this.#node = node;
     const { enabled, inputBytes } = parts.config.trace;
@@ -137,9 +147,10 @@ export class LabNode implements HostedReplica<LabStatus> {
     return log.range(from, Math.min(to, log.lastIndex)).map(describeEntry);
   }
 
-  content(known: KnownContent): ContentAnswer {
+  content(known: KnownContent): ContentAnswer & Pick<NodeDetail, 'restored'> {
     const { raft, values } = this.#node.core;
-    return contentOf(raft, values, known);
+    const answer = contentOf(raft, values, known);
+    return { ...answer, restored: this.disk?.describe(values, answer) };
   }
 
   excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {

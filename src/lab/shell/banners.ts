@@ -7,6 +7,7 @@ import * as text from './texts/banners.ts';
 
 const RELOAD: BannerOffer = { label: text.reload, action: { kind: 'reload' } };
 const RESTART: BannerOffer = { label: text.restartNode, action: { kind: 'restart' } };
+const JOIN_AGAIN: BannerOffer = { label: text.joinAsAnother, action: { kind: 'restart' } };
 const OPEN_TAB: BannerOffer = { label: openTab, action: { kind: 'open-tab' } };
 
 const PAUSED = warning('paused', text.paused, { label: text.resumeNode, action: { kind: 'resume' } });
@@ -80,6 +81,7 @@ function phaseBanners(view: PageView): Banner[] {
     case 'stopped':
       return [stopped(view)];
     case 'crashed':
+      if (view.isTakenOver === true) return [info('taken-over', text.takenOver, JOIN_AGAIN)];
       return isOnStage(view) ? [] : [warning('crashed', text.crashed(view.phaseDetail), RESTART)];
     case 'removed':
       return [REMOVED];

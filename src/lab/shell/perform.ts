@@ -2,7 +2,7 @@ import { isolationRules, type PageCommand } from '../common/action.ts';
 import { saveText } from '../common/save.ts';
 import * as text from '../common/texts/action.ts';
 import { isHeldByLesson, isOfLesson } from '../learn/lessons/rule-prefix.ts';
-import type { PageController } from '../view.ts';
+import type { PageController, PageView } from '../view.ts';
 
 /** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */
 export async function perform(command: PageCommand, controller: PageController): Promise<string | null> {
@@ -37,6 +37,9 @@ export async function perform(command: PageCommand, controller: PageController):
     case 'snapshot':
       await api.raft.snapshot();
       return text.snapshot((await api.status()).snapshotIndex);
+    case 'reload-all':
+      controller.reloadAll?.();
+      return null;
     case 'keep-data':
       await controller.keepData();
       return null;
@@ -78,11 +81,16 @@ export async function perform(command: PageCommand, controller: PageController):
 
 async function bringBack({ api, view }: PageController): Promise<void> {
   const back = { paused: 'resume', stopped: 'restart' } as const;
-  await Promise.all(
-    view.nodes.map(async ({ name, state }) => {
-      if (state === 'paused' || state === 'stopped') await api.node[back[state]](name);
-    }),
-  );
+  const mend = async ({ name, state }: PageView['nodes'][number]): Promise<void> => {
+    if (state === 'paused' || state === 'stopped') await api.node[back[state]](name);
+  };
+  // A restart of this tab's node ends the connections that carry the other calls, so it comes last.
+  const last = view.nodes.find(({ name }) => name === view.status.name && view.simulated === undefined);
+  try {
+    await Promise.all(view.nodes.filter((node) => node !== last).map(mend));
+  } finally {
+    if (last !== undefined) await mend(last);
+  }
 }
 
 /** Saves the history as a file for `npm run check`. */

@@ -19,10 +19,15 @@ interface KnownLog {
 
 /** What this page knows of the content of all members' logs. A node tells each entry once. */
 export class KnownEntries {
-  /** In the order in which they came. Each change creates another array. */
-  list: readonly BriefEntry[] = [];
-  #ids = new Set<string>();
+  #ids: Set<string>;
   readonly #logs = new Map<string, KnownLog>();
+
+  constructor(
+    /** In the order in which they came. Each change creates another array. */
+    public list: readonly BriefEntry[] = [],
+  ) {
+    this.#ids = new Set(list.map(idOf));
+  }
 
   /** What the next question tells this member. */
   knownOf(memberId: string): KnownContent {

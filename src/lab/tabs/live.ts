@@ -1,7 +1,10 @@
 import { AT_ONCE, WatchTurns } from './in-turn.ts';
 import type { KnownEntries } from './known-entries.ts';
+import type { LastSeen } from './last-seen.ts';
+import { withSeenCommits } from './seen-commits.ts';
 import type { LabMessage } from './messages.ts';
 import type { TimesAnswer, NodeTimes } from './node-times.ts';
+import { observedMembers } from './observed.ts';
 import { Pace } from './pace.ts';
 import type { TraceInvariants } from '../../check/traces/trace-invariants.ts';
 import type { MemberId } from '../../core/common/ids.ts';
@@ -35,6 +38,8 @@ type Report = Omit<LiveNode, 'seq'>;
 type News = TraceEvent | MemberId;
 
 export interface LiveDeps {
+  /** Absent: the page remembers nothing from earlier runs. */
+  readonly lastSeen?: LastSeen;
   /** Null: this tab runs no node now. */
   snapshot(): LabStatus | null;
   /** Asks this tab's node. Null: it does not answer. */
@@ -44,6 +49,8 @@ export interface LiveDeps {
   send(page: string, message: LabMessage): boolean;
   /** The page needs every event on time, or its own node may not notice what the others do. */
   needsQuickPace(): boolean;
+  /** This tab's node may not notice what the others do. */
+  isOutOfTouch?(): boolean;
   onChange(): void;
   onRejected(reason: string): void;
 }
@@ -86,12 +93,24 @@ export class LiveFeed {
 
   get view(): LiveNodesView {
     return {
-      nodes: [...this.#nodes.values()],
+      nodes: this.reports,
+      isObserved: true,
       events: this.#allEvents(),
       skipped: this.#skipped,
       verdicts: this.#invariants?.verdicts() ?? [],
       entries: this.#entries?.list ?? [],
     };
+  }
+
+  /** The last report of each node. */
+  get reports(): LiveNode[] {
+    return [...this.#nodes.values()];
+  }
+
+  /** Keeps what the page has seen for its next run. */
+  remember(): void {
+    if (this.#entries !== null)
+      this.deps.lastSeen?.save({ nodes: this.reports, entries: this.#entries.list });
   }
 
   #allEvents(): readonly TraceEvent[] {
@@ -125,6 +144,7 @@ export class LiveFeed {
       void this.#load();
     } else {
       this.#pace.stop();
+      this.remember();
     }
   }
 
@@ -143,9 +163,13 @@ export class LiveFeed {
   }
 
   /** Another page watches this tab's node, and has its events up to `after`. */
-  async onWatch(page: string, { after, askedAt, known, rounds }: Omit<Watch, 'type'>): Promise<void> {
+  async onWatch(
+    page: string,
+    { after, askedAt, known, rounds, wantsMembers }: Omit<Watch, 'type'>,
+  ): Promise<void> {
     const watched = await this.deps.watch(after, rounds * this.#limit, known);
-    if (watched === null || this.deps.snapshot() === null) return;
+    const own = this.deps.snapshot();
+    if (watched === null || own === null) return;
     const { lines, untold } = linesOf(watched.events);
     const { role, term, leader, detail } = watched.state;
     this.deps.send(page, {
@@ -154,6 +178,7 @@ export class LiveFeed {
       term,
       leader,
       detail: mutable(detail),
+      ...(wantsMembers === true && { members: own.members }),
       lines,
       skipped: watched.skipped + untold,
       after: watched.after,
@@ -164,19 +189,21 @@ export class LiveFeed {
     });
   }
 
-  onLive(memberId: string, { role, term, leader, detail, lines, askedAt, ...watched }: Live): void {
+  onLive(memberId: string, { role, term, leader, detail, members, lines, askedAt, ...watched }: Live): void {
     this.#asked.delete(memberId);
     // This page no longer watches, or cannot read the answer yet. It will ask for the events again.
     if (!this.#isWatching || this.#parse === null) return;
     const { events, problem } = this.#parse(lines);
     if (problem !== null) this.deps.onRejected(problem);
-    const node = { memberId, role, term, leader, detail, at: pageTime() };
+    const node = { memberId, role, term, leader, detail, members, at: pageTime() };
     this.#take(node, { events, ...watched }, askedAt);
   }
 
   /** Only these members' pages can be heard. Of the others, the diagram keeps the last report. */
   keep(others: readonly string[]): void {
-    const { memberId: own, members } = this.deps.snapshot() ?? {};
+    const snapshot = this.deps.snapshot();
+    const own = snapshot?.memberId;
+    const members = snapshot && observedMembers(snapshot, this.reports);
     for (const [id, node] of this.#nodes) {
       if (id === own || others.includes(id)) continue;
       if (members?.some((member) => member.id === id) === false) {
@@ -199,7 +226,9 @@ export class LiveFeed {
       const { NodeTimes } = await import('./node-times.ts');
       const { KnownEntries } = await import('./known-entries.ts');
       this.#times = new NodeTimes();
-      this.#entries = new KnownEntries();
+      const seen = this.deps.lastSeen?.load();
+      this.#nodes = new Map(seen?.nodes.map((node) => [node.memberId, node]));
+      this.#entries = new KnownEntries(seen?.entries);
       ({ parseTrace: this.#parse } = await import('../../trace/events/lines.ts'));
       const loaded = await import('../../check/traces/trace-invariants.ts');
       const invariants = new loaded.TraceInvariants(true);
@@ -233,7 +262,15 @@ export class LiveFeed {
   #askOther(page: string, memberId: string, rounds: number): void {
     const after = this.#takenOf(memberId);
     const known = this.#knownOf(memberId);
-    this.deps.send(page, { type: 'watch', after, askedAt: pageTime(), known, rounds });
+    const wantsMembers = this.deps.isOutOfTouch?.() === true;
+    this.deps.send(page, {
+      type: 'watch',
+      after,
+      askedAt: pageTime(),
+      known,
+      rounds,
+      ...(wantsMembers && { wantsMembers }),
+    });
   }
 
   async #askOwn(memberId: string, rounds: number): Promise<void> {
@@ -271,8 +308,10 @@ export class LiveFeed {
     return this.#entries?.knownOf(memberId) ?? { logEnd: null, lastWrite: null };
   }
 
-  #take(node: Report, watched: Omit<WatchedByPages, 'state'>, askedAt: TimesAnswer['askedAt']): void {
+  #take(told: Report, watched: Omit<WatchedByPages, 'state'>, askedAt: TimesAnswer['askedAt']): void {
     const { skipped, after, last, now, content } = watched;
+    const logs = this.reports.map(({ detail }) => detail.log);
+    const node = { ...told, detail: withSeenCommits(told.detail, logs) };
     const id = node.memberId as MemberId;
     const taken = this.#takenOf(id);
     // A late answer to a question that was repeated, or one that cannot be read yet.

@@ -118,6 +118,7 @@ const LogSchema = v.object({
   last: Index,
   snapshotIndex: Index,
   commitIndex: Index,
+  seenCommitted: v.optional(Index),
   appliedIndex: Index,
   durableIndex: Index,
   terms: v.pipe(v.array(v.tuple([Index, Index])), v.maxLength(MAX_TERM_RUNS)),
@@ -178,7 +179,16 @@ const DetailSchema = v.object({
   campaign: v.optional(v.object({ isPreVote: v.boolean(), granted: Names })),
   registers: v.optional(RegistersSchema),
   copy: v.optional(v.object({ key: Key, value: v.nullable(Name) })),
+  restored: v.optional(
+    v.object({
+      entries: Index,
+      registers: Index,
+      unapplied: v.optional(v.object({ index: Index, value: v.optional(v.nullable(Name)) })),
+    }),
+  ),
 }) satisfies v.GenericSchema<unknown, NodeDetail>;
+
+const MemberSchema = v.object({ id: Id, name: Name, kind: v.picklist(['voter', 'learner']) });
 
 /** What a page tells of its node. */
 export const LiveNodeSchema = {
@@ -186,6 +196,7 @@ export const LiveNodeSchema = {
   term: Version,
   leader: v.nullable(Name),
   detail: DetailSchema,
+  members: v.optional(v.pipe(v.array(MemberSchema), v.maxLength(MAX_LINKS), v.readonly())),
 };
 
 const LabMessageSchema = v.variant('type', [
@@ -196,6 +207,8 @@ const LabMessageSchema = v.variant('type', [
     entries: v.pipe(v.array(RuleEntrySchema), v.maxLength(MAX_RULE_ENTRIES)),
   }),
   v.object({ type: v.literal('rules-ack'), token: Version }),
+  /** Asks the receiver to reload its page. */
+  v.object({ type: v.literal('reload') }),
   /** Asks for a report. */
   v.object({ type: v.literal('ask') }),
   /** How the sender's node is, and what happened to its messages. */
@@ -209,6 +222,8 @@ const LabMessageSchema = v.variant('type', [
     device: v.optional(v.nullable(DeviceSchema), null),
     /** Null: the page does not say, because it runs an earlier version. */
     sight: v.optional(v.nullable(v.picklist(SIGHTS)), null),
+    /** The sender takes a `reload`. Absent: it runs an earlier version. */
+    canReload: v.optional(v.boolean()),
     /** The paths of the sender's links that are not direct, by member. */
     paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
   }),
@@ -220,6 +235,8 @@ const LabMessageSchema = v.variant('type', [
     askedAt: v.optional(v.nullable(Time), null),
     /** Null: the sender runs an earlier version, which reads no content. */
     known: v.optional(v.nullable(KnownContentSchema), null),
+    /** The sender's own node may not know the members, so the answer names them. */
+    wantsMembers: v.optional(v.boolean()),
     /** The sender takes the events of so many quick rounds at once. */
     rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(ROUNDS_AT_REST)), 1),
   }),

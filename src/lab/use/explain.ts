@@ -16,7 +16,7 @@ const BEFORE_MS = 60_000;
 
 /** Why the operation ended as unknown, by what all nodes have recorded until now. */
 export async function storyOfRecord(
-  { operation, startedAt, lead }: OperationRecord,
+  { operation, startedAt, at, lead }: OperationRecord,
   durationMs: number,
   controller: PageController,
 ): Promise<TraceStory> {
@@ -25,7 +25,7 @@ export async function storyOfRecord(
   const { members } = status;
   const leader = members.find(({ name }) => name === lead?.leader)?.id ?? null;
   const asked = {
-    node: status.memberId as MemberId,
+    node: (members.find(({ name }) => name === at)?.id ?? status.memberId) as MemberId,
     key: 'key' in operation ? operation.key : null,
     from,
     to: from + durationMs,

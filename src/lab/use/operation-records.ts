@@ -2,6 +2,7 @@ import type { ReactiveControllerHost } from 'lit';
 import { pageTime } from '../page-time.ts';
 import { timeOf, type ClientCall, type PageController } from '../view.ts';
 import { runOperation, type PageOperation, type OperationRecord } from './operation.ts';
+import { clientFor } from './page-client.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/operation-records.ts';
 
@@ -28,21 +29,22 @@ export class OperationRecords {
   }
 
   async run(operation: PageOperation, controller: PageController): Promise<void> {
-    const { api, view } = controller;
+    const { view } = controller;
+    const { at, api } = clientFor(operation, controller);
     const { leader, term } = view.status;
     const record: OperationRecord = {
       id: this.#nextId,
       operation,
-      at: view.status.name,
       startedAt: timeOf(view),
       result: null,
+      at,
       lead: { leader, term },
     };
     this.#nextId += 1;
     this.#change([record, ...this.list].slice(0, MAX_RECORDS));
     const now = (): number => controller.view.simulated?.date ?? performance.now();
     const start = now();
-    const onResult = controller.follow?.({ at: view.status.name, ...askedBy(operation) });
+    const onResult = controller.follow?.({ at, ...askedBy(operation) });
     const outcome = await runOperation(operation, api);
     onResult?.(outcome);
     const result = { outcome, durationMs: Math.max(0, now() - start) };

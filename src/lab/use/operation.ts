@@ -33,7 +33,7 @@ export interface OperationRecord {
   /** Milliseconds since the epoch. */
   startedAt: number;
   result: { outcome: PageOutcome; durationMs: number } | null;
-  /** The member that was asked. Absent in the records of earlier releases. */
+  /** The name of the member that took it. Absent or null: this tab's node did. */
   at?: string | null;
   /** Whom this tab followed when it was asked, by name. */
   lead?: { leader: string | null; term: number };

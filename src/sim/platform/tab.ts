@@ -27,6 +27,7 @@ import {
   type Schemas,
 } from '../../cluster/index.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
+import type { NodeApi } from '../../node/contract/contract.ts';
 import type { RunningParts } from '../../node/network/networked-replica.ts';
 import type { WorkerPlatform } from '../../node/platform/platform.ts';
 import type { Replica } from '../../node/replica/replica.ts';
@@ -168,6 +169,11 @@ export class SimTab {
     return APP_NODE;
   }
 
+  /** The calls that a new worker offers to its page. */
+  protected serve(platform: WorkerPlatform, kind: AppKind, _worker: Thread): Pick<NodeApi, 'claim'> {
+    return new WorkerMain(platform, kind, false).api;
+  }
+
   dispatch(event: PageEvent): void {
     this.page.run(() => {
       for (const listener of this.#listeners) listener(event);
@@ -292,7 +298,7 @@ export class SimTab {
         page.after(0, () => onFailure({ reason: 'it could not be loaded.', advice: RELOAD }));
         return;
       }
-      const { api } = new WorkerMain(platform, { ...kind, start }, false);
+      const api = this.serve(platform, { ...kind, start }, thread);
       const claim: typeof api.claim = (options) => {
         if (options.isStandIn !== true) this.#worker = worker;
         return api.claim(options);

@@ -32,8 +32,8 @@ export class Moments {
   constructor(private readonly most = MAX_MOMENTS) {}
 
   add(moment: Moment): void {
-    for (const { memberId, role } of moment.nodes)
-      if (!this.#firstRoles.has(memberId)) this.#firstRoles.set(memberId, laneRole(role));
+    for (const { memberId, role, isRemembered } of moment.nodes)
+      if (!isRemembered && !this.#firstRoles.has(memberId)) this.#firstRoles.set(memberId, laneRole(role));
     const before = this.#moments.at(-2);
     if (before !== undefined && moment.at - before.at < LEAST_MS) this.#moments.pop();
     this.#moments.push(moment);

@@ -64,7 +64,8 @@ export function boxOf(place: Place): string {
 
 /** Null: the member does what most members do. */
 function iconFor({ role, state, live }: Figure, isAbd: boolean): IconName | null {
-  if (state === 'paused') return 'paused';
+  // A paused leader still takes itself for the leader.
+  if (state === 'paused') return role === 'leader' && !isAbd ? role : 'paused';
   if (isAbd || (role !== 'leader' && role !== 'candidate')) return null;
   return isInPreVote(live) ? 'unknown' : role;
 }

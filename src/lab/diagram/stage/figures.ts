@@ -8,7 +8,7 @@ export interface Figure extends Pick<MemberStatus, 'id' | 'name' | 'kind'> {
   readonly place: Place;
   readonly state: ShownNodeState;
   readonly role: Role;
-  /** Its last report. Of a member that is away, this is what its disk holds. Null: it has never reported. */
+  /** Its last report. Of a member that is away, this is what its disk held then. Null: it has never reported. */
   readonly live: LiveNode | null;
   /** It is involved in a violated invariant. */
   readonly isMarked: boolean;
@@ -25,7 +25,9 @@ export function figuresOf(
     const report = nodes.find(({ memberId }) => memberId === id) ?? null;
     const live = report !== null && isAway(state) ? stopped(report) : report;
     const assumed = name === leader ? 'leader' : kind === 'voter' ? 'follower' : 'learner';
-    const role = isAway(state) ? 'stopped' : (live?.role ?? assumed);
+    // A member that is back has not reported yet, and its last report is from before.
+    const reported = live === null || live.role === 'stopped' ? assumed : live.role;
+    const role = isAway(state) ? 'stopped' : reported;
     const isMarked = marks?.members.includes(name) === true;
     return place === undefined ? [] : { id, name, kind, place, state, role, live, isMarked };
   });

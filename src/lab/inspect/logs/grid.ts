@@ -1,5 +1,6 @@
 import type { MemberStatus, Role } from '../../api.ts';
 import type { LogSummary } from '../../node/contract.ts';
+import { committedUpTo, termAt } from '../../tabs/seen-commits.ts';
 import { isInPreVote, type LiveNode } from '../../view.ts';
 
 /**
@@ -48,14 +49,10 @@ export function cellAt(log: LogSummary | null, index: number): Cell {
   return { kind: kindOf(log, index), term: termAt(log, index) };
 }
 
-function kindOf({ appliedIndex, commitIndex, durableIndex }: LogSummary, index: number): CellKind {
-  if (index > durableIndex) return 'volatile';
-  if (index <= appliedIndex) return 'applied';
-  return index <= commitIndex ? 'committed' : 'stored';
-}
-
-function termAt({ terms }: LogSummary, index: number): number | null {
-  return terms.findLast(([from]) => from <= index)?.[1] ?? null;
+function kindOf(log: LogSummary, index: number): CellKind {
+  if (index > log.durableIndex) return 'volatile';
+  if (index <= log.appliedIndex) return 'applied';
+  return index <= committedUpTo(log) ? 'committed' : 'stored';
 }
 
 export function logRows(members: readonly MemberStatus[], nodes: readonly LiveNode[]): LogRow[] {

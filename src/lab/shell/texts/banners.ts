@@ -37,6 +37,12 @@ export const paused: Words = {
   more: 'Its timers stand still. To the others it is lost.',
 };
 
+export const takenOver: Words = {
+  title: 'Another tab runs this member now',
+  text: 'This tab still shows the cluster, and its client uses a running member.',
+};
+export const joinAsAnother = 'Join as another member';
+
 export function crashed(detail: string | null): Words {
   return {
     title: 'Crashed on purpose',

@@ -36,6 +36,10 @@ export class SiteStorage {
     return [...this.#disks.keys()].map((name) => name.slice(name.indexOf('/') + 1));
   }
 
+  diskOf(memberId: string): SimDisk | undefined {
+    return [...this.#disks].find(([name]) => name.endsWith(`/${memberId}`))?.[1];
+  }
+
   /** The browser closes all connections, as Safari does in the background. */
   close(): void {
     for (const lose of this.#connections) lose(takenAway());

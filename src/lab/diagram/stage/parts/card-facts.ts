@@ -1,11 +1,12 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { shortKey, shortValue } from '../../../common/entry-label.ts';
-import type { LogSummary, NodeDetail } from '../../../node/contract.ts';
-import type { LiveNode } from '../../../view.ts';
+import type { NodeDetail } from '../../../node/contract.ts';
+import { isAway, type LiveNode } from '../../../view.ts';
 import type { CardFacts } from '../card.ts';
 import type { Figure } from '../figures.ts';
 import { isLarge } from '../places.ts';
+import { copyClaimOf, type CopyClaim } from './claims.ts';
 import { boxAt } from './columns.ts';
 import { spokenLog } from './logs.ts';
 import { newestRegister, spokenRegisters, tagOnCard } from './registers.ts';
@@ -21,17 +22,37 @@ const QUIET_TIMER = 25;
 export function factsOf(sight: Sight, figure: Figure): CardFacts {
   const { live, place, name } = figure;
   const isNamed = sight.named.members.includes(name);
-  if (live === null) return { body: nothing, spoken: '', isNamed };
   const isAbd = sight.algorithm === 'abd';
-  const copy = isAbd ? newestRegister(sight, live) : live.detail.copy;
+  const ofLog = copyClaimOf(figure, sight.picture.live);
+  const claim =
+    isAbd && live !== null ? { ...ofLog, copy: newestRegister(sight, live), isConfirmed: true } : ofLog;
+  const source = sourceOf(figure, claim, isAbd);
+  const term = live && (isAbd ? tagOnCard(sight, live) : termOf(sight, figure, live));
   const body = isLarge(place)
-    ? html`${isAbd ? tagOnCard(sight, live) : termOf(sight, figure, live)} ${valueOf(sight, live, copy)}`
+    ? html`${term ?? html`<span></span>`} ${valueOf(sight, figure, claim)}
+      ${source && html`<span class="source ${source.tone}">${source.said}</span>`}`
     : nothing;
+  const isSpoken = place.card !== 'dot' || figure.isMarked;
+  const sentences = [live && spoken(sight, figure, live, claim), source && `${source.said}.`];
   return {
-    body: html`${body}${isAbd || place.card === 'dot' ? nothing : timerOf(live)}`,
-    spoken: spoken(sight, figure, live),
+    body: html`${body}${isAbd || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
+    spoken: isSpoken ? sentences.join(' ') : '',
     isNamed,
   };
+}
+
+/** Where the value on a card comes from. Null: from the running node, as usual. */
+function sourceOf(
+  { live, state }: Figure,
+  { knowledge, isConfirmed }: CopyClaim,
+  isAbd: boolean,
+): { said: string; tone: 'soft' | 'doubt' | 'good' } | null {
+  if (knowledge === 'unknown') return isAway(state) ? { said: text.unseenDisk, tone: 'soft' } : null;
+  if (knowledge === 'last-seen') return { said: text.lastSeen, tone: 'soft' };
+  if (!isConfirmed) return { said: text.unconfirmed, tone: 'doubt' };
+  const { entries = 0, registers = 0 } = live?.detail.restored ?? {};
+  if ((isAbd ? registers : entries) === 0) return null;
+  return { said: isAbd ? text.registersRead(registers) : text.entriesRead(entries), tone: 'good' };
 }
 
 /** The term, with the tally of a candidate, or with the member's vote if votes are a topic. */
@@ -46,9 +67,11 @@ export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNod
   return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
 }
 
-function valueOf(sight: Sight, { detail: { log } }: LiveNode, copy: NodeDetail['copy']): unknown {
+function valueOf(sight: Sight, { live }: Figure, { copy, knowledge }: CopyClaim): unknown {
+  if (live === null || (knowledge !== 'seen' && (copy?.value ?? null) === null))
+    return html`<span class="value soft">${text.unknownValue}</span>`;
   if (copy === undefined)
-    return html`<span class="value none">${hasNoData(sight, log) ? text.noData : nothing}</span>`;
+    return html`<span class="value none">${hasNoData(sight, live.detail) ? text.noData : nothing}</span>`;
   const key = shortKey(copy.key);
   if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
   // Another key gets new nodes. Otherwise the browser takes the value after it for one that has moved.
@@ -58,10 +81,10 @@ function valueOf(sight: Sight, { detail: { log } }: LiveNode, copy: NodeDetail['
   );
 }
 
-/** Whether the page knows all entries that the member has applied, and none of them is a write. */
-function hasNoData({ algorithm, labelOf }: Sight, log: LogSummary): boolean {
+/** Whether the page knows all entries that the member has applied or read from its disk, and none of them is a write. */
+function hasNoData({ algorithm, labelOf }: Sight, { log, restored }: NodeDetail): boolean {
   if (algorithm === 'abd') return false;
-  for (let index = log.appliedIndex; index > 0; index -= 1)
+  for (let index = Math.max(log.appliedIndex, restored?.entries ?? 0); index > 0; index -= 1)
     if (boxAt(log, index, labelOf).label.kind !== 'internal') return false;
   return true;
 }
@@ -72,10 +95,9 @@ function timerOf({ detail: { timer } }: LiveNode): unknown {
 }
 
 /** What the eye gets from a member's card and row. */
-function spoken(sight: Sight, figure: Figure, live: LiveNode): string {
-  if (figure.place.card === 'dot' && !figure.isMarked) return '';
+function spoken(sight: Sight, figure: Figure, live: LiveNode, { copy }: CopyClaim): string {
   if (sight.algorithm === 'abd') return spokenRegisters(live);
-  const { votedFor, campaign, copy, voters, log } = live.detail;
+  const { votedFor, campaign, voters, log } = live.detail;
   return [
     `${vote(live.term, votedFor)}.`,
     campaign === undefined ? '' : reports.spokenVotes(campaign),

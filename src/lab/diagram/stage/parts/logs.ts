@@ -4,7 +4,9 @@ import { repeat } from 'lit/directives/repeat.js';
 import { isAmong, startOf, type EntryLabel } from '../../../common/entry-label.ts';
 import { internal } from '../../../common/texts/entry-label.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
+import { committedUpTo } from '../../../tabs/seen-commits.ts';
 import type { Figure } from '../figures.ts';
+import { knowledgeOf, writeClaimOf, type Knowledge } from './claims.ts';
 import {
   bandsOf,
   boxAt,
@@ -64,7 +66,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
       >`,
   );
   return {
-    note: noteOf(columns, logs, room),
+    note: noteOf(sight, figures, room),
     heading: html`<div class="track">${bands}</div>
       <div class="track indexes">
         ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
@@ -79,7 +81,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
           ? foldOf(column, log, termOf(column, logs))
           : boxOf(sight, figure, log, column, at);
       return html`<div class="track">
-        ${placed(columns, cell)}${memoryNote(log, columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
+        ${placed(columns, cell)}${endNote(log, knowledgeOf(figure, picture.live), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
       </div>`;
     },
   };
@@ -111,21 +113,26 @@ function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefin
   return leader?.live?.detail.progress.find((one) => one.name === name);
 }
 
-/** Says after a log that its end is not on disk, if there is room for that. */
-function memoryNote(
+/** Says after a log that it is as last seen, or that its end is not on disk, if there is room for that. */
+function endNote(
   { last, durableIndex }: LogSummary,
+  knowledge: Knowledge,
   columns: readonly LogColumn[],
   room: number,
 ): unknown {
   const left = widthOf(columns.filter(({ from }) => from <= last));
-  if (durableIndex >= last || left + NOTE_WIDTH > room) return nothing;
-  return html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
+  if (left + NOTE_WIDTH > room) return nothing;
+  if (knowledge === 'last-seen')
+    return html`<span class="unseen" style="--left: ${left}">${text.lastSeen}</span>`;
+  return durableIndex >= last
+    ? nothing
+    : html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
 }
 
 /** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
 function foldOf(column: LogColumn & { kind: 'fold' }, log: LogSummary, term: number | null): unknown {
   if (log.last < column.from) return nothing;
-  const isCommitted = log.commitIndex >= column.to;
+  const isCommitted = committedUpTo(log) >= column.to;
   const isInMemory = log.durableIndex < Math.min(log.last, column.to);
   const script = column.scripts.length === 0 ? null : text.entriesOf(column.scripts);
   return html`<i
@@ -156,7 +163,7 @@ function boxOf(
   const looks = [
     label.kind,
     kind === 'volatile' || kind === 'none' ? kind : '',
-    kind !== 'none' && index <= log.commitIndex ? 'committed' : '',
+    kind !== 'none' && index <= committedUpTo(log) ? 'committed' : '',
     term === null ? 'termless' : '',
     isMarked ? 'marked' : '',
     isNamed ? 'named' : '',
@@ -180,24 +187,15 @@ function entryText(index: number, box: Box, log: LogSummary, isMarked: boolean):
 }
 
 /** How far the newest write has got. */
-function noteOf(columns: readonly LogColumn[], logs: readonly (LogSummary | null)[], room: number): string {
-  const isWrite = ({ label }: Box): boolean => label.kind === 'write';
-  const column = columns.findLast((one) => one.kind === 'entry' && one.boxes.some(isWrite));
-  if (column?.kind !== 'entry') return text.noWrites;
-  const [newest] = column.boxes.filter(isWrite).sort((one, other) => (other.term ?? 0) - (one.term ?? 0));
-  const copies = column.boxes.flatMap((box, at) => {
-    // Only committed entries are compacted.
-    const isCommitted = column.from <= (logs[at]?.commitIndex ?? 0);
-    const isSame =
-      box.kind === 'compacted' || (box.term === newest?.term && box.label.text === newest.label.text);
-    return isSame ? { isCommitted, isStored: box.kind !== 'volatile' } : [];
-  });
-  return text.newestWrite({
-    label: startOf(newest?.label.text ?? '', Math.max(NOTED.least, Math.floor(NOTED.perEm * room))),
-    isCommitted: copies.some(({ isCommitted }) => isCommitted),
-    disks: copies.filter(({ isStored }) => isStored).length,
-    members: logs.length,
-  });
+function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: number): string {
+  const claim = writeClaimOf(figures, picture.live, labelOf);
+  if (claim === null) return text.noWrites;
+  const { commit, stored, unseen } = claim;
+  const label = startOf(claim.label, Math.max(NOTED.least, Math.floor(NOTED.perEm * room)));
+  const where = { label, disks: stored.length, members: figures.length };
+  if (unseen.length > 0 || commit === 'unknown')
+    return text.partlySeenWrite({ ...where, commit, isExact: unseen.length === 0 });
+  return text.newestWrite({ ...where, isCommitted: commit === 'committed' });
 }
 
 /** The marked entry, or else the newest write, and the indexes. */

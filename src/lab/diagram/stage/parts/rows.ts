@@ -20,6 +20,10 @@ const FRAME_WIDTH = 1.8;
 /** From this width on, rows have room for whole sentences about ABD's phases, in em. */
 const WIDE = 38;
 
+const UNKNOWN_ROW = html`<div class="track">
+  <span class="unseen" style="--left: 0">${text.unknown}</span>
+</div>`;
+
 type Head = keyof typeof HEAD_WIDTH;
 
 /** One row for each member: its log, or its registers. A screen reader finds it at the member. */
@@ -44,7 +48,7 @@ export function rows(sight: Sight): unknown {
       ${shown.map(
         (figure) =>
           html`<div class="member ${isAway(figure.state) ? 'off' : ''}" data-row=${figure.name}>
-            ${headOf(sight, figure, head)}${cells.of(figure)}
+            ${headOf(sight, figure, head)}${figure.live === null ? UNKNOWN_ROW : cells.of(figure)}
           </div>`,
       )}
     </div>

@@ -10,6 +10,9 @@ const topStyles = css`
   .top .tool {
     justify-self: end;
   }
+  .top:has(.reload) {
+    grid-template-columns: minmax(0, 1fr) 9.6em;
+  }
   .say strong {
     display: block;
     font-size: 1.45em;
@@ -26,7 +29,12 @@ const topStyles = css`
       display: inline;
       font-size: 1.12em;
     }
-    .top {
+    .top .reload {
+      padding: 0.25em 0.4em;
+      white-space: normal;
+    }
+    .top,
+    .top:has(.reload) {
       grid-template-columns: minmax(0, 1fr) 5.6em;
       gap: 0.2em;
     }
@@ -181,6 +189,20 @@ const cardStyles = css`
   .card .value.none {
     color: var(--ink-soft);
     font: var(--stage-small, 0.9em) / 1.3 var(--font);
+  }
+  /* It takes no room of the grid, so that nothing moves when it comes. */
+  .source {
+    position: absolute;
+    inset: auto 0.2em 0.45em calc(var(--em) * 0.8);
+    overflow: hidden;
+    font-size: var(--stage-small, 0.82em);
+    text-overflow: ellipsis;
+  }
+  .value:has(+ .source) {
+    translate: 0 -0.45em;
+  }
+  .snug .source {
+    inset: auto 0.1em 0.3em calc(var(--em) * 0.55);
   }
   /* The election timer. */
   .timer {
@@ -625,6 +647,7 @@ const rowStyles = css`
   }
   .place,
   .memory,
+  .unseen,
   .phases {
     position: absolute;
     inset: 0 auto 0 0;
@@ -636,6 +659,11 @@ const rowStyles = css`
     inline-size: calc(var(--width) * var(--em));
     padding: 0.17em;
     text-align: center;
+  }
+  .unseen {
+    padding-inline-start: 0.3em;
+    color: var(--ink-soft);
+    font-size: 0.82em;
   }
   .memory {
     padding-inline-start: 0.3em;

@@ -47,6 +47,17 @@ export interface Summary {
   readonly damage: Damage;
   readonly lead: Lead;
   readonly outlook: Outlook;
+  /** The running members without a vote. */
+  readonly learners: readonly string[];
+  /** Null: the page hears enough voters to know whether anybody leads or writes. */
+  readonly awaited: SilentMajority | null;
+}
+
+/** A majority of the voters is silent. They may work on, out of this page's sight. */
+export interface SilentMajority {
+  readonly names: readonly string[];
+  /** How many of them the other voters need. */
+  readonly needed: number;
 }
 
 interface Cluster {
@@ -69,7 +80,20 @@ const EXCHANGES = {
 export function summaryOf(cluster: Cluster): Summary {
   const running = cluster.figures.filter(({ state }) => state === 'running');
   const outlook = outlookOf(cluster, running);
-  return { damage: damageOf(cluster, running), lead: leadOf(cluster, running, outlook), outlook };
+  return {
+    damage: damageOf(cluster, running),
+    lead: leadOf(cluster, running, outlook),
+    outlook,
+    learners: running.flatMap(({ name, kind }) => (kind === 'learner' ? name : [])),
+    awaited: silentMajorityOf(cluster),
+  };
+}
+
+function silentMajorityOf({ figures }: Cluster): SilentMajority | null {
+  const voters = figures.filter(({ kind }) => kind === 'voter');
+  const names = voters.flatMap(({ name, state }) => (state === 'gone' || state === 'asleep' ? name : []));
+  const majority = Math.floor(voters.length / 2) + 1;
+  return names.length < majority ? null : { names, needed: majority - (voters.length - names.length) };
 }
 
 function damageOf({ figures, links, rules }: Cluster, running: readonly Figure[]): Damage {

@@ -1,15 +1,15 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { ActionEvent } from '../../../common/action.ts';
-import { isHeldByLesson, isOfLesson } from '../../../learn/lessons/rule-prefix.ts';
-import type { Picture } from '../../../view.ts';
+import { canHeal } from './can-heal.ts';
+import { sentenceFor, type Sentence } from './sentence.ts';
 import type { Sight } from './sight.ts';
 import { summaryOf } from './summary.ts';
 import * as belowText from '../../texts/ring/below.ts';
 import { nobody } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/summary.ts';
 
-/** The sentence, and the button that leads back to health or to the present. */
+/** The sentence, and one button: back to the present, back to health, or else a reload of all tabs. */
 export function top(sight: Sight): unknown {
   const { head, tail } = sentenceOf(sight);
   const isViolated = sight.picture.live.marks !== undefined;
@@ -20,25 +20,25 @@ export function top(sight: Sight): unknown {
     ${buttonOf(sight)}`;
 }
 
-function sentenceOf(sight: Sight): { head: string; tail: string } {
+function sentenceOf(sight: Sight): Sentence {
   const { figures, links, moment, algorithm, host, picture } = sight;
   // A headline may tell the end of a write that is still being shown.
   if (host.headline !== null && !sight.isSlowed) return { head: host.headline, tail: '' };
   if (figures.length === 0)
     return sight.isPast ? { head: nobody, tail: '' } : { head: text.starting, tail: text.looksForCluster };
   const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
-  const head = `${text.damage(summary.damage)} ${text.lead(summary.lead)}`.trim();
+  const { head, tail } = sentenceFor(summary, figures, host.self);
   if (picture.live.marks !== undefined) return { head, tail: belowText.marked(picture.live.marks) };
   if (sight.isHeld) return { head, tail: belowText.isHeld };
   const isHealthy = summary.outlook.kind === 'agree' || summary.outlook.kind === 'catching-up';
-  return { head, tail: sight.isSlowed && isHealthy ? text.writing : text.outlook(summary.outlook) };
+  return { head, tail: sight.isSlowed && isHealthy ? text.writing : tail };
 }
 
 function buttonOf({ host, choice, isHeld }: Sight): unknown {
   if (host.isFixed || host.view === null) return nothing;
   if (isHeld)
     return html`<button class="tool" @click=${() => choice.showPresent()}>${belowText.showPresent}</button>`;
-  if (!canHeal(host.view, host.sentence !== '')) return nothing;
+  if (!canHeal(host.view, host.sentence !== '')) return reloadButton(host);
   const heal = (): void => {
     // The button goes when all is healed, and the focus must not go with it.
     host.renderRoot.querySelector<HTMLElement>('.card')?.focus({ preventScroll: true });
@@ -47,9 +47,9 @@ function buttonOf({ host, choice, isHeld }: Sight): unknown {
   return html`<button class="tool" @click=${heal}>${text.healAll}</button>`;
 }
 
-/** Whether there is something to heal. A lesson heals what it has broken itself. */
-function canHeal(view: Picture, isInLesson: boolean): boolean {
-  const { rules, nodes } = view;
-  if (isInLesson || isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));
-  return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+function reloadButton(host: Sight['host']): unknown {
+  // A reload would end a presentation, whose stage has no member of its own.
+  if (host.view?.canReloadAll !== true || host.self === null) return nothing;
+  const reload = (): boolean => host.dispatchEvent(new ActionEvent({ kind: 'reload-all' }));
+  return html`<button class="tool reload" @click=${reload}>${text.reloadAll}</button>`;
 }

@@ -1,6 +1,19 @@
 import type { NodeDetail } from '../../../node/contract.ts';
+import { formatCount, plural } from '../../../common/texts/format.ts';
 
 export const noData = 'No data yet';
+export const unknownValue = '?';
+export const unseenDisk = 'Its disk is out of sight';
+export const lastSeen = 'As last seen';
+export const unconfirmed = 'On disk, unconfirmed';
+
+export function entriesRead(count: number): string {
+  return `${formatCount(count)} ${count === 1 ? 'entry' : 'entries'} from its disk`;
+}
+
+export function registersRead(count: number): string {
+  return `${plural(count, 'register')} from its disk`;
+}
 
 export function term(number: number): string {
   return `term ${number}`;

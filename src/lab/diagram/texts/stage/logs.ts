@@ -4,6 +4,8 @@ import { formatCount } from '../../../common/texts/format.ts';
 export const logs = 'Logs';
 export const registers = 'Registers';
 export const noWrites = 'Writes will appear here, in each member’s log.';
+export const unknown = 'unknown';
+export const lastSeen = 'as last seen';
 export const inMemory = '← only in memory';
 /** After the description of an entry that is not on disk. */
 export const committedAnyway = 'This member counts it as committed.';
@@ -18,6 +20,20 @@ interface NewestWrite {
 export function newestWrite({ label, isCommitted, disks, members }: NewestWrite): string {
   const where = members === 1 ? (disks === 1 ? 'on disk' : 'not on disk') : `on ${disks} of ${members} disks`;
   return `${label} is ${where}, and ${isCommitted ? 'committed' : 'not committed yet'}.`;
+}
+
+interface PartlySeenWrite extends Omit<NewestWrite, 'isCommitted'> {
+  readonly commit: 'committed' | 'pending' | 'unknown';
+  /** False: further disks may have it. */
+  readonly isExact: boolean;
+}
+
+export function partlySeenWrite({ label, commit, disks, members, isExact }: PartlySeenWrite): string {
+  // A majority has a committed write, so a lower count would mislead.
+  if (commit === 'committed' && 2 * disks <= members) return `${label} is committed.`;
+  const where = `${label} is on ${isExact ? '' : 'at least '}${disks} of ${members} disks`;
+  if (commit === 'unknown') return `${where}, and may be committed.`;
+  return `${where}, and ${commit === 'committed' ? 'committed' : 'not committed yet'}.`;
 }
 
 /** In a folded cell of a log that ends within it. */

@@ -1,9 +1,11 @@
-import type { Damage, Lead, Outlook } from '../../stage/parts/summary.ts';
+import type { Damage, Lead, Outlook, SilentMajority } from '../../stage/parts/summary.ts';
 
 export const starting = 'Starting…';
 export const looksForCluster = 'This tab looks for its cluster.';
 export const writing = 'A write is on its way.';
 export const healAll = 'Heal all';
+export const reloadAll = 'Reload all tabs';
+export const allAreBack = 'All are back, with their data.';
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 /** The sentence has room for so many names, and for so many kinds of damage. */
@@ -67,6 +69,20 @@ export function outlook(what: Outlook): string {
       if (what.voters === 1) return 'Nobody can write.';
       return `Nobody can write: that takes ${word(what.needed)} of ${word(what.voters)}.`;
   }
+}
+
+export function isBack(name: string): string {
+  return `${name} is back, with its data.`;
+}
+
+export function writesWait({ names, needed }: SilentMajority): string {
+  if (needed > 1) return `Writes here wait for ${word(needed)} more voters.`;
+  return `Writes here wait for ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)}.`;
+}
+
+/** Empty: there are no learners. */
+export function learnersDoNotVote(names: readonly string[]): string {
+  return about(names, 'is a learner, without a vote', 'are learners, without a vote');
 }
 
 function about(names: readonly string[], ofOne: string, ofMany: string): string {

@@ -3,7 +3,7 @@ import type { FaultRule } from '../../../../../src/lab/api.ts';
 import { faultOf } from '../../../../../src/lab/diagram/stage/parts/link-faults.ts';
 import { summaryOf } from '../../../../../src/lab/diagram/stage/parts/summary.ts';
 import { faultsOfLink } from '../../../../../src/lab/diagram/texts/stage/link-faults.ts';
-import * as text from '../../../../../src/lab/diagram/texts/stage/summary.ts';
+import { sentenceFor } from '../../../../../src/lab/diagram/stage/parts/sentence.ts';
 import { both, drawn, logOf, momentWith, type Member } from './support.ts';
 
 function sentence(
@@ -12,16 +12,15 @@ function sentence(
   seats = 3,
   isAbd = false,
 ): string {
-  const summary = summaryOf({
-    ...drawn(momentWith(members, rules)),
-    seats,
-    algorithm: isAbd ? 'abd' : 'raft',
-  });
-  return `${text.damage(summary.damage)} ${text.lead(summary.lead)} ${text.outlook(summary.outlook)}`.trim();
+  const cluster = drawn(momentWith(members, rules));
+  const summary = summaryOf({ ...cluster, seats, algorithm: isAbd ? 'abd' : 'raft' });
+  const { head, tail } = sentenceFor(summary, cluster.figures, 'A');
+  return `${head} ${tail}`;
 }
 
 const leader = { role: 'leader' } as const;
 const crashed = { state: 'stopped' } as const;
+const back = { restored: { entries: 3, registers: 0 } };
 const healthy = { A: leader, B: {}, C: {} };
 const x = (value: string) => ({ copy: { key: 'x', value } });
 
@@ -29,6 +28,19 @@ test.each<[string, Record<string, Member>, FaultRule[]?]>([
   ['A is alone. Three tabs can lose one, and go on.', { A: leader }],
   ['A leads. Only the leader votes, until another tab joins.', { A: leader, B: { kind: 'learner' } }],
   ['A leads. All three copies agree.', healthy],
+  ['A leads. All three copies agree.', { ...healthy, B: back }],
+  [
+    'All are back, with their data. B leads. All three copies agree.',
+    { A: back, B: { ...back, ...leader }, C: back },
+  ],
+  [
+    'A is back, with its data. B and C are not heard. Writes here wait for B or C.',
+    { A: back, B: { state: 'gone' }, C: { state: 'gone' } },
+  ],
+  [
+    'B and C have crashed. Nobody leads. Nobody can write: that takes two of three. D and E are learners, without a vote.',
+    { A: {}, B: crashed, C: crashed, D: { kind: 'learner' }, E: { kind: 'learner' } },
+  ],
   ['A leads. Both copies agree.', { A: leader, B: {} }],
   ['A leads. Some copies are behind.', { ...healthy, C: { log: logOf(2) } }],
   ['A leads. Some copies are behind.', { ...healthy, C: { log: logOf(3, { commitIndex: 2 }) } }],
@@ -61,7 +73,7 @@ test.each<[string, Record<string, Member>, FaultRule[]?]>([
   ],
   ['A has crashed. Nobody leads. Nobody can write.', { A: crashed }],
   [
-    'Four members are not heard. Nobody leads. Nobody can write: that takes three of five.',
+    'Four members are not heard. Writes here wait for two more voters.',
     { A: {}, B: { state: 'asleep' }, C: { state: 'gone' }, D: { state: 'gone' }, E: { state: 'gone' } },
   ],
   [

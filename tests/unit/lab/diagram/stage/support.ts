@@ -46,14 +46,14 @@ export function momentWith(members: Record<string, Member>, rules: FaultRule[] =
     members: all.map(([name, { kind = 'voter' }]) => ({ id: name, name, kind, reachable: true })),
     states: all.map(([name, { state = 'running' }]) => ({ name, state })),
     nodes: all.map(
-      ([name, { role = 'follower', term = 2, at = 0, log = logOf(3), progress = [], copy }]) => ({
+      ([name, { role = 'follower', term = 2, at = 0, log = logOf(3), progress = [], copy, restored }]) => ({
         memberId: name,
         role,
         term,
         leader: null,
         at,
         seq: 0,
-        detail: { votedFor: null, timer: null, log, progress, copy },
+        detail: { votedFor: null, timer: null, log, progress, copy, restored },
       }),
     ),
   };

@@ -1,0 +1,140 @@
+import type { PageConfig } from '../../config/schema.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import type { FaultRule } from '../../faults/rule.ts';
+import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
+import type { StoredIdentity } from '../../node/platform/stores.ts';
+import { after, wallClock } from '../../base/clock.ts';
+import { whyNoPrivateFiles } from '../../storage/common/private-files.ts';
+import type { TracePage } from '../../trace/log/log.ts';
+import { deleteStoredTrace, openOpfsTrace } from '../../trace/log/opfs-store.ts';
+import { countRun, deleteRunCount } from '../../trace/log/run-counter.ts';
+import { sample } from '../../trace/events/sample.ts';
+import { MemoryTrace, type TraceStore } from '../../trace/log/store.ts';
+import { Tracer } from '../../trace/log/tracer.ts';
+import type { KnownContent, LabNodeApi, LabStatus, WatchedByPages, WatchedEvents } from './contract.ts';
+import { activityOf } from './idle.ts';
+import { LabNode } from './lab-node.ts';
+import { liveRole } from './live-role.ts';
+import type { WorkerPlatform } from '../../node/platform/platform.ts';
+
+/** The lab's kind of node, with a trace beside its storage. */
+class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
+  #tracer: Tracer | null = null;
+  #rules: readonly FaultRule[] = [];
+  #node: LabNode | null = null;
+
+  async start(parts: HostedParts<PageConfig>): Promise<LabNode> {
+    const tracer = await this.#openTrace(parts);
+    this.#tracer = tracer;
+    try {
+      this.#node = await LabNode.start({ ...parts, tracer });
+    } catch (error) {
+      // There is no node that would close the trace, and open files cannot be deleted.
+      tracer?.log.close();
+      this.#tracer = null;
+      throw error;
+    }
+    this.#node.setRules(this.#rules);
+    return this.#node;
+  }
+
+  statusKey(snapshot: LabStatus, isPageVisible: boolean): unknown {
+    return [...statusKeyOf(snapshot), snapshot.registers, isPageVisible && activityOf(snapshot.detail)];
+  }
+
+  async wipe({ clusterId, memberId }: StoredIdentity): Promise<void> {
+    await deleteStoredTrace(clusterId, memberId);
+    await deleteRunCount(clusterId, memberId);
+  }
+
+  setRules(rules: readonly FaultRule[]): void {
+    this.#rules = rules;
+    this.#node?.setRules(rules);
+  }
+
+  eventsBehind(after: number, limit: number): WatchedEvents {
+    if (this.#tracer === null) return { events: [], skipped: 0, after, last: 0, now: null };
+    const { log, seq: last } = this.#tracer;
+    const events = log.recent(after);
+    const covered = (events[0]?.seq ?? last + 1) - 1;
+    return { ...sample(events, limit), after: Math.max(after, covered), last, now: this.#tracer.now() };
+  }
+
+  tracePage(after: number): TracePage | null {
+    this.#tracer?.log.flush();
+    return this.#tracer?.log.page(after) ?? null;
+  }
+
+  /** Null: the node keeps no trace. Without its storage the node runs all the same. */
+  async #openTrace(parts: HostedParts<PageConfig>): Promise<Tracer | null> {
+    const { memberId, config, onNotice } = parts;
+    const warn = (text: string): void => onNotice({ level: 'warning', text });
+    if (!config.trace.enabled) return null;
+    try {
+      return new Tracer(memberId, await openTraceStore(parts), {
+        now: wallClock,
+        deviceNow: () => Date.now(),
+        after,
+        onFailure: (reason) => warn(`The trace can no longer be stored: ${reason}`),
+      });
+    } catch (error) {
+      warn(`This node keeps no trace, since its storage cannot be opened: ${messageOf(error)}.`);
+      return null;
+    }
+  }
+}
+
+async function openTraceStore({
+  clusterId,
+  memberId,
+  config,
+  onNotice,
+}: HostedParts<PageConfig>): Promise<TraceStore> {
+  const { bytes } = config.trace;
+  if (config.storage.kind === 'memory') return new MemoryTrace(bytes);
+  const why = await whyNoPrivateFiles();
+  if (why === null) return openOpfsTrace(clusterId, memberId, bytes);
+  const text = `This browser has no private files here (${why}). This tab keeps its trace in memory, until it is closed or reloaded.`;
+  onNotice({ level: 'info', text });
+  return new MemoryTrace(bytes, null, await countRun(clusterId, memberId));
+}
+
+/** The calls that the lab's worker offers to its page. */
+export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
+  const kind = new LabKind();
+  const host = new WorkerMain<LabNode, LabStatus, PageConfig>(platform, kind, true);
+
+  function watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null {
+    const snapshot = host.status();
+    if (snapshot === null) return null;
+    const { role, term, leader, detail } = snapshot;
+    const told = known === null ? null : host.node.content(known);
+    const state = {
+      role: liveRole(role),
+      term,
+      leader,
+      detail: { ...detail, copy: told?.copy, restored: told?.restored },
+    };
+    return { ...kind.eventsBehind(after, limit), state, content: told?.content ?? null };
+  }
+
+  return {
+    ...host.api,
+    setSeen: (isPageVisible) => host.setSeen(isPageVisible),
+    setRules: (rules) => kind.setRules(rules),
+    openSession: (timeoutMs) => host.node.openSession(timeoutMs),
+    log: (from, to) => host.node.log(from, to),
+    excerpt: (filter, limit, valueLength) => host.node.excerpt(filter, limit, valueLength),
+    captureStates: (consistency, timeoutMs) => host.node.captureStates(consistency, timeoutMs),
+    capturedStates: (capture, from) => host.node.capturedStates(capture, from),
+    change: (what, name, timeoutMs) => host.node.change(what, name, timeoutMs),
+    ping: (name, timeoutMs) => host.node.ping(name, timeoutMs),
+    watchEvents,
+    recording: () => host.node.recording(),
+    tracePage: (from) => kind.tracePage(from),
+    pause: () => host.node.pause(),
+    resume: () => host.node.resume(),
+    campaign: () => host.node.campaign(),
+    takeSnapshot: (timeoutMs, awaited) => host.node.takeSnapshot(timeoutMs, awaited),
+  };
+}

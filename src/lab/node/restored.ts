@@ -1,0 +1,96 @@
+import type { Instruction, ValueInstruction } from '../../core/kv/instruction.ts';
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import type { LogEntry } from '../../core/raft/log-entry.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import { LOOKED_BACK } from './brief-entries.ts';
+import type { ContentAnswer } from './content.ts';
+import type { Restored } from './contract.ts';
+import { ignoredAmong } from './ignored-entries.ts';
+import { describeEntry } from './log-view.ts';
+import { shortenValue } from './shorten.ts';
+
+type Values = Pick<KeyValueMachine, 'get'>;
+
+/**
+ * Describes what a node has read from its disk. A restarted node applies its newest entries only once a leader confirms
+ * them, so its state machine alone would look as if they were lost.
+ */
+export class RestoredDisk {
+  readonly #entries: number;
+  readonly #lastTerm: number | null;
+  /** Pages ask several times a second, and the answer decodes entries. */
+  #cached: { readonly question: string; readonly unapplied: Restored['unapplied'] } | null = null;
+
+  /** Call it when the node starts. */
+  constructor(
+    private readonly raft: Raft,
+    private readonly registers: number,
+  ) {
+    this.#entries = raft.disk.durableIndex;
+    this.#lastTerm = raft.log.termAt(this.#entries) ?? null;
+  }
+
+  /** Undefined: the disk was empty, or a leader has replaced its entries, or the node has applied a newer write. */
+  describe(values: Values, { content, copy }: ContentAnswer): Restored | undefined {
+    const { log, appliedIndex } = this.raft;
+    const entries = this.#entries;
+    const isOutdated = Math.min(appliedIndex, content.lastWrite?.index ?? 0) > entries;
+    if (entries === 0 || isOutdated || log.termAt(entries) !== this.#lastTerm) return undefined;
+    const restored = { entries, registers: this.registers };
+    if (copy === undefined || appliedIndex >= entries) return restored;
+    const question = `${appliedIndex} ${copy.key}`;
+    if (this.#cached?.question !== question)
+      this.#cached = { question, unapplied: lastChange(this.#unapplied(), values, copy.key) };
+    return { ...restored, unapplied: this.#cached.unapplied };
+  }
+
+  #unapplied(): LogEntry[] {
+    const { log, appliedIndex } = this.raft;
+    const entries = log.range(Math.max(log.firstIndex, appliedIndex - LOOKED_BACK), this.#entries);
+    const ignored = ignoredAmong(entries);
+    return entries.filter((entry) => entry.index > appliedIndex && !ignored.has(entry));
+  }
+}
+
+/** Follows plain conditions and writes, and changes no state. After any other instruction, the values are unknown. */
+function lastChange(entries: readonly LogEntry[], values: Values, wanted: string): Restored['unapplied'] {
+  const written = new Map<string, string | null>();
+  let isExact = true;
+  let last: Restored['unapplied'];
+  for (const { index, kind, data } of entries.map(describeEntry)) {
+    if (kind !== 'transaction' || !Array.isArray(data)) continue;
+    const instructions = data as Instruction[];
+    if (instructions.every(isPlain) && (isExact || instructions.every(({ op }) => op === 'SET'))) {
+      const read = (key: string): string | null =>
+        written.has(key) ? (written.get(key) ?? null) : values.get(key);
+      for (const [key, value] of writesOf(instructions, read)) {
+        written.set(key, value);
+        if (key === wanted) last = { index, value: shortenValue(value) };
+      }
+    } else {
+      isExact = false;
+      if (
+        instructions.some(({ op, key }) => (op === 'DELETE_PREFIX' ? wanted.startsWith(key) : key === wanted))
+      )
+        last = { index };
+    }
+  }
+  return last;
+}
+
+function isPlain(instruction: Instruction): instruction is ValueInstruction {
+  return instruction.op === 'SET' || instruction.op === 'ASSERT';
+}
+
+/** Empty: a condition fails. */
+function writesOf(
+  instructions: readonly ValueInstruction[],
+  read: Values['get'],
+): Map<string, string | null> {
+  const writes = new Map<string, string | null>();
+  for (const { op, key, val } of instructions) {
+    if (op === 'SET') writes.set(key, val);
+    else if ((writes.has(key) ? writes.get(key) : read(key)) !== val) return new Map();
+  }
+  return writes;
+}

@@ -1,0 +1,51 @@
+import type { LabInstruction, ReadResult, WriteResult } from '../api.ts';
+import type { Method } from '../consistency/endpoint.ts';
+import type { PageController, PageView } from '../view.ts';
+import type { Algorithms, PageOperation } from './operation.ts';
+
+/** The node that takes an operation of the page's user. */
+interface PageClient {
+  /** Null: the node has no name. */
+  readonly at: string | null;
+  readonly api: Algorithms;
+}
+
+/** The client uses this tab's node, also a paused or isolated one. If that has crashed, it goes to a running one. */
+export function clientFor(operation: PageOperation, { view, api, callMember }: PageController): PageClient {
+  const isAboutThisTab =
+    operation.kind === 'put' && (operation.isEphemeral === true || operation.isCutOff === true);
+  const at = view.phase === 'crashed' && !isAboutThisTab ? runningMember(view) : null;
+  if (at === null || callMember === undefined) return { at: view.status.name, api };
+  // This tab checks the input first. It refuses a valid call as `not-running`, without any effect.
+  const orThere = async <R extends ReadResult | WriteResult>(
+    here: Promise<R>,
+    method: Method,
+    args: readonly unknown[],
+  ): Promise<R> => {
+    const result = await here;
+    const isRefused = result.outcome === 'failed' && result.code === 'not-running';
+    return isRefused ? ((await callMember(at, method, args)) as R) : result;
+  };
+  const transact = (instructions: LabInstruction[]): Promise<WriteResult> =>
+    orThere(api.raft.transact(instructions), 'raft.transact', [instructions]);
+  const raft: Algorithms['raft'] = {
+    ...api.raft,
+    transact,
+    get: (...args) => orThere(api.raft.get(...args), 'raft.get', args),
+    put: (key, val) => transact([{ op: 'SET', key, val }]),
+    cas: (key, expected, val) =>
+      transact([
+        { op: 'ASSERT', key, val: expected },
+        { op: 'SET', key, val },
+      ]),
+  };
+  const abd: Algorithms['abd'] = {
+    get: (...args) => orThere(api.abd.get(...args), 'abd.get', args),
+    put: (...args) => orThere(api.abd.put(...args), 'abd.put', args),
+  };
+  return { at, api: { ...api, raft, abd } };
+}
+
+function runningMember({ status, nodes }: PageView): string | null {
+  return status.leader ?? nodes.find(({ state }) => state === 'running')?.name ?? null;
+}
