@@ -203,6 +203,7 @@ export class LabController implements PageController {
         // Watches and lock requests belong to one cluster.
         if (options.keys !== keys) this.tab.data.end(null);
         ({ keys } = options);
+        this.#notices.onNodeStart();
         const handle = new LabHandle(options, this.signalingUrl, {
           onCall: (method, args) => invoke(this.api, method, args),
           runningTest: () => this.#tests.running ?? this.#lessons.running,

@@ -24,6 +24,10 @@ export class NoticeLog {
     this.#keep({ level, text });
   }
 
+  onNodeStart(): void {
+    this.#faults.onStart();
+  }
+
   /** Adds the faults that have begun or ended. Returns whether there were any. */
   addFaults(now: Faults): boolean {
     const changes = this.#faults.take(now);

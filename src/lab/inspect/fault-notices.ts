@@ -9,7 +9,14 @@ export type NewNotice = Omit<Notice, 'id' | 'time'>;
 /** Reports the start and the end of each fault, of links and of members, whichever tab has caused it. */
 export class FaultNotices {
   #faults: readonly string[] = [];
-  #states = new Map<string, ShownNodeState>();
+  readonly #states = new Map<string, ShownNodeState>();
+  /** The members that this tab's node has heard since its start. */
+  readonly #heard = new Set<string>();
+
+  /** This tab's node starts again, and has no links yet. */
+  onStart(): void {
+    this.#heard.clear();
+  }
 
   /** What has changed since the last call. */
   take(now: Faults): NewNotice[] {
@@ -30,13 +37,22 @@ export class FaultNotices {
   }
 
   #ofNodes({ nodes }: Faults): NewNotice[] {
-    const before = this.#states;
-    // Each member is out of reach until its link opens. That is no fault.
-    const heard = nodes.filter(({ name, state }) => state !== 'gone' || before.has(name));
-    this.#states = new Map(heard.map(({ name, state }) => [name, state]));
-    return heard
-      .filter(({ name, state }) => state !== (before.get(name) ?? 'running'))
-      .map(({ name, state }) => noticeOf(text.became(name, state), state !== 'running'));
+    const notices: NewNotice[] = [];
+    for (const { name, state } of nodes) {
+      // Each member is out of reach until its link opens. That is no fault.
+      if (state === 'gone' && !this.#heard.has(name)) continue;
+      this.#heard.add(name);
+      if (state === (this.#states.get(name) ?? 'running')) continue;
+      this.#states.set(name, state);
+      notices.push(noticeOf(text.became(name, state), state !== 'running'));
+    }
+    // A new member may get the name of a removed one.
+    for (const known of this.#heard) {
+      if (nodes.some(({ name }) => name === known)) continue;
+      this.#heard.delete(known);
+      this.#states.delete(known);
+    }
+    return notices;
   }
 }
 

@@ -50,7 +50,7 @@ export class NoticeList extends LitElement {
       /* As high as the column allows, whatever it holds. */
       .scroller {
         contain: size;
-        min-block-size: 20rem;
+        min-block-size: 28rem;
         padding: var(--gap-1) var(--gap-3);
       }
       .scroller:not(:has(li)) {

@@ -55,3 +55,10 @@ test('a simulated cluster lists an isolation', async () => {
   const faults = controller.view.notices.filter(({ isFault }) => isFault === true);
   expect(faults.map(({ text }) => text)).toEqual(['A fault began: the isolation of C.']);
 });
+
+test('a restart of this tab’s node is no fault of the other members', () => {
+  const notices = new FaultNotices();
+  told(notices, []);
+  notices.onStart();
+  expect([...told(notices, [], 'gone'), ...told(notices, [])]).toEqual([]);
+});

@@ -45,8 +45,8 @@ export function summary({ elected, commitIndex, lostMessages }: SpanSummary, len
   const parts: string[] = [];
   if (elected.length > 0)
     parts.push(elected.length === 1 ? `${elected[0]}’s election` : plural(elected.length, 'election'));
-  if (commitIndex !== null) parts.push(`commits up to entry ${formatCount(commitIndex)}`);
   if (lostMessages > 0) parts.push(plural(lostMessages, 'lost message'));
+  if (commitIndex !== null) parts.push(`commits up to entry ${formatCount(commitIndex)}`);
   if (parts.length === 0) return `These ${length} show no new leader and no commit.`;
   return `These ${length} show ${new Intl.ListFormat('en-GB').format(parts)}.`;
 }

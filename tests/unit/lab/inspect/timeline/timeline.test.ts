@@ -253,7 +253,7 @@ it('the sentence counts what the picture shows, and at first no heartbeat or pin
       summaryOf(events, { from, to }, { groups: new Set(MAIN_GROUPS), leftOut: new Set(leftOut) }),
       '2 s',
     );
-  expect(said(0, 40)).toBe('These 2 s show A’s election, commits up to entry 7 and 1 lost message.');
+  expect(said(0, 40)).toBe('These 2 s show A’s election, 1 lost message and commits up to entry 7.');
   expect(said(21, 29)).toBe('These 2 s show commits up to entry 5.');
   expect(said(21, 40, B)).toBe('These 2 s show no new leader and no commit.');
 });
