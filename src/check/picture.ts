@@ -31,14 +31,15 @@ export function ordersOf({ linearization, failure }: KeyResult): readonly (reado
 
 /**
  * Draws one row for each process. The horizontal position is the order of events. `clock` writes a time of the history,
- * which is in nanoseconds.
+ * which is in nanoseconds. A long history is cut to the part around `centre`.
  */
 export function drawKey(
   key: KeyResult,
   order: readonly HistoryOperation[],
   clock: (nanoseconds: number) => string = inMs,
+  centre: HistoryOperation | null = null,
 ): string {
-  const { operations, note } = drawnOf(key);
+  const { operations, note } = drawnOf(key, centre);
   const processes = [...new Set(operations.map(({ process }) => process))];
   const ends = operations.flatMap(({ call, return: end }) => (Number.isFinite(end) ? [call, end] : [call]));
   const columns = new Map([...new Set(ends)].sort((a, b) => a - b).map((event, column) => [event, column]));
@@ -87,14 +88,18 @@ export function drawKey(
   return `<svg width="${width}" height="${height}" role="group" aria-label="operations over time">${lanes.join('')}${bars.join('')}${path(order, drawn, x, y)}${told}</svg>`;
 }
 
-/** The last operations up to the error, or the first ones if there is none. `note` tells what is left out. */
-function drawnOf({ operations, failure }: KeyResult): {
+/** The operations around `centre`, else those up to the error, else the first ones. `note` tells what is left out. */
+function drawnOf(
+  { operations, failure }: KeyResult,
+  centre: HistoryOperation | null,
+): {
   readonly operations: readonly HistoryOperation[];
   readonly note: string | null;
 } {
   if (operations.length <= MAX_DRAWN) return { operations, note: null };
   const end = failure?.error.return ?? Number.POSITIVE_INFINITY;
-  const after = failure === null ? MAX_DRAWN : operations.findLastIndex(({ call }) => call < end) + 1;
+  let after = failure === null ? MAX_DRAWN : operations.findLastIndex(({ call }) => call < end) + 1;
+  if (centre !== null) after = Math.min(operations.length, operations.indexOf(centre) + MAX_DRAWN / 2);
   const from = Math.max(0, after - MAX_DRAWN);
   const [first, last, all] = [from + 1, after, operations.length].map((count) => count.toLocaleString('en'));
   return { operations: operations.slice(from, after), note: `Operations ${first} to ${last} of ${all}` };

@@ -44,6 +44,8 @@ export type Action =
   | { kind: 'take-lock' | 'release-lock'; name: string }
   /** The view shows its progress. */
   | { kind: 'run-test'; name: string; options: TestRunOptions }
+  /** Runs one test after the other, until one does not pass. */
+  | { kind: 'run-tests'; runs: readonly { name: string; options: TestRunOptions }[] }
   | { kind: 'lesson'; act: LessonAct }
   /** Others follow this page, or no longer do, or get clusters of their own. */
   | { kind: 'open-class' | 'close-class' | 'form-groups' }

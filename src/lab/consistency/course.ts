@@ -32,7 +32,7 @@ export interface TimedRequest extends Period {
 }
 
 /** The picture has the same size for a run of any length. */
-const SLICES = 72;
+export const SLICES = 72;
 
 /** The course lasts from the first request until `toMs`. Null: there was no request. */
 export function courseOf(

@@ -289,7 +289,7 @@ export class LabApp extends LitElement {
         .read=${this.#readEntry}
       ></tabraft-logs>
       <tabraft-faults id="faults" ?hidden=${isElsewhere('faults')} .view=${view('faults')}></tabraft-faults>
-      <tabraft-tests id="tests" ?hidden=${isElsewhere('tests')} .test=${view('tests').test}></tabraft-tests>
+      <tabraft-tests id="tests" ?hidden=${isElsewhere('tests')} .view=${view('tests')}></tabraft-tests>
       <tabraft-curves
         id="curves"
         ?hidden=${isElsewhere('curves')}

@@ -78,7 +78,10 @@ export class PageActions implements ReactiveController {
         this.locks.release(action.name);
         return;
       case 'run-test':
-        void this.#runTest(action.name, action.options);
+        void this.#runTests([action]);
+        return;
+      case 'run-tests':
+        void this.#runTests(action.runs);
         return;
       case 'lesson':
         this.#controller?.lesson(action.act);
@@ -149,11 +152,15 @@ export class PageActions implements ReactiveController {
   }
 
   /** A failed test reports in its own section. The report bar is for a test that could not begin or end. */
-  async #runTest(name: string, options: TestRunOptions): Promise<void> {
-    try {
-      await this.#controller?.api.tests.run(name, options);
-    } catch (error) {
-      this.tell({ level: 'error', text: text.noTest(name, messageOf(error)) });
+  async #runTests(runs: readonly { name: string; options: TestRunOptions }[]): Promise<void> {
+    for (const { name, options } of runs) {
+      try {
+        const report = await this.#controller?.api.tests.run(name, options);
+        if (report?.passed !== true) return;
+      } catch (error) {
+        this.tell({ level: 'error', text: text.noTest(name, messageOf(error)) });
+        return;
+      }
     }
   }
 

@@ -25,6 +25,7 @@ export function createTest(findScripts: () => KitScripts | Promise<KitScripts>):
           if (hasFailed) {
             const flushed = pages.stopNemeses().then(() => pages.session.flush());
             await Promise.race([flushed, pages.session.deps.sleep(FLUSH_LIMIT_MS)]);
+            if (info.status === 'timedOut') pages.explainTimeout();
           } else if (info.status === 'passed') {
             hasFailed = true;
             await pages.stopNemeses();

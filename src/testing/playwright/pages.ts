@@ -9,6 +9,12 @@ import type { PageOptions, Tabraft } from './types.ts';
 /** `Date.now` counts whole milliseconds, and Firefox adds up to one more of jitter. */
 const CLOCK_ERROR_MS = 2;
 
+const IS_LAB =
+  'is the lab, but tabraft/playwright is for apps that call openCluster. Test the lab with plain Playwright and ' +
+  'window.tabraft (docs/testing/consistency-tests.md).';
+const NEEDS_CLUSTER =
+  'openPeople and invitation wait until the page calls openCluster. If the app needs a click first, use openPerson.';
+
 /** The built files that run in the browser. */
 export interface KitScripts {
   readonly page: string;
@@ -20,6 +26,8 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
   readonly #attached = new Set<BrowserContext>();
   /** The contexts that the test has not made itself. */
   readonly #people: BrowserContext[] = [];
+  /** The pages whose invitation the test waits for. */
+  readonly #awaited = new Set<Page>();
 
   constructor(
     private readonly browser: Browser,
@@ -86,7 +94,21 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
     const tab = this.tabOf(page);
     const find = async (): Promise<string | undefined> =>
       (await this.session.statusesOf(tab)).at(-1)?.invitation;
-    return this.poll(`The page at ${page.url()} has opened no cluster`, [tab], find);
+    if ((await page.locator('body > tabraft-app').count()) > 0)
+      throw new Error(`The page at ${page.url()} ${IS_LAB}`);
+    this.#awaited.add(page);
+    try {
+      return await this.poll(`The page at ${page.url()} has opened no cluster`, [tab], find);
+    } finally {
+      this.#awaited.delete(page);
+    }
+  }
+
+  /** Throws if the test still waits for a cluster. Playwright's default timeout ends a test before that wait does. */
+  explainTimeout(): void {
+    const [page] = this.#awaited;
+    if (page !== undefined)
+      throw new Error(`The page at ${page.url()} has opened no cluster. ${NEEDS_CLUSTER}`);
   }
 
   async crash(page: Page): Promise<void> {

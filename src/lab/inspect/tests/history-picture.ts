@@ -9,6 +9,7 @@ import * as text from '../texts/history-picture.ts';
 import { controls } from '../../common/controls.ts';
 import { RevealEvent, SearchForEvent, WhyEvent } from '../../common/reveal.ts';
 import { timeLabel } from '../timeline/scale.ts';
+import { nearestOperation, type FoundOperation } from './nearest-operation.ts';
 
 const MARKS = { linearizable: '✓', 'not linearizable': '✗', unknown: '?' } as const;
 interface Chosen {
@@ -24,6 +25,8 @@ export class HistoryPicture extends LitElement {
   @property({ attribute: false }) isTold = true;
   /** When the clock of the history was at zero, by the page's clock. So its times are those of the timeline. */
   @property({ type: Number }) begin = 0;
+  /** The picture scrolls to this moment of the history. Null: to the error, or the start. */
+  @property({ attribute: false }) momentMs: number | null = null;
   @state() private key: string | null = null;
   @state() private order = 0;
   /** Why the bar beneath the pointer is where it is. */
@@ -65,16 +68,18 @@ export class HistoryPicture extends LitElement {
   ];
 
   override willUpdate(changed: PropertyValues): void {
-    if (!changed.has('check')) return;
-    // Show a key with a problem first.
-    this.key = (this.#keys.find(({ verdict }) => verdict !== 'linearizable') ?? this.#keys[0])?.key ?? null;
+    if (!changed.has('check') && !changed.has('momentMs')) return;
+    const withProblem = this.#keys.find(({ verdict }) => verdict !== 'linearizable');
+    this.key = (this.#atMoment(this.#keys) ?? withProblem ?? this.#keys[0])?.key ?? null;
     this.order = 0;
     this.#forget();
   }
 
   override updated(changed: PropertyValues): void {
-    if (!['check', 'key', 'order'].some((name) => changed.has(name))) return;
-    const first = this.renderRoot.querySelector<SVGElement>('[data-error]') ?? this.#bars[0];
+    if (!['check', 'key', 'order', 'momentMs'].some((name) => changed.has(name))) return;
+    const centre = this.#centre;
+    const selector = centre === null ? '[data-error]' : `[data-operation="${centre.id}"]`;
+    const first = this.renderRoot.querySelector<SVGElement>(selector) ?? this.#bars[0];
     // All bars together are one stop for the keyboard.
     for (const bar of this.#bars) bar.setAttribute('tabindex', bar === first ? '0' : '-1');
     const picture = this.renderRoot.querySelector('.picture');
@@ -109,7 +114,7 @@ export class HistoryPicture extends LitElement {
         @click=${this.#choose}
         @keydown=${this.#move}
       >
-        ${unsafeHTML(drawKey(shown, orders[this.order] ?? [], (time) => timeLabel(this.begin + time / 1e6, 1)))}
+        ${unsafeHTML(drawKey(shown, orders[this.order] ?? [], (time) => timeLabel(this.begin + time / 1e6, 1), this.#centre))}
       </div>
       <p class="why small" role="status" aria-label=${text.pointedAt}>
         ${this.pointed ?? this.chosen?.why ?? html`<span class="soft">${text.hint}</span>`}
@@ -147,6 +152,14 @@ export class HistoryPicture extends LitElement {
         )}
       </select>
     </label>`;
+  }
+
+  #atMoment(keys: readonly KeyResult[]): FoundOperation | null {
+    return this.momentMs === null ? null : nearestOperation(keys, this.momentMs);
+  }
+
+  get #centre(): HistoryOperation | null {
+    return this.#atMoment(this.#keys.filter(({ key }) => key === this.key))?.operation ?? null;
   }
 
   get #shown(): KeyResult | undefined {

@@ -1,29 +1,21 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
-import { customElement, property } from 'lit/decorators.js';
-import type { TestFigure, TestReport } from '../../api.ts';
+import { customElement, property, state } from 'lit/decorators.js';
+import type { TestFigure } from '../../api.ts';
 import * as text from '../texts/test-result.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
 import { formatCount, formatMs } from '../../common/texts/format.ts';
-import { icon } from '../../common/icons.ts';
 import type { TestView } from '../../view.ts';
+import * as picture from '../texts/run-picture.ts';
+import './run-picture.ts';
+import type { MomentEvent } from './run-picture.ts';
 
-const VERDICTS = {
-  linearizable: 'good',
-  'not linearizable': 'bad',
-  unknown: 'doubt',
-} as const;
-
-const ENDS = {
-  passed: { tone: 'good', mark: 'ok', end: text.ends.passed },
-  inconclusive: { tone: 'doubt', mark: 'unknown', end: text.ends.inconclusive },
-  failed: { tone: 'bad', mark: 'failed', end: text.ends.failed },
-} as const;
-
-/** The result of a consistency test: whether it passed, its figures, the checker's verdict and its picture. */
+/** What a finished test has seen: the picture of its run, its figures, and its history. */
 @customElement('tabraft-test-result')
 export class TestResultCard extends LitElement {
   @property({ attribute: false }) test: TestView | null = null;
+  @state() private momentMs: number | null = null;
+  @state() private showsHistory = false;
 
   static override readonly styles = [
     controls,
@@ -33,8 +25,11 @@ export class TestResultCard extends LitElement {
         grid-template-columns: minmax(0, 1fr);
         gap: var(--gap-3);
       }
+      .row {
+        column-gap: var(--gap-4);
+      }
       p {
-        overflow-wrap: anywhere;
+        margin-inline-end: auto;
       }
       table {
         inline-size: 100%;
@@ -59,51 +54,62 @@ export class TestResultCard extends LitElement {
   ];
 
   override willUpdate(changed: PropertyValues): void {
-    // Load the picture only if there is something to draw.
-    if (changed.has('test') && (this.test?.check ?? null) !== null) void import('./history-picture.ts');
+    if (changed.has('test')) {
+      this.momentMs = null;
+      this.showsHistory = this.test?.check?.verdict === 'not linearizable';
+    }
+    if (this.showsHistory) void import('./history-picture.ts');
   }
 
   override render(): unknown {
     const { test } = this;
-    const { report = null, check = null } = test ?? {};
-    if (report === null) return nothing;
+    if (test === null) return nothing;
+    const figures = test.report?.figures ?? [];
     return html`
-      <p role="status" aria-label=${text.result}>
-        ${report.cancelled === true ? html`<strong>${text.cancelled(report.name)}</strong>` : headline(report)}
-      </p>
-      <p class="small">${text.summary(report)} ${verdictOf(report)}</p>
-      ${report.figures.length === 0 ? nothing : figuresTable(report.figures)}
-      ${
-        check === null || check.keys.length === 0
-          ? nothing
-          : html`<tabraft-history-picture
-                .check=${check}
-                .begin=${test?.historyBegin ?? 0}
-                .isTold=${report.algorithm === 'raft'}
-              ></tabraft-history-picture>
-              <div class="row">
-                <wa-button
-                  appearance="outlined"
-                  @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'save-history' }))}
-                  >${text.save}</wa-button
-                >
-              </div>`
-      }
+      <tabraft-run-picture
+        ?hidden=${test.course === null}
+        .course=${test.course}
+        .momentMs=${this.momentMs}
+        @moment=${this.#onMoment}
+      ></tabraft-run-picture>
+      ${figures.length === 0 ? nothing : figuresTable(figures)}
+      ${test.check === null ? nothing : this.#renderHistory(test)}
     `;
   }
-}
 
-function headline(report: TestReport): unknown {
-  const { name, passed, error, inconclusive = false } = report;
-  const { tone, mark, end } = passed ? ENDS.passed : inconclusive ? ENDS.inconclusive : ENDS.failed;
-  return html`<strong class="mark ${tone}">${icon(mark)}${end(name)}</strong>
-    ${error === undefined ? nothing : html`<span>${error}</span>`}
-    ${inconclusive ? html`<span>${text.runAgain}</span>` : nothing}`;
-}
+  #renderHistory({ check, course, historyBegin, algorithm }: TestView): unknown {
+    return html`<div class="row">
+        <p class="small soft" ?hidden=${course === null}>${picture.hint}</p>
+        <button
+          class="text-button"
+          aria-expanded=${this.showsHistory}
+          @click=${() => (this.showsHistory = !this.showsHistory)}
+        >
+          ${text.history}
+        </button>
+        <button
+          class="text-button"
+          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'save-history' }))}
+        >
+          ${text.save}
+        </button>
+      </div>
+      ${
+        this.showsHistory
+          ? html`<tabraft-history-picture
+              .check=${check}
+              .begin=${historyBegin}
+              .momentMs=${this.momentMs}
+              .isTold=${algorithm === 'raft'}
+            ></tabraft-history-picture>`
+          : nothing
+      }`;
+  }
 
-function verdictOf({ verdict }: TestReport): unknown {
-  if (verdict === null) return nothing;
-  return text.verdict(verdict, VERDICTS[verdict]);
+  readonly #onMoment = ({ detail }: MomentEvent): void => {
+    this.momentMs = detail;
+    this.showsHistory = true;
+  };
 }
 
 function figuresTable(figures: readonly TestFigure[]): unknown {

@@ -1,35 +1,38 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { Algorithm, TestRunOptions } from '../../api.ts';
-import { TESTS } from '../../consistency/tests/catalog.ts';
-import { ActionEvent } from '../../common/action.ts';
+import type { TestRunOptions } from '../../api.ts';
+import { ActionEvent, type Action } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
-import './test-result.ts';
-import type { TestView } from '../../view.ts';
+import { icon } from '../../common/icons.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
-import * as algorithms from '../../common/texts/algorithms.ts';
-import * as text from '../texts/tests.ts';
+import * as actions from '../../common/texts/actions.ts';
+import { TESTS } from '../../consistency/tests/catalog.ts';
 import * as views from '../../shell/texts/views.ts';
+import type { PageView, TestView } from '../../view.ts';
+import * as result from '../texts/test-result.ts';
+import * as text from '../texts/tests.ts';
+import './code-block.ts';
+import { hasFault, healingOf } from './healing.ts';
+import { commandOf, playwrightTestOf } from './scripts.ts';
+import './test-result.ts';
+import { testTable, testTableStyles, TONES, type TestChoice } from './test-table.ts';
+import { faultName, shownVerdict, titleOf } from './words.ts';
 
-const ALGORITHMS: readonly (readonly [Algorithm, string])[] = [
-  ['raft', algorithms.raft],
-  ['abd', algorithms.abd],
-];
+const MARKS: Readonly<Record<string, 'ok' | 'unknown' | 'failed'>> = {
+  passed: 'ok',
+  inconclusive: 'unknown',
+  failed: 'failed',
+};
 
-/** Consistency tests on the running cluster: choose one, watch it, read what the checker says. */
+/** Consistency tests of the running cluster: the last verdict, its run, and a table of all tests. */
 @customElement('tabraft-tests')
 export class TestsPanel extends LitElement {
-  @property({ attribute: false }) test: TestView | null = null;
-  @state() private name: string = TESTS[0].name;
-  @state() private algorithm: Algorithm = 'raft';
+  @property({ attribute: false }) view: PageView | null = null;
   @state() private seed = '';
   @state() private seconds = '30';
 
-  readonly #memory = new TabMemory(this, 'test', () => {
-    const { name, algorithm, seed, seconds } = this;
-    return { name, algorithm, seed, seconds };
-  });
+  readonly #memory = new TabMemory(this, 'test', () => ({ seed: this.seed, seconds: this.seconds }));
 
   constructor() {
     super();
@@ -38,31 +41,23 @@ export class TestsPanel extends LitElement {
 
   static override readonly styles = [
     controls,
+    testTableStyles,
     css`
+      .apart {
+        justify-content: space-between;
+      }
+      .verdict {
+        flex: 1 1 18rem;
+        overflow-wrap: anywhere;
+        scroll-margin-block: 8rem;
+      }
+      h2 {
+        font-size: 1.375rem;
+      }
       form {
         display: grid;
-        grid-template-columns: repeat(auto-fit, minmax(min(100%, 9rem), 1fr));
+        grid-template-columns: repeat(2, minmax(0, 10rem));
         gap: var(--gap-3);
-        align-items: end;
-      }
-      .wide {
-        grid-column: span 2;
-      }
-      .about,
-      form .row {
-        grid-column: 1 / -1;
-      }
-      @media (max-width: 30rem) {
-        .wide {
-          grid-column: auto;
-        }
-      }
-      .run {
-        display: grid;
-        grid-template-columns: minmax(0, 1fr);
-        gap: var(--gap-3);
-        border-block-start: 1px solid var(--line);
-        padding-block-start: var(--gap-4);
       }
       wa-progress-bar {
         --track-height: 0.5rem;
@@ -75,138 +70,166 @@ export class TestsPanel extends LitElement {
         overflow-wrap: anywhere;
       }
       summary {
-        padding-block: var(--gap-1);
+        padding-block: var(--gap-2);
+      }
+      details > :not(summary) {
+        margin-block-end: var(--gap-3);
       }
     `,
   ];
 
   override render(): unknown {
+    const { view } = this;
+    if (view === null) return nothing;
+    const { test } = view;
+    const { kind, sentences } = shownVerdict(test);
+    const mark = MARKS[kind];
+    const openTabs = Math.max(1, view.nodes.filter((node) => node.state !== 'gone').length);
     return html`
-      <section aria-labelledby="heading">
+      <section aria-label=${views.tests}>
         <header>
-          <h2 id="heading">${views.tests}</h2>
-          <span class="small soft">${text.about}</span>
+          <div class="verdict" role="status" aria-label=${result.result}>
+            <h2 class="mark ${TONES[kind] ?? ''}">
+              ${mark === undefined ? nothing : icon(mark)}${result.headlines[kind]}
+            </h2>
+            <p class="soft">${sentences.join(' ')}</p>
+          </div>
+          ${this.#renderButton(view)}
         </header>
-        ${this.#renderForm()} ${this.test === null ? nothing : this.#renderRun(this.test)}
+        ${test === null ? nothing : this.#renderRun(view, test)}
+        ${testTable({ test, openTabs, run: (choices) => this.#run(choices) })}
+        <div>
+          ${this.#renderOptions()} ${scripts(test, openTabs)} ${test === null ? nothing : steps(test)}
+        </div>
       </section>
     `;
   }
 
-  #renderForm(): unknown {
-    const chosen = this.#chosen;
-    const isRunning = this.#isRunning;
-    const isLong = this.name === 'nemesis';
-    return html`<form @submit=${this.#run}>
-      <label class="field wide">
-        <span class="label">${text.test}</span>
-        <select
-          aria-label=${text.test}
-          @change=${({ target }: Event) => (this.name = (target as HTMLSelectElement).value)}
-        >
-          ${TESTS.map(({ name }) => html`<option ?selected=${name === this.name}>${name}</option>`)}
-        </select>
-      </label>
-      <label class="field">
-        <span class="label">${text.algorithm}</span>
-        <select
-          aria-label=${text.algorithmOfTest}
-          @change=${({ target }: Event) => (this.algorithm = (target as HTMLSelectElement).value as Algorithm)}
-        >
-          ${ALGORITHMS.map(
-            ([value, label]) =>
-              html`<option
-                value=${value}
-                ?selected=${value === this.#algorithm}
-                ?disabled=${!chosen.algorithms.some((known) => known === value)}
-              >
-                ${label}
-              </option>`,
-          )}
-        </select>
-      </label>
-      <wa-input
-        label=${text.seed}
-        inputmode="numeric"
-        pattern="[0-9]{1,15}"
-        title=${text.seedFormat}
-        placeholder=${text.anySeed}
-        .value=${this.seed}
-        @input=${({ target }: Event) => (this.seed = (target as WaInput).value ?? '')}
-      ></wa-input>
-      <wa-input
-        label=${text.seconds}
-        type="number"
-        min="1"
-        max="3600"
-        step="1"
-        ?hidden=${!isLong}
-        ?required=${isLong}
-        ?disabled=${!isLong}
-        .value=${this.seconds}
-        @input=${({ target }: Event) => (this.seconds = (target as WaInput).value ?? '')}
-      ></wa-input>
-      <p class="about small soft">${text.testNeeds(chosen.name, chosen.about, chosen.voters)}</p>
-      <div class="row">
-        <wa-button type="submit" variant="brand" ?disabled=${isRunning}>${text.run}</wa-button>
-        <wa-button
-          appearance="outlined"
-          ?disabled=${!isRunning || this.test?.isCancelling === true}
-          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'cancel-test' }))}
-          >${text.cancel}</wa-button
-        >
-      </div>
-    </form>`;
+  /** One button runs and cancels, so that it keeps the focus. */
+  #renderButton(view: PageView): unknown {
+    const { test } = view;
+    const isRunning = test?.report === null;
+    // A fault with which the last test has passed is not in the way.
+    const heals =
+      hasFault(view) &&
+      view.isScripted !== true &&
+      !(test?.report?.passed === true && test.report.obstacles !== undefined);
+    const plain = test === null ? text.run : text.runOnceMore;
+    const start = (): void => {
+      if (heals) this.#ask({ kind: 'clear-all-rules' });
+      // The tour and scripts choose their faults, and a duration that fits them.
+      const chosen =
+        test !== null && test.faults.length > 0
+          ? { faults: [...test.faults], durationMs: test.durationMs }
+          : {};
+      this.#run([test ?? { name: TESTS[0].name, algorithm: 'raft' }], chosen);
+    };
+    return html`<wa-button
+      size="s"
+      appearance="outlined"
+      ?disabled=${isRunning && test.isCancelling}
+      @click=${isRunning ? () => this.#ask({ kind: 'cancel-test' }) : start}
+      >${isRunning ? text.cancel : heals ? text.healAndRun : plain}</wa-button
+    >`;
   }
 
-  #renderRun(test: TestView): unknown {
-    const { progress, report, steps } = test;
-    const now = test.isCancelling ? text.cancelling : progress.text;
-    return html`<div class="run">
-      ${
-        report === null
-          ? html`<div>
-              <wa-progress-bar
-                label=${text.progressOf(test.name)}
-                value=${Math.round(100 * progress.fraction)}
-              ></wa-progress-bar>
-              <p class="small soft" role="status" aria-label=${text.progress}>
-                ${text.state(test.name, test.seed, now)}
-              </p>
-            </div>`
-          : html`<tabraft-test-result .test=${test}></tabraft-test-result>`
-      }
-      <details ?open=${report === null}>
-        <summary class="small soft">${text.countedSteps(steps.length)}</summary>
-        <ol class="scroller small" tabindex="0" aria-label=${text.steps}>
-          ${steps.map((step) => html`<li>${step}</li>`)}
-        </ol>
-      </details>
+  #renderRun(view: PageView, test: TestView): unknown {
+    if (test.report !== null) return html`<tabraft-test-result .test=${test}></tabraft-test-result>`;
+    const { progress, obstacles } = test;
+    const healing = healingOf(view);
+    return html`<div>
+      <wa-progress-bar
+        label=${text.progressOf(titleOf(test.name))}
+        value=${Math.round(100 * progress.fraction)}
+      ></wa-progress-bar>
+      <p class="small soft" role="status" aria-label=${text.progress}>
+        ${test.isCancelling ? text.cancelling : progress.text}
+      </p>
+      <div class="row">
+        <p class="doubt" role="status">
+          ${obstacles.length === 0 ? nothing : text.mayBeInTheWay(obstacles.map(faultName))}
+        </p>
+        <wa-button
+          size="s"
+          variant="brand"
+          ?hidden=${healing.length === 0}
+          @click=${() => this.#ask(...healing)}
+          >${actions.heal}</wa-button
+        >
+      </div>
     </div>`;
   }
 
-  get #chosen(): (typeof TESTS)[number] {
-    return TESTS.find(({ name }) => name === this.name) ?? TESTS[0];
+  #renderOptions(): unknown {
+    return html`<details>
+      <summary class="small soft">${text.options}</summary>
+      <form @submit=${(event: Event) => event.preventDefault()}>
+        <wa-input
+          label=${text.seed}
+          inputmode="numeric"
+          pattern="[0-9]{1,15}"
+          title=${text.seedFormat}
+          placeholder=${text.anySeed}
+          .value=${this.seed}
+          @input=${({ target }: Event) => (this.seed = (target as WaInput).value ?? '')}
+        ></wa-input>
+        <wa-input
+          label=${text.seconds}
+          type="number"
+          min="1"
+          max="3600"
+          step="1"
+          required
+          .value=${this.seconds}
+          @input=${({ target }: Event) => (this.seconds = (target as WaInput).value ?? '')}
+        ></wa-input>
+      </form>
+      <p class="small soft">${text.aboutOptions}</p>
+    </details>`;
   }
 
-  /** The chosen algorithm, if the test supports it. */
-  get #algorithm(): Algorithm {
-    const { algorithms } = this.#chosen;
-    return algorithms.find((known) => known === this.algorithm) ?? algorithms[0];
+  #run(choices: readonly TestChoice[], more: TestRunOptions = {}): void {
+    const form = this.renderRoot.querySelector('form');
+    if (form?.checkValidity() === false) {
+      form.closest('details')?.setAttribute('open', '');
+      form.reportValidity();
+      return;
+    }
+    const runs = choices.map(({ name, algorithm }) => ({
+      name,
+      options: {
+        algorithm,
+        ...(this.seed !== '' && { seed: Number(this.seed) }),
+        ...(name === 'nemesis' && { durationMs: 1000 * Number(this.seconds) }),
+        ...more,
+      },
+    }));
+    this.#ask({ kind: 'run-tests', runs });
+    this.renderRoot.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
   }
 
-  get #isRunning(): boolean {
-    return this.test?.report === null;
+  #ask(...asked: Action[]): void {
+    for (const action of asked) this.dispatchEvent(new ActionEvent(action));
   }
+}
 
-  readonly #run = (event: Event): void => {
-    event.preventDefault();
-    const options: TestRunOptions = {
-      algorithm: this.#algorithm,
-      ...(this.seed === '' ? {} : { seed: Number(this.seed) }),
-      ...(this.name === 'nemesis' ? { durationMs: 1000 * Number(this.seconds) } : {}),
-    };
-    this.dispatchEvent(new ActionEvent({ kind: 'run-test', name: this.name, options }));
-  };
+function scripts(test: TestView | null, openTabs: number): unknown {
+  const url = location.origin + location.pathname + location.search;
+  return html`<details>
+    <summary class="small soft">${text.elsewhere}</summary>
+    <tabraft-code-block .heading=${text.command} .code=${commandOf(test, openTabs)}></tabraft-code-block>
+    <tabraft-code-block .heading=${text.playwright} .code=${playwrightTestOf(url)}></tabraft-code-block>
+  </details>`;
+}
+
+function steps(test: TestView): unknown {
+  return html`<details>
+    <summary class="small soft">${text.countedSteps(test.steps.length)}</summary>
+    ${test.report === null ? nothing : html`<p class="small">${result.facts(test.report)}</p>`}
+    <ol class="scroller small" tabindex="0" aria-label=${text.steps}>
+      ${test.steps.map((step) => html`<li>${step}</li>`)}
+    </ol>
+  </details>`;
 }
 
 declare global {

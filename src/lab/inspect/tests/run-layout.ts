@@ -1,0 +1,44 @@
+import type { SliceState } from '../../consistency/course.ts';
+
+/** Lengths are in pixels. */
+export interface WantedLabel {
+  readonly left: number;
+  readonly width: number;
+}
+
+export interface PlacedLabel extends WantedLabel {
+  readonly row: number;
+}
+
+const MAX_ROWS = 3;
+const GAP = 6;
+
+/** Puts each label into the first row that has room for it. They must come from left to right. Null: no row has. */
+export function placeLabels(labels: readonly WantedLabel[], pictureWidth: number): (PlacedLabel | null)[] {
+  const freeFrom = Array<number>(MAX_ROWS).fill(0);
+  return labels.map(({ left: wanted, width }) => {
+    const left = Math.min(wanted, pictureWidth - width);
+    const row = freeFrom.findIndex((free) => free <= left);
+    if (row < 0) return null;
+    freeFrom[row] = left + width + GAP;
+    return { left, width, row };
+  });
+}
+
+/** Positions are in slices. */
+export interface LaneMark {
+  readonly state: Exclude<SliceState, 'idle'>;
+  readonly from: number;
+  to: number;
+}
+
+/** One mark for each slice with an answer, and one for each whole wait. */
+export function marksOf(slices: readonly SliceState[]): LaneMark[] {
+  const marks: LaneMark[] = [];
+  for (const [at, state] of slices.entries()) {
+    const last = marks.at(-1);
+    if (last !== undefined && state === 'waiting' && slices[at - 1] === 'waiting') last.to += 1;
+    else if (state !== 'idle') marks.push({ state, from: at, to: at + 1 });
+  }
+  return marks;
+}

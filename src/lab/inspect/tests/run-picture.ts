@@ -1,0 +1,236 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { controls } from '../../common/controls.ts';
+import { Resized } from '../../common/resized.ts';
+import { SLICES, type Course, type CourseLane, type FaultPeriod } from '../../consistency/course.ts';
+import * as text from '../texts/run-picture.ts';
+import { marksOf, placeLabels, type PlacedLabel } from './run-layout.ts';
+import { faultName } from './words.ts';
+
+const NAMES_PX = 40;
+const ROW_PX = 20;
+/** An estimate. A label that is wider ends with an ellipsis. */
+const CHARACTER_PX = 7.2;
+
+/** The user has chosen a moment, in milliseconds by the clock of the history. */
+export class MomentEvent extends CustomEvent<number> {
+  constructor(atMs: number) {
+    super('moment', { detail: atMs });
+  }
+}
+
+/** Draws a run: a lane of requests for each member, in front of a band for each fault. */
+@customElement('tabraft-run-picture')
+export class RunPicture extends LitElement {
+  @property({ attribute: false }) course: Course | null = null;
+  @property({ attribute: false }) momentMs: number | null = null;
+  @state() private width = 0;
+
+  constructor() {
+    super();
+    // The labels change the height, and an observer must not resize its own element within its frame.
+    new Resized(this, () => requestAnimationFrame(() => (this.width = this.clientWidth - NAMES_PX)));
+  }
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        padding-inline-start: ${NAMES_PX}px;
+        font-size: 12px;
+        color: var(--ink-soft);
+      }
+      .names,
+      .lanes,
+      .lane {
+        position: relative;
+      }
+      .names span,
+      .lane > *,
+      .band,
+      .cursor,
+      input {
+        position: absolute;
+      }
+      .names span {
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+        line-height: ${ROW_PX}px;
+        color: var(--ink);
+      }
+      .band {
+        inset-block: 0;
+        border-inline-start: 1px solid var(--bad);
+        background: color-mix(in srgb, var(--bad) 14%, transparent);
+      }
+      .band.foreign {
+        border-color: var(--doubt);
+        background: repeating-linear-gradient(
+          135deg,
+          color-mix(in srgb, var(--doubt) 25%, transparent) 0 2px,
+          transparent 2px 8px
+        );
+      }
+      .names .foreign {
+        color: var(--doubt);
+      }
+      .lane {
+        block-size: 40px;
+      }
+      .lane span {
+        inset-inline-start: -${NAMES_PX}px;
+        inline-size: ${NAMES_PX}px;
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+        line-height: 40px;
+      }
+      .lane div {
+        inset-block: 13px;
+        border-radius: 3px;
+        forced-color-adjust: none;
+      }
+      .answered {
+        background: var(--good);
+      }
+      .waiting {
+        border: 1px solid var(--line-strong);
+        background: var(--surface);
+      }
+      .cursor {
+        inset-block: 0;
+        border-inline-start: 2px solid var(--ink);
+      }
+      /* An invisible slider lets the pointer and the keyboard choose a moment. */
+      input {
+        inset: 0;
+        inline-size: 100%;
+        block-size: 100%;
+        margin: 0;
+        opacity: 0;
+        cursor: pointer;
+      }
+      .lanes:has(:focus-visible) {
+        outline: 2px solid var(--focus);
+        outline-offset: 2px;
+      }
+      .axis {
+        display: grid;
+        grid-template-columns: max-content 1fr max-content;
+        gap: var(--gap-2);
+        margin-block-start: var(--gap-1);
+        text-align: center;
+      }
+      ol:not(.hidden-text) {
+        columns: 8.5rem;
+        margin-block-start: var(--gap-2);
+        list-style: decimal inside;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { course } = this;
+    if (course === null) return nothing;
+    const names = course.faults.map(nameOf);
+    // If the names have no room, the bands get numbers, and a list explains them.
+    const isNumbered = this.#place(course, names).includes(null);
+    return html`
+      ${this.#renderLabels(course, isNumbered ? names.map((_, at) => String(at + 1)) : names)}
+      <div class="lanes">
+        ${course.faults.map((fault) => band(course, fault))} ${course.lanes.map(lane)}
+        ${this.#renderSlider(course)}
+      </div>
+      <p class="axis" aria-hidden="true">
+        <span>${text.seconds(0)}</span><span>${text.legend}</span>
+        <span>${text.seconds(course.toMs - course.fromMs)}</span>
+      </p>
+      <ol class=${isNumbered ? '' : 'hidden-text'} aria-label=${text.faultList} ?hidden=${names.length === 0}>
+        ${names.map((name) => html`<li>${name}</li>`)}
+      </ol>
+    `;
+  }
+
+  #place(course: Course, labels: readonly string[]): (PlacedLabel | null)[] {
+    const wanted = course.faults.map(({ fromMs }, at) => ({
+      left: this.width * fractionOf(course, fromMs),
+      width: CHARACTER_PX * (labels[at]?.length ?? 0) + 2,
+    }));
+    return placeLabels(wanted, this.width);
+  }
+
+  #renderLabels(course: Course, labels: readonly string[]): unknown {
+    const places = this.#place(course, labels);
+    const rows = 1 + Math.max(-1, ...places.map((place) => place?.row ?? -1));
+    return html`<div class="names" aria-hidden="true" style="height: ${rows * ROW_PX}px">
+      ${places.map((place, at) =>
+        place === null
+          ? nothing
+          : html`<span
+              class=${course.faults[at]?.isOfTest === true ? '' : 'foreign'}
+              style="left: ${place.left}px; width: ${place.width}px; bottom: ${place.row * ROW_PX}px"
+              >${labels[at]}</span
+            >`,
+      )}
+    </div>`;
+  }
+
+  #renderSlider(course: Course): unknown {
+    const atMs = this.momentMs ?? course.fromMs;
+    const fraction = fractionOf(course, atMs);
+    const slice = Math.floor(SLICES * fraction);
+    const faults = course.faults.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).map(nameOf);
+    const answering = course.lanes
+      .filter(({ slices }) => slices[slice] === 'answered')
+      .map(({ member }) => member);
+    const choose = ({ target }: Event): void => {
+      const middle = ((target as HTMLInputElement).valueAsNumber + 0.5) / SLICES;
+      this.dispatchEvent(new MomentEvent(course.fromMs + middle * (course.toMs - course.fromMs)));
+    };
+    return html`<div class="cursor" ?hidden=${this.momentMs === null} style="left: ${100 * fraction}%"></div>
+      <input
+        type="range"
+        max=${SLICES - 1}
+        .value=${String(slice)}
+        aria-label=${text.moment}
+        aria-valuetext=${text.atMoment(text.seconds(atMs - course.fromMs), faults, answering)}
+        @change=${choose}
+        @click=${choose}
+      />`;
+  }
+}
+
+function fractionOf({ fromMs, toMs }: Course, atMs: number): number {
+  return (atMs - fromMs) / (toMs - fromMs);
+}
+
+function nameOf(fault: FaultPeriod): string {
+  return fault.isOfTest ? faultName(fault) : text.notOfTest(faultName(fault));
+}
+
+function band(course: Course, { fromMs, toMs, isOfTest }: FaultPeriod): unknown {
+  const left = 100 * fractionOf(course, fromMs);
+  const right = 100 - 100 * fractionOf(course, toMs);
+  return html`<div class="band ${isOfTest ? '' : 'foreign'}" style="left: ${left}%; right: ${right}%"></div>`;
+}
+
+function lane({ member, slices }: CourseLane): unknown {
+  const percent = (length: number): number => (100 * length) / SLICES;
+  return html`<div class="lane" aria-hidden="true">
+    <span>${text.lane(member)}</span>
+    ${marksOf(slices).map(
+      (mark) =>
+        html`<div
+          class=${mark.state}
+          style="left: ${percent(mark.from + 0.2)}%; width: ${percent(mark.to - mark.from - 0.4)}%"
+        ></div>`,
+    )}
+  </div>`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-run-picture': RunPicture;
+  }
+}

@@ -1,0 +1,36 @@
+import type { TestView } from '../../view.ts';
+
+const MAX_CLIENT_TABS = 9;
+
+/** The command that repeats a run in a cluster of its own. Without a run, it runs all tests. */
+export function commandOf(test: TestView | null, tabs: number): string {
+  const words = ['npx tabraft client'];
+  if (test === null) return words.join(' ');
+  if (tabs > 3) words.push(`--tabs ${Math.min(tabs, MAX_CLIENT_TABS)}`);
+  words.push(`--test ${test.name} --algorithm ${test.algorithm} --seed ${test.seed}`);
+  if (test.name === 'nemesis') {
+    // By default, the command also injects faults that a page cannot.
+    const faults = test.faults.length > 0 ? test.faults : Object.keys(test.report?.faults ?? {});
+    words.push(`--duration ${test.durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`));
+  }
+  return words.join(' ');
+}
+
+/** A test of the lab at this address. docs/testing/consistency-tests.md has the same text. */
+export function playwrightTestOf(url: string): string {
+  return `import { expect, test } from '@playwright/test';
+
+declare const tabraft: any; // the lab's window.tabraft
+
+test('three tabs stay consistent while one is cut off', async ({ context, page }) => {
+  test.setTimeout(120_000);
+  for (const tab of [page, await context.newPage(), await context.newPage()]) {
+    await tab.goto('${url.replaceAll("'", '%27')}');
+    await tab.waitForFunction(() => 'tabraft' in window);
+    await tab.evaluate(() => tabraft.ready());
+  }
+  const report = await page.evaluate(() => tabraft.tests.run('fault-tolerant-linearizability'));
+  expect(report, report.error).toMatchObject({ passed: true, verdict: 'linearizable' });
+});
+`;
+}

@@ -1,0 +1,49 @@
+import * as algorithms from '../../common/texts/algorithms.ts';
+import { sentence } from '../../common/texts/format.ts';
+import { countOf, endOf } from '../../consistency/report.ts';
+import type { TestView } from '../../view.ts';
+import * as picture from '../texts/run-picture.ts';
+import * as text from '../texts/test-result.ts';
+import * as table from '../texts/test-table.ts';
+
+export interface ShownVerdict {
+  readonly kind: keyof typeof text.headlines;
+  readonly sentences: readonly string[];
+}
+
+/** The answer with which the panel starts. */
+export function shownVerdict(test: TestView | null): ShownVerdict {
+  if (test === null) return { kind: 'none', sentences: [text.invitation] };
+  const { report } = test;
+  const subject = text.subject(titleOf(test.name), algorithmName(test.algorithm));
+  if (report === null) return { kind: 'running', sentences: [subject] };
+  const kind = endOf(report);
+  const error = sentence((report.error ?? '').replace(/^./, (first) => first.toUpperCase()));
+  const count = countOf(report);
+  switch (kind) {
+    case 'cancelled':
+      return { kind, sentences: [subject] };
+    case 'failed':
+      return { kind, sentences: [subject, error] };
+    case 'inconclusive':
+      return { kind, sentences: [subject, error, text.noBrokenGuarantee] };
+    case 'passed':
+      if (report.figures.length > 0) return { kind: 'measured', sentences: [subject, text.answered(count)] };
+      return {
+        kind,
+        sentences: [subject, report.verdict === null ? text.correct(count) : text.linearizable(count)],
+      };
+  }
+}
+
+export function titleOf(test: string): string {
+  return table.titles[test] ?? test;
+}
+
+export function algorithmName(algorithm: TestView['algorithm']): string {
+  return algorithm === 'abd' ? algorithms.abd : algorithms.raft;
+}
+
+export function faultName({ kind, member }: { kind: string; member: string | null }): string {
+  return picture.faults[kind]?.(member ?? '') ?? kind;
+}
