@@ -5,14 +5,13 @@ import { replay } from './replay.ts';
 
 /** Draws the history of one key as SVG text, for a separate page or for embedding. */
 
-const LANE_HEIGHT = 34;
+const LANE_HEIGHT = 38;
 const BAR_HEIGHT = 20;
-/**
- * The smallest width of an event's column. Events are drawn at equal distances, because their order matters, and real
- * times would be too close together. If there are few events, the columns are wider and have room for texts.
- */
+/** The smallest distance of two events. Only their order matters, and real times would be too close together. */
 const EVENT_WIDTH = 26;
-const COMFORTABLE_WIDTH = 900;
+/** A bar grows up to this width for its text. A text that has no room in its bar is cut. */
+const MAX_TEXT_WIDTH = 220;
+const TEXT_PADDING = 5;
 const MARGIN = 12;
 /** Longer names of processes are cut. */
 const MAX_NAME = 18;
@@ -41,18 +40,15 @@ export function drawKey(
 ): string {
   const { operations, note } = drawnOf(key, centre);
   const processes = [...new Set(operations.map(({ process }) => process))];
-  const ends = operations.flatMap(({ call, return: end }) => (Number.isFinite(end) ? [call, end] : [call]));
-  const columns = new Map([...new Set(ends)].sort((a, b) => a - b).map((event, column) => [event, column]));
-  const step = Math.max(EVENT_WIDTH, Math.min(110, Math.floor(COMFORTABLE_WIDTH / (columns.size + 1))));
+  const { offsets, length } = placeEvents(operations, key.key);
   const start = Math.max(
     90,
     CHARACTER_WIDTH * Math.min(MAX_NAME, Math.max(...processes.map((name) => name.length))) + MARGIN,
   );
-  const width = 2 * MARGIN + start + (columns.size + 1) * step;
+  const width = 2 * MARGIN + start + length;
   const height = 2 * MARGIN + processes.length * LANE_HEIGHT + (note === null ? 0 : NOTE_HEIGHT);
-  const x = (event: number): number => start + MARGIN + (columns.get(event) ?? columns.size) * step;
+  const x = (event: number): number => start + MARGIN + (offsets.get(event) ?? length);
   const y = (process: string): number => MARGIN + processes.indexOf(process) * LANE_HEIGHT;
-  const nextCall = nextCalls(operations);
   const drawn = new Set(operations.map(({ id }) => id));
   const replayed = replay(key, order);
   const explained = new Map(
@@ -73,19 +69,18 @@ export function drawKey(
           : operation.outcome
         : 'placed';
     const left = x(operation.call);
-    const barWidth = Math.max(step - 4, x(operation.return) - left);
-    const room = x(nextCall.get(operation.id) ?? Number.POSITIVE_INFINITY) - left;
+    const barWidth = x(operation.return) - left;
     const what = describeOperation(operation, key.key);
     const label = `${operation.process}: ${what}`;
     const why = `${label}. ${state ?? reasonFor(operation, isError, order.length === 0 ? null : `The order ends with ${end}.`)}${timesOf(operation, clock)}`;
-    return `<g tabindex="0" role="img" class="bar ${kind}" data-operation="${operation.id}" data-why="${escapeHtml(why)}"${isError ? ' data-error' : ''} aria-label="${escapeHtml(why)}"><rect x="${left}" y="${y(operation.process) + 4}" width="${barWidth}" height="${BAR_HEIGHT}" rx="4"/><text x="${left + 5}" y="${y(operation.process) + 18}">${escapeHtml(abbreviate(what, room))}</text></g>`;
+    return `<g tabindex="0" role="img" class="bar ${kind}" data-operation="${operation.id}" data-why="${escapeHtml(why)}"${isError ? ' data-error' : ''} aria-label="${escapeHtml(why)}"><rect x="${left}" y="${y(operation.process) + 4}" width="${barWidth}" height="${BAR_HEIGHT}" rx="4"/><text x="${left + TEXT_PADDING}" y="${y(operation.process) + 18}">${escapeHtml(abbreviate(what, barWidth))}</text></g>`;
   });
   const lanes = processes.map(
     (process) =>
       `<text class="lane" x="${MARGIN}" y="${y(process) + 18}">${escapeHtml(process.slice(0, MAX_NAME))}</text>`,
   );
   const told = note === null ? '' : `<text x="${MARGIN}" y="${height - MARGIN}">${note}</text>`;
-  return `<svg width="${width}" height="${height}" role="group" aria-label="operations over time">${lanes.join('')}${bars.join('')}${path(order, drawn, x, y)}${told}</svg>`;
+  return `<svg width="${width}" height="${height}" role="group" aria-label="operations over time">${lanes.join('')}${path(order, drawn, x, y)}${bars.join('')}${told}</svg>`;
 }
 
 /** The operations around `centre`, else those up to the error, else the first ones. `note` tells what is left out. */
@@ -105,16 +100,25 @@ function drawnOf(
   return { operations: operations.slice(from, after), note: `Operations ${first} to ${last} of ${all}` };
 }
 
-/** The next call of the same process after each operation. The text of the operation may reach up to there. */
-function nextCalls(operations: readonly HistoryOperation[]): Map<number, number> {
-  const calls = new Map<number, number>();
-  const latest = new Map<string, number>();
-  for (const { id, process, call } of operations) {
-    const before = latest.get(process);
-    if (before !== undefined) calls.set(before, call);
-    latest.set(process, id);
+/** The horizontal offset of each event, such that each bar has room for its text. A bar without a return ends at `length`. */
+function placeEvents(
+  operations: readonly HistoryOperation[],
+  key: string,
+): { readonly offsets: ReadonlyMap<number, number>; readonly length: number } {
+  const returning = new Map(operations.map((operation) => [operation.return, operation]));
+  const events = new Set([...operations.map(({ call }) => call), ...returning.keys()]);
+  const offsets = new Map<number, number>();
+  let length = -EVENT_WIDTH;
+  for (const event of [...events].sort((a, b) => a - b)) {
+    length += EVENT_WIDTH;
+    const ended = returning.get(event);
+    if (ended !== undefined) {
+      const wanted = Math.ceil(CHARACTER_WIDTH * describeOperation(ended, key).length) + 2 * TEXT_PADDING;
+      length = Math.max(length, (offsets.get(ended.call) ?? 0) + Math.min(wanted, MAX_TEXT_WIDTH));
+    }
+    offsets.set(event, length);
   }
-  return calls;
+  return { offsets, length };
 }
 
 /** Draws the order as a line from bar to bar. Each point lies within its bar, and never left of the point before. */
@@ -128,7 +132,7 @@ function path(
   const points = order.flatMap((operation, position) => {
     if (!drawn.has(operation.id)) return [];
     reached = Math.max(reached, x(operation.call) + 4);
-    return [{ position, x: reached, y: y(operation.process) + 4 + BAR_HEIGHT }];
+    return [{ position, x: reached, y: y(operation.process) + 11 + BAR_HEIGHT }];
   });
   const line = points.map((point) => `${point.x},${point.y}`).join(' ');
   const dots = points.map(
@@ -160,7 +164,7 @@ function timesOf({ callTime, returnTime }: HistoryOperation, clock: (nanoseconds
 }
 
 function abbreviate(text: string, width: number): string {
-  const room = Math.max(2, Math.floor((width - 8) / 6.4));
+  const room = Math.max(2, Math.floor((width - 2 * TEXT_PADDING) / CHARACTER_WIDTH));
   return text.length <= room ? text : `${text.slice(0, room - 1)}…`;
 }
 

@@ -53,8 +53,10 @@ test('a reloaded tab has what was typed and chosen in its forms', async () => {
   await field('Row 3 key').fill('third');
   await button('ABD').click();
   await goTo('tests');
+  await page.getByText('Seed and duration').click();
   await field('Seed').fill('12');
   reload();
+  await page.getByText('Seed and duration').click();
   await expect.element(field('Seed')).toBeVisible();
   await goTo('data');
   await expect.element(textbox('Key')).toHaveValue('seat');

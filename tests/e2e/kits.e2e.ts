@@ -1,4 +1,3 @@
-import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JSONReport, JSONReportTestResult } from '@playwright/test/reporter';
@@ -8,6 +7,7 @@ import { WORKER_PATH } from '../../src/testing/playwright/bridge.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { placeExample } from './support/example-builds.ts';
 import { expect, test } from './support/fixtures.ts';
+import { runAsUser } from './support/user-command.ts';
 
 // `tabraft/testing` and `tabraft/playwright` in the examples, as projects that have the package from its tarball.
 
@@ -17,21 +17,6 @@ test.beforeAll(async () => {
   test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
   installation = (await installPackage()).fromTarball;
 });
-
-/** Runs a command of the project as its user would, without the variables of this test run. */
-function run(cwd: string, command: string, ...args: string[]): Promise<{ code: unknown; output: string }> {
-  const inherited = Object.entries(process.env).filter(
-    ([name]) => !/^(PW|PLAYWRIGHT|TEST_|npm_|NODE_ENV|FORCE_COLOR)/.test(name),
-  );
-  return new Promise((resolve) =>
-    execFile(
-      command,
-      args,
-      { cwd, env: { ...Object.fromEntries(inherited), NO_COLOR: '1' } },
-      (error, stdout, stderr) => resolve({ code: error?.code ?? 0, output: stdout + stderr }),
-    ),
-  );
-}
 
 /** Runs the project's Playwright tests with this machine's browser, on a free port. Returns the results by title. */
 async function runPlaywright(
@@ -47,7 +32,7 @@ async function runPlaywright(
     const webServer = { command: config.webServer.command + ' --port ${port}', port: ${port} };
     export default { ...config, workers: 1, use: ${JSON.stringify(use)}, webServer, reporter: [['json', { outputFile: 'report.json' }]] };`,
   );
-  const { output } = await run(project, 'npm', 'run', 'test:e2e', '--', '-c', 'here.config.js');
+  const { output } = await runAsUser(project, 'npm', 'run', 'test:e2e', '--', '-c', 'here.config.js');
   const { suites, errors } = JSON.parse(await readFile(join(project, 'report.json'), 'utf8')) as JSONReport;
   expect(errors, output).toEqual([]);
   const specs = suites.flatMap((suite) => suite.specs);
@@ -59,7 +44,7 @@ async function runPlaywright(
 for (const [name, extension] of Object.entries({ seats: 'js', game: 'ts', auction: 'ts' })) {
   test(`the unit tests and the Playwright test of the ${name} pass`, async () => {
     const project = await placeExample(installation, name);
-    const { code, output } = await run(project, 'npm', 'test');
+    const { code, output } = await runAsUser(project, 'npm', 'test');
     expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d passed/)]);
     expect(output).not.toContain('tabraft:');
     const results = Object.values(await runPlaywright(project, extension));
@@ -103,7 +88,7 @@ test('a seats app that reads and then writes fails in both kits, and a wrong or 
   const project = await placeExample(installation);
   const source = await readFile(join(project, 'seats.js'), 'utf8');
   await writeFile(join(project, 'seats.js'), source.replace(/const \{ applied \}.*?\}\);/s, GET_THEN_PUT));
-  const unit = await run(project, 'npm', 'test', '--', '-t', 'sold twice');
+  const unit = await runAsUser(project, 'npm', 'test', '--', '-t', 'sold twice');
   expect([unit.code, unit.output]).toEqual([
     1,
     expect.stringMatching(/Seed 1 fails: expected [23] to be less than 2/),
@@ -140,7 +125,7 @@ test('the kit needs no test runner, its process ends by itself, and an app ships
     await first.crash();
     void second.cluster.presence('people').set('retried for ever');
     console.log(await second.cluster.put('key', 'value').catch((error) => error instanceof ClusterError));`;
-  expect(await run(installation, process.execPath, '--input-type=module', '-e', script)).toEqual({
+  expect(await runAsUser(installation, process.execPath, '--input-type=module', '-e', script)).toEqual({
     code: 0,
     output: 'true\n',
   });
@@ -165,7 +150,7 @@ test('CommonJS can require the package, and the kit works if the timers were fak
     });`;
   // Node 20 warns that its fake timers are experimental.
   const flags = ['--input-type=commonjs', '--disable-warning=ExperimentalWarning'];
-  expect(await run(installation, process.execPath, ...flags, '-e', script)).toEqual({
+  expect(await runAsUser(installation, process.execPath, ...flags, '-e', script)).toEqual({
     code: 0,
     output: 'value\n',
   });

@@ -14,15 +14,18 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   const { page } = tab;
   await tab.show();
   await goTo(page, 'Inspect', 'Tests');
-  await page.getByLabel('Test', { exact: true }).focus();
-  await page.keyboard.type('fault');
-  // Past the algorithm and the seed.
-  for (let stops = 0; stops < 3; stops += 1) await page.keyboard.press('Tab');
+  await page.getByRole('button', { name: 'Run A member fails with Raft' }).focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('progressbar')).toBeVisible();
   const result = page.getByRole('status', { name: 'Result' });
-  await expect(result).toHaveText('fault-tolerant-linearizability passed', { timeout: 60_000 });
-  await expect(page.getByText('The checker: linearizable.')).toBeVisible();
+  await expect(result).toHaveText(
+    /Consistent\s+A member fails, with Raft. Its 18 operations are linearizable/,
+    { timeout: 60_000 },
+  );
+  await expect(page.getByRole('button', { name: 'with Raft: passed with 18 operations' })).toBeFocused();
+  const faults = page.getByRole('list', { name: 'Faults of the run' }).getByRole('listitem');
+  await expect(faults).toHaveText(['A is cut off', 'B is cut off', 'C is cut off']);
+  await page.getByRole('button', { name: 'Operations and their order' }).press('Enter');
   await expect(page.getByText('healed: C read at once what was written without it')).toBeAttached();
   const bar = page.getByRole('img', { name: /^first writer: put "before"\. Number 1: it finds nothing/ });
   await bar.focus();
@@ -30,6 +33,19 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   await expect(page.getByRole('status', { name: 'The operation pointed at' })).toHaveText(
     /writer at .*Number 2/,
   );
+});
+
+test('a test names the user’s fault that is in its way, and passes after the offered healing', async () => {
+  const [a, b] = await cluster.tabs();
+  await b.show();
+  await goTo(b.page, 'Inspect', 'Tests');
+  await a.page.evaluate(() => window.tabraft.node.crash('C'));
+  const obstacles = [{ kind: 'crash', member: 'C' }];
+  expect(await run(b, 'read-after-write', {})).toMatchObject({ inconclusive: true, obstacles });
+  const result = b.page.getByRole('status', { name: 'Result' });
+  await expect(result).toHaveText(/Inconclusive\s.*because C had crashed/);
+  await b.page.getByRole('button', { name: 'Heal all and run the test' }).click();
+  await expect(result).toContainText('Consistent');
 });
 
 test('one test at a time, cancelled ones heal what they broke, and so do the others for a tab that went', async () => {

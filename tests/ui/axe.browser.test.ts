@@ -171,14 +171,16 @@ const STATES: Readonly<Record<string, State>> = {
     show({ isReplaced: true, status: { ...status, role: 'learner' } });
   },
   'a test that runs': (_, show) => {
-    show({ test: testView() });
+    show({ test: testView({ obstacles: [{ kind: 'pause', member: 'B' }] }) });
   },
   'a test that failed': async (_, show) => {
     show({ test: failedTest() });
     await expect.element(page.getByLabelText('Key shown')).toBeVisible();
   },
-  'a test that measured': (_, show) => {
+  'a test that measured': async (_, show) => {
     show({ test: measuredTest() });
+    await page.getByText('Seed and duration').click();
+    await page.getByText('Run it from a terminal or Playwright').click();
   },
   'a lesson that may go on': (_, show) => {
     show({ lesson: lessonView({ kind: 'ready', button: 'Split the network' }) });

@@ -15,6 +15,7 @@ import type { Entered, ShownCode } from '../../src/lab/pairing/pairing.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
 import { formatEvent } from '../../src/trace/events/event.ts';
 import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
+import { courseOf } from '../../src/lab/consistency/course.ts';
 import { checkOperations } from '../../src/check/linearizability.ts';
 import type {
   LessonAct,
@@ -375,7 +376,16 @@ export function failedTest(): TestView {
   const { verdict } = check;
   const error = `The history is judged ${verdict}.`;
   const faults = { isolate: 3, flaky: 2, crash: 1 };
-  return testView({ check, report: testReport({ passed: false, error, verdict, faults }) });
+  const requests = [
+    { member: 'A', fromMs: 1, toMs: 2, isAnswered: true },
+    { member: 'B', fromMs: 3, toMs: 4, isAnswered: true },
+  ];
+  const course = courseOf(
+    requests,
+    [{ kind: 'isolate', member: 'B', isOfTest: true, fromMs: 1, toMs: 3 }],
+    4,
+  );
+  return testView({ check, course, report: testReport({ passed: false, error, verdict, faults }) });
 }
 
 /** One in which a write to k got no response. It began at this moment of `performance.now()`. */

@@ -753,22 +753,42 @@ describe('the tests', () => {
 
   const tests = () => page.getByRole('region', { name: 'Tests' });
 
-  test('one is chosen and run, for an algorithm that it is for', async () => {
-    await field('Test').selectOptions('state-machine');
-    await expect.element(tests()).toHaveTextContent(/Fibonacci.*It needs one voter/);
-    await expect.element(tests().getByRole('option', { name: 'ABD' })).toBeDisabled();
-    await button('Run test').click();
+  const verdict = () => page.getByRole('status', { name: 'Result' });
+  const openOptions = () => page.getByText('Seed and duration').click();
+
+  test('a cell of the table runs its test with its algorithm', async () => {
+    await expect
+      .element(tests().getByRole('row', { name: /Racing transactions/ }))
+      .toHaveTextContent('Raft only');
+    await button('Run Racing transactions with Raft').click();
     expect(lastCall()).toEqual({ name: 'tests.run', args: ['state-machine', { algorithm: 'raft' }] });
-    await field('Test').selectOptions('nemesis');
-    await field('Algorithm of the test').selectOptions('ABD');
+    await openOptions();
     await field('Seed').fill('12');
     await field('Seconds').fill('5');
-    await userEvent.keyboard('{Enter}');
+    await button('Run Random faults with ABD').click();
     const options = { algorithm: 'abd', seed: 12, durationMs: 5000 };
     await expect.poll(lastCall).toEqual({ name: 'tests.run', args: ['nemesis', options] });
   });
 
+  test('Run all runs each test, and stops at one that does not pass', async () => {
+    const run = vi.spyOn(controller.api.tests, 'run').mockResolvedValue(testReport());
+    await button('Run all').click();
+    expect(run).toHaveBeenCalledTimes(11);
+    run.mockClear().mockResolvedValue(testReport({ passed: false }));
+    await button('Run all').click();
+    expect(run).toHaveBeenCalledTimes(1);
+  });
+
+  test('the table keeps earlier results, and says which tests need more tabs', async () => {
+    const earlier = [testReport({ name: 'read-after-write', checked: 36 }), testReport()];
+    controller.change({ test: { ...failedTest(), earlier }, nodes: [{ name: 'A', state: 'running' }] });
+    await expect.element(button('Run Read after write with Raft: passed with 36 operations')).toBeEnabled();
+    await expect.element(button('Run Random faults with Raft: failed')).toBeDisabled();
+    await expect.element(tests()).toHaveTextContent('It needs 3 open tabs.');
+  });
+
   test('nonsense is not run, and what could not be started is told', async () => {
+    await openOptions();
     await field('Seed').fill('minus one');
     await button('Run test').click();
     expect(controller.asked).toEqual([]);
@@ -779,14 +799,16 @@ describe('the tests', () => {
   });
 
   test('its course is shown, and it can be cancelled once', async () => {
-    await expect.element(button('Cancel test')).toBeDisabled();
+    expect(button('Cancel test').query()).toBeNull();
     controller.change({ test: testView() });
-    await expect.element(button('Run test')).toBeDisabled();
-    const bar = page.getByRole('progressbar', { name: 'Progress of nemesis' });
+    await expect.element(button('Run all')).toBeDisabled();
+    await expect.element(button('Run Speed with ABD')).toBeDisabled();
+    const bar = page.getByRole('progressbar', { name: 'Progress of Random faults' });
     await expect.element(bar).toHaveAttribute('aria-valuenow', '40');
     await expect
       .element(page.getByRole('status', { name: 'Test progress' }))
-      .toHaveTextContent('nemesis, seed 7: 812 operations; now isolate (2 rules)');
+      .toHaveTextContent('812 operations; now isolate (2 rules)');
+    await page.getByText('Steps (1)').click();
     await expect.element(page.getByText('isolated B')).toBeVisible();
     await button('Cancel test').click();
     expect(lastCall()).toEqual({ name: 'tests.cancel', args: [] });
@@ -795,27 +817,59 @@ describe('the tests', () => {
     await expect.element(page.getByText(/cancelling: what was broken is being healed/)).toBeVisible();
   });
 
+  test('a running test offers to heal the user’s faults, and keeps its own', async () => {
+    const rules = ['mine', 'test:own'].map((name) => ({ id: name, kind: 'drop' as const }));
+    controller.change({ rules, test: testView({ obstacles: [{ kind: 'pause', member: 'B' }] }) });
+    await expect.element(tests()).toHaveTextContent('This may be in the test’s way: B is paused.');
+    await tests().getByRole('button', { name: 'Heal' }).click();
+    await expect.poll(lastCall).toEqual({ name: 'node.resume', args: ['B'] });
+    await expect.poll(() => controller.view.rules).toEqual(rules.slice(1));
+  });
+
   test('one that was cancelled has not failed', async () => {
     const report = testReport({ passed: false, error: 'Cancelled.', cancelled: true, verdict: null });
     controller.change({ test: testView({ report }) });
-    const result = page.getByRole('status', { name: 'Result' });
-    await expect.element(result).toHaveTextContent(/^nemesis was cancelled\.$/);
+    await expect.element(verdict()).toHaveTextContent(/^Cancelled Random faults, with Raft\.$/);
   });
 
-  test('one that was too slow to count is inconclusive, and says what to do', async () => {
-    const error = 'only 12 operations were completed, of 40 that make a test';
+  test('one that was too slow to count is inconclusive, and says why', async () => {
+    const error = 'only 12 operations were completed';
     const report = testReport({ passed: false, error, inconclusive: true, verdict: 'linearizable' });
     controller.change({ test: testView({ report }) });
     await expect
-      .element(page.getByRole('status', { name: 'Result' }))
-      .toHaveTextContent(`nemesis is inconclusive ${error} Run it again when this device has less to do.`);
+      .element(verdict())
+      .toHaveTextContent(
+        /^Inconclusive .* Only 12 operations were completed. It has found no broken guarantee/,
+      );
+  });
+
+  test('the keyboard chooses a moment of the run, and gets to its operation', async () => {
+    controller.change({ test: failedTest() });
+    const moment = page.getByRole('slider', { name: 'Moment of the run' });
+    await expect.element(page.getByRole('img', { name: /^client 2: / })).toHaveAttribute('tabindex', '0');
+    moment.element().focus();
+    await userEvent.keyboard('{ArrowRight}');
+    await expect.element(moment).toHaveAttribute('aria-valuetext', expect.stringContaining('B is cut off'));
+    await expect.element(page.getByRole('img', { name: /^client 1: / })).toHaveAttribute('tabindex', '0');
+  });
+
+  test('the command that repeats the run can be copied', async () => {
+    const write = vi.spyOn(navigator.clipboard, 'writeText').mockResolvedValueOnce();
+    controller.change({ test: measuredTest() });
+    await page.getByText('Run it from a terminal or Playwright').click();
+    await button('Copy: Command').click();
+    expect(write).toHaveBeenLastCalledWith(
+      expect.stringContaining('--test performance --algorithm raft --seed 7'),
+    );
+    await expect.element(tests().getByText('Copied.')).toBeVisible();
   });
 
   test('a failed one shows the verdict and the picture, the error first', async () => {
     controller.change({ test: failedTest() });
     await expect
-      .element(page.getByRole('status', { name: 'Result' }))
-      .toHaveTextContent('nemesis did not pass The history is judged not linearizable.');
+      .element(verdict())
+      .toHaveTextContent('Failed Random faults, with Raft. The history is judged not linearizable.');
+    await page.getByText('Steps (1)').click();
     await expect.element(page.getByText(/Faults: isolate 3, flaky 2, crash 1/)).toBeVisible();
     await expect.element(field('Key shown')).toHaveTextContent('✗ k, 2 operations');
     const wrong = page.getByRole('img', { name: /^client 2: .*no order explains the history/ });
@@ -872,6 +926,7 @@ describe('the tests', () => {
     controller.change({ test, live: { ...controller.view.live, events } });
     const entry = { index: 12, term: 5, kind: 'transaction', data: [{ op: 'SET', key: 'k', val: 'v' }] };
     vi.spyOn(controller.api.raft, 'log').mockResolvedValue([entry]);
+    await button('Operations and their order').click();
     const why = button('Why has it no answer?');
     await expect.element(why).toBeDisabled();
     const bar = page.getByRole('img', { name: /^client 1: .*unknown whether it happened/ }).element();
@@ -889,11 +944,11 @@ describe('the tests', () => {
     controller.change({ test: measuredTest() });
     await expect
       .element(page.getByRole('status', { name: 'Result' }))
-      .toHaveTextContent('performance passed');
+      .toHaveTextContent('Measured Speed, with Raft.');
     await expect
       .element(page.getByRole('row', { name: /write, 64 in flight/ }))
       .toHaveTextContent(/1,000\s*1,316\s*44.1 ms\s*102 ms/);
-    expect(tests().getByText('The checker').query()).toBeNull();
+    expect(tests().getByText('are linearizable').query()).toBeNull();
   });
 });
 

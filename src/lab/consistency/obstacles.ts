@@ -93,13 +93,17 @@ const CLAUSES: Record<TestObstacle['kind'], string> = {
   pause: 'was paused',
   crash: 'had crashed',
   asleep: 'was asleep',
-  closed: 'had no open tab',
+  closed: 'was closed or out of reach',
   replaced: 'was wiped or left the cluster',
   'too-few': 'too few tabs were open',
 };
 
-/** The `error` of a report. */
-export function describeObstacles(obstacles: readonly TestObstacle[]): string {
+/** The `error` of a report. `symptom`: the error that has ended the run, if the obstacles have not. */
+export function describeObstacles(obstacles: readonly TestObstacle[], symptom?: string): string {
   const clauses = obstacles.map(({ kind, member }) => `${member ?? ''} ${CLAUSES[kind]}`.trim());
-  return `The test could not finish, because ${clauses.join(' and ')}. The test did not cause that.`;
+  const start =
+    symptom === undefined
+      ? 'The test could not finish, because'
+      : `${symptom.replace(/\.$/, '')}. During the run,`;
+  return `${start} ${clauses.join(' and ')}. The test did not cause that.`;
 }

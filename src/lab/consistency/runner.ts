@@ -71,8 +71,6 @@ export async function runTest(
   ending.abort();
   const unwatched = await watching;
   const { obstacles, course } = port;
-  // The report names the obstacles, so the steps keep the symptom.
-  if (obstacles.length > 0 && thrown !== null && !(thrown instanceof Cancelled)) run.step(thrown.message);
   const uncleaned = await failureOf(() => run.cleanUp());
   // The answers of two clusters make no history.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
@@ -133,10 +131,11 @@ function conclude(
     errors.find((error) => error instanceof TestFailure) ??
     errors.find((error) => error instanceof Overdue && isUndisturbed);
   if (broken !== undefined) return { passed: false, error: broken.message };
+  const symptom = first instanceof Cancelled ? undefined : first.message;
   return {
     passed: false,
     inconclusive: true,
-    error: isUndisturbed ? first.message : describeObstacles(obstacles),
+    error: isUndisturbed ? first.message : describeObstacles(obstacles, symptom),
   };
 }
 

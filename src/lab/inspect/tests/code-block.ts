@@ -13,10 +13,14 @@ export class CodeBlock extends LitElement {
   static override readonly styles = [
     controls,
     css`
+      .text-button {
+        min-block-size: 2rem;
+      }
       pre {
         margin: var(--gap-1) 0 0;
         padding: var(--gap-3);
         font: 0.8125rem/1.5 var(--mono);
+        white-space: pre-wrap;
       }
     `,
   ];

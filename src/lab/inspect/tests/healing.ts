@@ -1,6 +1,6 @@
 import type { PageCommand } from '../../common/action.ts';
-import { RULE_PREFIX } from '../../consistency/tests/catalog.ts';
-import type { PageView } from '../../view.ts';
+import { RULE_PREFIX, TESTS } from '../../consistency/tests/catalog.ts';
+import { stateOf, type PageView } from '../../view.ts';
 
 /** The commands that heal the obstacles of the running test, and leave its own faults alone. */
 export function healingOf({ rules, test }: Pick<PageView, 'rules' | 'test'>): PageCommand[] {
@@ -14,6 +14,19 @@ export function healingOf({ rules, test }: Pick<PageView, 'rules' | 'test'>): Pa
   return commands;
 }
 
-export function hasFault({ rules, nodes }: Pick<PageView, 'rules' | 'nodes'>): boolean {
-  return rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+/** `heal`: heal all faults, and run the test. */
+export type NextStep = 'run' | 'again' | 'heal' | 'open-tab' | 'cancel';
+
+/** What the panel's first button offers. */
+export function nextStepOf({ test, rules, nodes, status, isScripted }: PageView): NextStep {
+  if (test?.report === null) return 'cancel';
+  // The faults belong to a lesson or to another tab's test, or the last test has passed beside them.
+  const mayStay =
+    isScripted === true || (test?.report.passed === true && test.report.obstacles !== undefined);
+  const hasFault = rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+  if (hasFault && !mayStay) return 'heal';
+  const voters = status.members.filter(({ kind }) => kind === 'voter');
+  const needed = TESTS.find(({ name }) => name === test?.name)?.voters ?? 0;
+  if (voters.length < needed || voters.some(({ name }) => stateOf(nodes, name) === 'gone')) return 'open-tab';
+  return test === null ? 'run' : 'again';
 }

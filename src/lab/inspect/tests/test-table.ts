@@ -50,7 +50,6 @@ export const testTableStyles = css`
   td [aria-disabled='true'] {
     text-decoration: none;
     cursor: not-allowed;
-    opacity: 0.6;
   }
   .current {
     background: var(--sunken);

@@ -13,7 +13,7 @@ import type { PageView, TestView } from '../../view.ts';
 import * as result from '../texts/test-result.ts';
 import * as text from '../texts/tests.ts';
 import './code-block.ts';
-import { hasFault, healingOf } from './healing.ts';
+import { healingOf, nextStepOf, type NextStep } from './healing.ts';
 import { commandOf, playwrightTestOf } from './scripts.ts';
 import './test-result.ts';
 import { testTable, testTableStyles, TONES, type TestChoice } from './test-table.ts';
@@ -23,6 +23,14 @@ const MARKS: Readonly<Record<string, 'ok' | 'unknown' | 'failed'>> = {
   passed: 'ok',
   inconclusive: 'unknown',
   failed: 'failed',
+};
+
+const NEXT_LABELS: Record<NextStep, string> = {
+  run: text.run,
+  again: text.runOnceMore,
+  heal: text.healAndRun,
+  'open-tab': actions.openTab,
+  cancel: text.cancel,
 };
 
 /** Consistency tests of the running cluster: the last verdict, its run, and a table of all tests. */
@@ -47,7 +55,7 @@ export class TestsPanel extends LitElement {
         justify-content: space-between;
       }
       .verdict {
-        flex: 1 1 18rem;
+        flex: 1 1 14rem;
         overflow-wrap: anywhere;
         scroll-margin-block: 8rem;
       }
@@ -107,30 +115,26 @@ export class TestsPanel extends LitElement {
 
   /** One button runs and cancels, so that it keeps the focus. */
   #renderButton(view: PageView): unknown {
-    const { test } = view;
-    const isRunning = test?.report === null;
-    // A fault with which the last test has passed is not in the way.
-    const heals =
-      hasFault(view) &&
-      view.isScripted !== true &&
-      !(test?.report?.passed === true && test.report.obstacles !== undefined);
-    const plain = test === null ? text.run : text.runOnceMore;
-    const start = (): void => {
-      if (heals) this.#ask({ kind: 'clear-all-rules' });
-      // The tour and scripts choose their faults, and a duration that fits them.
-      const chosen =
-        test !== null && test.faults.length > 0
-          ? { faults: [...test.faults], durationMs: test.durationMs }
-          : {};
-      this.#run([test ?? { name: TESTS[0].name, algorithm: 'raft' }], chosen);
-    };
+    const next = nextStepOf(view);
     return html`<wa-button
       size="s"
       appearance="outlined"
-      ?disabled=${isRunning && test.isCancelling}
-      @click=${isRunning ? () => this.#ask({ kind: 'cancel-test' }) : start}
-      >${isRunning ? text.cancel : heals ? text.healAndRun : plain}</wa-button
+      ?disabled=${next === 'cancel' && view.test?.isCancelling === true}
+      @click=${() => this.#take(next, view.test)}
+      >${NEXT_LABELS[next]}</wa-button
     >`;
+  }
+
+  #take(next: NextStep, test: TestView | null): void {
+    if (next === 'cancel' || next === 'open-tab') {
+      this.#ask(next === 'cancel' ? { kind: 'cancel-test' } : { kind: 'open-tab' });
+      return;
+    }
+    if (next === 'heal') this.#ask({ kind: 'clear-all-rules' });
+    if (test === null) this.#run([{ name: TESTS[0].name, algorithm: 'raft' }]);
+    else if (test.faults.length === 0) this.#run([test]);
+    // The tour and scripts choose their faults, and a duration that fits them.
+    else this.#run([test], { faults: [...test.faults], durationMs: test.durationMs });
   }
 
   #renderRun(view: PageView, test: TestView): unknown {

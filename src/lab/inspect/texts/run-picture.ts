@@ -20,7 +20,7 @@ export const faults: Readonly<Record<string, (member: string) => string>> = {
   campaign: () => 'Forced election',
   rule: () => 'A fault rule is on',
   asleep: (member) => `${member} is asleep`,
-  closed: (member) => `${member} has no open tab`,
+  closed: (member) => `${member} is not heard`,
   replaced: (member) => `${member} is replaced`,
   'too-few': () => 'Too few tabs are open',
 };

@@ -26,7 +26,7 @@ export function subject(title: string, algorithm: string): string {
 }
 
 export function linearizable(operations: number): string {
-  return `Its ${plural(operations, 'operation')} are linearizable: the tabs answered like one server.`;
+  return `Its ${plural(operations, 'operation')} are linearizable.`;
 }
 
 export function answered(operations: number): string {

@@ -92,7 +92,9 @@ describe.each(TESTS.map(({ name }) => name))('%s', (name) => {
       else setTimeout(() => cause(cluster), 100);
       const { report } = await cluster.run(name);
       expect(report).toMatchObject({ passed: false, inconclusive: true, obstacles: [{ kind, member }] });
-      expect(report.error).toMatch(/^The test could not finish, because (C|a fault rule) /);
+      expect(report.error).toMatch(
+        /(^The test could not finish, because|\. During the run,) (C|a fault rule) /,
+      );
       expect(report.durationMs).toBeLessThan(25_000);
       expect([...cluster.fake.rules].filter((id) => id.startsWith('test:'))).toEqual([]);
       expect(cluster.fake.store.size).toBe(0);

@@ -1,0 +1,61 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { courseOf, SLICES } from '../../../../src/lab/consistency/course.ts';
+import { nextStepOf } from '../../../../src/lab/inspect/tests/healing.ts';
+import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-layout.ts';
+import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/scripts.ts';
+import { shownVerdict } from '../../../../src/lab/inspect/tests/words.ts';
+import { readyView, testReport, testView } from '../../../ui/fake-controller.ts';
+
+it('the manual has the Playwright test that the page shows', () => {
+  const manual = readFileSync(
+    new URL('../../../../docs/testing/consistency-tests.md', import.meta.url),
+    'utf8',
+  );
+  expect(manual.replaceAll('\r', '')).toContain(playwrightTestOf('http://localhost:5173/'));
+});
+
+it('the command has the options of the run', () => {
+  expect(commandOf(null, 1)).toBe('npx tabraft client');
+  expect(commandOf(testView({ durationMs: 7000, faults: ['crash'] }), 5)).toBe(
+    'npx tabraft client --tabs 5 --test nemesis --algorithm raft --seed 7 --duration 7s --fault crash',
+  );
+});
+
+it('a label takes the first row with room, and stays within the picture', () => {
+  const labels = [0, 10, 20, 30, 56, 190].map((left) => ({ left, width: 50 }));
+  const places = placeLabels(labels, 200);
+  expect(places.map((place) => place?.row ?? null)).toEqual([0, 1, 2, null, 0, 0]);
+  expect(places.at(-1)?.left).toBe(150);
+});
+
+it('a lane shows a wait as one mark, and an answer only where one came', () => {
+  const requests = [
+    { member: 'A', fromMs: 0, toMs: 5, isAnswered: true },
+    { member: 'A', fromMs: 10, toMs: 20, isAnswered: false },
+  ];
+  expect(marksOf(courseOf(requests, [], SLICES)?.lanes[0]?.slices ?? [])).toEqual([
+    { state: 'waiting', from: 0, to: 5 },
+    { state: 'answered', from: 5, to: 6 },
+    { state: 'waiting', from: 10, to: 21 },
+  ]);
+});
+
+it('the verdict calls only those operations linearizable that the checker has judged', () => {
+  const judged = testView({ report: testReport({ operations: 176, checked: 292 }) });
+  expect(shownVerdict(judged).sentences[1]).toMatch(/^Its 292 operations are linearizable/);
+  const unjudged = testView({ report: testReport({ operations: 176, verdict: null }) });
+  expect(shownVerdict(unjudged).sentences[1]).toBe('Its 176 operations had the right results.');
+});
+
+it.each([
+  ['running', 'again'],
+  ['paused', 'heal'],
+  ['stopped', 'heal'],
+  ['gone', 'open-tab'],
+] as const)('the panel offers the way out when a voter is %s: %s', (state, next) => {
+  const view = readyView();
+  const nodes = view.nodes.map((node) => (node.name === 'B' ? { ...node, state } : node));
+  const test = testView({ report: testReport({ passed: false, inconclusive: true }) });
+  expect(nextStepOf({ ...view, nodes, test })).toBe(next);
+});
