@@ -1,4 +1,8 @@
-import type { Destination } from './view-name.ts';
+/** What the page shows. */
+export interface Destination {
+  readonly isSimulated: boolean;
+  readonly place: string;
+}
 
 /** Asks the page to show another place. */
 export class GoToEvent extends CustomEvent<string> {

@@ -1,10 +1,5 @@
+import type { Destination } from './go-to.ts';
 import { firstPlace, PRESENT, SIMULATED_VIEWS, VIEWS } from './views.ts';
-
-/** What the page shows. */
-export interface Destination {
-  readonly isSimulated: boolean;
-  readonly place: string;
-}
 
 const SIMULATED = 'simulated-';
 
