@@ -18,7 +18,7 @@ import { StoryDialog } from '../../src/lab/stories/story-dialog.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { randomTrace } from '../support/random-trace.ts';
-import { clusterOf } from './cluster-of.ts';
+import { reloadedAlone, clusterOf } from './cluster-of.ts';
 import {
   failedTest,
   FakeController,
@@ -51,6 +51,10 @@ const STATES: Readonly<Record<string, State>> = {
   },
   ready: (_, show) => {
     show({});
+  },
+  'reloaded alone': async (_, show) => {
+    show(reloadedAlone());
+    await expect.element(button('Reload all tabs')).toBeVisible();
   },
   'the tour, with a menu open': async (_, show) => {
     show(clusterOf(3));

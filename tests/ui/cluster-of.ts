@@ -83,6 +83,20 @@ export function withStates(cluster: Reports, states: Readonly<Record<string, Sho
   return { ...cluster, nodes };
 }
 
+/** A has reloaded alone. It remembers B, and has never seen C. */
+export function reloadedAlone(): Partial<PageView> {
+  const restored = { entries: 8, registers: 0, unapplied: { index: 8, value: '2' } };
+  const back = withReport(
+    clusterOf(3),
+    0,
+    { role: 'follower' },
+    { restored, copy: { key: 'y', value: null } },
+  );
+  const cluster = withStates(withLog(back, 0, { seenCommitted: 8 }), { B: 'gone', C: 'gone' });
+  const live = { ...cluster.live, nodes: cluster.live.nodes.slice(0, 2), isObserved: true } as const;
+  return { ...cluster, live, canReloadAll: true };
+}
+
 /** The rules that the menu of a link sets. */
 export function onLink(one: string, other: string, fault: Omit<FaultRule, 'id'>): FaultRule[] {
   return [

@@ -5,7 +5,15 @@ import { pageTime } from '../../src/lab/page-time.ts';
 import type { ClientCall } from '../../src/lab/view.ts';
 import type { TraceEvent } from '../../src/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
-import { clusterOf, withLog, withReport, withStates, written, type Reports } from './cluster-of.ts';
+import {
+  clusterOf,
+  reloadedAlone,
+  withLog,
+  withReport,
+  withStates,
+  written,
+  type Reports,
+} from './cluster-of.ts';
 import { liveNode, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 import {
@@ -58,6 +66,31 @@ const call = (change: Partial<ClientCall>): ClientCall => ({
 });
 
 describe('a card', () => {
+  test.each([390, 1280])(
+    'says whether its disk is seen, was last seen or is unknown, at %i px',
+    async (width) => {
+      await resize(width, 800);
+      await show(reloadedAlone());
+      expect(textsOf('.card .value')).toEqual(['y = 2', 'x = 1', '?']);
+      expect(textsOf('.source')).toEqual([
+        '8 entries from its disk',
+        'As last seen',
+        'Its disk is out of sight',
+      ]);
+      expect(all('.source').filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)).toEqual([]);
+      expect(textsOf('[data-row="C"] .unseen')).toEqual(['unknown']);
+      expect(columnsWith('A', '.committed')).toContain('8');
+      expect(textsOf('.note')[0]).toContain('y=2 is committed.');
+    },
+  );
+
+  test('of a paused leader keeps its crown beside that of the new leader', async () => {
+    await show(withStates(withReport(clusterOf(3), 1, { role: 'leader', term: 4 }), { A: 'paused' }));
+    const signs = all('.card .role path').map((path) => path.getAttribute('d'));
+    expect(signs).toHaveLength(2);
+    expect(signs[0]).toBe(signs[1]);
+  });
+
   test('shows its own value of the last key, also to a screen reader', async () => {
     await show(withReport(clusterOf(3), 1, {}, { copy: { key: 'x', value: '0' } }));
     expect(textsOf('.card .value')).toEqual(['x = 1', 'x = 0', 'No value for x']);
