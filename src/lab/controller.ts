@@ -72,7 +72,7 @@ export class LabController implements PageController {
   static async open(
     config: PageConfig,
     signalingUrl: string,
-    copy: OfflineCopy,
+    copy: Pick<OfflineCopy, 'view' | 'onChange'>,
     onCreated: (controller: LabController) => void,
     platform = browserPlatform(takeWorker),
   ): Promise<void> {
@@ -100,7 +100,7 @@ export class LabController implements PageController {
   private constructor(
     private readonly config: PageConfig,
     private readonly signalingUrl: string,
-    private readonly copy: OfflineCopy,
+    private readonly copy: Pick<OfflineCopy, 'view' | 'onChange'>,
     private readonly tab: MemberTab<LabHandle, PageConfig>,
   ) {
     this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);

@@ -132,7 +132,7 @@ test('one click reloads all tabs, and the last tab shows its data without the ot
   ]);
   await expect(stage(shown).locator('.say')).toContainText(/All are back, with their data\. [ABC] leads\./);
   for (const name of 'ABC')
-    await expect(card(shown, name).locator('.face')).toContainText(/x = saved\s+\d+ entries from its disk/);
+    await expect(card(shown, name).locator('.face')).toContainText(/x = saved\s+\d+ entries from disk/);
 
   await put(shown, 'last');
   await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks, and committed');
@@ -141,7 +141,7 @@ test('one click reloads all tabs, and the last tab shows its data without the ot
   await server.stop();
   await shown.reload();
   await expect(stage(shown).locator('.say')).toContainText('A is back, with its data.');
-  await expect(card(shown, 'A').locator('.face')).toContainText(/x = last\s+\d+ entries from its disk/);
+  await expect(card(shown, 'A').locator('.face')).toContainText(/x = last\s+\d+ entries from disk/);
   await expect(card(shown, 'B').locator('.face')).toContainText('As last seen');
   await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks, and committed');
 });

@@ -1,4 +1,4 @@
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import type { Tabraft } from '../../src/lab/api.ts';
 import { installGlobals } from './page/globals.ts';
 import { claimsOf, Judge } from './page/judge.ts';
@@ -15,7 +15,7 @@ const done = new Map<string, number>();
 
 beforeAll(() => {
   // Members beyond the configured servers have no log level of their own.
-  for (const level of ['info', 'warn'] as const) console[level] = () => undefined;
+  for (const level of ['info', 'warn'] as const) vi.spyOn(console, level).mockImplementation(() => undefined);
   return installGlobals();
 });
 

@@ -72,17 +72,18 @@ describe('a card', () => {
       await resize(width, 800);
       await show(reloadedAlone());
       expect(textsOf('.card .value')).toEqual(['y = 2', 'x = 1', '?']);
-      expect(textsOf('.source')).toEqual([
-        '8 entries from its disk',
-        'As last seen',
-        'Its disk is out of sight',
-      ]);
+      expect(textsOf('.source')).toEqual(['8 entries from disk', 'As last seen', 'Disk out of sight']);
       expect(all('.source').filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)).toEqual([]);
       expect(textsOf('[data-row="C"] .unseen')).toEqual(['unknown']);
       expect(columnsWith('A', '.committed')).toContain('8');
       expect(textsOf('.note')[0]).toContain('y=2 is committed.');
     },
   );
+
+  test('does not call an entry from its disk uncommitted', async () => {
+    await show(withReport(clusterOf(3), 0, { role: 'follower' }, { restored: { entries: 8, registers: 0 } }));
+    expect(boxAt('A', 8).title).toBe('Entry 8 (y=2) is on disk, and may be committed.');
+  });
 
   test('of a paused leader keeps its crown beside that of the new leader', async () => {
     await show(withStates(withReport(clusterOf(3), 1, { role: 'leader', term: 4 }), { A: 'paused' }));

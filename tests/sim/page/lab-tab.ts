@@ -4,7 +4,6 @@ import type { PageCommand } from '../../../src/lab/common/action.ts';
 import { LabController } from '../../../src/lab/controller.ts';
 import type { LabNodeApi, LabStatus } from '../../../src/lab/node/contract.ts';
 import { createLabWorker } from '../../../src/lab/node/lab-worker.ts';
-import type { OfflineCopy } from '../../../src/lab/offline/offline-copy.ts';
 import { perform } from '../../../src/lab/shell/perform.ts';
 import { OperationRecords } from '../../../src/lab/use/operation-records.ts';
 import type { PageOperation, PageOutcome } from '../../../src/lab/use/operation.ts';
@@ -41,7 +40,7 @@ export class LabTab extends SimTab {
 
   async load(): Promise<void> {
     this.#realm = this.#realmOf(this.page);
-    const copy = { view: { state: 'ready', detail: null, update: null } } as OfflineCopy;
+    const copy = { view: { state: 'ready', detail: null, update: null }, onChange: () => undefined } as const;
     const onCreated = (controller: LabController): void => {
       this.#controller = controller;
     };

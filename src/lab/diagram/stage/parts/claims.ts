@@ -36,6 +36,11 @@ export function knowledgeOf({ live }: Figure, { isObserved }: Source): Knowledge
   return isObserved === true && live.role === 'stopped' ? 'last-seen' : 'seen';
 }
 
+/** False: the member may have known this entry as committed, unseen by the page or before a restart. */
+export function isCommitKnown(figure: Figure, source: Source, index: number): boolean {
+  return knowledgeOf(figure, source) === 'seen' && (figure.live?.detail.restored?.entries ?? 0) < index;
+}
+
 /** The member's value of the last key written. Until it has applied what it has read from its disk, the disk counts. */
 export function copyClaimOf(figure: Figure, source: Source): CopyClaim {
   const knowledge = knowledgeOf(figure, source);
@@ -89,9 +94,8 @@ function claimAbout(
     if (isSame && box.kind !== 'volatile') stored.push(figure.name);
     else if (source.isObserved && knowledgeOf(figure, source) !== 'seen') unseen.push(figure.name);
   }
-  // A node forgets its commit index when it stops. The leader that has written the entry would know of its commit.
-  const remembers = (figure: Figure): boolean =>
-    knowledgeOf(figure, source) === 'seen' && (figure.live?.detail.restored?.entries ?? 0) < index;
+  const remembers = (figure: Figure): boolean => isCommitKnown(figure, source, index);
+  // The leader that has written the entry would know of its commit.
   const hasAuthor = figures.some(({ live }) => live?.role === 'leader' && live.term === term);
   const otherwise = !source.isObserved || hasAuthor || figures.every(remembers) ? 'pending' : 'unknown';
   return { index, term, label: label.text, commit: isCommitted ? 'committed' : otherwise, stored, unseen };

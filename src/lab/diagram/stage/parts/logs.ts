@@ -6,18 +6,9 @@ import { internal } from '../../../common/texts/entry-label.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import { committedUpTo } from '../../../tabs/seen-commits.ts';
 import type { Figure } from '../figures.ts';
-import { knowledgeOf, writeClaimOf, type Knowledge } from './claims.ts';
-import {
-  bandsOf,
-  boxAt,
-  columnsOf,
-  conflict,
-  rangeOf,
-  termOf,
-  widthOf,
-  type Box,
-  type LogColumn,
-} from './columns.ts';
+import { isLarge } from '../places.ts';
+import { isCommitKnown, knowledgeOf, writeClaimOf } from './claims.ts';
+import { bandsOf, boxAt, columnsOf, conflict, rangeOf, termOf, widthOf, type LogColumn } from './columns.ts';
 import type { Cells, Sight } from './sight.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { term as termText } from '../../texts/stage/card.ts';
@@ -78,10 +69,10 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
       const progress = progressOf(sight, figure);
       const cell = (column: LogColumn): unknown =>
         column.kind === 'fold'
-          ? foldOf(column, log, termOf(column, logs))
+          ? foldOf(column, log, termOf(column, logs), isCommitKnown(figure, picture.live, column.to))
           : boxOf(sight, figure, log, column, at);
       return html`<div class="track">
-        ${placed(columns, cell)}${endNote(log, knowledgeOf(figure, picture.live), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
+        ${placed(columns, cell)}${endNote(log, sourceOf(sight, figure), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
       </div>`;
     },
   };
@@ -113,24 +104,34 @@ function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefin
   return leader?.live?.detail.progress.find((one) => one.name === name);
 }
 
-/** Says after a log that it is as last seen, or that its end is not on disk, if there is room for that. */
+/** Null: the log is seen now, or the card says where it comes from. */
+function sourceOf({ picture }: Sight, figure: Figure): string | null {
+  if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeen;
+  return figure.live?.detail.restored === undefined || isLarge(figure.place) ? null : text.fromDisk;
+}
+
+/** Says after a log where it comes from, or that its end is not on disk, if there is room for that. */
 function endNote(
   { last, durableIndex }: LogSummary,
-  knowledge: Knowledge,
+  source: string | null,
   columns: readonly LogColumn[],
   room: number,
 ): unknown {
   const left = widthOf(columns.filter(({ from }) => from <= last));
   if (left + NOTE_WIDTH > room) return nothing;
-  if (knowledge === 'last-seen')
-    return html`<span class="unseen" style="--left: ${left}">${text.lastSeen}</span>`;
+  if (source !== null) return html`<span class="unseen" style="--left: ${left}">${source}</span>`;
   return durableIndex >= last
     ? nothing
     : html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
 }
 
 /** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
-function foldOf(column: LogColumn & { kind: 'fold' }, log: LogSummary, term: number | null): unknown {
+function foldOf(
+  column: LogColumn & { kind: 'fold' },
+  log: LogSummary,
+  term: number | null,
+  isKnown: boolean,
+): unknown {
   if (log.last < column.from) return nothing;
   const isCommitted = committedUpTo(log) >= column.to;
   const isInMemory = log.durableIndex < Math.min(log.last, column.to);
@@ -138,14 +139,14 @@ function foldOf(column: LogColumn & { kind: 'fold' }, log: LogSummary, term: num
   return html`<i
     class="box fold ${script === null ? '' : 'script'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
     style="--term: ${term ?? 0}"
-    title=${text.fold(column, log.last, isCommitted)}
+    title=${isCommitted || isKnown ? text.fold(column, log.last, isCommitted) : text.unconfirmedFold(column)}
     >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : (script ?? FOLDED)}</i
   >`;
 }
 
 function boxOf(
   sight: Sight,
-  { name }: Figure,
+  figure: Figure,
   log: LogSummary,
   column: LogColumn & { kind: 'entry' },
   at: number,
@@ -156,7 +157,7 @@ function boxOf(
   const isMarked = index === picture.live.marks?.index;
   if (box === undefined || (box.kind === 'none' && !isMarked)) return nothing;
   const { kind, term, label } = box;
-  const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(name));
+  const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(figure.name));
   const isNamed = isOfNamed && (named.indexes.includes(index) || isAmong(named.writes, label.text));
   const isSpelled =
     label.kind !== 'internal' || isMarked || unfolded.includes(index) || isUnfolded(sight, label);
@@ -173,7 +174,7 @@ function boxOf(
   return html`<i
     class="box ${looks.join(' ')}"
     style="--term: ${term ?? 0}"
-    title=${entryText(index, box, log, isMarked)}
+    title=${entryText(sight, figure, index, log)}
     >${keyed(
       `${shown} ${caption}`,
       html`<bdi>${shown}</bdi>${caption === null ? nothing : html`<small>${caption}</small>`}`,
@@ -181,8 +182,11 @@ function boxOf(
   >`;
 }
 
-function entryText(index: number, box: Box, log: LogSummary, isMarked: boolean): string {
-  const said = reports.entry(index, box, isMarked);
+function entryText({ picture, labelOf }: Sight, figure: Figure, index: number, log: LogSummary): string {
+  const box = boxAt(log, index, labelOf);
+  if (box.kind === 'stored' && !isCommitKnown(figure, picture.live, index))
+    return text.unconfirmedEntry(index, box.label.text);
+  const said = reports.entry(index, box, index === picture.live.marks?.index);
   return box.kind === 'volatile' && index <= log.commitIndex ? `${said} ${text.committedAnyway}` : said;
 }
 
@@ -200,11 +204,10 @@ function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: n
 
 /** The marked entry, or else the newest write, and the indexes. */
 export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
-  const at = (index: number): Box => boxAt(log, index, sight.labelOf);
   const marked = sight.picture.live.marks?.index ?? null;
   const writes = { wanted: [], isShown: ({ kind }: EntryLabel) => kind === 'write' };
   const columns = columnsOf([log], sight.labelOf, writes, SPOKEN_ROOM);
   const index = marked ?? columns.findLast(({ kind }) => kind === 'entry')?.from;
-  const entry = index === undefined ? '' : entryText(index, at(index), log, marked !== null);
+  const entry = index === undefined ? '' : entryText(sight, figure, index, log);
   return `${entry} ${reports.indexes(log, progressOf(sight, figure))}`;
 }

@@ -48,7 +48,7 @@ function buttonOf({ host, choice, isHeld }: Sight): unknown {
 }
 
 function reloadButton(host: Sight['host']): unknown {
-  // A reload would end a presentation, whose stage has no member of its own.
+  // Only the page's main stage offers it.
   if (host.view?.canReloadAll !== true || host.self === null) return nothing;
   const reload = (): boolean => host.dispatchEvent(new ActionEvent({ kind: 'reload-all' }));
   return html`<button class="tool reload" @click=${reload}>${text.reloadAll}</button>`;

@@ -3,16 +3,16 @@ import { formatCount, plural } from '../../../common/texts/format.ts';
 
 export const noData = 'No data yet';
 export const unknownValue = '?';
-export const unseenDisk = 'Its disk is out of sight';
+export const unseenDisk = 'Disk out of sight';
 export const lastSeen = 'As last seen';
 export const unconfirmed = 'On disk, unconfirmed';
 
 export function entriesRead(count: number): string {
-  return `${formatCount(count)} ${count === 1 ? 'entry' : 'entries'} from its disk`;
+  return `${formatCount(count)} ${count === 1 ? 'entry' : 'entries'} from disk`;
 }
 
 export function registersRead(count: number): string {
-  return `${plural(count, 'register')} from its disk`;
+  return `${plural(count, 'register')} from disk`;
 }
 
 export function term(number: number): string {

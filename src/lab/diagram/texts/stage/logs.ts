@@ -6,6 +6,7 @@ export const registers = 'Registers';
 export const noWrites = 'Writes will appear here, in each member’s log.';
 export const unknown = 'unknown';
 export const lastSeen = 'as last seen';
+export const fromDisk = 'read from disk';
 export const inMemory = '← only in memory';
 /** After the description of an entry that is not on disk. */
 export const committedAnyway = 'This member counts it as committed.';
@@ -30,10 +31,20 @@ interface PartlySeenWrite extends Omit<NewestWrite, 'isCommitted'> {
 
 export function partlySeenWrite({ label, commit, disks, members, isExact }: PartlySeenWrite): string {
   // A majority has a committed write, so a lower count would mislead.
-  if (commit === 'committed' && 2 * disks <= members) return `${label} is committed.`;
-  const where = `${label} is on ${isExact ? '' : 'at least '}${disks} of ${members} disks`;
+  const isTooLow = !isExact && 2 * disks <= members;
+  if (commit === 'committed' && isTooLow) return `${label} is committed.`;
+  const count = `on ${isExact ? '' : 'at least '}${disks} of ${members} disks`;
+  const where = `${label} is ${isTooLow ? (disks === 0 ? 'in memory' : 'on disk') : count}`;
   if (commit === 'unknown') return `${where}, and may be committed.`;
   return `${where}, and ${commit === 'committed' ? 'committed' : 'not committed yet'}.`;
+}
+
+export function unconfirmedEntry(index: number, label: string): string {
+  return `Entry ${formatCount(index)}${label === '' ? '' : ` (${label})`} is on disk, and may be committed.`;
+}
+
+export function unconfirmedFold({ to }: { readonly to: number }): string {
+  return `Folded entries up to ${formatCount(to)}. They may be committed.`;
 }
 
 /** In a folded cell of a log that ends within it. */
