@@ -1,6 +1,7 @@
 /** Reads from a view which steps of the tour the cluster has really done. */
 import type { LogEntryView, TestReport } from '../api.ts';
 import { scriptOf } from '../../base/script-keys.ts';
+import { countOf } from '../consistency/report.ts';
 import { RULE_PREFIX } from '../consistency/tests/catalog.ts';
 import { cellAt } from '../inspect/logs/grid.ts';
 import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
@@ -101,7 +102,7 @@ export function verdictOf(report: TestReport): EvidenceVerdict | null {
   return {
     end: report.passed ? 'passed' : failure,
     isJudged,
-    operations: report.completed,
+    operations: countOf(report),
     faults: Object.values(report.faults).reduce((sum, count) => sum + count, 0),
     error: report.error ?? null,
   };

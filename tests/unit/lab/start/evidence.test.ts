@@ -140,7 +140,7 @@ describe('a reload', () => {
 
 describe('a consistency test', () => {
   it('has a verdict with its figures', () => {
-    const verdict = verdictOf(testReport({ completed: 400, faults: { crash: 1, isolate: 2 } }));
+    const verdict = verdictOf(testReport({ checked: 400, faults: { crash: 1, isolate: 2 } }));
     expect(verdict).toEqual({ end: 'passed', isJudged: true, operations: 400, faults: 3, error: null });
   });
 
