@@ -61,6 +61,7 @@ export class LabController implements PageController {
   readonly #awaiting = new Set<() => void>();
   readonly #refresher = new Refresher(() => {
     this.view = this.#buildView();
+    if (this.#member?.canHearOthers !== true) this.#notices.onLinksClosed();
     if (this.#notices.addFaults(this.view)) this.#changed();
     for (const listener of this.#listeners) listener();
   });
@@ -203,7 +204,7 @@ export class LabController implements PageController {
         // Watches and lock requests belong to one cluster.
         if (options.keys !== keys) this.tab.data.end(null);
         ({ keys } = options);
-        this.#notices.onNodeStart();
+        this.#notices.onLinksClosed();
         const handle = new LabHandle(options, this.signalingUrl, {
           onCall: (method, args) => invoke(this.api, method, args),
           runningTest: () => this.#tests.running ?? this.#lessons.running,

@@ -160,6 +160,11 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.mesh === null ? null : (this.#remotes?.reportOf(memberId)?.state ?? null);
   }
 
+  /** False before the node has started, and once this tab has closed its links. */
+  get canHearOthers(): boolean {
+    return this.mesh !== null;
+  }
+
   /** The paths of the member's links that are not direct, as far as its tab has told. */
   pathsOf(memberId: string): RemoteNodeReport['paths'] {
     return this.#isOwn(memberId) ? this.#paths : (this.#remotes?.reportOf(memberId)?.paths ?? {});

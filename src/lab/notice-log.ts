@@ -24,8 +24,8 @@ export class NoticeLog {
     this.#keep({ level, text });
   }
 
-  onNodeStart(): void {
-    this.#faults.onStart();
+  onLinksClosed(): void {
+    this.#faults.onLinksClosed();
   }
 
   /** Adds the faults that have begun or ended. Returns whether there were any. */

@@ -13,8 +13,8 @@ export class FaultNotices {
   /** The members that this tab's node has heard since its start. */
   readonly #heard = new Set<string>();
 
-  /** This tab's node starts again, and has no links yet. */
-  onStart(): void {
+  /** This tab has closed its own links, because its node stops or restarts. */
+  onLinksClosed(): void {
     this.#heard.clear();
   }
 

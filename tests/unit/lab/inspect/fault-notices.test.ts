@@ -59,6 +59,6 @@ test('a simulated cluster lists an isolation', async () => {
 test('a restart of this tab’s node is no fault of the other members', () => {
   const notices = new FaultNotices();
   told(notices, []);
-  notices.onStart();
+  notices.onLinksClosed();
   expect([...told(notices, [], 'gone'), ...told(notices, [])]).toEqual([]);
 });
