@@ -39,8 +39,8 @@ export class Check extends LitElement {
         overflow-wrap: anywhere;
       }
       [role='status'] strong {
-        display: block;
-        font-size: 1.25rem;
+        font-size: 1.125rem;
+        line-height: 1;
       }
       .now {
         overflow: hidden;
