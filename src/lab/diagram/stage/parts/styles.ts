@@ -203,6 +203,7 @@ const cardStyles = css`
   }
   .snug .source {
     inset: auto 0.1em 0.3em calc(var(--em) * 0.55);
+    font-size: 0.78em;
   }
   /* The election timer. */
   .timer {
