@@ -128,7 +128,7 @@ function conclude(
   if (first === undefined) return { passed: true };
   const isUndisturbed = obstacles.length === 0;
   const broken =
-    errors.find((error) => error instanceof TestFailure) ??
+    errors.find((error): boolean => error instanceof TestFailure) ??
     errors.find((error) => error instanceof Overdue && isUndisturbed);
   if (broken !== undefined) return { passed: false, error: broken.message };
   const symptom = first instanceof Cancelled ? undefined : first.message;

@@ -22,6 +22,8 @@ export class WatchedPort implements ClusterPort {
   /** The test's faults that the page has shown. One that it no longer shows was healed. */
   readonly #shown = new Set<OpenPeriod>();
   readonly #obstacles: (OpenPeriod & TestObstacle)[] = [];
+  /** By member. A tab that closes while the test restarts a node is noticed late, but its obstacle starts here. */
+  readonly #heardAtMs = new Map<string | null, number>();
   #answeredAtMs = performance.now();
 
   constructor(
@@ -88,9 +90,11 @@ export class WatchedPort implements ClusterPort {
     const found = this.#finder.find(condition, nowMs);
     const before = this.#obstacles.filter(lasts);
     for (const obstacle of before) if (!includes(found, obstacle)) obstacle.toMs = nowMs;
-    for (const obstacle of found)
-      if (!includes(before, obstacle))
-        this.#obstacles.push({ ...obstacle, isOfTest: false, fromMs: nowMs, toMs: Infinity });
+    for (const { name, state } of condition.nodes) if (state !== 'gone') this.#heardAtMs.set(name, nowMs);
+    for (const obstacle of found.filter((one) => !includes(before, one))) {
+      const fromMs = obstacle.kind === 'closed' ? (this.#heardAtMs.get(obstacle.member) ?? nowMs) : nowMs;
+      this.#obstacles.push({ ...obstacle, isOfTest: false, fromMs, toMs: Infinity });
+    }
     return found;
   }
 

@@ -59,6 +59,10 @@ export class RunPicture extends LitElement {
         line-height: ${ROW_PX}px;
         color: var(--ink);
       }
+      /* A label that was moved to the left stays above its band. */
+      .names [data-moved] {
+        text-align: end;
+      }
       .band {
         inset-block: 0;
         border-inline-start: 1px solid var(--bad);
@@ -169,6 +173,7 @@ export class RunPicture extends LitElement {
           ? nothing
           : html`<span
               class=${course.faults[at]?.isOfTest === true ? '' : 'foreign'}
+              ?data-moved=${place.left === this.width - place.width}
               style="left: ${place.left}px; width: ${place.width}px; bottom: ${place.row * ROW_PX}px"
               >${labels[at]}</span
             >`,

@@ -55,7 +55,7 @@ export class TestsPanel extends LitElement {
         justify-content: space-between;
       }
       .verdict {
-        flex: 1 1 14rem;
+        flex: 1 1 16rem;
         overflow-wrap: anywhere;
         scroll-margin-block: 8rem;
       }

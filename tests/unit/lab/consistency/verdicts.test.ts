@@ -180,3 +180,11 @@ it('a run has one count, which is that of its history', async () => {
   expect(countOf(report)).toBe(history.filter(({ type }) => type === 'invoke').length);
   expect(report.steps.join().match(/\d+ operations/g)).toEqual([`${countOf(report)} operations`]);
 });
+
+it('the picture shows a closed tab from the moment when it was last heard', async () => {
+  const cluster = new UsedCluster();
+  const startMs = performance.now();
+  setTimeout(() => cluster.states.set('C', 'gone'), 500);
+  const { course } = await cluster.run('nemesis');
+  expect(course?.faults.find(({ kind }) => kind === 'closed')?.fromMs).toBe(startMs + 400);
+});
