@@ -43,7 +43,7 @@ test('a test names the user’s fault that is in its way, and passes after the o
   const obstacles = [{ kind: 'crash', member: 'C' }];
   expect(await run(b, 'read-after-write', {})).toMatchObject({ inconclusive: true, obstacles });
   const result = b.page.getByRole('status', { name: 'Result' });
-  await expect(result).toHaveText(/Inconclusive\s.*because C had crashed/);
+  await expect(result).toHaveText(/Inconclusive\s+Read after write.*because C had crashed/);
   await b.page.getByRole('button', { name: 'Heal all and run the test' }).click();
   await expect(result).toContainText('Consistent');
 });
