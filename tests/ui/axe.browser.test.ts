@@ -18,7 +18,7 @@ import { StoryDialog } from '../../src/lab/stories/story-dialog.ts';
 import type { PageView } from '../../src/lab/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { randomTrace } from '../support/random-trace.ts';
-import { reloadedAlone, clusterOf } from './cluster-of.ts';
+import { reloadedAlone, clusterOf, splitOf } from './cluster-of.ts';
 import {
   failedTest,
   FakeController,
@@ -62,6 +62,12 @@ const STATES: Readonly<Record<string, State>> = {
     await page.getByRole('button', { name: /^A:/ }).click();
     await button('More').click();
     await expect.element(button('Wipe')).toBeVisible();
+  },
+  'the tour, with a partition and a long answer': async (_, show) => {
+    const { api } = show({ ...clusterOf(5), rules: splitOf(['A', 'B'], ['C', 'D', 'E']) });
+    api.raft.get = () => Promise.resolve({ outcome: 'ok', value: 'word '.repeat(100) });
+    await button('Get').click();
+    await expect.element(page.getByRole('region', { name: 'The whole value' })).toBeVisible();
   },
   data: async (_, show) => {
     show({}).store.set('key', 'value');
@@ -327,6 +333,7 @@ const STATES: Readonly<Record<string, State>> = {
 /** Where the page shows what the state is about. The others are at the lessons. */
 const PLACES: Readonly<Record<string, string>> = {
   'the tour, with a menu open': 'start',
+  'the tour, with a partition and a long answer': 'start',
   alone: 'start',
   data: 'data',
   'operations and outcomes': 'data',
