@@ -48,8 +48,10 @@ async function expectTruth(
   holders: Set<string>,
 ): Promise<void> {
   const running = new Map<string, string>();
+  const crashed = new Set<string | null>();
   for (const tab of tabs) {
-    const { name, role } = await tab.status();
+    const { name, role, stoppedReason } = await tab.status();
+    if (stoppedReason?.includes('another tab') === false) crashed.add(name);
     expect(role).not.toBe('joining');
     if (name === null || role === 'stopped') continue;
     running.set(name, role);
@@ -60,6 +62,7 @@ async function expectTruth(
   for (const said of cards) {
     const name = said.charAt(0);
     expect(/^.: (Stopped|Not heard|Asleep)/.test(said), said).toBe(!running.has(name));
+    expect(/^.: Stopped/.test(said), said).toBe(crashed.has(name));
     expect(/^.: Leader/.test(said), said).toBe(running.get(name) === 'leader');
     if (running.has(name)) expect(said.includes(`Its value of x is ${value}.`), said).toBe(holders.has(name));
     else expect(said).toMatch(/As last seen|out of sight/);
