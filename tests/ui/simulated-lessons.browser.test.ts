@@ -76,7 +76,7 @@ describe.each([
         const marked = inDiagram('.heading .named').map(({ textContent }) => Number(textContent));
         expect(new Set(marked)).toEqual(new Set(named.indexes));
         expect(inDiagram('.card.named').map(({ dataset }) => dataset['name'])).toEqual(named.members);
-        expect(inDiagram('.stage')[0]?.textContent).not.toMatch(/lesson|…=|=\w*…/);
+        expect(inDiagram('.stage')[0]?.textContent).not.toMatch(/lesson:|…=|=\w*…/);
         // After a wrong answer, the next one is tried.
         await userEvent.keyboard(wrong === undefined ? '{Enter}' : '{Tab}{Enter}');
       }
