@@ -1,7 +1,7 @@
 import type { PageConfig } from '../config/schema.ts';
 import type { NodeNotice } from '../node/contract/contract.ts';
 import { logToConsole } from './console.ts';
-import { FaultNotices, type Faults, type NewNotice } from './inspect/fault-notices.ts';
+import { FaultNotices, type PresentFaults, type NewNotice } from './inspect/fault-notices.ts';
 import { pageTime } from './page-time.ts';
 import type { Notice } from './view.ts';
 
@@ -29,7 +29,7 @@ export class NoticeLog {
   }
 
   /** Adds the faults that have begun or ended. Returns whether there were any. */
-  addFaults(now: Faults): boolean {
+  addFaults(now: PresentFaults): boolean {
     const changes = this.#faults.take(now);
     for (const change of changes) this.#keep(change);
     return changes.length > 0;

@@ -3,7 +3,7 @@ import type { Notice, PageView, ShownNodeState } from '../view.ts';
 import * as text from './texts/fault-notices.ts';
 import { faultSentence } from './texts/fault-rule.ts';
 
-export type Faults = Pick<PageView, 'rules' | 'nodes'>;
+export type PresentFaults = Pick<PageView, 'rules' | 'nodes'>;
 export type NewNotice = Omit<Notice, 'id' | 'time'>;
 
 /** Reports the start and the end of each fault, of links and of members, whichever tab has caused it. */
@@ -19,13 +19,13 @@ export class FaultNotices {
   }
 
   /** What has changed since the last call. */
-  take(now: Faults): NewNotice[] {
+  take(now: PresentFaults): NewNotice[] {
     // A node that starts knows neither the members nor the rules.
     if (now.nodes.length === 0) return [];
     return [...this.#ofRules(now), ...this.#ofNodes(now)];
   }
 
-  #ofRules(now: Faults): NewNotice[] {
+  #ofRules(now: PresentFaults): NewNotice[] {
     const faults = describeRules(now);
     const ended = this.#faults.filter((fault) => !faults.includes(fault));
     const begun = faults.filter((fault) => !this.#faults.includes(fault));
@@ -36,7 +36,7 @@ export class FaultNotices {
     return notices;
   }
 
-  #ofNodes({ nodes }: Faults): NewNotice[] {
+  #ofNodes({ nodes }: PresentFaults): NewNotice[] {
     const notices: NewNotice[] = [];
     for (const { name, state } of nodes) {
       // Each member is out of reach until its link opens. That is no fault.
@@ -61,7 +61,7 @@ function noticeOf(sentence: string, isFault: boolean): NewNotice {
 }
 
 /** The two rules that isolate a member count as one fault. */
-function describeRules({ rules, nodes }: Faults): string[] {
+function describeRules({ rules, nodes }: PresentFaults): string[] {
   const cuts = rules.filter(
     ({ kind, messages, probability = 1 }) => kind === 'drop' && messages === undefined && probability === 1,
   );

@@ -3,7 +3,7 @@ import { labelsOf } from '../../common/entry-label.ts';
 import { cellAt, type LogRow } from './grid.ts';
 
 /** The entries of one column, both ends included. */
-export interface Run {
+export interface IndexRun {
   readonly from: number;
   readonly to: number;
 }
@@ -12,7 +12,7 @@ export interface Run {
  * The runs of the cluster's own entries, oldest first. In each log, all entries of a run have one term and one state.
  * So a single cell is true for all of them.
  */
-export function foldsOf(rows: readonly LogRow[], entries: readonly LogEntryView[] = []): Run[] {
+export function foldsOf(rows: readonly LogRow[], entries: readonly LogEntryView[] = []): IndexRun[] {
   const labelOf = labelsOf(entries);
   const isOwn = (index: number): boolean => {
     const labels = rows.flatMap(({ log }) => {
@@ -38,13 +38,13 @@ export function foldsOf(rows: readonly LogRow[], entries: readonly LogEntryView[
 }
 
 /** The column of an entry. Without folds, it is the entry's index. */
-export function columnOf(folds: readonly Run[], index: number): number {
+export function columnOf(folds: readonly IndexRun[], index: number): number {
   let column = index;
   for (const { from, to } of folds) if (from < index) column -= Math.min(index, to) - from;
   return column;
 }
 
-export function runAt(folds: readonly Run[], column: number): Run {
+export function runAt(folds: readonly IndexRun[], column: number): IndexRun {
   let index = column;
   for (const fold of folds) {
     if (fold.from === index) return fold;

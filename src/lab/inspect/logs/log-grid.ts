@@ -8,7 +8,7 @@ import { controls } from '../../common/controls.ts';
 import { formatCount } from '../../common/texts/format.ts';
 import { icon } from '../../common/icons.ts';
 import { hueOf } from '../../common/names.ts';
-import { columnOf, foldsOf, runAt, type Run } from './folds.ts';
+import { columnOf, foldsOf, runAt, type IndexRun } from './folds.ts';
 import { baseOf, cellAt, columnsInSight, lastIndexOf, type LogRow } from './grid.ts';
 import { gridStyles } from './styles.ts';
 import { cellText, foldText, unknownText, withContent } from '../texts/logs/grid.ts';
@@ -48,7 +48,7 @@ export class LogGrid extends LitElement {
   @query('.scroller') private readonly scroller!: HTMLElement;
   @query('.unit') private readonly unit!: HTMLElement;
 
-  #folds: readonly Run[] = [];
+  #folds: readonly IndexRun[] = [];
   /** How many of the oldest columns are left out. */
   #base = 0;
   /** The index of the newest entry. */
@@ -116,7 +116,7 @@ export class LogGrid extends LitElement {
     return columnOf(this.#folds, index) - this.#base;
   }
 
-  #runAt(column: number): Run {
+  #runAt(column: number): IndexRun {
     return runAt(this.#folds, this.#base + column);
   }
 
@@ -166,7 +166,7 @@ export class LogGrid extends LitElement {
   }
 
   /** An entry gets another element when it changes its column, so that no element shifts. */
-  #keyOf({ from, to }: Run): string {
+  #keyOf({ from, to }: IndexRun): string {
     return `${columnOf(this.#folds, from)} ${from} ${to}`;
   }
 
@@ -188,7 +188,7 @@ export class LogGrid extends LitElement {
     </div>`;
   }
 
-  #cell({ name, log }: LogRow, row: number, run: Run, isActive: boolean): TemplateResult {
+  #cell({ name, log }: LogRow, row: number, run: IndexRun, isActive: boolean): TemplateResult {
     const index = run.from;
     const isFold = run.to > index;
     const cell = cellAt(log, index);
@@ -222,9 +222,9 @@ export class LogGrid extends LitElement {
     return `--column: ${this.#columnOf(index) - 1}`;
   }
 
-  #shownRuns(active: number | null): Run[] {
+  #shownRuns(active: number | null): IndexRun[] {
     const { first, last } = this.columns;
-    const runs: Run[] = [];
+    const runs: IndexRun[] = [];
     for (let column = first; column <= last; column += 1) runs.push(this.#runAt(column));
     if (active === null || active > this.#last) return runs;
     const column = this.#columnOf(active);

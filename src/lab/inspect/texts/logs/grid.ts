@@ -1,4 +1,4 @@
-import type { Run } from '../../logs/folds.ts';
+import type { IndexRun } from '../../logs/folds.ts';
 import type { Cell, CellKind } from '../../logs/grid.ts';
 
 const KINDS: Readonly<Record<CellKind, string>> = {
@@ -25,7 +25,7 @@ export function withContent(cell: string, term: number | null, content: string):
 }
 
 /** A cell that stands for several of the cluster's own entries. */
-export function foldText(name: string, { from, to }: Run, { kind, term }: Cell): string {
+export function foldText(name: string, { from, to }: IndexRun, { kind, term }: Cell): string {
   return `${name}, the cluster’s own entries ${from} to ${to}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
 }
 
