@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import type { HistoryProblem, ParsedHistory, ValidHistory } from '../../check/history/history.ts';
-import { checkFile, type CheckedFile } from '../../check/formats/check-file.ts';
+import { checkFile, type CheckedFile } from '../../check/check-file.ts';
 import type { CheckResult } from '../../check/linearizability.ts';
 import { describeOperation } from '../../check/describe.ts';
 import { explanationOf } from '../../check/explain.ts';

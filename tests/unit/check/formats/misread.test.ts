@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkFile } from '../../../../src/check/formats/check-file.ts';
+import { checkFile } from '../../../../src/check/check-file.ts';
 import { parseHistory } from '../../../../src/check/formats/read-history.ts';
 import { createRandom, nextInteger } from '../../../../src/core/common/random.ts';
 

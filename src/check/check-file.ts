@@ -1,5 +1,5 @@
-import type { HistoryProblem, ValidHistory } from '../history/history.ts';
-import { checkOperations, type CheckOptions, type CheckResult } from '../linearizability.ts';
+import type { HistoryProblem, ValidHistory } from './history/history.ts';
+import { checkOperations, type CheckOptions, type CheckResult } from './linearizability.ts';
 
 export type CheckedFile = { readonly ok: true; readonly result: CheckResult } | HistoryProblem;
 
