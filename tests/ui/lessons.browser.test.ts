@@ -144,7 +144,7 @@ describe('a lesson under way', () => {
     controller.change({ lesson: lessonView({ kind: 'busy', text: 'Healing …' }, { steps: seen }) });
     await expect.element(spoken()).toHaveTextContent('It is split.');
     await button('Details').click();
-    await expect.element(page.getByLabelText('Speed')).toHaveValue('20');
+    await expect.element(page.getByLabelText('Speed', { exact: true })).toHaveValue('20');
     await button('Show it again, slowly').click();
     // The last sentence stays until the reader goes on.
     const over = { kind: 'over', end: 'done', text: 'That was it.' } as const;
