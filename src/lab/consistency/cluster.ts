@@ -20,7 +20,7 @@ export interface ClusterPort {
   act(action: MemberAction, member: string): Promise<void>;
 }
 
-/** What a page shows of the cluster's faults, whoever has caused them. */
+/** What a page shows of the cluster's faults, both the test's and the user's. */
 export interface ClusterCondition {
   readonly status: Pick<Status, 'clusterId' | 'memberId' | 'name' | 'members'>;
   readonly rules: readonly { readonly id: string }[];
