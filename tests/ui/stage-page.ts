@@ -32,6 +32,10 @@ async function open(): Promise<void> {
   app.controller = controller;
   document.body.append(app);
   await expect.poll(() => all('.member'), { interval: 5 }).toHaveLength(3);
+  // The tour's recorder is loaded after the first paint. It misses what a test shows and takes back before that.
+  await expect
+    .poll(() => app.renderRoot.querySelector('tabraft-start')?.progress, { interval: 5 })
+    .toBeDefined();
   await untilDrawn();
 }
 
