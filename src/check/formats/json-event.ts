@@ -40,10 +40,8 @@ export class JsonEvents {
     this.#index = event.index;
     // `eventOf` has checked the shape of the event and of its items.
     const fields = parsed as Fields;
-    const names = Object.keys(fields);
-    // Each field needs a colon, so most events need no second pass.
-    if (colonsIn(text) > names.length) rejectDuplicates(text, place);
-    for (const name of names) {
+    if (mostFieldsIn(text) > fieldsOf(fields)) rejectDuplicates(text, place);
+    for (const name of Object.keys(fields)) {
       if (EVENT_FIELDS.has(name)) continue;
       if (isMisplaced(name, fields, event))
         throw new EventError(`${name}: the checker reads only value, so it would misread this event`);
@@ -76,9 +74,21 @@ function jsonAt(text: string, place: TextPlace): unknown {
   }
 }
 
-function colonsIn(text: string): number {
+/** An upper bound, because a string may also contain a quote and a colon. It spares most events the slow second pass. */
+function mostFieldsIn(text: string): number {
+  // A quote after a single backslash ends no name.
+  return text.match(/"(?<![^\\]\\")\s*:/g)?.length ?? 0;
+}
+
+/** Counts the fields at all depths. */
+function fieldsOf(root: object): number {
   let count = 0;
-  for (let at = text.indexOf(':'); at !== -1; at = text.indexOf(':', at + 1)) count += 1;
+  const objects = [root];
+  for (const object of objects) {
+    const values: unknown[] = Object.values(object);
+    if (!Array.isArray(object)) count += values.length;
+    for (const value of values) if (typeof value === 'object' && value !== null) objects.push(value);
+  }
   return count;
 }
 

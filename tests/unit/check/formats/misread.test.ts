@@ -181,6 +181,8 @@ it.each([
   [ok('put', '"revision":3'), 'revision: only an ok of a transact or entries'],
   [ok('get', '"value":"1","valu\\u0065":"2"'), 'value: this field appears twice'],
   [ok('transact', '"value":{"if":[],"if":[]}'), 'if: this field appears twice'],
+  [ok('get', '"value" :"1","value"\t:"2"'), 'value: this field appears twice'],
+  [ok('get', '"value":"1","notes":[1,{"a\\\\":1,"a\\\\":2}]'), 'a\\: this field appears twice'],
   [ok('entries', '"value":[{"key":"a","value":"1","rev":1}]'), 'value[].rev: this field is unknown'],
   [ok('entries', '"value":[{"key":"a","value":"1"},{"key":"a","value":"2"}]'), 'the key "a" appears twice'],
 ])('%j is rejected by name', (text, reason) => {
