@@ -10,8 +10,11 @@ export interface ScriptRun {
 /** The keys of lessons begin with this. */
 export const LESSON_KEY = 'lesson:';
 
+/** The tag of a run has six characters and contains a digit. So a key such as `test-key-1` stays the user's. */
+const TEST_KEY = /^test-(?=[a-z]*\d)[0-9a-z]{6}-/;
+
 /** Null: the key is the user's. `TestRun.key` makes the keys of tests. */
 export function scriptOf(key: string): ScriptKind | null {
   if (key.startsWith(LESSON_KEY)) return 'lesson';
-  return /^test-[0-9a-z]{1,6}-/.test(key) ? 'test' : null;
+  return TEST_KEY.test(key) ? 'test' : null;
 }

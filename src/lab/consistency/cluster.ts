@@ -22,7 +22,9 @@ export interface ClusterPort {
 
 /** What a page shows of the cluster's faults, both the test's and the user's. */
 export interface ClusterCondition {
-  readonly status: Pick<Status, 'clusterId' | 'memberId' | 'name' | 'members'>;
+  readonly status: Pick<Status, 'clusterId' | 'memberId' | 'name' | 'role' | 'members'>;
+  /** This tab's node has crashed, and another tab runs its member. */
+  readonly isTakenOver?: boolean | undefined;
   readonly rules: readonly { readonly id: string }[];
   readonly nodes: readonly {
     readonly name: string;

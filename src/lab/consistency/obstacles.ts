@@ -51,10 +51,11 @@ export class ObstacleFinder {
     };
   }
 
-  find({ status, rules, nodes }: ClusterCondition, nowMs: number): TestObstacle[] {
+  find({ status, rules, nodes, isTakenOver }: ClusterCondition, nowMs: number): TestObstacle[] {
+    if (isTakenOver === true) return [{ kind: 'replaced', member: null }];
     const ofRules = obstaclesOfRules(rules.map(({ id }) => id));
     // A node that starts knows no members yet.
-    if (status.name === null) return ofRules;
+    if (status.name === null && status.role !== 'observer') return ofRules;
     this.#own ??= status;
     if (status.clusterId !== this.#own.clusterId || status.memberId !== this.#own.memberId)
       return [{ kind: 'replaced', member: this.#own.name }];
@@ -98,9 +99,14 @@ const CLAUSES: Record<TestObstacle['kind'], string> = {
   'too-few': 'too few tabs were open',
 };
 
+function clauseOf({ kind, member }: TestObstacle): string {
+  if (member !== null) return `${member} ${CLAUSES[kind]}`;
+  return kind === 'replaced' ? 'this tab no longer runs its node' : CLAUSES[kind];
+}
+
 /** The `error` of a report. `symptom`: the error that has ended the run, if the obstacles have not. */
 export function describeObstacles(obstacles: readonly TestObstacle[], symptom?: string): string {
-  const clauses = obstacles.map(({ kind, member }) => `${member ?? ''} ${CLAUSES[kind]}`.trim());
+  const clauses = obstacles.map(clauseOf);
   const start =
     symptom === undefined
       ? 'The test could not finish, because'

@@ -129,8 +129,8 @@ export class Tests {
       onProgress: (progress) => this.#change({ progress }),
       onObstacles: (obstacles) => this.#change({ obstacles }),
       condition: () => {
-        const { status, rules, nodes } = this.deps.condition();
-        return Promise.resolve({ status, rules, nodes });
+        const { status, rules, nodes, isTakenOver } = this.deps.condition();
+        return Promise.resolve({ status, rules, nodes, isTakenOver });
       },
     };
     const abandoned = new Promise<never>((_, reject) => {

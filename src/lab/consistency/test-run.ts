@@ -79,8 +79,10 @@ export class TestRun {
   sideFailure: TestFailure | null = null;
   readonly #clients: TestClient[] = [];
   readonly #keys = new Set<string>();
-  /** Part of all keys, so that a run never reads what another run wrote. */
-  readonly #tag = Math.floor(Math.random() * 36 ** 6).toString(36);
+  /** Part of all keys, so that a run never reads what another run wrote. `scriptOf` needs its leading digit. */
+  readonly #tag = Math.floor(Math.random() * 10 * 36 ** 5)
+    .toString(36)
+    .padStart(6, '0');
   #rules: readonly string[] = [];
   #fraction = 0;
   readonly #broken: Undo[] = [];

@@ -1,6 +1,7 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { pathTo } from '../../address-bar.ts';
 import type { TestRunOptions } from '../../api.ts';
 import { ActionEvent, type Action } from '../../common/action.ts';
 import { controls } from '../../common/controls.ts';
@@ -218,7 +219,7 @@ export class TestsPanel extends LitElement {
 }
 
 function scripts(test: TestView | null, openTabs: number): unknown {
-  const url = location.origin + location.pathname + location.search;
+  const url = location.origin + pathTo(null);
   return html`<details>
     <summary class="small soft">${text.elsewhere}</summary>
     <tabraft-code-block .heading=${text.command} .code=${commandOf(test, openTabs)}></tabraft-code-block>

@@ -21,7 +21,7 @@ export const faults: Readonly<Record<string, (member: string) => string>> = {
   rule: () => 'A fault rule is on',
   asleep: (member) => `${member} is asleep`,
   closed: (member) => `${member} is not heard`,
-  replaced: (member) => `${member} is replaced`,
+  replaced: (member) => `${member === '' ? 'this tab' : member} is replaced`,
   'too-few': () => 'Too few tabs are open',
 };
 

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { TestObstacle } from '../../../../src/lab/api.ts';
+import { scriptOf } from '../../../../src/base/script-keys.ts';
+import type { Status, TestObstacle } from '../../../../src/lab/api.ts';
 import type { ClusterCondition, ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
@@ -8,7 +9,7 @@ import { sleep } from '../../../../src/lab/consistency/time.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
 type State = ClusterCondition['nodes'][number]['state'];
 
@@ -17,6 +18,8 @@ class UsedCluster {
   readonly fake: FakeCluster;
   readonly states = new Map<string, State>(MEMBERS.map((name) => [name, 'running']));
   clusterId = 'first';
+  own: Pick<Status, 'name' | 'role'> = { name: 'A', role: 'leader' };
+  isTakenOver = false;
 
   constructor(bug?: Bug) {
     this.fake = new FakeCluster(bug);
@@ -28,7 +31,7 @@ class UsedCluster {
       const members = status.members
         .filter(({ name }) => this.states.has(name))
         .map((member) => ({ ...member, reachable: this.#answers(member.name) }));
-      return { ...status, members, name: 'A', memberId: 'A', clusterId: this.clusterId };
+      return { ...status, ...this.own, members, memberId: 'A', clusterId: this.clusterId };
     },
     call: async (member, method, args) => {
       await sleep(30);
@@ -65,6 +68,7 @@ class UsedCluster {
         onProgress: () => undefined,
         condition: async () => ({
           status: await this.port.status(),
+          isTakenOver: this.isTakenOver,
           rules: [...this.fake.rules].map((id) => ({ id })),
           nodes: [...this.states].map(([member, state]) => ({ name: member, state })),
         }),
@@ -187,4 +191,29 @@ it('the picture shows a closed tab from the moment when it was last heard', asyn
   setTimeout(() => cluster.states.set('C', 'gone'), 500);
   const { course } = await cluster.run('nemesis');
   expect(course?.faults.find(({ kind }) => kind === 'closed')?.fromMs).toBe(startMs + 400);
+});
+
+it('a test in an observer’s tab names the user’s fault', async () => {
+  const cluster = new UsedCluster();
+  cluster.own = { name: null, role: 'observer' };
+  setTimeout(() => cluster.states.set('C', 'paused'), 100);
+  const { report } = await cluster.run('eventual-consistency');
+  expect([endOf(report), report.obstacles]).toEqual(['inconclusive', [{ kind: 'pause', member: 'C' }]]);
+});
+
+it('a test ends at once in a tab whose member another tab has taken over', async () => {
+  const cluster = new UsedCluster();
+  cluster.own = { name: null, role: 'stopped' };
+  cluster.isTakenOver = true;
+  const { report } = await cluster.run('nemesis');
+  expect(report.error).toMatch(/^The test could not finish, because this tab no longer runs its node/);
+  expect(report.durationMs).toBeLessThan(2000);
+});
+
+it.each([0, 0.999999])('the stage knows the keys of a test, with the random number %d', async (number) => {
+  vi.spyOn(Math, 'random').mockReturnValue(number);
+  const cluster = new UsedCluster();
+  const writes = vi.spyOn(cluster.fake.store, 'set');
+  await cluster.run('read-after-write');
+  expect(new Set(writes.mock.calls.map(([key]) => scriptOf(key)))).toEqual(new Set(['test']));
 });

@@ -55,7 +55,7 @@ describe('the entries in an answer', () => {
 describe('the copy in an answer', () => {
   it('stays with the user’s key while a consistency test writes', async () => {
     const played = await Played.start();
-    await played.play(write('x', '1'), write('test-a1-single', '2'), SETTLE_MS);
+    await played.play(write('x', '1'), write('test-4f9k2a-single', '2'), SETTLE_MS);
     expect(ask(played, 'A').copy).toEqual({ key: 'x', value: '1' });
   });
 

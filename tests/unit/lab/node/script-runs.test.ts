@@ -30,17 +30,17 @@ it('a long test is one cell after the user’s write, in a page that watched, wa
   look(played, hidden);
   await played.play(write('x', 'hello'), SETTLE_MS);
   for (let turn = 0; turn < 30; turn += 1) {
-    await played.play(...Array.from({ length: 10 }, () => write('test-a1-single', '1')), SETTLE_MS);
+    await played.play(...Array.from({ length: 10 }, () => write('test-4f9k2a-single', '1')), SETTLE_MS);
     look(played, watching);
   }
-  await played.play(['campaign', 'C'], SETTLE_MS, write('test-a1-single', null), SETTLE_MS);
+  await played.play(['campaign', 'C'], SETTLE_MS, write('test-4f9k2a-single', null), SETTLE_MS);
   for (const page of [watching, hidden, new KnownEntries()])
     expect(look(played, page)).toBe('x is hello: x=hello (test)');
 });
 
 it('a user’s write during a test keeps its cell', async () => {
   const played = await Played.start();
-  await played.play(write('test-a1-k', '1'), write('y', '2'), write('test-a1-k', null), SETTLE_MS);
+  await played.play(write('test-4f9k2a-k', '1'), write('y', '2'), write('test-4f9k2a-k', null), SETTLE_MS);
   expect(look(played)).toBe('y is 2: y=2 (test)');
 });
 
@@ -51,6 +51,12 @@ it('a lesson’s key is marked, and its clean-up gives the stage back to the use
   expect(look(played, page)).toBe('lesson:x is 1: x=hello †x=1');
   await played.play(write('lesson:x', null), SETTLE_MS);
   expect(look(played, page)).toBe('x is hello: x=hello (lesson)');
-  await played.play(write('test-a1-k', '1'), SETTLE_MS);
+  await played.play(write('test-4f9k2a-k', '1'), SETTLE_MS);
   expect(look(played, page)).toBe('x is hello: x=hello (test,lesson)');
+});
+
+it.each(['test-key-1', 'test-1-a', 'test-result-2'])('the key %s is the user’s, and shows', async (key) => {
+  const played = await Played.start();
+  await played.play(write(key, '1'), SETTLE_MS);
+  expect(look(played)).toBe(`${key} is 1: ${key}=1`);
 });

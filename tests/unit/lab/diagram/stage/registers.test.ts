@@ -34,7 +34,7 @@ test('the picture of ABD follows a write, a read, and a read that writes back', 
 test('the registers of a test and of a finished lesson leave the user’s in view', async () => {
   const controller = await elected();
   const { abd } = controller.api;
-  for (const key of ['x', 'lesson:x', ...Array.from({ length: 8 }, (_, at) => `test-a1-${at}`)])
+  for (const key of ['x', 'lesson:x', ...Array.from({ length: 8 }, (_, at) => `test-4f9k2a-${at}`)])
     await responseOf(controller, abd.put(key, '1'));
   await responseOf(controller, abd.put('lesson:x', null));
   await runFor(controller, 500);
