@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { scriptOf } from '../../../../src/base/script-keys.ts';
 import type { Status, TestObstacle } from '../../../../src/lab/api.ts';
 import type { ClusterCondition, ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
+import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
 import { TESTS, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
@@ -20,6 +21,7 @@ class UsedCluster {
   clusterId = 'first';
   own: Pick<Status, 'name' | 'role'> = { name: 'A', role: 'leader' };
   isTakenOver = false;
+  readonly cancel = new AbortController();
 
   constructor(bug?: Bug) {
     this.fake = new FakeCluster(bug);
@@ -63,7 +65,7 @@ class UsedCluster {
       {
         port: this.port,
         actions: ['pause', 'resume', 'crash', 'restart'],
-        signal: new AbortController().signal,
+        signal: this.cancel.signal,
         onStep: () => undefined,
         onProgress: () => undefined,
         condition: async () => ({
@@ -115,8 +117,9 @@ describe.each(TESTS.map(({ name }) => name))('%s', (name) => {
 it('a test goes on when the user heals the fault in time', async () => {
   const cluster = new UsedCluster();
   cluster.states.set('C', 'paused');
-  setTimeout(() => cluster.states.set('C', 'running'), 8000);
-  expect(endOf((await cluster.run('read-after-write')).report)).toBe('passed');
+  setTimeout(() => cluster.states.set('C', 'running'), 7950);
+  const { report } = await cluster.run('read-after-write');
+  expect([endOf(report), report.obstacles]).toEqual(['passed', undefined]);
 });
 
 it.each<TestName>(['fault-tolerant-linearizability', 'eventual-consistency'])(
@@ -142,6 +145,7 @@ it('the nemesis takes none of its own faults for an obstacle, and draws each', a
   const { report, course } = await new UsedCluster().run('nemesis', ['pause', 'crash', 'isolate']);
   expect([endOf(report), report.obstacles]).toEqual(['passed', undefined]);
   expect(course?.faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'isolate', 'pause']);
+  expect(course?.faults.every(({ isOfTest }) => isOfTest)).toBe(true);
   expect(course?.lanes.map(({ member }) => member)).toEqual(MEMBERS);
 });
 
@@ -216,4 +220,24 @@ it.each([0, 0.999999])('the stage knows the keys of a test, with the random numb
   const writes = vi.spyOn(cluster.fake.store, 'set');
   await cluster.run('read-after-write');
   expect(new Set(writes.mock.calls.map(([key]) => scriptOf(key)))).toEqual(new Set(['test']));
+});
+
+it('a cancelled test says so, judges nothing, and removes its faults and keys', async () => {
+  const cluster = new UsedCluster();
+  setTimeout(() => cluster.cancel.abort(), 300);
+  const { report } = await cluster.run('nemesis');
+  expect(report).toMatchObject({ cancelled: true, error: 'Cancelled.', verdict: null });
+  expect([cluster.fake.rules.size, cluster.fake.store.size]).toEqual([0, 0]);
+});
+
+it('a restart by the test excuses a member only until shortly after its return', async () => {
+  const status = await new UsedCluster().port.status();
+  const finder = new ObstacleFinder(3);
+  const find = (state: State, nowMs: number): TestObstacle[] => {
+    const nodes = MEMBERS.map((name) => ({ name, state: name === 'C' ? state : 'running' }));
+    return finder.find({ status, rules: [], nodes }, nowMs);
+  };
+  finder.onAction('restart', 'C', 0);
+  expect([find('stopped', 100), find('gone', 4000), find('running', 5000)]).toEqual([[], [], []]);
+  expect(find('stopped', 8000)).toEqual([{ kind: 'crash', member: 'C' }]);
 });

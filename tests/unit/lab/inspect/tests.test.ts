@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { courseOf, SLICES } from '../../../../src/lab/consistency/course.ts';
-import { nextStepOf } from '../../../../src/lab/inspect/tests/healing.ts';
+import { healingOf, nextStepOf } from '../../../../src/lab/inspect/tests/healing.ts';
 import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-layout.ts';
 import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/scripts.ts';
 import { shownVerdict } from '../../../../src/lab/inspect/tests/words.ts';
-import { readyView, testReport, testView } from '../../../ui/fake-controller.ts';
+import { measuredTest, readyView, testReport, testView } from '../../../ui/fake-controller.ts';
 
 it('the manual has the Playwright test that the page shows', () => {
   const manual = readFileSync(
@@ -58,4 +58,26 @@ it.each([
   const nodes = view.nodes.map((node) => (node.name === 'B' ? { ...node, state } : node));
   const test = testView({ report: testReport({ passed: false, inconclusive: true }) });
   expect(nextStepOf({ ...view, nodes, test })).toBe(next);
+});
+
+it('the command asks for no more tabs than the client takes', () => {
+  expect(commandOf(testView({}), 12)).toContain('--tabs 9 ');
+});
+
+it('a measurement does not claim consistency', () => {
+  expect(shownVerdict(measuredTest()).kind).toBe('measured');
+});
+
+it('healing during a test ends only the user’s faults', () => {
+  const rules = ['test:cut', 'mine'].map((id) => ({ id, kind: 'drop' as const }));
+  const obstacles = [
+    { kind: 'pause', member: 'A' },
+    { kind: 'crash', member: 'B' },
+    { kind: 'closed', member: 'C' },
+  ] as const;
+  expect(healingOf({ rules, test: testView({ obstacles }) })).toEqual([
+    { kind: 'clear-rule', id: 'mine' },
+    { kind: 'resume', name: 'A' },
+    { kind: 'restart', name: 'B' },
+  ]);
 });

@@ -43,9 +43,9 @@ test.each<[string, LogSummary, number]>([
     }),
     3,
   ],
-  ['by no log whose terms are compacted', logOf(9, { first: 9, terms: [[9, 2]] }), 1],
+  ['by no log whose terms are compacted', logOf(9, { first: 9, terms: [[9, 2]] }), 0],
 ])('a restarted log counts as committed %s', (_, other, expected) => {
   const restored = { entries: 6, registers: 0 };
-  const detail = { votedFor: null, timer: null, progress: [], log: logOf(7, { commitIndex: 1 }), restored };
+  const detail = { votedFor: null, timer: null, progress: [], log: logOf(7, { commitIndex: 0 }), restored };
   expect(committedUpTo(withSeenCommits(detail, [other]).log)).toBe(expected);
 });

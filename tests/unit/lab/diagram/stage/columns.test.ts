@@ -102,3 +102,9 @@ describe('terms', () => {
     ]);
   });
 });
+
+test('a test’s entries fold into one named cell, even if the first log lacks them', () => {
+  const entries = [written(1, 'x', '1'), { ...written(9, 'k', '1'), run: { by: 'test', from: 2 } as const }];
+  const columns = columnsOf([logOf(1), logOf(9)], labelsOf(entries), { wanted: [], isShown }, 50);
+  expect(columns.at(-1)).toMatchObject({ kind: 'fold', from: 2, to: 9, scripts: ['test'] });
+});

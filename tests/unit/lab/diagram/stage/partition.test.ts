@@ -34,3 +34,8 @@ test('a bridge and a cut in one direction are no partition', () => {
   expect(fiveWith(both('AB', 'DE')).partition).toBeNull();
   expect(fiveWith(both('AB', 'CDE').slice(1)).partition).toBeNull();
 });
+
+test('two cut links keep their own tags', () => {
+  const { links } = drawn(momentWith({ A: {}, B: {}, C: {} }, both('A', 'BC')));
+  expect(partitionOf(['A', 'B', 'C'], links)).toBeNull();
+});

@@ -152,6 +152,15 @@ describe('the cluster’s own entries', () => {
     expect(folds.map(({ from, to }) => `${from}-${to}`).join(' ')).toBe(expected);
   });
 
+  it('do not fold across the end of a term', () => {
+    const terms = [
+      [1, 1],
+      [9, 2],
+    ] as const;
+    const ofTwoTerms = entries.map((entry) => ({ ...entry, term: entry.index < 9 ? 1 : 2 }));
+    expect(foldsOf(rowsWith({ ...applied, terms }), ofTwoTerms).map(({ to }) => to)).toEqual([4, 8, 12]);
+  });
+
   it('share a column, and each other entry has its own', () => {
     const folds = [
       { from: 2, to: 4 },
