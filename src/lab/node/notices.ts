@@ -2,6 +2,9 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 
+/** A node that joins hears the leader before it knows any name. "A member" would read like the member A. */
+const UNNAMED = 'One of the members';
+
 /** Describes an event for the person at the page. Null: only traces record it. */
 export function describeEvent(
   event: DriverEvent,
@@ -13,7 +16,7 @@ export function describeEvent(
     case 'leader':
       return event.leader === null
         ? warning(`No leader is known in term ${event.term}.`)
-        : info(`${nameOf(event.leader) ?? 'A member'} leads term ${event.term}.`);
+        : info(`${nameOf(event.leader) ?? UNNAMED} leads term ${event.term}.`);
     case 'role':
       return event.role === 'candidate' ? info(`This tab campaigns in term ${event.term}.`) : null;
     case 'configuration': {
@@ -30,7 +33,7 @@ export function describeEvent(
     case 'quorum-lost':
       return warning('This tab no longer reaches a majority, and has stopped leading.');
     case 'transfer': {
-      const to = nameOf(event.to) ?? 'A member';
+      const to = nameOf(event.to) ?? UNNAMED;
       if (event.outcome === 'begun') return info(`${to} is about to take the lead.`);
       return event.outcome === 'done' ? info(`${to} has taken over.`) : warning(`${to} has not taken over.`);
     }
