@@ -25,8 +25,11 @@ const NUMBER_MEANS = 'An event number such as 2:5 means the 5th event after the 
 export function describeReport(report: MonitorReport, notes: readonly string[] = []): string {
   const { files, events, nodes, messages } = report;
   return [
-    `${events} events of ${nodes.length} nodes, ${messages} log messages, from ${files.length} files`,
-    ...nodes.map(({ name, events: own, runs }) => `  ${name}: ${own} events in ${plural(runs, 'run')}`),
+    `${plural(events, 'event')} of ${plural(nodes.length, 'node')}, ` +
+      `${plural(messages, 'log message')}, from ${plural(files.length, 'file')}`,
+    ...nodes.map(
+      ({ name, events: own, runs }) => `  ${name}: ${plural(own, 'event')} in ${plural(runs, 'run')}`,
+    ),
     ...offsetLines(report),
     ...problemLines(report),
     '',
@@ -102,9 +105,19 @@ function problemLines({
       damaged.map(({ file, line, reason }) => `DAMAGED: ${file}:${line}: ${reason}`),
       damagedLines,
     ),
-    ...(repeated > 0 ? [`${repeated} events occurred more than once and are merged once`] : []),
-    ...(misplaced > 0 ? [`${misplaced} events were out of order and are left out`] : []),
-    ...(contradictions > 0 ? [`At ${contradictions} events the nodes' clocks contradict each other`] : []),
+    ...(repeated > 0
+      ? [
+          `${plural(repeated, 'event')} occurred more than once and ${repeated === 1 ? 'is' : 'are'} merged once`,
+        ]
+      : []),
+    ...(misplaced > 0
+      ? [
+          `${plural(misplaced, 'event')} ${misplaced === 1 ? 'was out of order and is' : 'were out of order and are'} left out`,
+        ]
+      : []),
+    ...(contradictions > 0
+      ? [`At ${plural(contradictions, 'event')} the nodes' clocks contradict each other`]
+      : []),
   ];
 }
 
@@ -116,7 +129,7 @@ function shortened(lines: readonly string[], total: number): string[] {
 function verdictLines({ invariant, verdict, checked, violations }: TraceVerdict): string[] {
   const { name, section, about } = TRACE_INVARIANTS[invariant];
   const word = verdict === 'unknown' ? 'unknown: the trace has no events to check' : verdict.toUpperCase();
-  const head = `${name} (${section}: ${about}): ${word}${verdict === 'holds' ? `, ${checked} times` : ''}`;
+  const head = `${name} (${section}: ${about}): ${word}${verdict === 'holds' ? `, ${plural(checked, 'time')}` : ''}`;
   return [
     head,
     ...shortened(

@@ -51,6 +51,13 @@ describe('npm run monitor', () => {
     expect(status).toBe(0);
   });
 
+  it('the report counts one thing in the singular', LIMIT, async () => {
+    writeTraces(events.slice(0, 1));
+    const { err } = await monitor();
+    expect(err).toContain('1 event of 1 node, 0 log messages, from 1 file\n');
+    expect(err).toContain(': 1 event in 1 run\n');
+  });
+
   it('a terminal gets only the report, unless a format is given', LIMIT, async () => {
     writeTraces(events);
     const inTerminal = async (...args: string[]): Promise<CommandResult> => {
