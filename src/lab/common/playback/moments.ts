@@ -1,7 +1,5 @@
 import type { FaultRule, MemberStatus } from '../../api.ts';
-import type { LiveRole } from '../../node/live-role.ts';
 import { firstAt } from '../../../trace/merging/first-at.ts';
-import type { FirstRoles, LaneRole } from '../../inspect/timeline/model.ts';
 import type { LiveNode, PageView, Picture } from '../../view.ts';
 
 /** The state of the cluster, as this page knew it. */
@@ -27,13 +25,10 @@ export function momentOf({ status, rules, nodes, live }: Picture, at: number): M
 /** What the page has shown, for people who look back. The newest moment is the current state. */
 export class Moments {
   readonly #moments: Moment[] = [];
-  readonly #firstRoles = new Map<string, LaneRole>();
 
   constructor(private readonly most = MAX_MOMENTS) {}
 
   add(moment: Moment): void {
-    for (const { memberId, role, isRemembered } of moment.nodes)
-      if (!isRemembered && !this.#firstRoles.has(memberId)) this.#firstRoles.set(memberId, laneRole(role));
     const before = this.#moments.at(-2);
     if (before !== undefined && moment.at - before.at < LEAST_MS) this.#moments.pop();
     this.#moments.push(moment);
@@ -42,10 +37,6 @@ export class Moments {
 
   get first(): number | null {
     return this.#moments[0]?.at ?? null;
-  }
-
-  get firstRoles(): FirstRoles {
-    return this.#firstRoles;
   }
 
   get last(): Moment | null {
@@ -57,9 +48,4 @@ export class Moments {
     const place = firstAt(this.#moments, (moment) => moment.at, at + 1e-6);
     return this.#moments[Math.max(0, place - 1)] ?? null;
   }
-}
-
-function laneRole(role: LiveRole): LaneRole {
-  if (role === 'joining') return 'unknown';
-  return role;
 }

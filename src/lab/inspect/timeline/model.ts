@@ -138,7 +138,17 @@ function laneOf(
 
 /** A preset's rules for both directions count as one. */
 function rulesText(ids: readonly string[]): string {
-  return [...new Set(ids.map((id) => id.replace(/:(in|out)$/, '')))].join(', ');
+  return [...new Set(ids.map(faultName))].join(', ');
+}
+
+const FAULT_NAMES = new Map(Object.entries(text.faultNames));
+
+/** A trace has only the ids of rules. A test puts `test:` before a preset's id. A user's own rule keeps its id. */
+function faultName(id: string): string {
+  const [source = '', detail] = id.split(':');
+  if (detail === undefined) return text.rule(id);
+  const preset = source === 'test' ? FAULT_NAMES.get(detail) : undefined;
+  return preset ?? FAULT_NAMES.get(source) ?? text.rule(id);
 }
 
 function arrowOf(event: TraceEvent, lanes: ReadonlyMap<Node, number>): Arrow | null {

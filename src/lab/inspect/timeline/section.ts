@@ -9,6 +9,7 @@ import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
 import { isAway, stateOf, type PageView } from '../../view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelHeading } from '../panel-answer.ts';
+import { firstRolesOf } from './first-roles.ts';
 import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';
 import * as text from '../texts/timeline/section.ts';
@@ -73,7 +74,7 @@ export class TimelineSection extends LitElement {
         ${panelHeading(views.timeline)}
         <tabraft-timeline
           .events=${view.live.events}
-          .firstRoles=${moments.firstRoles}
+          .firstRoles=${firstRolesOf(view.live.events, moments)}
           .members=${new Map(view.status.members.map(({ id, name }) => [id, name]))}
           .away=${awayIn(view)}
           .cursor=${playback.at}

@@ -24,13 +24,20 @@ export const styles = css`
     align-items: start;
     gap: 0 var(--gap-4);
   }
+  .filters summary {
+    padding-block: 0;
+    color: var(--ink-soft);
+    font-size: 0.8125rem;
+    line-height: 1.6rem;
+  }
   .filters details {
     flex: 1;
   }
   .picture {
     position: relative;
     block-size: calc(${AXIS_HEIGHT}px + var(--lanes) * ${LANE_HEIGHT}px);
-    border: 1px solid var(--line);
+    /* A border would shrink the canvas, and blur it. */
+    box-shadow: inset 0 0 0 1px var(--line);
     border-radius: var(--radius-small);
     background: var(--sunken);
     overflow: clip;

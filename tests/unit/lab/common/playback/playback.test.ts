@@ -3,6 +3,7 @@ import type { TraceEvent } from '../../../../../src/trace/events/event.ts';
 import { momentAt } from '../../../../../src/lab/common/playback/moment-at.ts';
 import { Moments, type Moment } from '../../../../../src/lab/common/playback/moments.ts';
 import { LIVE_DELAY_MS, Playback } from '../../../../../src/lab/common/playback/playback.ts';
+import { firstRolesOf } from '../../../../../src/lab/inspect/timeline/first-roles.ts';
 import type { LiveNode } from '../../../../../src/lab/view.ts';
 import { A, eventOf } from '../../../../support/trace-events.ts';
 
@@ -88,7 +89,15 @@ describe('moments', () => {
       'leader',
     ]);
     expect(momentAt(moments, 1700, events)?.nodes[0]?.term).toBe(2);
-    expect(moments.firstRoles.get(A)).toBe('follower');
+    expect(firstRolesOf(events, moments).get(A)).toBe('follower');
+  });
+
+  it('give the timeline the role after an election whose events the page lacks', () => {
+    const moments = new Moments();
+    moments.add(moment(1000, 'leader'));
+    moments.add(moment(2000, 'follower'));
+    const events = [1900, 2500].map((time, seq) => ({ ...eventOf({ kind: 'commit' }, seq), time }));
+    expect(firstRolesOf(events, moments).get(A)).toBe('follower');
   });
 
   it('that follow each other closely are one, the newest', () => {

@@ -134,9 +134,19 @@ describe('the model', () => {
     ];
     const { lanes } = timelineModel(events, new Map(), 100);
     expect(lanes[0]?.faults).toEqual([
-      { kind: 'rules', from: 10, to: 30, label: 'isolate:A' },
+      { kind: 'rules', from: 10, to: 30, label: 'cut off' },
       { kind: 'paused', from: 20, to: 100, label: 'paused' },
     ]);
+  });
+
+  it.each([
+    [['test:flaky:drop:all', 'test:flaky:reorder:all'], 'lossy'],
+    [['isolate:A:in:transient', 'link:A>B', 'link:B>A'], 'cut off, faulty link'],
+    [['lesson:A:out', 'test:other'], 'fault of a lesson, fault of a test'],
+    [['slow', 'constructor:1'], 'rule “slow”, rule “constructor:1”'],
+  ])('labels the band of the rules %j as %s', (own, label) => {
+    const { lanes } = timelineModel([at(10, { kind: 'faults', rules: own, own }, 1)], new Map(), 100);
+    expect(lanes[0]?.faults).toMatchObject([{ label }]);
   });
 
   it('draws messages between lanes, and those that were dropped to nowhere', () => {

@@ -1,0 +1,24 @@
+import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { Moments } from '../../common/playback/moments.ts';
+import type { FirstRoles, LaneRole } from './model.ts';
+
+const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);
+
+/**
+ * The role of each node until an event changes it. The page may lack the events of an earlier election, so this is
+ * the role that it showed at the node's last event before the change.
+ */
+export function firstRolesOf(events: readonly TraceEvent[], moments: Moments): FirstRoles {
+  const changed = new Set<string>();
+  const steadyUntil = new Map<string, number>();
+  for (const { node, kind, time } of events) {
+    if (CHANGES.has(kind)) changed.add(node);
+    if (!changed.has(node) || !steadyUntil.has(node)) steadyUntil.set(node, time);
+  }
+  const roles = new Map<string, LaneRole>();
+  for (const [node, time] of steadyUntil) {
+    const seen = moments.before(time)?.nodes.find(({ memberId }) => memberId === node);
+    if (seen !== undefined && !seen.isRemembered && seen.role !== 'joining') roles.set(node, seen.role);
+  }
+  return roles;
+}
