@@ -38,6 +38,15 @@ export class SectionNav extends LitElement {
         box-shadow: inset 0 0 0 1px var(--line-strong);
         color: var(--ink);
       }
+      @media (width < 30rem) {
+        ul {
+          column-gap: 0;
+        }
+        button {
+          padding-inline: 0.3125rem;
+          font-size: 0.8125rem;
+        }
+      }
       @media (forced-colors: active) {
         [aria-current] button {
           text-decoration: underline;

@@ -39,8 +39,9 @@ export class Check extends LitElement {
         overflow-wrap: anywhere;
       }
       [role='status'] strong {
+        display: block;
+        margin-block-start: var(--gap-1);
         font-size: 1.125rem;
-        line-height: 1;
       }
       .now {
         overflow: hidden;

@@ -28,6 +28,7 @@ export interface Place extends Point, Size {
 
 const CARDS = [
   { card: 'full', width: 13.4, height: 6.2 },
+  { card: 'snug', width: 10.8, height: 6 },
   { card: 'snug', width: 10.8, height: 5.2 },
   { card: 'compact', width: 8.2, height: 2.4 },
 ] as const;

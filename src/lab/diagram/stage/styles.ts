@@ -50,6 +50,11 @@ export const styles = css`
       min-block-size: 4.3em;
     }
   }
+  @media (width < 30rem) {
+    .ring {
+      flex-basis: calc(var(--em) * var(--stage-ring, 18.6));
+    }
+  }
   .ring > svg {
     position: absolute;
     inline-size: 100%;

@@ -80,6 +80,8 @@ export class TestsPanel extends LitElement {
       }
       summary {
         padding-block: var(--gap-2);
+        font-size: 0.875rem;
+        font-weight: 650;
       }
       details > :not(summary) {
         margin-block-end: var(--gap-3);
@@ -167,7 +169,7 @@ export class TestsPanel extends LitElement {
 
   #renderOptions(): unknown {
     return html`<details>
-      <summary class="small soft">${text.options}</summary>
+      <summary class="soft">${text.options}</summary>
       <form @submit=${(event: Event) => event.preventDefault()}>
         <wa-input
           label=${text.seed}
@@ -221,7 +223,7 @@ export class TestsPanel extends LitElement {
 function scripts(test: TestView | null, openTabs: number): unknown {
   const url = location.origin + pathTo(null);
   return html`<details>
-    <summary class="small soft">${text.elsewhere}</summary>
+    <summary class="soft">${text.elsewhere}</summary>
     <tabraft-code-block .heading=${text.command} .code=${commandOf(test, openTabs)}></tabraft-code-block>
     <tabraft-code-block .heading=${text.playwright} .code=${playwrightTestOf(url)}></tabraft-code-block>
   </details>`;
@@ -229,7 +231,7 @@ function scripts(test: TestView | null, openTabs: number): unknown {
 
 function steps(test: TestView): unknown {
   return html`<details>
-    <summary class="small soft">${text.countedSteps(test.steps.length)}</summary>
+    <summary class="soft">${text.countedSteps(test.steps.length)}</summary>
     ${test.report === null ? nothing : html`<p class="small">${result.facts(test.report)}</p>`}
     <ol class="scroller small" tabindex="0" aria-label=${text.steps}>
       ${test.steps.map((step) => html`<li>${step}</li>`)}

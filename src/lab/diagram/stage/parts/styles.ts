@@ -29,14 +29,18 @@ const topStyles = css`
       display: inline;
       font-size: 1.12em;
     }
+    .top {
+      grid-template-columns: minmax(0, 1fr) 5.6em;
+      gap: 0.2em;
+    }
+  }
+  @container (width < 28rem) {
     .top .reload {
       padding: 0.25em 0.4em;
       white-space: normal;
     }
-    .top,
     .top:has(.reload) {
       grid-template-columns: minmax(0, 1fr) 5.6em;
-      gap: 0.2em;
     }
   }
   .tool,
@@ -202,7 +206,7 @@ const cardStyles = css`
     translate: 0 -0.45em;
   }
   .snug .source {
-    inset: auto 0.1em 0.3em calc(var(--em) * 0.55);
+    inset: auto 0.1em 7% calc(var(--em) * 0.55);
     font-size: 0.78em;
   }
   /* The election timer. */
