@@ -15,7 +15,7 @@ const HELP = `Usage: npm run screenshots [-- --output DIR]
 
 Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as
 a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and
-one each of Details, a lesson, the other views and Figure 8's story.
+one each of Details, a lesson, Use, Timeline, Faults, Present and Figure 8's story.
 
   --output DIR  the directory for the pictures (default: docs/screenshots)
   --help        print this text
@@ -80,8 +80,7 @@ async function takeAll(context: BrowserContext, url: string, directory: string):
   await openTab(context, url);
   await openTab(context, url);
   const page = await openTab(context, url);
-  const gif = gifOf(await filmTabs(page));
-  await save('intro.gif', gif);
+  const stills = await filmTabs(page);
   const take = async (name: string): Promise<void> =>
     save(`${name}.png`, await page.screenshot({ animations: 'disabled' }));
   await takeFirstScreen(page, take);
@@ -90,6 +89,10 @@ async function takeAll(context: BrowserContext, url: string, directory: string):
   await page.goto(`${url}#story=commit-older-term`);
   await toPartC(page);
   await take('story');
+  // Encoding blocks this process, and with it the tabs' signaling server.
+  for (const tab of context.pages()) await tab.goto('about:blank');
+  const gif = gifOf(stills);
+  await save('intro.gif', gif);
   if (gif.length > MAX_GIF_BYTES)
     throw new Error(`The GIF has ${gif.length} bytes, more than ${MAX_GIF_BYTES}.`);
 }
@@ -137,6 +140,7 @@ async function takeViews(page: Page, take: (name: string) => Promise<void>): Pro
     await page.locator(view === 'Use' ? 'tabraft-states-table' : 'tabraft-event-log').waitFor();
     await take(view.toLowerCase());
   }
+  await takeFaults(page, take);
   await views.getByRole('button', { name: 'Learn' }).click();
   await button(page, /^Begin: One value/).click();
   await page.getByRole('status', { name: 'Lesson' }).getByText('Three tabs').waitFor();
@@ -147,6 +151,15 @@ async function takeViews(page: Page, take: (name: string) => Promise<void>): Pro
   await resize(page, 1920, 1080);
   await take('present');
   await resize(page, 1280, 800);
+}
+
+async function takeFaults(page: Page, take: (name: string) => Promise<void>): Promise<void> {
+  await button(page, 'Faults').click();
+  await button(page, /Cut one off/).click();
+  await untilSaid(page, 'can still write');
+  await take('faults');
+  await button(page, 'Heal all').click();
+  await untilSaid(page, 'All three copies agree');
 }
 
 /** The stage follows its room a frame later. */
