@@ -39,8 +39,8 @@ const HEAVY = [
 const SWEEPS = [
   'tests/sim/{coordination-history,idle-states,page-claims,recordings,simulator,steered}.test.ts',
 ];
-/** The longest sweep. Projects start in the order of their names, so it does not end alone on one core. */
-const SEEDS = ['tests/sim/seeds.test.ts'];
+/** The longest sweeps. Projects start in the order of their names, so neither ends alone on one core. */
+const SEEDS = ['tests/sim/{day-seeds,seeds}.test.ts'];
 const PATIENT = { ...IN_NODE, testTimeout: 1_500_000 };
 const MUTANTS = ['tests/sim/mutants.test.ts'];
 /** These tests replace globals or timers, or use modules that keep state. Each file gets a process of its own. */

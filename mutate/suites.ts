@@ -22,8 +22,8 @@ const LEFT_OUT = [
   /^tests\/unit\/(bindings\/|testing\/virtual-timers-react\.)/,
   // This replaces a module, which a bundle does not allow.
   /^tests\/unit\/cluster\/app\/full-backup\./,
-  // These are long, and `seeds.test.ts` runs the same simulator one seed at a time.
-  /^tests\/sim\/(?!seeds\.|tabs\.)/,
+  // These are long, and the tests of seeds run the same simulator one seed at a time.
+  /^tests\/sim\/(?!(day-)?seeds\.|tabs\.)/,
 ];
 /** These tests replace globals or timers, as `ISOLATED` in vitest.config.ts says. */
 const ISOLATED =

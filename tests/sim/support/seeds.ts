@@ -1,0 +1,29 @@
+import { describe, expect, it } from 'vitest';
+import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
+import { run } from '../../../src/sim/run.ts';
+import { algorithmOf } from '../../../src/sim/sweep.ts';
+
+interface SeedRange {
+  readonly algorithm: SimAlgorithm | 'both';
+  readonly nodes: number;
+  readonly from: number;
+  readonly seeds: number;
+}
+
+/** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
+export function describeSeeds(ranges: readonly SeedRange[]): void {
+  describe.each(ranges)(
+    'the simulator with --algorithm $algorithm --nodes $nodes',
+    ({ algorithm, nodes, from, seeds }) => {
+      it.each(Array.from({ length: seeds }, (_, at) => from + at))(
+        'keeps every invariant with seed %i',
+        async (seed) => {
+          const chosen = algorithmOf(seed, algorithm === 'both' ? null : algorithm);
+          const { violation, acknowledged } = await run({ seed, nodes, algorithm: chosen, mutant: null });
+          expect(violation).toBeNull();
+          expect(acknowledged).toBeGreaterThan(0);
+        },
+      );
+    },
+  );
+}
