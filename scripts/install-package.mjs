@@ -36,13 +36,14 @@ export async function installPackage() {
       await rm(folder, { recursive: true });
       return last;
     }
-    const [tarball, fromGit, olderTools] = await Promise.all([
-      pack(repository, folder),
+    const packed = pack(repository, folder);
+    const [tarball, fromTarball, tutorial, fromGit, olderTools] = await Promise.all([
+      packed,
+      packed.then((file) => install(file, join(folder, 'from-tarball'))),
+      packed.then((file) => installTutorial(file, join(folder, 'potluck'))),
       install(`git+${pathToFileURL(repository)}`, join(folder, 'from-git')),
       installOlderTools(join(folder, 'older-tools')),
     ]);
-    const fromTarball = await install(tarball, join(folder, 'from-tarball'));
-    const tutorial = await installTutorial(tarball, join(folder, 'potluck'));
     const record = { state, folder, tarball, fromTarball, fromGit, olderTools, tutorial };
     await mkdir(join(ROOT, 'logs'), { recursive: true });
     await writeFile(RECORD_FILE, JSON.stringify(record, null, 2));
