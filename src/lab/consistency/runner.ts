@@ -139,7 +139,8 @@ function conclude(
   };
 }
 
-function errorOf(check: CheckResult | null): Error | null {
+/** A checker that has reached its limits has found no broken guarantee. */
+export function errorOf(check: CheckResult | null): Error | null {
   if (check === null || check.verdict === 'linearizable') return null;
   const message = `The history is judged ${check.verdict}.`;
   return check.verdict === 'unknown' ? new Inconclusive(message) : new TestFailure(message);

@@ -4,7 +4,8 @@ import type { Status, TestObstacle } from '../../../../src/lab/api.ts';
 import type { ClusterCondition, ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
-import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
+import { errorOf, runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
+import { Inconclusive, TestFailure } from '../../../../src/lab/consistency/test-run.ts';
 import { TESTS, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
 import { sleep } from '../../../../src/lab/consistency/time.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
@@ -240,4 +241,11 @@ it('a restart by the test excuses a member only until shortly after its return',
   finder.onAction('restart', 'C', 0);
   expect([find('stopped', 100), find('gone', 4000), find('running', 5000)]).toEqual([[], [], []]);
   expect(find('stopped', 8000)).toEqual([{ kind: 'crash', member: 'C' }]);
+});
+
+it.each([
+  ['unknown', Inconclusive],
+  ['not linearizable', TestFailure],
+] as const)('the checker’s verdict %s has its own kind of error', (verdict, kind) => {
+  expect(errorOf({ verdict, operations: 1, keys: [] })?.constructor).toBe(kind);
 });
