@@ -47,6 +47,13 @@ test('a tab beyond the member limit observes, and uses Raft and the registers', 
   await goTo(page, 'Inspect', 'Timeline');
   await page.getByRole('checkbox', { name: 'Heartbeats' }).check();
   const { memberId } = await tab.status();
-  const name = page.locator('tabraft-event-log .row strong', { hasText: memberId }).last();
-  await expect.poll(async () => (await name.boundingBox())?.height).toBeLessThan(30);
+  const log = page.locator('tabraft-event-log');
+  // Heartbeats keep replacing the rows, so one call must both find and measure a row.
+  const height = (): Promise<number | undefined> =>
+    log.evaluate(({ shadowRoot }, id) => {
+      const names = [...(shadowRoot?.querySelectorAll('.row strong') ?? [])];
+      const name = names.findLast((one) => one.textContent.includes(id) && one.checkVisibility());
+      return name?.getBoundingClientRect().height;
+    }, memberId);
+  await expect.poll(height).toBeLessThan(30);
 });
