@@ -55,7 +55,10 @@ export class ObstacleFinder {
     if (isTakenOver === true) return [{ kind: 'replaced', member: null }];
     const ofRules = obstaclesOfRules(rules.map(({ id }) => id));
     // A node that starts knows no members yet.
-    if (status.name === null && status.role !== 'observer') return ofRules;
+    if (status.name === null && status.role !== 'observer') {
+      this.#awaitOwnStart(nowMs);
+      return ofRules;
+    }
     this.#own ??= status;
     if (status.clusterId !== this.#own.clusterId || status.memberId !== this.#own.memberId)
       return [{ kind: 'replaced', member: this.#own.name }];
@@ -64,6 +67,12 @@ export class ObstacleFinder {
     const ofNodes = this.#halted(nodes, nowMs);
     if (this.#members.size < this.neededTabs) ofNodes.push({ kind: 'too-few', member: null });
     return [...ofRules, ...ofNodes];
+  }
+
+  /** The page may show everybody running just after the test has restarted its node. That was not their return. */
+  #awaitOwnStart(nowMs: number): void {
+    for (const one of this.#expected)
+      if (one.target === this.#own?.name) one.untilMs = Math.max(one.untilMs, nowMs + RETURN_MS);
   }
 
   #halted(nodes: ClusterCondition['nodes'], nowMs: number): TestObstacle[] {

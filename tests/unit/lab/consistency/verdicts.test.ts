@@ -249,3 +249,18 @@ it.each([
 ] as const)('the checker’s verdict %s has its own kind of error', (verdict, kind) => {
   expect(errorOf({ verdict, operations: 1, keys: [] })?.constructor).toBe(kind);
 });
+
+it('a slow restart of its own node by the test blames no other member', async () => {
+  const status = await new UsedCluster().port.status();
+  const finder = new ObstacleFinder(3);
+  const find = (state: State, nowMs: number): TestObstacle[] => {
+    const nodes = MEMBERS.map((name) => ({ name, state: name === 'B' ? state : 'running' }));
+    return finder.find({ status, rules: [], nodes }, nowMs);
+  };
+  find('running', 0);
+  finder.onAction('restart', 'A', 100);
+  find('running', 200);
+  finder.find({ status: { ...status, name: null, members: [] }, rules: [], nodes: [] }, 400);
+  expect([find('gone', 4000), find('running', 5000)]).toEqual([[], []]);
+  expect(find('gone', 8000)).toEqual([{ kind: 'closed', member: 'B' }]);
+});
