@@ -18,6 +18,7 @@ import { LabCallLog } from './call-log.ts';
 import { takeFounding } from './classroom/founding.ts';
 import type { Classroom } from './classroom/teacher.ts';
 import type { ClusterPort } from './consistency/cluster.ts';
+import { InterruptedTest } from './consistency/interrupted-test.ts';
 import { Tests } from './consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './lab-handle.ts';
@@ -111,6 +112,7 @@ export class LabController implements PageController {
     this.callMember = (...call) => port.call(...call);
     this.#tests = this.#createTests(port);
     this.#lessons = this.#createLessons(port);
+    addEventListener('pagehide', this.#tests.onPageHide);
     addEventListener('pagehide', this.#lessons.onPageHide);
     addEventListener('pagehide', () => this.#member?.live.remember());
     this.view = this.#buildView();
@@ -244,6 +246,7 @@ export class LabController implements PageController {
   #createTests(port: ClusterPort): Tests {
     return new Tests({
       port,
+      interrupted: new InterruptedTest(this.tab.setup.platform.tabStorage),
       condition: () => this.#buildView(),
       ruleIds: () => this.#ruleIds(),
       testers: () => this.#testers(),

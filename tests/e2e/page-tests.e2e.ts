@@ -70,3 +70,18 @@ test('one test at a time, cancelled ones heal what they broke, and so do the oth
   for (const tab of [a, c]) await expect.poll(() => rules(tab)).toEqual([]);
   expect(await a.put('key', 'written', 30_000)).toMatchObject({ outcome: 'ok' });
 });
+
+test('a test whose own tab reloads is inconclusive, and leaves no fault rule', async () => {
+  const tabs = await cluster.tabs();
+  const [, b, c] = tabs;
+  await b.show();
+  await goTo(b.page, 'Inspect', 'Tests');
+  const abandoned = run(b, 'nemesis', { durationMs: 60_000, faults: ['isolate'] }).catch(() => 'gone');
+  await expect.poll(() => rules(c)).toHaveLength(2);
+  await b.reload();
+  expect(await abandoned).toBe('gone');
+  await expect(b.page.getByRole('status', { name: 'Result' })).toHaveText(
+    /Inconclusive\s+Random faults, with Raft.*because its tab was reloaded/,
+  );
+  for (const tab of tabs) await expect.poll(() => rules(tab)).toEqual([]);
+});

@@ -2,6 +2,7 @@ import * as Comlink from 'comlink';
 import type { TestReport, TestRunOptions, Tabraft } from '../api.ts';
 import type { HistoryEvent } from '../../check/history/history.ts';
 import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
+import type { InterruptedTest } from './interrupted-test.ts';
 import { reportsOf } from './report.ts';
 import type { TestResult } from './runner.ts';
 import type { TestOptions } from './test-run.ts';
@@ -17,9 +18,11 @@ const DEFAULT_DURATION_MS = 30_000;
 const MAX_DURATION_MS = 3_600_000;
 /** A cancelled test heals what it broke. If it takes longer than this, the page stops it. */
 const CANCEL_TIMEOUT_MS = 15_000;
+const RELOADED = 'The test could not finish, because its tab was reloaded.';
 
 export interface TestsDeps {
   readonly port: ClusterPort;
+  readonly interrupted: InterruptedTest;
   condition(): ClusterCondition;
   /** The ids of the fault rules in force. */
   ruleIds(): readonly string[];
@@ -42,7 +45,16 @@ export class Tests {
   #abandon: ((error: Error) => void) | null = null;
   #history: readonly HistoryEvent[] = [];
 
-  constructor(private readonly deps: TestsDeps) {}
+  constructor(private readonly deps: TestsDeps) {
+    const last = deps.interrupted.take();
+    if (last !== null)
+      this.view = { ...startOf(last.name, last), report: broken(last.name, last, [], RELOADED) };
+  }
+
+  /** The test is saved no sooner, because a tab that this one opens gets a copy of its storage. */
+  readonly onPageHide = (): void => {
+    if (this.view?.report === null) this.deps.interrupted.save(this.view);
+  };
 
   get running(): string | null {
     return this.#running === null ? null : (this.view?.name ?? null);
@@ -69,20 +81,7 @@ export class Tests {
       throw new Error('A lesson is under way: play it to its end, or leave it.');
     if (other !== undefined)
       throw new Error(`The tab of ${other} runs a test or a lesson: two at a time would disturb each other.`);
-    this.#show({
-      name: test.name,
-      ...checked,
-      obstacles: [],
-      earlier: reportsOf(this.view),
-      course: null,
-      steps: [],
-      progress: { fraction: 0, text: 'starting' },
-      isCancelling: false,
-      report: null,
-      check: null,
-      historyBegin: 0,
-      openWrites: [],
-    });
+    this.#show({ ...startOf(test.name, checked), earlier: reportsOf(this.view) });
     const running = this.#run(test, checked);
     this.#running = running;
     this.deps.onRunning();
@@ -97,6 +96,8 @@ export class Tests {
       throw error;
     } finally {
       this.#running = null;
+      // The page may have returned from the back/forward cache.
+      this.deps.interrupted.forget();
       this.deps.onRunning();
     }
   }
@@ -171,6 +172,23 @@ export class Tests {
   #change(change: Partial<TestView>): void {
     if (this.view !== null) this.#show({ ...this.view, ...change });
   }
+}
+
+function startOf(name: string, options: TestOptions): TestView {
+  return {
+    name,
+    ...options,
+    obstacles: [],
+    earlier: [],
+    course: null,
+    steps: [],
+    progress: { fraction: 0, text: 'starting' },
+    isCancelling: false,
+    report: null,
+    check: null,
+    historyBegin: 0,
+    openWrites: [],
+  };
 }
 
 /** Throws if an option makes no sense. */

@@ -1,0 +1,34 @@
+import * as v from 'valibot';
+
+const KEY = 'tabraft.interrupted-test';
+
+const RunSchema = v.object({
+  name: v.string(),
+  algorithm: v.picklist(['raft', 'abd']),
+  seed: v.number(),
+  durationMs: v.number(),
+  faults: v.pipe(v.array(v.string()), v.readonly()),
+});
+const StoredSchema = v.pipe(v.string(), v.parseJson(), RunSchema);
+
+type Run = v.InferOutput<typeof RunSchema>;
+
+/** Remembers which test was running when the page ended, so that the tab's next page can give it a verdict. */
+export class InterruptedTest {
+  constructor(private readonly storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {}
+
+  save({ name, algorithm, seed, durationMs, faults }: Run): void {
+    this.storage.setItem(KEY, JSON.stringify({ name, algorithm, seed, durationMs, faults }));
+  }
+
+  /** Returns a saved test only once. Null: there is none that this page can read. */
+  take(): Run | null {
+    const parsed = v.safeParse(StoredSchema, this.storage.getItem(KEY));
+    this.forget();
+    return parsed.success ? parsed.output : null;
+  }
+
+  forget(): void {
+    this.storage.removeItem(KEY);
+  }
+}
