@@ -40,5 +40,8 @@ export function observedLeader({
       ? { leader: name, term }
       : [];
   });
+  // This tab's node may know of an election before the reports show it.
+  const { leader, term } = status;
+  if (leader !== null && stateOf(nodes, leader) === 'running') leaders.push({ leader, term });
   return leaders.sort((one, other) => other.term - one.term)[0] ?? null;
 }
