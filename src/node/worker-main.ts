@@ -234,7 +234,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 
   #watchSpace(): WatchedSpace {
     const space = this.platform.watchSpace({
-      stateBytes: () => this.#node?.stateBytes ?? 0,
+      stateBytes: () => this.#node?.stateBytes ?? null,
       // A storage that has failed cannot do this, and the node still waits for space.
       reclaim: async () => this.#storage?.reclaim?.().catch(() => undefined),
       onQuota: (quota) => this.#node?.setQuota(quota),

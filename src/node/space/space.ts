@@ -24,8 +24,8 @@ export interface SpaceDeps {
   estimate(): Promise<StorageEstimate>;
   /** See `Storage.reclaim`. */
   reclaim(): Promise<void>;
-  /** The size of the node's state. */
-  stateBytes(): number;
+  /** The size of the node's state. Null: the node is still loading it. */
+  stateBytes(): number | null;
   /** Tells the other tabs of this browser that there is no space left. */
   tellOthers(): void;
   /** Called after each check while the quota is short, and whenever its state has changed. */
@@ -62,7 +62,10 @@ export class Space {
   #divisor = 1;
   /** The size of the state at the last check. */
   #stateBytes = 0;
+  /** The largest size of the state since the last deletions. */
+  #peakBytes = 0;
   #quickChecks = 0;
+  #startedChecks = 0;
   #isClosed = false;
 
   constructor(private readonly deps: SpaceDeps) {
@@ -80,15 +83,15 @@ export class Space {
 
   /** The state may have changed. An app can fill the disk, or free it, long before the next regular check. */
   onState(): void {
+    const bytes = this.deps.stateBytes() ?? 0;
+    const hasShrunk = bytes < 0.875 * this.#peakBytes;
+    if (hasShrunk || bytes > this.#peakBytes) this.#peakBytes = bytes;
+    // Deletions also count if the disk turns out to be full only after them.
+    if (hasShrunk) this.#quickChecks = QUICK_CHECKS;
     if (this.#cancel === null) return;
-    const bytes = this.deps.stateBytes();
     if (this.quota !== 'short') {
       if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#check();
-    } else if (bytes < 0.875 * this.#stateBytes) {
-      this.#stateBytes = bytes;
-      this.#quickChecks = QUICK_CHECKS;
-      this.#checkIn(QUICK_PERIOD_MS);
-    } else this.#stateBytes = Math.max(this.#stateBytes, bytes);
+    } else if (hasShrunk) this.#checkIn(QUICK_PERIOD_MS);
   }
 
   /** Call this when a write has found no space. It resolves once the reserve's space is free. */
@@ -102,13 +105,18 @@ export class Space {
   onShort(): void {
     if (this.#isClosed) return;
     this.#set('short');
-    this.#checkIn(SHORT_PERIOD_MS);
+    this.#checkIn(this.#periodMs);
   }
 
   close(): void {
     this.#isClosed = true;
     this.#cancel?.();
     this.#cancel = null;
+  }
+
+  get #periodMs(): number {
+    if (this.quota !== 'short') return PERIOD_MS;
+    return this.#quickChecks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS;
   }
 
   #checkIn(ms: number): void {
@@ -119,18 +127,23 @@ export class Space {
   async #check(): Promise<void> {
     this.#cancel?.();
     this.#cancel = null;
-    this.#stateBytes = this.deps.stateBytes();
+    const bytes = this.deps.stateBytes();
+    // The small reserve of an empty state may fit on a full disk.
+    if (bytes === null) return this.#checkIn(QUICK_PERIOD_MS);
+    this.#stateBytes = bytes;
+    this.#startedChecks += 1;
+    const number = this.#startedChecks;
     const quota = await this.#measure().catch(() => this.quota); // the next check asks the browser again
-    if (!this.#isChecking) return;
+    if (!this.#isCurrent(number)) return;
     if (quota === 'short' && this.quota !== 'short') return this.onFull();
     this.#set(quota);
     this.#quickChecks -= 1;
-    this.#checkIn(quota !== 'short' ? PERIOD_MS : this.#quickChecks > 0 ? QUICK_PERIOD_MS : SHORT_PERIOD_MS);
+    this.#checkIn(this.#periodMs);
   }
 
   /** False: the result of a running check is outdated, because a write has found no space meanwhile. */
-  get #isChecking(): boolean {
-    return this.#cancel === null && !this.#isClosed;
+  #isCurrent(check: number): boolean {
+    return check === this.#startedChecks && this.#cancel === null && !this.#isClosed;
   }
 
   async #measure(): Promise<QuotaState> {

@@ -158,7 +158,7 @@ describe('a worker', () => {
     expect(await rig.start()).toMatchObject({ outcome, ...details });
     expect([rig.events.filter((event) => event === 'make room').length, rig.space?.stateBytes()]).toEqual([
       attemptsForSpace,
-      outcome === 'started' ? 77 : 0,
+      outcome === 'started' ? 77 : null,
     ]);
   });
 

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Space, type QuotaState } from '../../../../src/node/space/space.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
@@ -7,7 +7,8 @@ const MEBIBYTE = 1024 * 1024;
 /** A browser that allows a site so many bytes, and a tab that watches them. */
 function browser(freeBytes: number, isSpent = false) {
   const clock = new ManualClock();
-  const site = { freeBytes, reserve: 0, usage: 0, told: 0, stateBytes: 0, isSpent };
+  const site = { freeBytes, reserve: 0, usage: 0, told: 0, stateBytes: 0 as number | null, isSpent };
+  const estimate = vi.fn(() => Promise.resolve({ usage: site.usage, quota: 100 }));
   const rooms: QuotaState[] = [];
   const space = new Space({
     clock,
@@ -28,7 +29,7 @@ function browser(freeBytes: number, isSpent = false) {
         return Promise.resolve();
       },
     },
-    estimate: () => Promise.resolve({ usage: site.usage, quota: 100 }),
+    estimate,
     reclaim: () => Promise.resolve(),
     stateBytes: () => site.stateBytes,
     tellOthers: () => {
@@ -40,7 +41,7 @@ function browser(freeBytes: number, isSpent = false) {
     clock.advance(ms);
     for (let turn = 0; turn < 50; turn += 1) await Promise.resolve();
   };
-  return { site, rooms, space, pass, clock };
+  return { site, rooms, space, pass, clock, estimate };
 }
 
 it('keeps a reserve with room for a snapshot, and says nothing while there is space', async () => {
@@ -119,4 +120,38 @@ it('gives the reserve up once it is less than half of the state and cannot grow'
   space.onState();
   await pass(0);
   expect([rooms, site.reserve, site.told]).toEqual([['short'], 0, 1]);
+});
+
+it('does not end a shortage while the node still loads its state', async () => {
+  const { site, rooms, pass } = browser(6 * MEBIBYTE, true);
+  site.stateBytes = null;
+  await pass(0);
+  await pass(1500);
+  site.stateBytes = 13 * MEBIBYTE;
+  await pass(1500);
+  expect(rooms).toEqual(['short', 'short']);
+});
+
+it('checks quickly if the disk turns out to be full just after deletions', async () => {
+  const { site, space, pass } = browser(20 * MEBIBYTE);
+  for (const mebibytes of [13, 5]) {
+    site.stateBytes = mebibytes * MEBIBYTE;
+    space.onState();
+    await pass(0);
+  }
+  await space.onFull();
+  await pass(1500);
+  expect(space.quota).toBe('ample');
+});
+
+it('ignores a slow check that began before the disk got full', async () => {
+  const { rooms, space, pass, clock, estimate } = browser(20 * MEBIBYTE);
+  estimate.mockImplementation(
+    () => new Promise((resolve) => clock.after(11_000, () => resolve({ usage: 0, quota: 100 }))),
+  );
+  await pass(10_000);
+  await space.onFull();
+  await pass(10_000);
+  await pass(1000);
+  expect(rooms).toEqual(['short']);
 });
