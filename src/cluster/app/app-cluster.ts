@@ -353,7 +353,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run } = this.#tab.supervisor;
     if (this.#tab.supervisor.isClosed) throw closed();
     if (run === null) throw notRunning('This tab’s node is starting.');
-    if (run.stoppedReason !== null) throw notRunning(run.stoppedReason);
+    if (run.stoppedReason !== null) throw notRunning(this.#status.message ?? run.stoppedReason);
     return run;
   }
 }

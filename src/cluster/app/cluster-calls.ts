@@ -18,7 +18,7 @@ import { createMemberSeam, type MemberParts } from './member-seam.ts';
 import type { ClusterStatus } from '../status/status.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { NodeHandle } from '../supervisor/node-handle.ts';
-import { ENDED, nullIfGone } from '../supervisor/operation-calls.ts';
+import { ENDED } from '../supervisor/operation-calls.ts';
 import type * as T from '../api/types.ts';
 
 type CallsDeps<V> = MemberTab<AppHandle, NodeConfig, V>;
@@ -150,11 +150,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
       call.consistency === 'local' ? 'first' : 'last',
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
-    const { run } = supervisor;
-    const file =
-      run?.isRunning === true
-        ? await run.node.backup(setup.app ?? '', captured.value).catch(nullIfGone)
-        : null;
+    const file = (await supervisor.run?.backup(setup.app ?? '', captured.value)) ?? null;
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;
   }

@@ -32,6 +32,8 @@ export class AppHandle extends NodeHandle {
   /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
   readonly #shownKey: string | null;
   #announcements: Announcements | null = null;
+  /** Resolves once the worker has written all backups that were requested so far. */
+  #backups: Promise<void> = Promise.resolve();
   /** Each function checks the condition of one `until`. */
   readonly #waiting = new Set<() => void>();
 
@@ -45,6 +47,7 @@ export class AppHandle extends NodeHandle {
     const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
     if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
+    this.operations.isReplaceable = true;
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
   }
 
@@ -85,10 +88,19 @@ export class AppHandle extends NodeHandle {
     return { lastTerm: 0, lastIndex: 0, ...this.status?.voting?.origin, checksum };
   }
 
+  /** Writes the file for a result of the operation `capture`. Null: the worker has ended. */
+  backup(app: string, capture: string): Promise<Blob | null> {
+    const file = this.node.backup(app, capture).catch(nullIfGone);
+    this.#backups = Promise.allSettled([this.#backups, file]).then(() => undefined);
+    return file;
+  }
+
   override async end(wipe: boolean): Promise<string | null> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
     if (wipe && this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
+    if (wipe) await this.operations.retire();
+    if (wipe) await this.within(STOP_MS, this.#backups);
     return super.end(wipe);
   }
 

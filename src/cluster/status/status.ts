@@ -8,7 +8,7 @@ import { describeArrival, phaseOf, type MemberPhase } from '../supervisor/phase.
 /**
  * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
  * `ready`: a leader is known, and writes are possible. `no-quorum`: too few tabs are there for that. `removed`: the
- * cluster continues without this tab. `stopped`: this tab's node cannot continue. `closed`: the cluster was closed,
+ * cluster has removed this tab's member, and a new one is about to join. `stopped`: this tab's node cannot continue. `closed`: the cluster was closed,
  * left or deleted.
  */
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
@@ -155,7 +155,7 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
     case 'no-quorum':
       return outage && withReason(describeOutage(outage), lost ?? unconnected);
     case 'removed':
-      return 'The cluster has removed this tab. Reload the page to join again as a new member.';
+      return 'This tab joins the cluster again as a new member.';
     case 'stopped':
       return stoppedReason;
     case 'alone':

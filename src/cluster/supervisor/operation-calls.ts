@@ -5,7 +5,9 @@ import type { Failure } from '../../base/results.ts';
 import { createBatchWriter } from '../../transport/batch-writer.ts';
 import type {
   CallOf,
+  OperationCall,
   OperationName,
+  OperationResponse,
   OperationResultOf,
   NodeEvent,
   PageRequest,
@@ -29,8 +31,12 @@ export const ENDED: Failure = {
   reason: 'This tab’s node has ended.',
 };
 
-interface Pending {
+/** A call that has no result yet. */
+export interface OpenCall {
+  readonly call: OperationCall;
   readonly deadline: number;
+  /** Why a member that is being replaced did not do it. The caller gets this only if no other node takes the call. */
+  refusal: Failure | null;
   readonly onEnd: (() => void) | undefined;
   readonly resolve: (value: never) => void;
   readonly reject: (error: Error) => void;
@@ -59,10 +65,17 @@ export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
+  /** Gets each call that the next node must repeat, in their order. */
+  onHandedBack: (open: OpenCall) => void = () => undefined;
+  /** A new member replaces this one if the cluster has removed it. So calls that are refused for that reason wait. */
+  isReplaceable = false;
   hasEnded = false;
+  #isRetiring = false;
+  /** The last call that may have taken its place in the order of calls. No earlier one may be repeated after it. */
+  #lastPlaced = 0;
   /** Each rejects a Comlink call in flight. */
   readonly #guarded = new Set<(reason: NodeGone) => void>();
-  readonly #pending = new IntegerMap<Pending>();
+  readonly #pending = new IntegerMap<OpenCall>();
   readonly #write = createBatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
   #sweeping: (() => void) | null = null;
@@ -99,8 +112,8 @@ export class OperationCalls {
         onEnd?.();
         throw error;
       }
-      const deadline = this.clock.now() + timeoutMs + WORKER_GRACE_MS;
-      this.#pending.set(id, { deadline, onEnd, resolve, reject });
+      const deadline = this.clock.now() + timeoutMs;
+      this.#pending.set(id, { call, deadline, refusal: null, onEnd, resolve, reject });
       this.#planSweep();
     });
   }
@@ -128,6 +141,20 @@ export class OperationCalls {
     });
   }
 
+  /** Stops the node, and hands back the calls that have certainly had no effect (docs/decisions/0075). */
+  async retire(): Promise<void> {
+    if (this.hasEnded || this.#pending.size === 0) return;
+    this.#isRetiring = true;
+    await this.call({ method: 'retire' }, 0);
+    for (const [id, { call, refusal }] of this.#pending)
+      if (call.method === 'transact' && refusal === null) this.#settle(id, ENDED);
+    for (const [id, open] of this.#pending) {
+      if (id < this.#lastPlaced) continue;
+      this.#pending.delete(id);
+      this.onHandedBack(open);
+    }
+  }
+
   /** The worker has ended. */
   close(): void {
     this.hasEnded = true;
@@ -144,11 +171,30 @@ export class OperationCalls {
       const id = reader.integer();
       const response = readResponse(reader);
       const pending = this.#pending.get(id);
-      this.#pending.delete(id);
-      pending?.onEnd?.();
-      if (response instanceof Error) pending?.reject(response);
-      else pending?.resolve(response as never);
+      if (pending !== undefined && this.#isRefusal(pending.call, response)) pending.refusal = response;
+      else this.#settle(id, response);
     }
+  }
+
+  #isRefusal({ method }: OperationCall, response: OperationResponse | Error): response is Failure {
+    if (response instanceof Error || response.outcome === 'ok') return false;
+    if (method === 'transact' && response.outcome === 'unknown') return false;
+    return response.code === 'not-a-member'
+      ? this.isReplaceable
+      : response.code === 'not-running' && this.#isRetiring;
+  }
+
+  #settle(id: number, response: OperationResponse | Error): void {
+    const pending = this.#pending.get(id);
+    if (pending === undefined) return;
+    this.#pending.delete(id);
+    pending.onEnd?.();
+    if (response instanceof Error) {
+      pending.reject(response);
+      return;
+    }
+    if (mayBePlaced(pending.call, response)) this.#lastPlaced = Math.max(this.#lastPlaced, id);
+    pending.resolve(response as never);
   }
 
   #planSweep(): void {
@@ -160,10 +206,16 @@ export class OperationCalls {
   }
 
   #giveUp(now: number, failure: Failure): void {
-    for (const [id, { onEnd, resolve }] of this.#pending.where(({ deadline }) => deadline <= now)) {
-      this.#pending.delete(id);
-      onEnd?.();
-      resolve(failure as never);
-    }
+    const isDue = ({ deadline, refusal }: OpenCall): boolean =>
+      deadline + (refusal === null ? WORKER_GRACE_MS : 0) <= now;
+    for (const [id, { refusal }] of this.#pending.where(isDue)) this.#settle(id, refusal ?? failure);
   }
+}
+
+/** Whether a call with this response may have a place in the order of its tab's calls. */
+function mayBePlaced(call: OperationCall, response: OperationResponse): boolean {
+  // A write whose condition has failed has an index.
+  if (call.method === 'transact') return response.outcome === 'unknown' || 'index' in response;
+  const isOrderedRead = 'consistency' in call ? call.consistency !== 'local' : call.method === 'locks';
+  return isOrderedRead && response.outcome === 'ok';
 }

@@ -260,6 +260,8 @@ export type OperationCall =
   | { readonly method: 'locks' }
   /** Releases this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
   | { readonly method: 'leave' }
+  /** Stops the node, because a new member replaces it. Earlier writes that no leader has got end as `failed` first. */
+  | { readonly method: 'retire' }
   | { readonly method: 'readRegister'; readonly key: string }
   | { readonly method: 'writeRegister'; readonly key: string; readonly value: string | null };
 
@@ -282,6 +284,7 @@ interface Results {
   readonly capture: { readonly outcome: 'ok'; readonly value: string } | Failure;
   readonly locks: LocksResult;
   readonly leave: ReadResult;
+  readonly retire: ReadResult;
   readonly transact: WriteResult;
   readonly readRegister: ReadResult;
   readonly writeRegister: WriteResult;

@@ -10,7 +10,16 @@ import type { ItemView } from './item-view.ts';
  * from the same build, so invalid data is a bug.
  */
 
-const METHODS = ['locks', 'leave', 'transact', 'readRegister', 'writeRegister', 'items', 'capture'] as const;
+const METHODS = [
+  'locks',
+  'leave',
+  'transact',
+  'readRegister',
+  'writeRegister',
+  'items',
+  'capture',
+  'retire',
+] as const;
 const RESPONSES = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
@@ -22,6 +31,7 @@ export function writeCall(writer: Writer, id: number, call: OperationCall, timeo
   switch (call.method) {
     case 'locks':
     case 'leave':
+    case 'retire':
       return;
     case 'capture':
       writer.bool(call.consistency === 'local');
@@ -51,6 +61,7 @@ export function readCall(reader: Reader): OperationCall {
   switch (method) {
     case 'locks':
     case 'leave':
+    case 'retire':
       return { method };
     case 'capture':
       return { method, consistency: reader.bool() ? 'local' : 'linearizable' };

@@ -32,6 +32,11 @@ export interface Capture {
 }
 
 const LEFT = { outcome: 'ok', value: null } as const;
+const RETIRED = {
+  outcome: 'failed',
+  code: 'not-running',
+  reason: 'A new member replaces this one.',
+} as const;
 const NO_REGISTERS: Failure = { outcome: 'failed', code: 'invalid', reason: 'This node has no registers.' };
 
 type Done<R> = (result: R) => void;
@@ -99,6 +104,14 @@ export class NodeOperations implements OperationHandlers {
       return true;
     };
     calls.queue.add({ timeoutMs, start, fail: done });
+  }
+
+  retire(done: Done<OperationResultOf<'retire'>>): void {
+    const { driver, calls, clock } = this.deps;
+    driver.stop(RETIRED.reason, driver.unsentRequests());
+    calls.queue.expire(RETIRED);
+    // The session sends the writes of this task only after it.
+    clock.soon(() => done(LEFT));
   }
 
   /** An ABD read: it needs a quorum of the replica set, but no leader. */

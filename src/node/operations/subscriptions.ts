@@ -75,7 +75,7 @@ export class Subscriptions {
     calls.read(WATCH_READ_MS, (failure) => {
       const takesCopy = !isResumed && scope.from === undefined && !this.isBehind();
       if (driver.stoppedReason !== null) return;
-      if (failure === null || takesCopy) this.watches.add(scope, port);
+      if (failure === null || (takesCopy && failure.code !== 'not-a-member')) this.watches.add(scope, port);
       else this.clock.after(WATCH_RETRY_MS, () => this.#watch(request));
     });
   }

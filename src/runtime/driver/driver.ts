@@ -253,8 +253,17 @@ export class Driver {
     this.stop(messageOf(error));
   }
 
-  /** Stops for good, at once. Operations in progress end as `unknown`, because a leader may have them. */
-  stop(reason: string): void {
+  /** The requests in progress that no leader has got. */
+  unsentRequests(): RequestId[] {
+    const { requests, rules } = this.raft;
+    const queued = requests.where(({ stage, attempts }) =>
+      rules.isCertainlyUndone(stage.kind === 'queued', attempts),
+    );
+    return queued.map(([request]) => request);
+  }
+
+  /** Stops for good, at once. The `unsent` requests fail. Others end as `unknown`, because a leader may have them. */
+  stop(reason: string, unsent: readonly RequestId[] = []): void {
     if (this.#stopped !== null) return;
     this.#stopped = reason;
     this.#ticker.stop();
@@ -265,11 +274,9 @@ export class Driver {
     void this.disk.close().catch((error: unknown) => {
       this.deps.onEvent({ kind: 'overflow', what: `closing the storage: ${messageOf(error)}` });
     });
-    this.#requests.respondToAll({
-      outcome: 'unknown',
-      code: 'not-running',
-      reason: `This node stopped. ${reason}`,
-    });
+    const failure = { code: 'not-running', reason: `This node stopped. ${reason}` } as const;
+    for (const request of unsent) this.#requests.answer(request, { outcome: 'failed', ...failure });
+    this.#requests.respondToAll({ outcome: 'unknown', ...failure });
     this.deps.onStop(reason);
   }
 

@@ -6,7 +6,7 @@ import { encodeEnvelope, ReplyDecoder, type Reply } from '../../core/session/env
 import { MAX_BATCH_COMMANDS, splitReplies } from '../../core/raft/batch.ts';
 import type { CommandOperation, Operation, OperationResult } from '../../core/raft/message.ts';
 import { rejected } from '../../core/raft/requests.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock, DeviceClock } from '../../base/clock.ts';
 import type { OnLost } from '../driver/pending-requests.ts';
 import type { Failure } from '../../base/results.ts';
 import {
@@ -42,7 +42,7 @@ const MAX_BATCH_BYTES = 60 * 1024;
 const MAX_ENVELOPE_BYTES = 32;
 
 export interface SessionDeps {
-  readonly clock: Clock;
+  readonly clock: Clock & Partial<DeviceClock>;
   readonly request: Request;
   /** How many commands may be pending. Further ones fail as `overloaded`. */
   readonly maxPending: number;
@@ -66,6 +66,8 @@ export class NodeSession {
   /** The sequence number of the empty command that probes an idle session. Null: no probe is needed. */
   #probe: number | null = null;
   #usedAt = 0;
+  /** The same moment by the device's date, which also advances while the device sleeps. */
+  #usedOn = 0;
   #isOpening = false;
   #isSending = false;
   #isSendPlanned = false;
@@ -118,8 +120,7 @@ export class NodeSession {
     }
     if (size === 0) {
       this.#window.onIdle();
-      if (this.#id !== null && clock.now() - this.#usedAt > MAX_IDLE_MS)
-        this.#probe ??= this.#queue.takeSequence();
+      if (this.#id !== null && this.#idleMs() > MAX_IDLE_MS) this.#probe ??= this.#queue.takeSequence();
     }
     const mayBatch = this.deps.clusterVersion() >= ORDER_VERSION && this.deps.takesBatches();
     if (mayBatch && last !== null && fits(command, last)) {
@@ -134,6 +135,17 @@ export class NodeSession {
   /** Opens the session in advance, so that the first command need not wait for it. */
   prepare(timeoutMs: number): void {
     if (this.#id === null && !this.#isOpening) this.#open(timeoutMs);
+  }
+
+  #noteUse(): void {
+    const { clock } = this.deps;
+    this.#usedAt = clock.now();
+    this.#usedOn = clock.deviceNow?.() ?? 0;
+  }
+
+  #idleMs(): number {
+    const { clock } = this.deps;
+    return Math.max(clock.now() - this.#usedAt, (clock.deviceNow?.() ?? 0) - this.#usedOn);
   }
 
   #sendSoon(): void {
@@ -253,7 +265,7 @@ export class NodeSession {
     { index, term }: OperationResult & { outcome: 'ok' },
     replies: readonly Done[],
   ): void {
-    this.#usedAt = this.deps.clock.now();
+    this.#noteUse();
     this.respondedIndex = Math.max(this.respondedIndex, index);
     this.#window.onApplied(batch);
     this.#queue.remove(batch);
@@ -335,7 +347,7 @@ export class NodeSession {
 
   #onOpened(reply: Reply): void {
     this.#probe = null;
-    this.#usedAt = this.deps.clock.now();
+    this.#noteUse();
     if (reply.kind === 'opened') this.#id = reply.session;
     else if (reply.kind === 'expired') this.#id = null;
     else if (reply.kind !== 'done') this.#end(this.#queue.all(), NOT_HANDED_OVER);

@@ -11,7 +11,7 @@ import { CallQueue } from '../../../runtime/calls/call-queue.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Failure, WriteResult } from '../../../base/results.ts';
 import type { LongWaits } from '../../status/long-waits.ts';
-import type { OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { OpenCall, OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../topics/topics.ts';
 import { Claims } from './claims.ts';
 
@@ -43,6 +43,8 @@ export class DataCalls {
   readonly claims: Claims;
   #node: OperationCalls | null = null;
   readonly #queue: CallQueue;
+  /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
+  readonly #handedBack: CallQueue;
 
   constructor(
     private readonly clock: Clock,
@@ -51,6 +53,7 @@ export class DataCalls {
     topics?: Topics,
   ) {
     this.#queue = new CallQueue(clock, limits.pendingRequests, STARTING);
+    this.#handedBack = new CallQueue(clock, Infinity, STARTING);
     this.claims = new Claims(clock, topics);
     this.claims.listeners.add(() => this.#queue.resume());
   }
@@ -67,8 +70,18 @@ export class DataCalls {
   setNode(node: OperationCalls | null, stop: Failure | null): void {
     this.#node = node;
     this.stop = stop;
-    if (stop === null) this.#queue.resume();
-    else this.#queue.expire(stop);
+    if (node !== null) node.onHandedBack = (open) => this.#repeat(open);
+    for (const queue of [this.#handedBack, this.#queue]) {
+      if (stop === null) queue.resume();
+      else queue.expire(stop);
+    }
+  }
+
+  #repeat({ call, deadline, onEnd, resolve }: OpenCall): void {
+    onEnd?.();
+    resolve(
+      this.#enqueue(call, Math.max(0, deadline - this.clock.now()), () => true, this.#handedBack) as never,
+    );
   }
 
   write(
@@ -109,6 +122,7 @@ export class DataCalls {
     call: CallOf<M>,
     timeoutMs: number,
     mayStart: () => boolean,
+    queue = this.#queue,
   ): Promise<OperationResultOf<M> | Failure> {
     const endWait = this.waits.begin('cluster');
     return new Promise((resolve) => {
@@ -121,7 +135,7 @@ export class DataCalls {
         endWait();
         resolve(failure === STARTING && this.#node !== null ? HELD : failure);
       };
-      if (this.stop === null) this.#queue.add({ timeoutMs, start, fail });
+      if (this.stop === null) queue.add({ timeoutMs, start, fail });
       else fail(this.stop);
     });
   }

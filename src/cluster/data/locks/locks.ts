@@ -95,6 +95,8 @@ export class ClusterLocks implements LockManager {
     } else if (event.type === 'queued') endWaitOf(attempt);
     else if (event.type === 'unavailable') request.deny();
     else if (request.stage === 'holding') request.lose(event.failure.reason);
+    // The node is about to learn of its removal. It then stays silent, and the next node gets the request.
+    else if (event.failure.code === 'not-a-member') this.#send(request);
     else if (event.type === 'failed' || request.given.wish.ifAvailable)
       request.fail(this.#errorOf(event.failure));
     else this.#requeue(attempt);

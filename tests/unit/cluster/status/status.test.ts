@@ -224,7 +224,7 @@ describe('the status of a cluster', () => {
   });
 
   it('is `removed` where the cluster goes on without this tab, and says how to come back', () => {
-    const message = 'The cluster has removed this tab. Reload the page to join again as a new member.';
+    const message = 'This tab joins the cluster again as a new member.';
     const stoppedReason = 'This member was removed. Wipe its storage to come back.';
     const status = node({ role: 'stopped', hasQuorum: false, removed: true, stoppedReason });
     expect(told(status, { stoppedReason })).toEqual({ phase: 'removed', message, hasQuorum: false });

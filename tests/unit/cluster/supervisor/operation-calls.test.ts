@@ -143,3 +143,54 @@ describe('the port for operations', () => {
     expect(await waiting).toMatchObject({ outcome: 'unknown', code: 'not-running' });
   });
 });
+
+describe('a node that retires', () => {
+  const REFUSED = { outcome: 'failed', code: 'not-a-member', reason: '' } as const;
+  const READ = { outcome: 'ok', items: [], commitIndex: 1, lastIndex: 1 } as const;
+  const read = { ...readAll, consistency: 'linearizable' } as const;
+
+  it.each<[string, OperationCall, object | null, string[]]>([
+    ['a refused write', transact('b'), REFUSED, ['transact', 'transact']],
+    ['a read without a response', read, null, ['transact', 'items']],
+    ['a refused read', read, { ...REFUSED, outcome: 'unknown' }, ['transact', 'items']],
+    ['a read that has failed', read, { ...REFUSED, code: 'no-leader' }, ['transact']],
+    ['a local read', readAll, READ, ['transact']],
+    ['a write that has failed', transact('b'), { ...REFUSED, code: 'too-large' }, ['transact']],
+    ['a read that has succeeded', read, READ, []],
+    ['a query of the locks', { method: 'locks' }, { outcome: 'ok', queues: [] }, []],
+    ['a write that has succeeded', transact('b'), WRITTEN, []],
+    ['a write whose condition has failed', transact('b'), { ...REFUSED, code: 'assertion', index: 7 }, []],
+    ['an unknown write', transact('b'), { ...REFUSED, outcome: 'unknown' }, []],
+    ['a write without a response', transact('b'), null, []],
+  ])('keeps the order of a refused write and %s', async (_, second, response, expected) => {
+    const responses = [REFUSED, response];
+    const handle = (done: (result: never) => void): void => {
+      const next = responses.shift();
+      if (next) done(next as never);
+    };
+    const { calls: port } = connected({
+      transact: (respond, id) => handle((result) => respond(id, result)),
+      items: handle,
+      locks: handle,
+      retire: (done) => done({ outcome: 'ok', value: null }),
+    });
+    const handedBack: string[] = [];
+    port.isReplaceable = true;
+    port.onHandedBack = ({ call }) => handedBack.push(call.method);
+    const first = port.call(transact('a'), 60_000);
+    void port.call(second, 60_000);
+    await port.retire();
+    port.close();
+    expect(handedBack).toEqual(expected);
+    if (expected.length === 0) expect(await first).toEqual(REFUSED);
+  });
+
+  it.each([
+    ['at once if no member replaces it', false, 60_000],
+    ['at its deadline if it is not replaced by then', true, 0],
+  ])('fails a refused write %s', async (_, isReplaceable, timeoutMs) => {
+    const { calls: port } = connected({ transact: (respond, id) => respond(id, REFUSED) });
+    if (isReplaceable) port.isReplaceable = true;
+    expect(await port.call(transact('a'), timeoutMs)).toEqual(REFUSED);
+  });
+});
