@@ -11,6 +11,7 @@ import {
 import { ActionCaller } from './caller/caller.ts';
 import { ActionViews } from './caller/views.ts';
 import { TICK_MS, type ActionContext, type AnyActionsOptions } from './common/context.ts';
+import { OLDER_MEMBERS } from './common/errors.ts';
 
 /** Besides its own receipt, a guest may read only these keys of actions. */
 const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
@@ -56,6 +57,7 @@ export class GuestRuntime implements ActionContext {
   #tick(): void {
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     this.caller.recentRevision.renew();
+    if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', OLDER_MEMBERS);
     if (this.caller.pending.size > 0) this.caller.ask();
   }
 

@@ -1,5 +1,7 @@
 import {
   BACKED_UP_PREFIX,
+  decodeCall,
+  GUEST_RESPONSE_TOPIC,
   GUESTS_WAIT_TOPIC,
   REQUEST_TOPIC,
   RESPONSE_TOPIC,
@@ -21,11 +23,14 @@ import {
   type AnyActionsOptions,
   type MemberContext,
 } from './common/context.ts';
+import { failed, OLDER_MEMBERS, storedError } from './common/errors.ts';
 import type { ExecutorRecord } from './common/stored-state.ts';
 import { TimerIndex } from './common/timers.ts';
+import { diagnoseActions } from './diagnosis.ts';
 import { ExecutorElection } from './executor/election.ts';
 import { Executor } from './executor/executor.ts';
 import { TimerFailureReporter } from './executor/timer-failures.ts';
+import { ExecutorVacancy } from './executor/vacancy.ts';
 
 /** A member whose guests wait says so each second. This is how long that counts. */
 const GUESTS_WAIT_MS = 2500;
@@ -41,6 +46,7 @@ export class MemberRuntime implements MemberContext {
   readonly #executor = new Executor(this);
   readonly #election: ExecutorElection;
   readonly #failures = new TimerFailureReporter(this);
+  readonly #vacancy = new ExecutorVacancy(this);
   readonly #stopListening: () => void;
   /** Null: this tab knows of no executor. */
   #executorPage: string | null = null;
@@ -69,15 +75,17 @@ export class MemberRuntime implements MemberContext {
       },
     );
     this.#listenToPages();
+    seam.onDiagnose(() => diagnoseActions(this));
   }
 
   #listenToPages(): void {
     const { seam } = this;
-    seam.routeGuestCalls(() => this.#executorPage);
+    seam.routeGuestCalls(() => (this.#vacancy.health === 'no-executor' ? seam.page() : this.#executorPage));
     seam.onGreeted((page) => {
+      this.#vacancy.reset();
       if (page === this.#executorPage) this.caller.resend();
     });
-    seam.listen(REQUEST_TOPIC, (request: CallRequest, page) => this.#executor.onRequest(request, page));
+    seam.listen(REQUEST_TOPIC, (request: CallRequest, page) => this.#onRequest(request, page));
     seam.listen(GUESTS_WAIT_TOPIC, () => {
       this.#guestsWaitUntil = seam.clock.now() + GUESTS_WAIT_MS;
     });
@@ -85,6 +93,20 @@ export class MemberRuntime implements MemberContext {
       if (page === this.#executorPage) this.#election.resetSilence();
       this.caller.onResponse(response);
     });
+  }
+
+  /** A guest of 0.4.0 learns only from this response that no member can execute. So does the guest of a member without actions. */
+  #onRequest(request: CallRequest, page: string): void {
+    const lastCall = request.calls.at(-1);
+    if (this.#vacancy.health !== 'no-executor' || request.grant === undefined || lastCall === undefined) {
+      this.#executor.onRequest(request, page);
+      return;
+    }
+    this.seam.send(page, GUEST_RESPONSE_TOPIC, {
+      opening: request.opening,
+      last: decodeCall(lastCall).number,
+      error: storedError(failed('older-tabs', OLDER_MEMBERS)),
+    } satisfies ExecutorResponse);
   }
 
   /** Resolves once the views show the change. A message without a change is the executor's alarm. */
@@ -101,12 +123,14 @@ export class MemberRuntime implements MemberContext {
     this.caller.review();
     this.#election.review();
     this.#failures.review();
+    this.#vacancy.report();
     return shown;
   }
 
   #onNewExecutor(executor: ExecutorRecord | null): void {
     this.#executorPage = executor?.page ?? null;
     this.#election.resetSilence();
+    this.#vacancy.reset();
     // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former executor.
     if (executor?.wasBlocked === true) this.#executor.forgetCalls();
   }
@@ -125,6 +149,7 @@ export class MemberRuntime implements MemberContext {
     if (this.#executorPage !== null && isExecutor(this)) election.collectReceipts(this.#executorPage);
     election.review();
     this.#executor.tick();
+    this.#vacancy.tick();
   }
 
   get #isWaitingForExecutor(): boolean {

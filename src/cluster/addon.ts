@@ -4,7 +4,15 @@
  */
 
 export { SEAM } from './seam/seam.ts';
-export type { CallerInvitation, GuestSeam, InvitationAt, MemberSeam, Seam, ViewParts } from './seam/seam.ts';
+export type {
+  ActionsHealth,
+  CallerInvitation,
+  GuestSeam,
+  InvitationAt,
+  MemberSeam,
+  Seam,
+  ViewParts,
+} from './seam/seam.ts';
 export * from './seam/action-protocol.ts';
 
 export { sleep } from '../base/clock.ts';

@@ -77,7 +77,14 @@ export type {
 } from './api/schemas.ts';
 export type { IceProblem, IceReport } from './net/ice-report.ts';
 export type { LinkChannel, PathKind } from './net/path.ts';
-export type { Diagnosis, LinkDiagnosis, NodeDiagnosis, StorageDiagnosis } from './status/diagnosis.ts';
+export type {
+  ActionsDiagnosis,
+  Diagnosis,
+  GuestsDiagnosis,
+  LinkDiagnosis,
+  NodeDiagnosis,
+  StorageDiagnosis,
+} from './status/diagnosis.ts';
 export type { LogEvent, LogFields, Logger, LogLevel } from './status/logger.ts';
 export type { AskForIceServers } from './net/ice-servers.ts';
 export type { ClusterOptions, CreateOptions } from './api/options.ts';

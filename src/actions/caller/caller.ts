@@ -11,7 +11,7 @@ import {
 } from '../../cluster/addon.ts';
 import type { ErrorCode } from '../../cluster/index.ts';
 import { executorOf, MAX_PENDING_CALLS, standingOf, timeOf, type ActionContext } from '../common/context.ts';
-import { failed, restoredError } from '../common/errors.ts';
+import { failed, OLDER_MEMBERS, restoredError } from '../common/errors.ts';
 import { invocationOf } from '../common/invocation.ts';
 import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
 import type { PendingCall } from './pending-call.ts';
@@ -26,7 +26,6 @@ const MAX_EXECUTORS = 4;
 const OUTDATED = 'This page runs an older version of the app. Reload it.';
 const IN_DOUBT =
   'This tab was away for so long that the cluster has forgotten whether the action was executed.';
-const OLDER_MEMBERS = 'The members run an older version of the app. One of them has to reload it.';
 const EXECUTOR_LOST = 'The tab that executed the action has stopped responding.';
 
 /** Updates the views. Resolves once they show the change. */
@@ -146,7 +145,9 @@ export class ActionCaller {
     if (refusal !== null) return refusal;
     // A member with a newer version becomes the executor. A guest cannot.
     const isNewer = mirror.items.has(VERSION_KEY) && standingOf(this.context) === 'newer';
-    return isNewer ? failed('older-tabs', OLDER_MEMBERS) : null;
+    // An outdated guest has to reload in any case, and is told that.
+    const isStalled = seam.lacksExecutor() && standingOf(this.context) === 'current';
+    return isNewer || isStalled ? failed('older-tabs', OLDER_MEMBERS) : null;
   }
 
   /** A guest may call before it knows its rights. Nothing was sent then, so the remaining calls can get new numbers. */

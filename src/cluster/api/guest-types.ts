@@ -24,6 +24,9 @@ export type GuestCode =
   | 'full'
   | 'no-path'
   | 'version'
+  | 'other-copy'
+  | 'forked'
+  | 'older-tabs'
   | 'slow'
   | 'revoked'
   | 'removed';

@@ -20,6 +20,7 @@ import { logNotice } from '../status/logger.ts';
 import { WAIT_MESSAGES } from '../status/long-waits.ts';
 import { FailedConnections } from '../status/failed-connections.ts';
 import type { GuestNetwork } from '../guests/network/network.ts';
+import type { RoomProblem } from '../guests/protocol/messages.ts';
 import { nextChange } from '../status/next-change.ts';
 import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../net/fragment.ts';
@@ -99,6 +100,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#catalogRepair = new CatalogRepair(tab);
     // A call ends in the middle of other work, and the app's listeners may make new calls.
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
+    this.actionsReport.onChange = tab.data.waits.onChange;
     if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
     this.#electionTimer = new ElectionTimer(setup.platform.clock, () => this.#onChange());
     this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
@@ -149,7 +151,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   async diagnose(): Promise<Diagnosis> {
-    return diagnose(this.#tab.supervisor.run, this.#setup, () => this.#status);
+    return diagnose(this.#tab.supervisor.run, this.#setup, () => ({
+      ...this.#status,
+      actions: this.actionsReport.diagnose(),
+      guests: this.guestServer.diagnose(),
+    }));
   }
 
   async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
@@ -282,7 +288,15 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
     this.#electionTimer.update(status && awaitsLeader ? electionTimeoutOf(status) : null);
     if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#report);
+    this.guestServer.setProblems(this.#problemsForGuests(next));
     this.#setStatus(next);
+  }
+
+  #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {
+    const problems: RoomProblem[] = [];
+    if (isForked) problems.push('forked');
+    if (this.actionsReport.health === 'no-executor') problems.push('older-tabs');
+    return problems;
   }
 
   #findsNoCopy({ newestLog, signaling, mesh }: AppHandle): boolean {
@@ -330,6 +344,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       isLinked: peers.some(({ state }) => state === 'connected'),
       permission: missingPermission(peers),
       lacksTime: !this.identity.clock.isSet,
+      isOutdated: this.actionsReport.health !== 'current',
       waitMessage: this.#waitMessage(),
     });
   }

@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { checkNames } from '../../config/option-names.ts';
+import { ActionsReport } from '../seam/actions-report.ts';
 import { TAB_PARTS } from '../seam/common-seam.ts';
 import { SEAM, type MemberSeam } from '../seam/seam.ts';
 import { Channels } from '../topics/channels.ts';
@@ -29,6 +30,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
   readonly [SEAM]: MemberSeam;
   readonly [TAB_PARTS]: MemberParts<V>;
   protected readonly identity: Identity;
+  protected readonly guestServer: GuestServer<V>;
+  protected readonly actionsReport = new ActionsReport();
   readonly #deps: CallsDeps<V>;
   readonly #channels: Channels;
   readonly #transactions: Transactions<V>;
@@ -49,10 +52,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
       isReached: (member) => isReached(deps.supervisor.run, member),
     });
     deps.listeners.add(() => this.#presences.onChange());
-    const guestServer = new GuestServer(deps, guests, this.identity.clock, this.#channels);
-    this.#invitations = new Invitations(guestServer);
+    this.guestServer = new GuestServer(deps, guests, this.identity.clock, this.#channels);
+    this.#invitations = new Invitations(this.guestServer);
     this[TAB_PARTS] = { data: deps.data, topics: deps.topics, sharedClock: this.identity.clock };
-    this[SEAM] = createMemberSeam(deps, guestServer);
+    this[SEAM] = createMemberSeam(deps, this.guestServer, this.actionsReport);
   }
 
   abstract get status(): ClusterStatus;

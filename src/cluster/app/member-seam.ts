@@ -6,6 +6,8 @@ import type { Grant } from '../guests/protocol/grants.ts';
 import type { GuestServer } from '../guests/server/guest-server.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { MemberTab } from '../member/cluster-tab.ts';
+import { GUESTS_WAIT_TOPIC } from '../seam/action-protocol.ts';
+import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
 import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
@@ -21,6 +23,7 @@ export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
 export function createMemberSeam<V>(
   tab: MemberTab<AppHandle, NodeConfig, V>,
   guests: GuestServer<V>,
+  report: ActionsReport,
 ): MemberSeam {
   const { data, topics, listeners, supervisor } = tab;
   const { platform } = tab.setup;
@@ -42,6 +45,10 @@ export function createMemberSeam<V>(
       // An observer is no member, so its connection is all that this tab knows of it.
       return member?.reachable ?? true;
     },
+    nameOf(page) {
+      const memberId = page === topics.page ? supervisor.run?.memberId : peerAt(page)?.memberId;
+      return supervisor.run?.status?.members.find(({ id }) => id === memberId)?.name ?? null;
+    },
     patienceMs() {
       const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
       return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
@@ -57,5 +64,11 @@ export function createMemberSeam<V>(
 
     readGrant: (grant, source) => guests.readGrant(grant as Grant, source),
     routeGuestCalls: (executor) => guests.calls.routeTo(executor),
+    askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
+
+    setHealth: (health) => report.setHealth(health),
+    onDiagnose(diagnose) {
+      report.diagnose = diagnose;
+    },
   };
 }

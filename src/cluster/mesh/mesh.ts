@@ -93,6 +93,8 @@ export class Mesh {
   readonly #remotes = new Map<string, Remote>();
   /** The pages in the room. The server relays signals only to these. */
   readonly #listed = new Set<string>();
+  /** The open pages of this browser. */
+  readonly #here = new Set<string>();
   /** Pages that have said goodbye. The server and other tabs may still list them for a moment. */
   readonly #dismissed = new Set<string>();
   readonly #router: ControlRouter;
@@ -263,6 +265,11 @@ export class Mesh {
     return this.#cancelRejoining === undefined ? members : [...members, null];
   }
 
+  /** Whether the server or this browser shows the page now. That includes a dismissed page. */
+  isPresent(page: string): boolean {
+    return this.#here.has(page) || (this.#signalingState.state === 'connected' && this.#listed.has(page));
+  }
+
   /** The pages that have an open control channel. */
   connectedPages(): string[] {
     return this.#connected().map(({ page }) => page);
@@ -408,6 +415,7 @@ export class Mesh {
   }
 
   #onListed(page: string): void {
+    if (this.#dismissed.has(page)) this.#listed.add(page);
     const remote = this.#remote(page);
     if (remote === null) return;
     this.#endCircuit(page);
@@ -431,8 +439,12 @@ export class Mesh {
     const remote = this.#remote(page);
     if (remote === null || remote.isLocal) return;
     remote.onHere();
+    this.#here.add(page);
     // The page's lock shows at once that the page is gone. ICE takes half a minute.
-    this.#local.onGone(page, () => this.#forget(remote));
+    this.#local.onGone(page, () => {
+      this.#here.delete(page);
+      this.#forget(remote);
+    });
     if (!this.#listed.has(page) && !remote.isConnected) this.#neighbourhood.reach(remote, this.#joiningMs);
   }
 

@@ -17,12 +17,13 @@ import type { ViewStore } from '../data/reads/view-store.ts';
 import type { Layer, Source, Write } from '../data/transactions/layer.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope } from '../data/transactions/transaction-scope.ts';
+import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 
 /**
  * The property of a cluster or a guest that holds its seam. Raise the number when an interface below changes, so that an
  * add-on of another release finds no seam.
  */
-export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
+export const SEAM: unique symbol = Symbol.for('tabraft/seam/3');
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -79,6 +80,8 @@ export interface MemberSeam extends CommonSeam {
   onGreeted(listener: (page: string) => void): void;
   /** Whether this tab is connected to the page, and hears its node. */
   isReachable(page: string): boolean;
+  /** The name of the page's member. Null: this tab does not reach the page, or that is no member. */
+  nameOf(page: string): string | null;
   /** A page that is silent for longer is blocked. By then, a node that has crashed counts as unreachable. */
   patienceMs(): number;
 
@@ -95,7 +98,17 @@ export interface MemberSeam extends CommonSeam {
   readGrant(grant: unknown, source: Source): Promise<InvitationAt>;
   /** From now on, the requests of this member's guests go to the page that `executor` names. Before, they go to all. */
   routeGuestCalls(executor: () => string | null): void;
+  /** Makes the other members replace an executor that is gone, as they do while guests wait. */
+  askForExecutor(): void;
+
+  /** The status shows it, and so do this member's guests. */
+  setHealth(health: ActionsHealth): void;
+  /** `diagnose()` calls the function. */
+  onDiagnose(diagnose: () => ActionsDiagnosis): void;
 }
+
+/** `outdated`: a higher version of the actions has executed. `no-executor`: in addition, no open member has that version. */
+export type ActionsHealth = 'current' | 'outdated' | 'no-executor';
 
 /** The invitation with which a guest came, as an action sees it. */
 export interface CallerInvitation {
@@ -114,6 +127,8 @@ export interface GuestSeam extends CommonSeam {
   invitation(): CallerInvitation | null;
   /** Why the guest may not do this. Null: it may, or does not know its rights yet. */
   refusal(want: KeyScope | { readonly action: string }): ClusterError | null;
+  /** The guest's member reports that all open members are too old to execute. */
+  lacksExecutor(): boolean;
   /** The listener is called whenever another member starts to serve this guest. */
   onWelcome(listener: () => void): void;
 }

@@ -13,6 +13,9 @@ export interface Diagnosis extends ClusterStatus {
   /** One for each tab to which this one is connected, or tries to connect. */
   readonly links: readonly LinkDiagnosis[];
   readonly storage: StorageDiagnosis;
+  /** Null: this tab has not called `withActions`. */
+  readonly actions: ActionsDiagnosis | null;
+  readonly guests: GuestsDiagnosis;
   /** One sentence for each part that is missing or old. Empty: the diagnosis is complete. */
   readonly gaps: readonly string[];
 }
@@ -57,13 +60,38 @@ export interface StorageDiagnosis {
   readonly isPersistent: boolean | null;
 }
 
+/** The actions, as this tab's copy has them. */
+export interface ActionsDiagnosis {
+  /** The version that this tab has given to `withActions`. */
+  readonly version: number;
+  /** Only tabs with this version execute. Null: none has executed yet. */
+  readonly highestVersion: number | null;
+  /** The tab that last became the executor. It has no `name` once it is closed. Null: there has been none. */
+  readonly executor: {
+    readonly peer: string;
+    readonly name: string | null;
+    readonly isReachable: boolean;
+  } | null;
+  /** `due` of them have reached their time. `firstAt` is the earliest time, or null without timers. */
+  readonly timers: { readonly count: number; readonly due: number; readonly firstAt: number | null };
+}
+
+export interface GuestsDiagnosis {
+  /** How many invitations hold. */
+  readonly invitations: number;
+  /** The guests of all members that this tab reaches, once for each invitation that they use. */
+  readonly connected: readonly { readonly id: string; readonly tabs: number }[];
+  /** How many of their tabs this tab serves. */
+  readonly servedTabs: number;
+}
+
 const TIMEOUT_MS = 1000;
 
 /** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */
 export async function diagnose(
   run: NodeHandle | null,
   { platform, config }: { readonly platform: Platform; readonly config: NodeConfig },
-  statusOf: () => ClusterStatus,
+  statusOf: () => ClusterStatus & Pick<Diagnosis, 'actions' | 'guests'>,
 ): Promise<Diagnosis> {
   const [isFresh, site] = await Promise.all([
     run?.refresh().catch(() => false),

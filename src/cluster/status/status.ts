@@ -63,6 +63,8 @@ export interface StatusSources extends Surroundings {
   readonly permission?: 'prompt' | 'denied' | null;
   /** The tab does not know the cluster's time yet. */
   readonly lacksTime?: boolean;
+  /** A higher version of the app's actions has executed. */
+  readonly isOutdated?: boolean;
   /** Why a call has waited for long. */
   readonly waitMessage?: string | null;
 }
@@ -127,6 +129,7 @@ const PERMISSION = {
   denied:
     'The browser keeps this page from the local network. Allow that in the site’s settings to reach the other tabs.',
 };
+const OUTDATED = 'This page runs an older version of the app, and can run no actions. Reload it.';
 const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
 const OLDER_SUCCESSOR =
   'Too many tabs have left, and another tab has started anew from an older copy. It may lack changes that this tab has.';
@@ -163,6 +166,7 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
       return (
         (status && spaceMessage(status)) ??
         (isForked === true ? FORKED : null) ??
+        (sources.isOutdated === true ? OUTDATED : null) ??
         sources.waitMessage ??
         (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
       );

@@ -62,6 +62,7 @@ export type PageMesh = Pick<
   | 'blockDirect'
   | 'leaveRoom'
   | 'listedMembers'
+  | 'isPresent'
   | 'connectedPages'
   | 'knownPeers'
   | 'setMembers'

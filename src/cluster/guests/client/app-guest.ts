@@ -12,7 +12,14 @@ import { Channels } from '../../topics/channels.ts';
 import { SharedClock } from '../../topics/shared-clock.ts';
 import type { MemberSearch } from '../network/network.ts';
 import { completeTerms, tabOf, type Grant } from '../protocol/grants.ts';
-import { GUEST_PROTOCOL, type DataMessage, type TopicDelivery, type Welcome } from '../protocol/messages.ts';
+import {
+  GUEST_PROTOCOL,
+  PROBLEMS_TOPIC,
+  type DataMessage,
+  type RoomProblem,
+  type TopicDelivery,
+  type Welcome,
+} from '../protocol/messages.ts';
 import { Permit } from '../protocol/rights.ts';
 import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
@@ -40,6 +47,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   /** Null: no member has welcomed the guest yet. They never change afterwards. */
   #terms: T.InvitationTerms | null = null;
   #ending: GuestEnding | null = null;
+  /** As the last member has reported them. */
+  #problems: readonly RoomProblem[] = [];
   /** As `tabOf` names it. */
   readonly #tab: string;
   readonly #clock: DeviceClock;
@@ -70,13 +79,17 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
       random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
-      onWelcome: (welcome) => this.#onWelcome(welcome),
+      onWelcome: (welcome, mayDiffer) => this.#onWelcome(welcome, mayDiffer),
       onMessage: (message) => this.#onMessage(message),
       onLockedOut: (how) => this.#end(how),
       onChange: () => this.#onChange(),
     });
     const topics = new GuestTopics(this.#tab, () => this.#dialer.stream);
     this.#topics = topics;
+    topics.on(PROBLEMS_TOPIC, (problems: RoomProblem[]) => {
+      this.#problems = problems;
+      this.#onChange();
+    });
     this.#sharedClock = new SharedClock({
       clock,
       topics,
@@ -154,6 +167,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       opening: this.#tab,
       invitation: () => (this.#terms === null ? null : { id: this.#terms.id, label: this.#terms.label }),
       refusal: (want) => this.#data.permit?.refusal(want) ?? null,
+      lacksExecutor: () => this.#dialer.stream !== null && this.#problems.includes('older-tabs'),
       onWelcome: (listener) => void this.#welcomeListeners.add(listener),
     };
   }
@@ -172,13 +186,14 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Resolves once the new member has written the guest's presences. */
-  #onWelcome({ terms, grantsOwnKeys, history, time }: Welcome): Promise<unknown> {
+  #onWelcome({ terms, grantsOwnKeys, time, problems = [] }: Welcome, mayDiffer: boolean): Promise<unknown> {
+    this.#problems = problems;
     this.#terms ??= completeTerms(terms);
     // This is late by the message's way. The response to `ask` corrects it.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
     const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
-    this.#data.onWelcome(new Permit(rights, this.#tab), history);
+    this.#data.onWelcome(new Permit(rights, this.#tab), mayDiffer);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener();
     this.#onChange();
@@ -204,6 +219,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       now: this.#clock.now(),
       ending: this.#ending,
       isSlow: this.#data.waits.awaited !== null,
+      problems: this.#problems,
       invitation: this.#terms,
     });
   }

@@ -48,8 +48,11 @@ interface DialerDeps {
   /** From 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
-  /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
-  onWelcome(welcome: Welcome): Promise<unknown>;
+  /**
+   * Another member serves this guest from now on. Resolves once that member has written the guest's presences.
+   * `mayDiffer`: it may have another history than the former member.
+   */
+  onWelcome(welcome: Welcome, mayDiffer: boolean): Promise<unknown>;
   /** The further messages of that member. */
   onMessage(message: DataMessage | TopicDelivery): void;
   onLockedOut(how: 'revoked' | 'removed'): void;
@@ -66,6 +69,8 @@ export class Dialer {
   readonly #candidates = new Map<string, Candidate>();
   /** It always has a stream. Null: no member serves this guest. */
   #serving: Candidate | null = null;
+  /** From the last welcome. Null: no member has served the guest yet. */
+  #history: string | null = null;
   /**
    * The stream to the former member, whose messages are ignored. That member deletes the guest's presences when the stream
    * closes. So it stays open until the new member has written them, and has sent all that waits. It may be closed by now.
@@ -210,12 +215,21 @@ export class Dialer {
   }
 
   #onWelcome(candidate: Candidate, welcome: Welcome): void {
+    // Two copies of one cluster give their histories the same name, even after those have parted.
+    const isForked = welcome.problems?.includes('forked') === true;
+    const mayDiffer = this.#history !== null && (isForked || welcome.history !== this.#history);
+    // An even load is no reason to change to the other side of a fork.
+    if (this.#serving !== null && mayDiffer) {
+      this.#onLost(candidate, null);
+      return;
+    }
+    this.#history = welcome.history;
     if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
     for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
     candidate.refusal = null;
     this.#serving = candidate;
     const formerStream = this.#formerStream;
-    const hasMoved = Promise.all([this.deps.onWelcome(welcome), formerStream?.drained()]);
+    const hasMoved = Promise.all([this.deps.onWelcome(welcome, mayDiffer), formerStream?.drained()]);
     void hasMoved.then(() => formerStream?.close());
   }
 

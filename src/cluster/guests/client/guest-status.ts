@@ -1,5 +1,5 @@
 import type { GuestCode, GuestPhase, GuestStatus } from '../../api/guest-types.ts';
-import type { RefusalReason } from '../protocol/messages.ts';
+import type { RefusalReason, RoomProblem } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
 
 /** A guest may take this long to find a member. Until then, users need not be told. */
@@ -21,6 +21,19 @@ export const PROBLEMS: Readonly<Record<GuestCode, { readonly phase: GuestPhase; 
       phase: 'waiting',
       message: 'This page and the hosts run different versions of the app. Reload it.',
     },
+    'other-copy': {
+      phase: 'waiting',
+      message: 'The hosts have two different copies of this room. Waiting for a host that accepts this link.',
+    },
+    forked: {
+      phase: 'ready',
+      message:
+        'The hosts have two different copies of this room. Others may not see what you see or do here.',
+    },
+    'older-tabs': {
+      phase: 'ready',
+      message: 'The hosts run an older version of the app. One of them has to reload it.',
+    },
     slow: { phase: 'ready', message: 'The host is busy, or the connection is slow. Please wait.' },
     revoked: {
       phase: 'revoked',
@@ -30,7 +43,15 @@ export const PROBLEMS: Readonly<Record<GuestCode, { readonly phase: GuestPhase; 
   };
 
 /** If members give different reasons, the first of this list is shown. */
-const REFUSALS: readonly (RefusalReason & GuestCode)[] = ['no-quorum', 'full', 'no-path', 'version'];
+const REFUSALS: readonly (RefusalReason & GuestCode)[] = [
+  'no-quorum',
+  'full',
+  'no-path',
+  'version',
+  'other-copy',
+];
+/** If the room has several problems, the first of this list is shown. A later release may report further ones. */
+const ROOM_PROBLEMS: readonly RoomProblem[] = ['forked', 'older-tabs'];
 
 /** Why a guest has ended. */
 export type GuestEnding = 'closed' | 'revoked' | 'removed';
@@ -42,6 +63,8 @@ interface GuestFacts {
   readonly ending: GuestEnding | null;
   /** A call has waited for long. */
   readonly isSlow: boolean;
+  /** What the member that serves the guest has reported. */
+  readonly problems: readonly RoomProblem[];
   readonly invitation: GuestStatus['invitation'];
 }
 
@@ -62,9 +85,16 @@ export function statusOf(facts: GuestFacts): GuestStatus {
 }
 
 /** The code of a problem, or else the phase. */
-function stateOf({ dialer, now, ending, isSlow }: GuestFacts): GuestCode | 'joining' | 'ready' | 'closed' {
+function stateOf({
+  dialer,
+  now,
+  ending,
+  isSlow,
+  problems,
+}: GuestFacts): GuestCode | 'joining' | 'ready' | 'closed' {
   if (ending !== null) return ending;
-  if (dialer.stream !== null) return isSlow ? 'slow' : 'ready';
+  if (dialer.stream !== null)
+    return ROOM_PROBLEMS.find((code) => problems.includes(code)) ?? (isSlow ? 'slow' : 'ready');
   if (dialer.hasFreshAttempt) return 'joining';
 
   const { refusals, search } = dialer;

@@ -85,10 +85,18 @@ export interface Welcome {
   readonly history: string;
   /** The cluster's time. */
   readonly time: number;
+  /** Absent: the member is of 0.4.0 or older, and reports none. */
+  readonly problems?: readonly RoomProblem[];
 }
 
-/** Why a member does not serve a guest. Only `revoked` is final. */
-export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version';
+/** What is wrong with a cluster that serves its guests all the same. `older-tabs`: no open member may execute actions. */
+export type RoomProblem = 'forked' | 'older-tabs';
+
+/** The topic on which a member sends all `problems` again after a change. A guest of 0.4.0 ignores it. */
+export const PROBLEMS_TOPIC = 'problems';
+
+/** Why a member does not serve a guest. Only `revoked` is final. `other-copy`: the guest should try the other side of a fork. */
+export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version' | 'other-copy';
 
 /** The last message of a stream. */
 export interface Refused {

@@ -1,9 +1,15 @@
 import { whoMakesRoom } from '../../../../signaling/protocol/fair-share.ts';
 import { Budget } from '../../../base/budget.ts';
 import type { Wire } from '../network/network.ts';
-import { guestIdOf, tabOf } from '../protocol/grants.ts';
+import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
 import { MessageStream, type StreamLimits, type StreamOwner } from '../protocol/message-stream.ts';
-import { GUEST_PROTOCOL, MAX_REQUEST_CHARS, type Hello, type Welcome } from '../protocol/messages.ts';
+import {
+  GUEST_PROTOCOL,
+  MAX_REQUEST_CHARS,
+  type Hello,
+  type RoomProblem,
+  type Welcome,
+} from '../protocol/messages.ts';
 import { GuestSession, hangUp, type AdmittedGuest, type DismissalReason } from './session/guest-session.ts';
 import { readTerms } from './session/read-terms.ts';
 import { hasVersion, parseHello, parseRequest } from './session/requests.ts';
@@ -25,6 +31,8 @@ interface AdmissionDeps {
   digest(text: string): Promise<string>;
   clusterId(): string;
   canServe(): boolean;
+  problems(): readonly RoomProblem[];
+  belongsToSuccessor(grant: Grant): boolean;
   /** A connection has come, or a session has begun or ended. */
   onChange(): void;
 }
@@ -144,7 +152,11 @@ export class GuestAdmission<V> {
     ]);
     const grant = { invitation, guest: guestIdOf(guestDigest) };
     const terms = await member.data.withOwnTimeout((timeoutMs) => readTerms(member, grant, timeoutMs));
+    // The other side of a fork may have made an invitation that this one lacks.
+    if (terms === 'revoked' && deps.problems().includes('forked'))
+      return { kind: 'refused', reason: 'other-copy' };
     if (typeof terms === 'string') return { kind: 'refused', reason: terms };
+    if (deps.belongsToSuccessor(grant)) return { kind: 'refused', reason: 'other-copy' };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
     if (!hasPath) return { kind: 'refused', reason: 'no-path' };
     // A path may take seconds, in which the grant may have ended. The guest then dials again, and is told why.
@@ -184,6 +196,7 @@ export class GuestAdmission<V> {
       grantsOwnKeys: true,
       history,
       time,
+      problems: deps.problems(),
     } satisfies Welcome);
     deps.onChange();
   }

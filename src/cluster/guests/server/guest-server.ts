@@ -11,6 +11,7 @@ import type { SharedData } from '../../data/writes/shared-data.ts';
 import type { AppHandle } from '../../member/app-handle.ts';
 import type { MemberTab } from '../../member/cluster-tab.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
+import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
 import type { PageNetworkOptions } from '../../supervisor/node-handle.ts';
 import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import { electionTimeoutOf } from '../../supervisor/votes.ts';
@@ -18,11 +19,13 @@ import type { Channels } from '../../topics/channels.ts';
 import type { SharedClock } from '../../topics/shared-clock.ts';
 import type { Topics } from '../../topics/topics.ts';
 import type { GuestKeys, GuestNetwork, WireListener } from '../network/network.ts';
-import { keysOfGrant, termsOf, type Grant } from '../protocol/grants.ts';
+import { invitationKeyOf, keysOfGrant, termsOf, type Grant } from '../protocol/grants.ts';
 import { TICK_MS } from '../protocol/message-stream.ts';
+import { PROBLEMS_TOPIC, type RoomProblem } from '../protocol/messages.ts';
 import { CallRouter } from './call-router.ts';
 import { GuestAdmission } from './guest-admission.ts';
 import { GuestDirectory } from './guest-directory.ts';
+import { invitationsIn } from './invitation-list.ts';
 import { LeftoverCollector } from './leftovers.ts';
 import { Confirmer } from './session/confirmer.ts';
 import type { GuestSession } from './session/guest-session.ts';
@@ -65,6 +68,7 @@ export class GuestServer<V> implements ServingMember<V> {
   /** Null: no alarm is set, because no guest is connected. */
   #nextTickAt: number | null = null;
   #ticksWithoutQuorum = 0;
+  #problems: readonly RoomProblem[] = [];
 
   constructor(
     readonly tab: MemberTab<AppHandle, NodeConfig, V>,
@@ -84,6 +88,8 @@ export class GuestServer<V> implements ServingMember<V> {
       digest: (text) => this.network.digest(text),
       clusterId: () => tab.supervisor.keys.clusterId,
       canServe: () => this.#hasQuorum && sharedClock.isSet,
+      problems: () => this.#problems,
+      belongsToSuccessor: (grant) => this.#belongsToSuccessor(grant),
       onChange: () => {
         this.directory.onOwnChange();
         this.#setAlarm();
@@ -122,6 +128,29 @@ export class GuestServer<V> implements ServingMember<V> {
       const terms = termsOf(grant, items, now);
       return terms === null ? null : { id: terms.id, label: terms.label };
     };
+  }
+
+  /** Tells the guests of a change. */
+  setProblems(problems: readonly RoomProblem[]): void {
+    if (problems.join() === this.#problems.join()) return;
+    this.#problems = problems;
+    for (const session of this.#sessions)
+      void session.send({ type: 'topic', topic: PROBLEMS_TOPIC, body: problems });
+  }
+
+  diagnose(): GuestsDiagnosis {
+    const invitations = invitationsIn(this, [...this.items.values()]);
+    return {
+      invitations: invitations.length,
+      connected: invitations.flatMap(({ guests }) => guests),
+      servedTabs: this.#admission.sessions.size,
+    };
+  }
+
+  /** A successor that began before the invitation was made would turn its guests away. */
+  #belongsToSuccessor({ invitation }: Grant): boolean {
+    const revision = this.items.get(invitationKeyOf(invitation))?.revision ?? 0;
+    return this.tab.supervisor.run?.survivors?.liveSuccessors.hasRevision(revision) === true;
   }
 
   get #sessions(): GuestSession<V>[] {
@@ -213,6 +242,8 @@ export class GuestServer<V> implements ServingMember<V> {
     this.#ticksWithoutQuorum = this.#hasQuorum ? 0 : this.#ticksWithoutQuorum + 1;
     const patienceMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
     if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#admission.dismissAll('no-quorum');
+    for (const session of this.#sessions)
+      if (this.#belongsToSuccessor(session.grant)) session.end('other-copy');
     this.#admission.tick();
     // An invitation expires without a change of its key.
     this.#confirmDoubtfulGrants();

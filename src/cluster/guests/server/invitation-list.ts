@@ -6,7 +6,12 @@ import { Mirror } from '../../data/reads/mirror.ts';
 import { createStore } from '../../data/reads/view-store.ts';
 import type { GuestKeys } from '../network/network.ts';
 import { hasExpired, invitationIn, isInvitation, removalPrefixOf } from '../protocol/grants.ts';
-import type { GuestServer } from './guest-server.ts';
+import type { GuestDirectory } from './guest-directory.ts';
+import type { ServingMember } from './session/serving-member.ts';
+
+interface ListingMember<V> extends Pick<ServingMember<V>, 'data' | 'sharedClock'> {
+  readonly directory: GuestDirectory;
+}
 
 /** An invitation expires, and the guests of a silent member are forgotten, without any event. A view looks this often. */
 const LOOK_MS = 1000;
@@ -18,7 +23,7 @@ export function guestKeysIn({ value }: ItemView): GuestKeys {
 }
 
 /** The invitations that hold, the oldest first. `items` has all keys under `GUESTS`. */
-export function invitationsIn<V>(server: GuestServer<V>, items: readonly ItemView[]): Invitation[] {
+export function invitationsIn<V>(server: ListingMember<V>, items: readonly ItemView[]): Invitation[] {
   const storedKeys = items.find(({ key }) => key === GUEST_KEYS_KEY);
   if (storedKeys === undefined) return [];
   const { address } = guestKeysIn(storedKeys);
@@ -38,7 +43,7 @@ export function invitationsIn<V>(server: GuestServer<V>, items: readonly ItemVie
 }
 
 /** `liveInvitations()`. */
-export function createInvitationsView<V>(server: GuestServer<V>): InvitationsView {
+export function createInvitationsView<V>(server: ListingMember<V>): InvitationsView {
   const { clock } = server.data.deps.platform;
   const { publish, ...store } = createStore(clock, LOADING);
   let cancelLook = (): void => undefined;

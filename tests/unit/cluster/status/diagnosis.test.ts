@@ -20,7 +20,13 @@ it(
     for (const bytes of [1000, 2000]) {
       const { revision } = await cluster.put('seat', 'x'.repeat(bytes));
       const { node, links, storage, ...rest } = await cluster.diagnose();
-      expect(rest).toEqual({ ...cluster.status, role: 'follower', gaps: [NO_STORAGE] });
+      expect(rest).toEqual({
+        ...cluster.status,
+        role: 'follower',
+        actions: null,
+        guests: { invitations: 0, connected: [], servedTabs: 0 },
+        gaps: [NO_STORAGE],
+      });
       expect(node?.term).toBeGreaterThan(0);
       expect(node?.appliedIndex).toBeGreaterThanOrEqual(revision);
       expect(links.map(({ name, state }) => `${name} ${state}`).sort()).toEqual([

@@ -6,7 +6,15 @@ const ALONE = { stream: null, hasFreshAttempt: false, knowsMembers: false, refus
 
 const statusWith = (facts: object) => {
   const dialer = { ...ALONE, search: { signaling: 'connected' }, ...facts } as unknown as Dialer;
-  return statusOf({ dialer, now: 3000, ending: null, isSlow: false, invitation: null, ...facts });
+  return statusOf({
+    dialer,
+    now: 3000,
+    ending: null,
+    isSlow: false,
+    problems: [],
+    invitation: null,
+    ...facts,
+  });
 };
 
 test.each([
@@ -21,6 +29,7 @@ test.each([
   [{ refusals: ['no-path', 'full'] }, 'waiting', 'full', 'as many guests'],
   [{ refusals: ['full', 'no-quorum'] }, 'no-quorum', 'no-quorum', 'Too few'],
   [{ refusals: ['no-quorum'], hasFreshAttempt: true }, 'joining', null, null],
+  [{ refusals: ['other-copy'] }, 'waiting', 'other-copy', 'two different copies'],
   [{ ending: 'revoked' }, 'revoked', 'revoked', 'a new link'],
   [{ ending: 'removed' }, 'revoked', 'removed', 'removed you'],
   [{ ending: 'closed' }, 'closed', null, null],
@@ -37,7 +46,7 @@ test.each([
   },
 );
 
-test('a guest that is served has a code only while a call waits for long', () => {
+test('a guest of a healthy room has a code only while a call waits for long', () => {
   const stream = { wire: { path: 'direct' } };
   expect(statusWith({ stream })).toMatchObject({
     phase: 'ready',
@@ -49,6 +58,17 @@ test('a guest that is served has a code only while a call waits for long', () =>
     phase: 'ready',
     code: 'slow',
     hasQuorum: true,
+  });
+});
+
+test.each([
+  [['older-tabs'], 'older-tabs'],
+  [['older-tabs', 'forked'], 'forked'],
+  [['of a later release'], 'slow'],
+])('a slow guest whose room has the problems %j gets the code %s', (problems, code) => {
+  expect(statusWith({ stream: { wire: {} }, isSlow: true, problems })).toMatchObject({
+    phase: 'ready',
+    code,
   });
 });
 
