@@ -1,3 +1,4 @@
+import { estimateStorage } from '../../base/estimate-storage.ts';
 import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../net/secret.ts';
@@ -25,7 +26,7 @@ export function browserPlatform(
     deriveKeys,
     openCatalog: (app) => new ClusterCatalog(app),
     siteStorage: async () => ({
-      ...(await navigator.storage.estimate()),
+      ...(await estimateStorage()),
       isPersistent: await navigator.storage.persisted(),
     }),
     tabStorage: hintStorage('sessionStorage', warn),

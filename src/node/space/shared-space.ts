@@ -1,4 +1,5 @@
 import { systemClock } from '../../base/clock.ts';
+import { estimateStorage } from '../../base/estimate-storage.ts';
 import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../../storage/common/reserve.ts';
 import { Space, type QuotaState, type SpaceDeps } from './space.ts';
 
@@ -19,7 +20,7 @@ export class SharedSpace {
       ...deps,
       clock: systemClock,
       reserve: { isSpent: isReserveSpent, bytes: reserveBytes, fill: fillReserve, release: releaseReserve },
-      estimate: () => navigator.storage.estimate(),
+      estimate: estimateStorage,
       tellOthers: () => this.#channel.postMessage(FULL),
     });
     this.#channel.onmessage = ({ data }: MessageEvent<unknown>) => {
