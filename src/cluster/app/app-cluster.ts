@@ -3,10 +3,10 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import { closed, ClusterError } from '../api/cluster-error.ts';
-import type { PageEvent } from '../supervisor/platform.ts';
 import { AppHandle } from '../member/app-handle.ts';
 import type { PageNetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
 import { CatalogRepair } from './catalog-repair.ts';
+import { PageLife } from './page-life.ts';
 import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
 import { choiceOf, FreshStart, type SuccessorChoice } from './start-anew.ts';
 import { StandIns } from '../member/stand-ins.ts';
@@ -41,9 +41,7 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
 /** A tab that has just started may take this long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
 
-/** A page is unloaded or frozen within this time after the browser's event. */
-const DEPARTURE_MS = 3000;
-
+const PAUSED = 'This tab pauses while it is hidden, because its browser suspends hidden tabs.';
 const HELD = 'A write waits for the transaction of another tab.';
 const NOT_HANDED_OVER =
   'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
@@ -63,8 +61,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #catalogRepair: CatalogRepair<V>;
   readonly #electionTimer: ElectionTimer;
-  /** The node restarts after the page was frozen or cached. One return brings several events. */
-  #isComingBack = false;
+  readonly #pageLife: PageLife;
   readonly #failedConnections: FailedConnections;
   /** Null: the app has no logger. */
   readonly #changeLog: ChangeLog | null;
@@ -97,6 +94,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       tab.supervisor.run?.survivors?.gossip.setForked(true, twin);
       this.#onChange();
     });
+    this.#pageLife = new PageLife({
+      clock: setup.platform.clock,
+      supervisor: tab.supervisor,
+      waits: tab.data.waits,
+      depart: () => this.#depart(),
+      onError: this.#report,
+    });
     this.#catalogRepair = new CatalogRepair(tab);
     // A call ends in the middle of other work, and the app's listeners may make new calls.
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
@@ -123,7 +127,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     try {
       await this.#tab.start({
         createHandle: (options) => new AppHandle({ ...options, network }),
-        onPageEvent: (event) => this.#onPageEvent(event),
+        onPageEvent: (event) => this.#pageLife.onEvent(event),
         trouble: () => this.#buildStatus(true).message,
         onChange: () => this.#onChange(),
         onNotice,
@@ -255,21 +259,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return new AppHandle({ ...options, platform, config, network, onChange, onNotice: () => undefined });
   }
 
-  #onPageEvent(event: PageEvent): void {
-    const { supervisor } = this.#tab;
-    if (event === 'departing') {
-      supervisor.run?.depart();
-      this.#fetching?.depart();
-      this.#standIns.depart();
-      // A page whose timers still run has not gone after all.
-      this.#setup.platform.clock.after(DEPARTURE_MS, () => this.#onPageEvent('resumed'));
-    } else if ((event === 'restored' || supervisor.run?.hasDeparted === true) && !this.#isComingBack) {
-      this.#isComingBack = true;
-      supervisor
-        .restart(false)
-        .catch(this.#report)
-        .finally(() => (this.#isComingBack = false));
-    }
+  #depart(): void {
+    this.#tab.supervisor.run?.depart();
+    this.#fetching?.depart();
+    this.#standIns.depart();
   }
 
   /** Called when the member's state has changed. */
@@ -277,6 +270,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (this.#status.phase === 'closed') return;
     const { run, keys, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
+    this.#pageLife.onChange();
     this.#standIns.setHost(status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
@@ -325,17 +319,18 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const successor = run?.lineage.successor ?? null;
     const newestLog = run?.newestLog ?? null;
     const peers = run?.peers() ?? [];
+    const isPaused = run === this.#pageLife.pausedRun && run?.stoppedReason === null;
     return clusterStatus({
       isSettled,
       status: run?.status ?? null,
-      stoppedReason: run?.stoppedReason ?? null,
-      isRestarting: run?.isRestarting ?? false,
+      stoppedReason: isPaused ? PAUSED : (run?.stoppedReason ?? null),
+      isRestarting: isPaused || run?.isRestarting === true,
       signaling: run?.signaling ?? { state: 'connecting', detail: null },
       listed: run?.mesh?.listedMembers() ?? [],
       standIns: this.#standIns.members,
       failedConnections: this.#failedConnections.count,
       broken: this.#standIns.broken,
-      newestLog,
+      newestLog: run?.lastVoters.after(newestLog) ?? newestLog,
       hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
       knowsSuccessor: successor !== null,

@@ -9,7 +9,17 @@ export function onPageEvent(listener: (event: PageEvent) => void): () => void {
   document.addEventListener('resume', () => listener('resumed'), { signal });
   const onVisibility = (): void => {
     if (document.visibilityState === 'visible') listener('visible');
+    else if (suspendsHiddenPages()) listener('suspending');
   };
   document.addEventListener('visibilitychange', onVisibility, { signal });
+  if (document.visibilityState === 'hidden') onVisibility();
   return () => listening.abort();
+}
+
+/** iOS suspends a hidden page without a `freeze` event. No feature shows that, so this looks at the device. */
+function suspendsHiddenPages(): boolean {
+  if ('onfreeze' in document) return false;
+  const { userAgent, maxTouchPoints } = navigator;
+  // An iPad claims to be a Mac, but no Mac has a touch screen.
+  return /iPhone|iPad/.test(userAgent) || (userAgent.includes('Macintosh') && maxTouchPoints > 1);
 }

@@ -4,12 +4,14 @@ import { MAX_PAGES } from '../mesh/messages/messages.ts';
 import type { PageMesh, Platform } from '../supervisor/platform.ts';
 import { tell, tellAll, type MessageOf } from '../supervisor/departure-messages.ts';
 import { compareLogs, logViewOf, type LogView } from '../supervisor/votes.ts';
+import type { LastVoters } from './last-voters.ts';
 
 interface AnnouncementsDeps {
   readonly platform: Pick<Platform, 'clock' | 'browserStorage'>;
   readonly mesh: PageMesh;
   readonly clusterId: string;
   readonly member: string;
+  readonly lastVoters: LastVoters;
   /** Passes a hint to this tab's node. */
   hint(hint: DepartureHint): void;
 }
@@ -100,7 +102,8 @@ export class Announcements {
       if (isLocal && memberId !== null) this.#watch(page, memberId);
   }
 
-  onPresence(page: string, { member, presence, log }: MessageOf<'presence'>): void {
+  onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
+    if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
     // Release 0.2.0 never announces its log.
@@ -134,7 +137,9 @@ export class Announcements {
     const ageMs = Math.round(platform.clock.now() - this.#openedAt);
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
-    return { type: 'presence', member, presence: { wish: this.wish, ageMs, stored, closed }, log: this.#log };
+    const presence = { wish: this.wish, ageMs, stored, closed };
+    const lastVoters = this.deps.lastVoters.after(this.#log);
+    return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }
 
   #announce(): void {

@@ -5,6 +5,7 @@ import type { PageMesh } from '../supervisor/platform.ts';
 import { Lineage, type Base } from '../successors/lineage.ts';
 import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
+import { LastVoters } from './last-voters.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
 import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
@@ -29,6 +30,7 @@ export class AppHandle extends NodeHandle {
   /** Null: there are no connections yet. */
   survivors: Survivors | null = null;
   readonly lineage: Lineage;
+  readonly lastVoters: LastVoters;
   /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
   readonly #shownKey: string | null;
   #announcements: Announcements | null = null;
@@ -40,6 +42,7 @@ export class AppHandle extends NodeHandle {
   constructor(options: HandleOptions<NodeConfig>) {
     super(options);
     this.lineage = new Lineage(options.platform, options.keys.clusterId);
+    this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
     this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
     if (this.#shownKey !== null)
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
@@ -107,6 +110,7 @@ export class AppHandle extends NodeHandle {
   /** Ends the run. The copy of a member that the cluster has removed is deleted. */
   async leave(): Promise<LeaveResult> {
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
+    if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
     await this.end(result === 'removed');
     if (result === 'removed' && this.#shownKey !== null)
       this.options.platform.tabStorage.removeItem(this.#shownKey);
@@ -222,6 +226,7 @@ export class AppHandle extends NodeHandle {
         mesh,
         clusterId: keys.clusterId,
         member: this.memberId ?? '',
+        lastVoters: this.lastVoters,
         hint: (hint) => this.command(hint),
       },
       // A run beside the tab's own may end at any moment, so it wants no vote.

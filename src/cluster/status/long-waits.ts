@@ -32,6 +32,11 @@ export class LongWaits {
 
   constructor(private readonly clock: Clock) {}
 
+  /** No call waits. */
+  get isIdle(): boolean {
+    return this.#groups.length === 0;
+  }
+
   /** Call the result exactly once, when the wait has ended. */
   begin(awaited: WaitCause): () => void {
     const group =

@@ -37,12 +37,10 @@ export interface Surroundings {
 
 export function outageOf(status: NodeStatus, around: Surroundings): Outage {
   const { signaling, listed, standIns, broken = new Map<string, never>() } = around;
-  const { members, links, voting } = status;
+  const { voting } = status;
   const { ballot } = around.newestLog ?? logViewOf(status);
   const copies = [...standIns, ...(voting?.siblings?.closed ?? [])];
-  // A newer log may name members of which this node knows only the links.
-  const strangers = links.flatMap(({ memberId }) => memberId ?? []).filter((id) => !hasId(members, id));
-  const present = [...reachableOf(status), ...strangers, ...copies.filter((id) => !broken.has(id))];
+  const present = [...heardOf(status), ...copies.filter((id) => !broken.has(id))];
   const { missing, needed } = whoMustReturn(ballot, present);
   const afterReload = [...present, ...copies.filter((id) => broken.get(id) === 'reload')];
   const mayBeOpen = ({ id }: Voter): boolean =>
@@ -91,6 +89,12 @@ function whoMustReturn(
   return best;
 }
 
+/** The members that this node hears. A newer log may name some of which it knows only the links. */
+function heardOf(status: NodeStatus): string[] {
+  const linked = status.links.flatMap(({ memberId }) => memberId ?? []);
+  return [...reachableOf(status), ...linked.filter((id) => !hasId(status.members, id))];
+}
+
 function hasId(members: readonly Voter[], wanted: string): boolean {
   return members.some(({ id }) => id === wanted);
 }
@@ -127,6 +131,21 @@ export function isEssential(status: NodeStatus, { standIns }: Surroundings): boo
   // Another open tab of this browser would stand in for this one.
   const hasSibling = siblingsOf(status, standIns).length > 0;
   return status.hasQuorum && others.length > 0 && !hasSibling && missingVotes(status, others) > 0;
+}
+
+/** Whether this tab waits for a member that another tab of its browser holds, and that tab does not respond. */
+export function awaitsSilentSibling(status: NodeStatus, around: Surroundings): boolean {
+  if (status.hasQuorum || around.hearsOfLeader === true) return false;
+  const { memberId, voting } = status;
+  const { stored = [], closed = [] } = voting?.siblings ?? {};
+  const excused = [memberId, ...closed, ...around.standIns, ...heardOf(status)];
+  const silent = stored.filter((id) => !excused.includes(id));
+  // A tab that joins may not know the voters.
+  const voters = (around.newestLog ?? logViewOf(status)).ballot.flat();
+  if (voters.length === 0) return silent.length > 0 && heardOf(status).length === 0;
+  const { missing, needed } = outageOf(status, around);
+  const wanted = voters.filter(({ name }) => missing.includes(name));
+  return needed > 0 && silent.filter((id) => hasId(wanted, id)).length >= needed;
 }
 
 /** The reachable members of other browsers. */

@@ -2,7 +2,14 @@ import type { Quorum } from '../../core/session/voting.ts';
 import type { MemberView, NodeStatus, Role } from '../../node/contract/contract.ts';
 import type { QuotaState } from '../../node/space/space.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
-import { describeOutage, isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
+import {
+  awaitsSilentSibling,
+  describeOutage,
+  isEssential,
+  outageOf,
+  type Outage,
+  type Surroundings,
+} from './outage.ts';
 import { describeArrival, phaseOf, type MemberPhase } from '../supervisor/phase.ts';
 
 /**
@@ -124,6 +131,8 @@ function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly MemberV
 
 const NO_CONNECTION =
   'Another tab is there, but no connection to it comes about. The network may block connections between devices.';
+const SILENT_SIBLING =
+  'This tab waits for another tab of this browser, which does not respond. Switch to that tab once, or close it.';
 const PERMISSION = {
   prompt: 'The browser asks whether this page may use the local network. Allow that to reach the other tabs.',
   denied:
@@ -138,7 +147,10 @@ const FORKED =
 
 function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSources): string | null {
   const { isSettled, status, stoppedReason, signaling, isLinked, permission, isForked } = sources;
-  if (!isSettled && (phase === 'joining' || phase === 'no-quorum')) return null;
+  if (phase === 'joining' || phase === 'no-quorum') {
+    if (!isSettled) return null;
+    if (status !== null && awaitsSilentSibling(status, sources)) return SILENT_SIBLING;
+  }
   const lost = signaling.state === 'lost' ? lossOf(signaling) : null;
   const unconnected = permission
     ? PERMISSION[permission]

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { DEPARTURE_INTENTS } from '../../runtime/departures/placement.ts';
 import { Id, MAX_PAGES } from '../mesh/messages/messages.ts';
 import type { PageMesh } from './platform.ts';
+import type { LogView } from './votes.ts';
 
 /** The most bytes of a state that one message carries. */
 export const COPY_CHUNK_BYTES = 192 * 1024;
@@ -16,12 +17,13 @@ const Ballot = v.pipe(
 );
 const Secret = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/));
 const LOG_END = { lastTerm: Count, lastIndex: Count };
+const MemberLog = v.object({ ...LOG_END, ballot: Ballot, member: Id });
 
 /** The messages with which the pages of an app tell each other about tabs that come and go. */
 const DepartureSchema = v.variant('type', [
   /**
    * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log` while it
-   * has no quorum.
+   * has no quorum, and `lastVoters` if it knows of a member that has left with a newer log.
    */
   v.object({
     type: v.literal('presence'),
@@ -33,6 +35,7 @@ const DepartureSchema = v.variant('type', [
       closed: Members,
     }),
     log: v.nullish(v.object({ ...LOG_END, ballot: Ballot }), null),
+    lastVoters: v.optional(MemberLog),
   }),
   /**
    * `page` has stopped running `member`, and has aborted the locks of `lease`. The page sends this itself, or another page
@@ -86,6 +89,16 @@ export function parseDeparture(value: object): DepartureMessage | 'unknown' | 'd
   if (!('type' in value) || !TYPES.includes(value.type)) return 'unknown';
   const result = v.safeParse(DepartureSchema, value);
   return result.success ? result.output : 'damaged';
+}
+
+/** Null: the JSON is missing or damaged. */
+export function parseLogView(json: string | null): LogView | null {
+  try {
+    const result = v.safeParse(MemberLog, JSON.parse(json ?? 'null'));
+    return result.success ? result.output : null;
+  } catch {
+    return null;
+  }
 }
 
 /** False: the page is not connected, or runs a release that does not know these messages. */

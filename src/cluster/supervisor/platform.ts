@@ -42,9 +42,10 @@ export interface UsedKeys {
 
 /**
  * `departing`: the page is about to be unloaded or frozen, and this is its last task. `resumed`: it is no longer frozen.
- * `restored`: it has returned from the back/forward cache.
+ * `restored`: it has returned from the back/forward cache. `suspending`: it is hidden, and its browser will stop it without
+ * another event.
  */
-export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored';
+export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored' | 'suspending';
 
 /** Storage for hints. It never throws, and may lose data. */
 export type HintStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;

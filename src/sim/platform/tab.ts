@@ -213,6 +213,23 @@ export class SimTab {
     };
   }
 
+  /** iOS hides the page, and stops it and its worker after `afterMs`, without an event. Returns the function that shows it again. */
+  suspend(afterMs: number): () => void {
+    const { page } = this;
+    if (this.browser.isAsleep || page.isFrozen) return () => undefined;
+    let threads: Thread[] = [];
+    this.dispatch('suspending');
+    const cancel = page.after(afterMs, () => {
+      threads = this.#worker === null ? [page] : [page, this.#worker.thread];
+      for (const thread of threads) thread.freeze();
+    });
+    return () => {
+      cancel();
+      for (const thread of threads) thread.thaw();
+      if (page === this.page) this.dispatch('visible');
+    };
+  }
+
   /** The page ends without notice. The new page has no cluster open. */
   reload(): void {
     this.close();

@@ -104,7 +104,9 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {
     }
     return null;
   },
-  freeze: ({ tab }) => tab.freeze(),
+  // iOS may stop a page before it has freed its member.
+  freeze: ({ tab }, { strength, pick }) =>
+    strength < 0.7 ? tab.freeze() : tab.suspend(pick % 2 === 0 ? 0 : 1000),
   arrive: ({ tab }, { strength }, stage) => {
     stage.arrive(strength < 0.5 ? tab.browser : undefined);
     return null;

@@ -7,7 +7,7 @@ const newPlatform = () => browserPlatform(() => expect.fail('no worker is needed
 
 it('a page hears of its life cycle until it stops listening', () => {
   const window = new EventTarget();
-  const document = Object.assign(new EventTarget(), { visibilityState: 'hidden' });
+  const document = Object.assign(new EventTarget(), { visibilityState: 'hidden', onfreeze: null });
   vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
   vi.stubGlobal('document', document);
   const play = (): void => {
@@ -26,6 +26,35 @@ it('a page hears of its life cycle until it stops listening', () => {
   stop();
   play();
   expect(events).toEqual(['departing', 'restored', 'departing', 'resumed', 'visible']);
+});
+
+it.each([
+  ['an iPhone', 'iPhone; CPU iPhone OS 18_5 like Mac OS X', 5, {}, 2],
+  ['an iPad', 'iPad; CPU OS 16_0 like Mac OS X', 5, {}, 2],
+  ['an iPad that claims to be a Mac', 'Macintosh; Intel Mac OS X 10_15_7', 5, {}, 2],
+  ['an iPhone with the freeze event', 'iPhone; CPU iPhone OS 18_5 like Mac OS X', 5, { onfreeze: null }, 0],
+  ['a Mac', 'Macintosh; Intel Mac OS X 10_15_7', 0, {}, 0],
+  ['a PC with a touch screen', 'Windows NT 10.0; Win64; x64; rv:140.0', 10, {}, 0],
+])(
+  'a hidden page knows whether %s will suspend it without an event',
+  (_, system, maxTouchPoints, features, count) => {
+    const document = Object.assign(new EventTarget(), { visibilityState: 'hidden' }, features);
+    vi.stubGlobal('addEventListener', () => undefined);
+    vi.stubGlobal('document', document);
+    vi.stubGlobal('navigator', { userAgent: `Mozilla/5.0 (${system})`, maxTouchPoints });
+    const events: string[] = [];
+    newPlatform().onPageEvent((event) => events.push(event));
+    document.dispatchEvent(new Event('visibilitychange'));
+    expect(events).toEqual(Array(count).fill('suspending'));
+  },
+);
+
+it('a browser without an estimate of its storage still says whether that is persistent', async () => {
+  const persisted = () => Promise.resolve(true);
+  vi.stubGlobal('navigator', { storage: { persisted } });
+  expect(await newPlatform().siteStorage?.()).toEqual({ isPersistent: true });
+  vi.stubGlobal('navigator', { storage: { persisted, estimate: () => Promise.resolve({ usage: 7 }) } });
+  expect(await newPlatform().siteStorage?.()).toEqual({ isPersistent: true, usage: 7 });
 });
 
 it('a page keeps its own hints if Web Storage is cleared or missing, and prefers what another page has stored', () => {
