@@ -162,6 +162,32 @@ for (const [title, release, memberFolder, guestFolder] of [
   });
 }
 
+test('a guest of 0.4.0 gets `older-tabs` from an outdated member', async ({ otherBrowser, site }) => {
+  test.skip(!hasReleases(), 'this copy of the repository has no history');
+  await buildReleaseLibrary('0.4.0', join(site.folder, '0.4.0'));
+  const host = await visit(await otherBrowser(), site.url);
+  const member = await openMember(host, {});
+  const page = await visit(await otherBrowser(), site.url);
+  await GuestTab.invite(member, page, {}, '/0.4.0');
+  const add = () =>
+    page.evaluate(() =>
+      appActions.run('add').catch((error: unknown) => (error as Library.ClusterError).code),
+    );
+  expect(await add()).toBe(1);
+
+  await host.reload();
+  await member.open({});
+  await host.evaluate(async (path) => {
+    const { withActions } = (await import(path)) as typeof AddOn;
+    withActions(appCluster, { version: 0, actions: { add: () => 0 } });
+  }, '/lib/actions.js');
+  expect(await add()).toBe('older-tabs');
+  expect((await member.status()).message).toContain('Reload');
+  await addActions([member]);
+  await member.until({ message: null });
+  expect(await add()).toBe(2);
+});
+
 test('a named invitation that 0.4.0 has stored keeps its link and its rights', async ({
   otherBrowser,
   site,

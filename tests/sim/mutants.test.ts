@@ -123,6 +123,8 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'guest-served-in-fixed-time': 2,
   'shows-older-copy': 2,
   'guest-views-stay-behind': 4,
+  'guests-stay-behind-in-fork': 4,
+  'guests-not-warned': 4,
   'waits-in-silence': 7,
 };
 

@@ -56,6 +56,8 @@ export const INVARIANTS = {
   removed: 'a removed guest stays out',
   expired: 'an invitation ends when it expires',
   served: 'an invited guest is served',
+  successor: 'a live successor gets the guests',
+  problems: 'hosts and guests are told the problems of their room',
   prompt: 'a call is prompt',
   explained: 'a wait has a reason',
   settles: 'every call settles',

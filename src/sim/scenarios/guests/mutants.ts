@@ -10,6 +10,8 @@ import type { StreamOwner } from '../../../cluster/guests/protocol/message-strea
 import type { TopicRequest } from '../../../cluster/guests/protocol/messages.ts';
 import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../../cluster/topics/channel-packet.ts';
 import { Permit, type Want } from '../../../cluster/guests/protocol/rights.ts';
+import { ActionsReport } from '../../../cluster/seam/actions-report.ts';
+import { LiveSuccessors } from '../../../cluster/successors/live-successors.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
@@ -199,6 +201,21 @@ const BUGS: readonly TabMutant[] = [
     patchTabs: patch(GuestSession.prototype, 'handle', (handle) => (request) => {
       if (request.type !== 'watch' || request.from === undefined || request.also) handle(request);
     }),
+  },
+  {
+    name: 'guests-stay-behind-in-fork',
+    bug: 'a cluster serves its guests beside a live successor',
+    patchTabs: patch(LiveSuccessors.prototype, 'hasRevision', () => () => false),
+  },
+  {
+    name: 'guests-not-warned',
+    bug: 'a member tells its guests of no problem',
+    patchTabs: patch(GuestServer.prototype, 'setProblems', () => () => undefined),
+  },
+  {
+    name: 'outdated-in-silence',
+    bug: 'the status does not mention outdated actions',
+    patchTabs: patch(ActionsReport.prototype, 'setHealth', () => () => undefined),
   },
 ];
 

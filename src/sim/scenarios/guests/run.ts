@@ -26,6 +26,7 @@ import { InvitingMember } from './inviting-member.ts';
 import { Intruder } from './intruder.ts';
 import { meetingsOf } from './meetings.ts';
 import type { GuestScenario } from './guest-scenario.ts';
+import { TroubledRoom, TROUBLES } from './troubled-room.ts';
 import { Visitor } from './visitor.ts';
 import { Wiretap } from './wiretap.ts';
 
@@ -37,6 +38,7 @@ export const MUST_HAPPEN_WITH_GUESTS = [
   ...TAB_FAULT_KINDS,
   ...PATH_FAULT_KINDS,
   ...GUEST_FAULT_KINDS,
+  ...TROUBLES,
   'invitation revoked',
   'invitation expired',
   'intruder refused',
@@ -121,6 +123,11 @@ class GuestRun {
     await this.#recover();
     if (referee.violation === null) await this.#probe();
     for (const check of referee.finalChecks) check();
+    // Half of the runs end with a room that has a problem.
+    const { seed } = this.options;
+    const trouble = TROUBLES[seed % (2 * TROUBLES.length)];
+    if (trouble !== undefined && referee.violation === null)
+      await new TroubledRoom(referee, trouble, seed).play();
   }
 
   async #recover(): Promise<void> {

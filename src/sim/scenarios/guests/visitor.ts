@@ -42,7 +42,9 @@ export class Visitor extends Person<Guest> {
     this.app = app;
     this.client = new GuestClient(app, stay, scenario, this.isCurious);
     guest.addEventListener('change', () => {
-      const { phase, path } = guest.status;
+      const { phase, path, code } = guest.status;
+      const isAlarmed = code === 'forked' || code === 'other-copy' || code === 'older-tabs';
+      referee.check(!isAlarmed, 'problems', `${stay.name} has the code ${code} in a healthy room`);
       referee.note(`guest ${phase}`, stay.name);
       if (path !== null) referee.note(`guest path ${path}`);
       if (phase !== 'revoked') return;

@@ -97,7 +97,8 @@ describe('a forked room', () => {
     inTabs(async (tabs) => {
       const { phone, reopenOld } = await startAnew(tabs);
       const [old] = await reopenOld();
-      const [oldLink, newLink] = [await old.cluster.invite(RIGHTS), await phone.cluster.invite(RIGHTS)];
+      const oldLink = await old.cluster.invite(RIGHTS);
+      const newLink = await phone.cluster.invite(RIGHTS);
       const oldGuests = await crowd(tabs, oldLink);
       const newGuests = await crowd(tabs, newLink);
       await tabs.sleep(20_000);
@@ -123,6 +124,51 @@ describe('a forked room', () => {
       await reopenOld();
       await addAll(guests);
       expect(await phone.valueOf('n')).toBe(5);
+    }),
+  );
+
+  it(
+    'finds the successor again after all sockets were cut',
+    inTabs(async (tabs) => {
+      const { phone, link, reopenOld } = await startAnew(tabs);
+      await reopenOld();
+      for (const socket of [...tabs.links.sockets]) socket.end();
+      await tabs.sleep(20_000);
+      await addAll(await crowd(tabs, link));
+      expect(await phone.valueOf('n')).toBe(5);
+    }),
+  );
+
+  it(
+    'serves a guest in its own browser once the signaling server is down',
+    inTabs(async (tabs) => {
+      const { link, reopenOld } = await startAnew(tabs);
+      const [old] = await reopenOld();
+      tabs.links.paths.isServerDown = true;
+      const { guest } = await visitWith(tabs, link, APP, tabs.openTab(old.tab.browser));
+      expect(guest.status).toMatchObject({ ...FORKED, path: 'local' });
+    }),
+  );
+
+  it(
+    'needs no server to send guests to a successor in its own browser',
+    inTabs(async (tabs) => {
+      const [laptop, phone, sibling] = await tabs.gather('abb');
+      const link = await laptop.cluster.invite(RIGHTS);
+      await tabs.sleep(1000);
+      laptop.tab.closeWithGoodbye();
+      await tabs.sleep(10_000);
+      await phone.cluster.startAnew();
+      await tabs.open(laptop.tab);
+      await tabs.sleep(10_000);
+      tabs.links.paths.isServerDown = true;
+      await tabs.sleep(10_000);
+      for (let count = 0; count < 5; count += 1)
+        await visitWith(tabs, link, APP, tabs.openTab(phone.tab.browser));
+      expect(await phone.cluster.diagnose()).toMatchObject({ guests: { servedTabs: 5 } });
+      phone.tab.closeWithGoodbye();
+      await tabs.sleep(10_000);
+      expect(await sibling.cluster.diagnose()).toMatchObject({ guests: { servedTabs: 5 } });
     }),
   );
 
