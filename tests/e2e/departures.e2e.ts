@@ -133,6 +133,27 @@ test('a sibling stands in for a crashed and for a frozen tab, and deletes the co
   await frozen.expectToWrite();
 });
 
+test('on an imitated iPhone, the tab in front takes the member of the hidden one, and gives it back', async ({
+  context,
+  newPage,
+}) => {
+  await context.addInitScript(() => {
+    Reflect.deleteProperty(Document.prototype, 'onfreeze');
+    Object.defineProperty(navigator, 'userAgent', { value: 'Mozilla/5.0 (iPhone)' });
+  });
+  const [first] = await gather([await newPage(context)]);
+  const second = new AppTab(await newPage(context));
+  await first.page.evaluate(() => setHidden(true));
+  await expect.poll(() => second.page.evaluate(async () => (await navigator.locks.query()).held)).toEqual([]);
+  await second.open();
+  await second.until({ phase: 'ready', name: 'A' });
+  await second.expectToWrite();
+  await second.page.evaluate(() => setHidden(true));
+  await first.page.evaluate(() => setHidden(false));
+  await first.expectToWrite();
+  await second.until({ phase: 'starting' });
+});
+
 test('tabs of 0.1.0 share a cluster with this release, and one tab takes over what three of them left', async ({
   context,
   otherBrowser,
