@@ -17,6 +17,7 @@ import type {
   StorageKind,
   NodeReport,
 } from './contract/contract.ts';
+import type { CopyCalls } from './copies/copy-calls.ts';
 import { serveOperations } from './operations/operation-port.ts';
 import { foundCluster } from './replica/options.ts';
 import { checksumOf, type BootstrapState } from './replica/bootstrap-state.ts';
@@ -43,6 +44,8 @@ export interface HostedReplica<S extends NodeStatus> {
   bootstrapState(): BootstrapState | null;
   /** Absent: this kind of node keeps its vote when its tab closes. */
   readonly handOver?: NodeApi['handOver'];
+  /** Absent or null: this kind of node compares no copies. */
+  readonly copyCalls?: CopyCalls | null;
   setQuota(quota: QuotaState): void;
   fail(error: StorageError): void;
   close(): Promise<void>;
@@ -111,6 +114,9 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       report: () => this.#numbered(this.status(), []),
       bootstrapState: () => this.node.bootstrapState(),
+      logCopy: () => this.node.copyCalls?.logCopy() ?? null,
+      leaveFork: () => this.node.copyCalls?.leaveFork(),
+      adoptCopy: async (...given) => this.node.copyCalls?.adoptCopy(...given),
       checksumOf,
       backup: (app, capture) => this.#backups.write(this.node, app, capture, this.platform),
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
@@ -332,5 +338,7 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     fullMembers,
     arriving,
     voting,
+    status.copies,
+    status.hasForkedSibling,
   ];
 }

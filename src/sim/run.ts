@@ -1,3 +1,4 @@
+import { runCopies } from './scenarios/copies/run.ts';
 import { runDays } from './scenarios/days/run.ts';
 import { runGuests } from './scenarios/guests/run.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
@@ -10,6 +11,7 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   const { algorithm, seed } = options;
   if (algorithm === 'tabs') return runTabs(options);
   if (algorithm === 'days') return runDays(options);
+  if (algorithm === 'copies') return runCopies(options);
   if (algorithm === 'guests') return runGuests(options);
   if (algorithm === 'waits') return runWaits(options);
   return playWorld(createWorld({ ...options, algorithm }), seed);

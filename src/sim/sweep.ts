@@ -1,3 +1,4 @@
+import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
 import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
 import { algorithmOfMutant, MUTANTS } from './mutants/catalog.ts';
@@ -6,6 +7,7 @@ import { run } from './run.ts';
 import {
   APP_FAULT_KINDS,
   drawFaults,
+  isScripted,
   FAULT_KINDS,
   LAST_FAULT_KIND,
   PATH_FAULT_KINDS,
@@ -111,6 +113,7 @@ const MUST_HAPPEN_IN_TABS = [
 function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
+  if (algorithm === 'copies') return MUST_HAPPEN_TO_COPIES;
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
@@ -171,7 +174,7 @@ function shortcomings(
 ): string[] {
   const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
-  const isSparse = algorithm === 'days' || algorithm === 'waits';
+  const isSparse = isScripted(algorithm);
   if (acknowledged < (isSparse ? MIN_OPERATIONS_AFTER_EVENTS : MIN_OPERATIONS_PER_SEED) * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
   if (lost > seeds / 10) found.push(`${lost} of ${seeds} runs lost their quorum for good`);

@@ -16,9 +16,9 @@ const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 /**
  * The second byte of every frame. A message is one `whole` frame, or several `part` frames and a `last` one. Whole
  * messages may come between those parts. Every part names its message and its position, so that a lost frame never
- * joins parts of two messages.
+ * joins parts of two messages. A `summary` describes the sender's copy, and goes only to nodes that compare copies.
  */
-export const FrameKind = { hello: 0, whole: 1, part: 2, last: 3 } as const;
+export const FrameKind = { hello: 0, whole: 1, part: 2, last: 3, summary: 4 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
 /** The version for a tab that reads frames up to `theirs`. */
@@ -63,7 +63,7 @@ export function* framesOf(
 }
 
 interface Received {
-  readonly kind: 'hello' | 'message';
+  readonly kind: 'hello' | 'message' | 'summary';
   readonly version: number;
   readonly body: Uint8Array;
 }
@@ -93,6 +93,8 @@ export class Assembler {
     switch (kind) {
       case FrameKind.hello:
         return { kind: 'hello', version, body };
+      case FrameKind.summary:
+        return { kind: 'summary', version, body };
       case FrameKind.whole:
         return { kind: 'message', version, body };
       case FrameKind.part:

@@ -38,6 +38,8 @@ export interface MemberLinkHandlers<S> {
   onOpen(member: MemberId): void;
   /** `stamp`: null if the sender attached none. */
   onMessage(message: Message, stamp: S | null): void;
+  /** May throw `DecodeError`. Absent: this node compares no copies, so it accepts no link to a copy of itself. */
+  onSummary?(summary: Uint8Array): void;
   /** A frame was dropped, but the link stays open. */
   onRejected(reason: string): void;
   /** Called once, also after `close()`. */
@@ -115,6 +117,15 @@ export class MemberLink<S = never> {
     );
   }
 
+  /** No later message overtakes a summary. False: it was not sent. */
+  sendSummary(summary: Uint8Array): boolean {
+    const frame = encoded((writer) => {
+      beginFrame(writer, FrameKind.summary, this.#version);
+      writer.raw(summary);
+    });
+    return this.carrier.send(frame);
+  }
+
   close(): void {
     this.carrier.close();
   }
@@ -156,6 +167,7 @@ export class MemberLink<S = never> {
     try {
       const received = this.#assembler.receive(frame);
       if (received?.kind === 'hello') this.#onHello(readHello(received.body));
+      if (received?.kind === 'summary') this.handlers.onSummary?.(received.body);
       if (received?.kind === 'message') this.#onMessage(new Reader(received.body), received.version);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -166,7 +178,8 @@ export class MemberLink<S = never> {
   #onHello({ clusterId, member, acknowledges, isAcknowledged }: Hello): void {
     if (clusterId !== this.options.clusterId)
       throw new DecodeError('the other tab belongs to another cluster');
-    if (member === this.options.self) throw new DecodeError('the other tab claims to be this member');
+    if (member === this.options.self && this.handlers.onSummary === undefined)
+      throw new DecodeError('the other tab claims to be this member');
     if (this.#member !== null && this.#member !== member)
       throw new DecodeError('a link never changes its member');
     const isNew = this.#member === null;

@@ -287,7 +287,8 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
 export interface StartAnewOptions {
   /**
    * What to do if another tab has started anew. `join`, the default, joins it, and throws `newer-copy` if that would drop
-   * writes which this browser has. `force` joins it even then. `ignore` founds another cluster.
+   * writes which this browser has. `force` joins it even then. `ignore` founds another cluster. The other side of a fork
+   * counts as such a tab.
    */
   readonly successor?: 'join' | 'force' | 'ignore';
 }

@@ -7,6 +7,7 @@ import { AppHandle } from '../member/app-handle.ts';
 import type { PageNetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
 import { CatalogRepair } from './catalog-repair.ts';
 import { PageLife } from './page-life.ts';
+import { CopyRenewal } from './copy-renewal.ts';
 import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
 import { choiceOf, FreshStart, type SuccessorChoice } from './start-anew.ts';
 import { StandIns } from '../member/stand-ins.ts';
@@ -60,6 +61,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #fetching: AppHandle | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #catalogRepair: CatalogRepair<V>;
+  readonly #renewal: CopyRenewal<V>;
   readonly #electionTimer: ElectionTimer;
   readonly #pageLife: PageLife;
   readonly #failedConnections: FailedConnections;
@@ -102,6 +104,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       onError: this.#report,
     });
     this.#catalogRepair = new CatalogRepair(tab);
+    this.#renewal = new CopyRenewal(tab);
     // A call ends in the middle of other work, and the app's listeners may make new calls.
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
     this.actionsReport.onChange = tab.data.waits.onChange;
@@ -190,7 +193,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       this.#onChange();
       return this.#fetching;
     };
-    const start = new FreshStart({ tab: this.#tab, run: this.#run(), standIns: this.#standIns, createRun });
+    const start = new FreshStart({
+      tab: this.#tab,
+      run: this.#run(),
+      standIns: this.#standIns,
+      renewal: this.#renewal,
+      createRun,
+    });
     try {
       await start.start(choice);
       this.#run(); // throws if the cluster was closed meanwhile
@@ -271,7 +280,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run, keys, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
     this.#pageLife.onChange();
-    this.#standIns.setHost(status, run?.newestLog ?? null);
+    if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#report);
+    this.#standIns.setHost(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
     this.#successorAnnouncer.update(speaks && this.#fetching === null ? keys : null);

@@ -46,7 +46,7 @@ export async function fetchSuccessor<V>(deps: FetchDeps<V>, first: string): Prom
     if (await becomesWhole(deps, run)) return { keys, run };
     const { status, stoppedReason } = run;
     // An earlier attempt may have stored a member that the successor has removed since.
-    const wasRemoved = status?.removed === true;
+    const wasRemoved = status?.removed === true || run.isOutdated;
     await run.end(wasRemoved || (status?.lastIndex === 0 && status.leader === null));
     if (!deps.run.isRunning) throw new Error('This tab’s node has ended.');
     if (stoppedReason !== null && !wasRemoved) throw new Error(stoppedReason);

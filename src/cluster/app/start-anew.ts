@@ -9,6 +9,7 @@ import { whyNotStartAnew } from '../supervisor/phase.ts';
 import type { StandIns } from '../member/stand-ins.ts';
 import { compareLogs } from '../supervisor/votes.ts';
 import type { StartAnewOptions } from '../api/types.ts';
+import type { CopyRenewal } from './copy-renewal.ts';
 import { fetchSuccessor, type FetchDeps, type FetchedCopy } from './fetch-successor.ts';
 import { Lineage, type Base, type Successor } from '../successors/lineage.ts';
 
@@ -26,9 +27,13 @@ const NEWER_COPY =
 const UNREACHABLE =
   'The new cluster does not answer, so this tab keeps its copy. Its tabs may be closed, or this device offline.';
 
+const OTHER_SIDE_GONE =
+  'No tab with the other copy answers, so this tab keeps its own. Open one, and try again.';
+
 export interface FreshStartDeps<V> extends FetchDeps<V> {
   /** The stand-ins are closed before the tab moves. */
   readonly standIns: StandIns;
+  readonly renewal: CopyRenewal<V>;
 }
 
 export function choiceOf(options: StartAnewOptions | undefined): SuccessorChoice {
@@ -62,6 +67,8 @@ export class FreshStart<V> {
   async start(choice: SuccessorChoice): Promise<void> {
     const { run, standIns } = this.deps;
     const { successor, fork, isForked } = run.lineage;
+    if (run.isOutdated) return this.#renew();
+    if (choice !== 'ignore' && run.source !== null) return this.#changeSides(choice === 'force');
     const joinsFork = choice === 'force' || (isForked && run.status?.hasQuorum === true);
     const known = choice === 'ignore' ? null : (successor ?? (joinsFork ? fork : null));
     if (known !== null) return this.#join(known, choice === 'force');
@@ -75,6 +82,22 @@ export class FreshStart<V> {
     } finally {
       run.survivors?.election.giveUp();
     }
+  }
+
+  /** The other side of this fork has the same secret, because a browser was restored or copied (docs/decisions/0073). */
+  async #changeSides(isForced: boolean): Promise<void> {
+    const { tab, run, standIns } = this.deps;
+    if (!isForced) throw new ClusterError('newer-copy', 'failed', NEWER_COPY);
+    await standIns.close();
+    await run.node.leaveFork();
+    await run.refresh();
+    await this.#renew();
+    tab.supervisor.run?.survivors?.gossip.announceEnd();
+  }
+
+  async #renew(): Promise<void> {
+    const { run, renewal } = this.deps;
+    if (!(await renewal.renew(run))) throw new ClusterError('no-leader', 'failed', OTHER_SIDE_GONE);
   }
 
   async #found(state: BootstrapState | null): Promise<void> {

@@ -12,6 +12,8 @@ interface AnnouncementsDeps {
   readonly clusterId: string;
   readonly member: string;
   readonly lastVoters: LastVoters;
+  /** Whether the page's node has another history, or is a copy of this member. */
+  isApart(page: string): boolean;
   /** Passes a hint to this tab's node. */
   hint(hint: DepartureHint): void;
 }
@@ -32,9 +34,11 @@ export class Announcements {
   readonly #logs = new Map<string, LogView>();
   /** The members of the other connected pages. */
   readonly #withQuorum = new Map<string, string>();
+  /** The node's links to other histories and to copies of this member. */
+  #apart = '';
   #lease: number | null = null;
-  /** The pages of this browser whose end this one waits for. */
-  readonly #watched = new Set<string>();
+  /** The pages of this browser whose end this one waits for, and whether it has been connected to each. */
+  readonly #watched = new Map<string, boolean>();
 
   constructor(
     private readonly deps: AnnouncementsDeps,
@@ -65,6 +69,7 @@ export class Announcements {
   }
 
   setStatus(status: NodeStatus): void {
+    this.#setApart(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
     const siblings = status.voting?.siblings ?? null;
     const log = status.hasQuorum ? null : logViewOf(status);
@@ -74,6 +79,14 @@ export class Announcements {
     if (siblings === null) return;
     for (const member of siblings.stored) if (!before.includes(member)) this.#watchStoredLease(member);
     for (const member of before) if (!siblings.stored.includes(member)) this.forgetLease(member);
+    this.#announce();
+  }
+
+  /** Other tabs may have ignored this one meanwhile, or have taken the presence of its copy for its own. */
+  #setApart(apart: string): void {
+    if (apart === this.#apart) return;
+    this.#apart = apart;
+    this.onPeers();
     this.#announce();
   }
 
@@ -95,7 +108,7 @@ export class Announcements {
   }
 
   onPeers(): void {
-    const connected = new Set(this.deps.mesh.connectedPages());
+    const connected = new Set(this.deps.mesh.connectedPages().filter((page) => !this.deps.isApart(page)));
     for (const pages of [this.#logs, this.#withQuorum])
       for (const page of pages.keys()) if (!connected.has(page)) pages.delete(page);
     for (const { page, memberId, isLocal } of this.deps.mesh.knownPeers())
@@ -103,6 +116,7 @@ export class Announcements {
   }
 
   onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
+    if (this.deps.isApart(page)) return;
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
@@ -113,12 +127,20 @@ export class Announcements {
   }
 
   /** The node ignores a goodbye for a member to which it still has a link. So the link of that page is removed first. */
-  onGoodbye({ page, member, lease }: MessageOf<'goodbye'>): void {
+  onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasSeen = true): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
     const isLocal = this.#watched.has(page);
-    mesh.dismiss(page);
-    this.deps.hint({ type: 'goodbye', member, page, lease, isLocal });
+    // A lease of another history may have the number of one in this history.
+    const hint = {
+      type: 'goodbye',
+      member,
+      page,
+      lease: this.deps.isApart(page) ? null : lease,
+      isLocal,
+    } as const;
+    if (wasSeen) mesh.dismiss(page);
+    this.deps.hint(hint);
   }
 
   /** Returns the pages that were told. */
@@ -158,8 +180,9 @@ export class Announcements {
   /** The page's own lock counts, not its worker's: a page whose worker has died may still be using its locks. */
   #watch(page: string, member: string, knownLease: number | null = null): void {
     const { mesh } = this.deps;
-    if (this.#watched.has(page)) return;
-    this.#watched.add(page);
+    const before = this.#watched.get(page);
+    this.#watched.set(page, before === true || knownLease === null);
+    if (before !== undefined) return;
     mesh.whenGone(page, () => {
       const stored = this.#storedLease(member);
       const goodbye = {
@@ -168,8 +191,10 @@ export class Announcements {
         member,
         lease: stored?.page === page ? stored.lease : knownLease,
       } as const;
-      this.onGoodbye(goodbye);
-      tellAll(mesh, goodbye);
+      // A page that only the storage names may still be open in the browser from which this profile was copied.
+      const wasSeen = this.#watched.get(page) === true;
+      this.onGoodbye(goodbye, wasSeen);
+      if (wasSeen) tellAll(mesh, goodbye);
       this.#watched.delete(page);
     });
   }

@@ -20,6 +20,10 @@ const QUORUM_MS = 3000;
 /** The page gives up on a silent worker this much later. */
 const GRACE_MS = 500;
 const STOP_MS = 5000;
+/** How long a tab that has given its copy up waits, at most, for connections that are being set up. */
+const SEARCH_MS = 8000;
+/** It waits at least this long, because the signaling server may not have listed the other tabs yet. */
+const SETTLING_MS = 1000;
 /** A page that gets a goodbye disconnects. Closing the connection before that could lose the goodbye. */
 const HANG_UP_TIMEOUTS = 0.25;
 
@@ -84,6 +88,42 @@ export class AppHandle extends NodeHandle {
     return logEndOf(report?.status ?? this.status);
   }
 
+  /** The node has given its copy up (docs/decisions/0073). */
+  get isOutdated(): boolean {
+    return this.status?.copies?.isOutdated === true;
+  }
+
+  /** The page with the best copy to replace this one. Null: there is none. */
+  get source(): string | null {
+    return this.pagesOf(this.status?.copies?.sources ?? [])[0] ?? null;
+  }
+
+  /**
+   * Fetches the copy that replaces this one. Null: no tab has sent it. The node must first meet all open tabs, because one
+   * of them may have a newer copy, or run this very member.
+   */
+  async fetchCopy(): Promise<Uint8Array | null> {
+    const hasMetAll = (): boolean =>
+      this.source !== null && this.peers().every(({ page }) => this.isApart(page));
+    await this.until(() => !this.isRunning, SETTLING_MS);
+    await this.until(() => !this.isRunning || hasMetAll(), SEARCH_MS);
+    const { source, survivors } = this;
+    if (source === null || survivors === null) return null;
+    // The source may have given its own copy up meanwhile. The next run compares again.
+    return (await survivors.transfer.fetch(source, true).catch(() => null))?.data ?? null;
+  }
+
+  /** Stops the node, stores the copy for `newMember`, and deletes this member. */
+  async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
+    const { platform, keys } = this.options;
+    this.abortLocks();
+    if (this.lineage.fork === null) this.lineage.setForked(false);
+    await this.#retire();
+    await this.node.adoptCopy(copy, newMember);
+    if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
+    if (this.#shownKey !== null) platform.tabStorage.removeItem(this.#shownKey);
+  }
+
   /** Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. */
   async guessBase(): Promise<Base> {
     const state = await this.bootstrapState();
@@ -101,10 +141,15 @@ export class AppHandle extends NodeHandle {
   override async end(wipe: boolean): Promise<string | null> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
-    if (wipe && this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
-    if (wipe) await this.operations.retire();
-    if (wipe) await this.within(STOP_MS, this.#backups);
+    if (wipe || this.isOutdated) await this.#retire();
     return super.end(wipe);
+  }
+
+  /** The next node takes over the calls that this one has refused. */
+  async #retire(): Promise<void> {
+    if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
+    await this.operations.retire();
+    await this.within(STOP_MS, this.#backups);
   }
 
   /** Ends the run. The copy of a member that the cluster has removed is deleted. */
@@ -136,7 +181,7 @@ export class AppHandle extends NodeHandle {
 
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
-    if (this.status !== null) this.#noteCopy(this.status);
+    if (this.status !== null && !this.isOutdated) this.#noteCopy(this.status);
     this.survivors?.onChange();
     for (const check of this.#waiting) check();
     super.onChange();
@@ -158,6 +203,7 @@ export class AppHandle extends NodeHandle {
 
   /** Null: there is no result, or no node that could hand anything over. */
   async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
+    if (this.isOutdated) this.abortLocks();
     const { isRunning } = this;
     await this.giveUpLease();
     if (!isRunning || this.#announcements === null) return null;
@@ -227,6 +273,7 @@ export class AppHandle extends NodeHandle {
         clusterId: keys.clusterId,
         member: this.memberId ?? '',
         lastVoters: this.lastVoters,
+        isApart: (page) => this.isApart(page),
         hint: (hint) => this.command(hint),
       },
       // A run beside the tab's own may end at any moment, so it wants no vote.

@@ -37,6 +37,7 @@ interface StandIn {
   /** When its node began to run. Until then, the time of the last review. */
   runsSince: number;
   isEnding: boolean;
+  isRenewing: boolean;
 }
 
 interface Failures {
@@ -121,6 +122,8 @@ export class StandIns {
   }
 
   #review(): void {
+    for (const [member, standIn] of this.#running)
+      if (standIn.run.isOutdated) void this.#renew(member, standIn);
     // While the tab's own node does not run, a stand-in's view decides when the stand-ins end.
     const host = this.#host ?? [...this.#running.values()][0]?.run.status ?? null;
     if (host === null || this.isClosed) return;
@@ -201,9 +204,20 @@ export class StandIns {
       this.#noteFailure(member, true); // The browser refuses to start another worker.
       return;
     }
-    this.#running.set(member, { run, runsSince: clock.now(), isEnding: false });
+    this.#running.set(member, { run, runsSince: clock.now(), isEnding: false, isRenewing: false });
     void run.start();
     void run.node.untilWanted().then(() => this.#giveBack(member, run), nullIfGone);
+  }
+
+  /** The stand-in has given its copy up. Its member is deleted, or gets another copy if the cluster needs its vote. */
+  async #renew(member: string, standIn: StandIn): Promise<void> {
+    const { run, isRenewing } = standIn;
+    if (isRenewing) return;
+    standIn.isRenewing = true;
+    const copy = await run.fetchCopy();
+    if (copy !== null && run.isRunning)
+      await run.adoptCopy(copy, null).catch(() => this.#noteFailure(member, true));
+    await this.#end(member, run);
   }
 
   /** The member's own tab has come back, and waits for the lock. */

@@ -97,6 +97,8 @@ export class Mesh {
   readonly #here = new Set<string>();
   /** Pages that have said goodbye. The server and other tabs may still list them for a moment. */
   readonly #dismissed = new Set<string>();
+  /** Pages whose member has greeted from another page. */
+  readonly #superseded = new Set<string>();
   readonly #router: ControlRouter;
   readonly #neighbourhood: Neighbourhood;
   /** Connections that are being set up with pairing codes, and are not open yet. */
@@ -268,6 +270,11 @@ export class Mesh {
   /** Whether the server or this browser shows the page now. That includes a dismissed page. */
   isPresent(page: string): boolean {
     return this.#here.has(page) || (this.#signalingState.state === 'connected' && this.#listed.has(page));
+  }
+
+  /** The page at the other end of a link. Undefined: the link has closed. */
+  pageOf(link: string): string | undefined {
+    return this.#connected().find((remote) => remote.hasLink(link))?.page;
   }
 
   /** The pages that have an open control channel. */
@@ -603,10 +610,17 @@ export class Mesh {
     if (this.#remotes.get(page)?.reads('unknown') === true) this.send(page, { type: 'unknown', what });
   }
 
-  /** A member runs on one page only. If it greets from another page, its previous page is gone. */
+  /**
+   * If a member greets from another page, its previous page is usually gone. One that connects again runs a copy of the
+   * member, and both pages then stay.
+   */
   #hangUpOlder(page: string, memberId: string): void {
+    if (this.#superseded.has(page)) return;
+    if (this.#superseded.size >= MAX_KNOWN_PAGES) this.#superseded.clear();
     for (const remote of this.#remotes.values()) {
-      if (remote.page !== page && remote.memberId === memberId) this.#forget(remote);
+      if (remote.page === page || remote.memberId !== memberId || this.#superseded.has(remote.page)) continue;
+      this.#superseded.add(remote.page);
+      this.#forget(remote);
     }
   }
 

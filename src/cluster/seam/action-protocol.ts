@@ -3,7 +3,7 @@
  * What the keys contain is known only to the add-on (`src/actions/common/stored-state.ts`).
  */
 
-import { RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
+import { ACTIONS_VERSION_KEY, RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
 
 /** The keys of actions that a backup has. */
 export const BACKED_UP_PREFIX = `${RESERVED}actions/`;
@@ -11,7 +11,7 @@ export const BACKED_UP_PREFIX = `${RESERVED}actions/`;
 export const TRANSIENT_PREFIX = `${TRANSIENT}actions/`;
 
 /** The highest version of the app that has executed. Every guest may read it. */
-export const VERSION_KEY = `${BACKED_UP_PREFIX}version`;
+export const VERSION_KEY = ACTIONS_VERSION_KEY;
 /** Names the executor. Every guest may read it. */
 export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
 /** An opening's receipt is under this prefix and the opening's id. A guest may read only its own. */

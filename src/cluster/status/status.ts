@@ -33,7 +33,7 @@ export interface ClusterStatus {
   readonly isEssential: boolean;
   /** There is no quorum, and another tab has started anew. `startAnew` joins it. */
   readonly hasSuccessor: boolean;
-  /** A tab has started anew, and both the old and the new cluster have had a quorum since. Their data may differ. */
+  /** The cluster exists twice, after `startAnew` or because a browser was restored or copied. The data may differ. */
   readonly isForked: boolean;
   /** What the cluster's founder chose. Null: this tab has not joined yet. */
   readonly quorum: Quorum | null;
@@ -143,11 +143,16 @@ const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. Th
 const OLDER_SUCCESSOR =
   'Too many tabs have left, and another tab has started anew from an older copy. It may lack changes that this tab has.';
 const FORKED =
-  'A tab has started anew while this cluster was still in use, so there are now two. Changes in one do not reach the other.';
+  'A tab has started anew, or a browser was restored or copied, so there are now two versions of the data. Changes in one do not reach the other.';
+const RENEWING =
+  'This tab replaces its copy of the data by that of another tab, because a browser was restored or copied.';
 
 function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSources): string | null {
   const { isSettled, status, stoppedReason, signaling, isLinked, permission, isForked } = sources;
   if (phase === 'joining' || phase === 'no-quorum') {
+    if (status?.copies?.isOutdated === true) return RENEWING;
+    // The missing voters may be open, on the other side.
+    if (status?.copies?.isForked === true) return FORKED;
     if (!isSettled) return null;
     if (status !== null && awaitsSilentSibling(status, sources)) return SILENT_SIBLING;
   }

@@ -7,28 +7,28 @@ import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-ru
 /** The first chunk of a large state takes a while to copy. */
 const PART_MS = 30_000;
 
-/** Carries a tab's state to the tab that founds the successor. The founder asks for one chunk at a time. */
+/** Carries a tab's state to a tab that founds the successor, or has given its own copy up. That tab asks for one chunk at a time. */
 export class CopyTransfer {
   /** The chunk that has arrived since the last request. */
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
-  /** The copy that another tab is fetching. */
-  #offered: { readonly page: string; readonly state: BootstrapState | null } | null = null;
+  /** The copies that other pages are fetching. */
+  readonly #offered = new Map<string, Partial<BootstrapState> | null>();
 
   constructor(private readonly deps: SurvivorDeps) {}
 
   onChange(): void {
-    const offered = this.#offered;
-    if (offered !== null && !this.deps.mesh.connectedPages().includes(offered.page)) this.#offered = null;
+    for (const page of this.#offered.keys())
+      if (!this.deps.mesh.connectedPages().includes(page)) this.#offered.delete(page);
   }
 
   onMessage(page: string, message: MessageOf<'copy-request' | 'copy-part'>): void {
-    if (message.type === 'copy-request') void this.#offer(page, message.offset);
+    if (message.type === 'copy-request') void this.#offer(page, message);
     else this.#part = { page, message };
   }
 
-  /** Null: the page has left. */
-  async fetch(page: string): Promise<BootstrapState | null> {
-    let part = await this.#request(page, 0);
+  /** Null: the page has left. With `isLog`, only `data` counts. */
+  async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
+    let part = await this.#request(page, 0, isLog);
     if (part === null) return null;
     const { index, term, timeMs, bytes } = part;
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
@@ -43,24 +43,30 @@ export class CopyTransfer {
     return null;
   }
 
-  async #request(page: string, offset: number): Promise<MessageOf<'copy-part'> | null> {
+  async #request(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
     const { mesh } = this.deps;
     const take = (): MessageOf<'copy-part'> | null =>
       this.#part?.page === page && this.#part.message.offset === offset ? this.#part.message : null;
     const hasLeft = (): boolean => !mesh.connectedPages().includes(page);
     this.#part = null;
-    tell(mesh, page, { type: 'copy-request', offset });
+    tell(mesh, page, { type: 'copy-request', offset, isLog });
     await waitWhileRunning(this.deps.run, PART_MS, () => take() !== null || hasLeft());
     if (hasLeft()) return null;
     return take() ?? Promise.reject(new Error(NO_RESPONSE));
   }
 
-  async #offer(page: string, offset: number): Promise<void> {
-    if (offset === 0) this.#offered = { page, state: await this.deps.run.bootstrapState() };
-    const state = this.#offered?.page === page ? this.#offered.state : null;
+  async #offer(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
+    if (offset === 0) this.#offered.set(page, await this.#take(isLog === true));
+    const state = this.#offered.get(page);
     const { index = 0, term = 0, timeMs = 0, data = new Uint8Array() } = state ?? {};
     const text = toBase64Url(data.subarray(offset, offset + COPY_CHUNK_BYTES));
     tell(this.deps.mesh, page, { type: 'copy-part', index, term, timeMs, bytes: data.length, offset, text });
-    if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered = null;
+    if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered.delete(page);
+  }
+
+  async #take(isLog: boolean): Promise<Partial<BootstrapState> | null> {
+    if (!isLog) return this.deps.run.bootstrapState();
+    const data = await this.deps.run.logCopy();
+    return data && { data };
   }
 }

@@ -8,6 +8,8 @@ const ECHO_MS = 10_000;
 export class LineageGossip {
   /** What this tab last announced about a fork. */
   #toldFork: boolean | null = null;
+  /** This tab has come from the other side of a fork, and has heard of no tab that is still there. */
+  #hasEndedFork = false;
   /** When this tab forwarded each recent message. */
   readonly #passedOn = new Map<string, number>();
 
@@ -16,6 +18,13 @@ export class LineageGossip {
   onGreeted(page: string): void {
     const { successor } = this.deps.run.lineage;
     if (successor !== null) tell(this.deps.mesh, page, { type: 'successor', ...successor, isLive: false });
+    if (this.#hasEndedFork) tell(this.deps.mesh, page, { type: 'fork', isOver: true, twin: null });
+  }
+
+  /** Tells each tab that this one meets that the fork is over. A tab that still sees two histories reports it again. */
+  announceEnd(): void {
+    this.setForked(false);
+    this.#hasEndedFork = true;
   }
 
   onMessage(message: MessageOf<'successor' | 'fork'>): void {
@@ -30,6 +39,7 @@ export class LineageGossip {
     const { run } = this.deps;
     const isNews = isForked !== this.#toldFork || (twin !== null && twin !== run.lineage.fork?.secret);
     this.#toldFork = isForked;
+    if (isForked) this.#hasEndedFork = false;
     run.lineage.setForked(isForked);
     if (twin !== null) run.lineage.setTwin(twin);
     if (isNews) this.#passOn({ type: 'fork', isOver: !isForked, twin });

@@ -9,7 +9,7 @@ export const NO_RESPONSE = 'The tab with the newest data does not answer. Try ag
 /** One run of a member, as the code that starts its cluster anew sees it. */
 export interface SurvivingRun extends Pick<
   NodeHandle,
-  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState'
+  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'logCopy' | 'isApart'
 > {
   readonly lineage: Lineage;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;

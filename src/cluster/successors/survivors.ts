@@ -10,11 +10,11 @@ export class Survivors {
   readonly election: FounderElection;
   readonly gossip: LineageGossip;
   readonly liveSuccessors: LiveSuccessors;
-  readonly #transfer: CopyTransfer;
+  readonly transfer: CopyTransfer;
 
   constructor(private readonly deps: SurvivorDeps) {
-    this.#transfer = new CopyTransfer(deps);
-    this.election = new FounderElection(deps, this.#transfer);
+    this.transfer = new CopyTransfer(deps);
+    this.election = new FounderElection(deps, this.transfer);
     this.gossip = new LineageGossip(deps);
     this.liveSuccessors = new LiveSuccessors(deps.mesh);
   }
@@ -22,7 +22,9 @@ export class Survivors {
   onChange(): void {
     const { run } = this.deps;
     if (run.status?.hasQuorum === true) run.lineage.onQuorum();
-    this.#transfer.onChange();
+    const seesFork = run.status?.copies?.isForked === true || run.status?.hasForkedSibling === true;
+    if (seesFork && run.isRunning && !run.lineage.isForked) this.gossip.setForked(true);
+    this.transfer.onChange();
     this.election.onChange();
   }
 
@@ -34,7 +36,7 @@ export class Survivors {
         return;
       case 'copy-request':
       case 'copy-part':
-        this.#transfer.onMessage(page, message);
+        this.transfer.onMessage(page, message);
         return;
       case 'successor':
         if (message.isLive) this.liveSuccessors.add(page, message.base);

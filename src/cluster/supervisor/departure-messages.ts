@@ -51,8 +51,8 @@ const DepartureSchema = v.variant('type', [
     hasQuorum: v.boolean(),
     isAhead: v.boolean(),
   }),
-  /** Asks for a chunk of the receiver's state. Offset 0 takes a new copy. */
-  v.object({ type: v.literal('copy-request'), offset: Count }),
+  /** Asks for a chunk of the receiver's state. Offset 0 takes a new copy. `isLog`: it asks for `NodeApi.logCopy` instead. */
+  v.object({ type: v.literal('copy-request'), offset: Count, isLog: v.optional(v.boolean()) }),
   /** `text` is base64url. `bytes` is the length of the whole state. 0: the sender has no copy. */
   v.object({
     type: v.literal('copy-part'),

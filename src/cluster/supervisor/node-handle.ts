@@ -258,6 +258,22 @@ export class NodeHandle<
     return this.within(COPY_TIMEOUT_MS, this.#api.bootstrapState().catch(nullIfGone));
   }
 
+  /** All that this member stores, for another member. Null: it offers nothing, or its node does not respond. */
+  async logCopy(): Promise<Uint8Array | null> {
+    return this.within(COPY_TIMEOUT_MS, this.#api.logCopy().catch(nullIfGone));
+  }
+
+  /** Whether the page's node and this one exchange no messages, because their copies differ. */
+  isApart(page: string): boolean {
+    const apart = this.status?.copies?.apart;
+    return apart !== undefined && this.pagesOf(apart).includes(page);
+  }
+
+  /** The pages at the other ends of the node's links. */
+  pagesOf(links: readonly string[]): string[] {
+    return links.flatMap((link) => this.#mesh?.pageOf(link) ?? []);
+  }
+
   peers(): PeerView[] {
     return this.#mesh?.peers() ?? [];
   }
@@ -458,7 +474,9 @@ export class NodeHandle<
         },
         onMessage: (page, message, link) =>
           this.messages?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
-        onTopic: (page, message) => this.options.onTopic?.(page, message),
+        onTopic: (page, message) => {
+          if (!this.isApart(page)) this.options.onTopic?.(page, message);
+        },
         onRejected: (what, reason) => this.onRejected(what, reason),
       },
     );
@@ -469,6 +487,7 @@ export class NodeHandle<
 
   #linkHost(): LinkHost {
     return {
+      comparesCopies: this.options.config.voting !== undefined,
       addChannel: (link, channel) => this.#addChannel(link, channel),
       addPort: (link) => (this.hasNode ? this.#addPort(link) : null),
       addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),

@@ -65,6 +65,7 @@ export type PageMesh = Pick<
   | 'listedMembers'
   | 'isPresent'
   | 'connectedPages'
+  | 'pageOf'
   | 'knownPeers'
   | 'setMembers'
   | 'isHeardByOthers'

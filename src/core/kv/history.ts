@@ -94,17 +94,20 @@ export class History {
     writer.raw(this.#bytesFrom(this.#first));
   }
 
-  /** Throws `DecodeError`. */
-  restore(reader: Reader): void {
+  /** Returns the last revision that may have changed a key which `matters`. Throws `DecodeError`. */
+  restore(reader: Reader, matters: (key: string) => boolean = () => true): number {
     this.startAt(reader.integer());
     let last = this.#forgotten;
+    let lastThatMatters = last;
     for (let left = reader.count(MAX_CHANGES); left > 0; left -= 1) {
       const revision = reader.integer();
       if (revision < last) throw new DecodeError('the changes in a snapshot are out of order');
       last = revision;
       const key = reader.text(MAX_TEXT_BYTES);
       this.add(revision, key, reader.utf8OrNull(MAX_TEXT_BYTES), reader.utf8OrNull(MAX_TEXT_BYTES));
+      if (matters(key)) lastThatMatters = revision;
     }
+    return lastThatMatters;
   }
 
   /** Where the change with this number starts in `#bytes`. */

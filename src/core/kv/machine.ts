@@ -15,7 +15,7 @@ import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
-import { isHidden } from './reserved.ts';
+import { isHidden, isUserData } from './reserved.ts';
 import { decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
 
 /** Is told of every change in the order of the log. It must not change the machine. */
@@ -48,6 +48,11 @@ export class KeyValueMachine {
   /** The index of the last entry that was applied. */
   #revision = 0;
   #hasRevisions = false;
+  /**
+   * No later entry has changed the users' data, apart from ephemeral keys. Snapshots do not have this number, nor do they
+   * say which changes were ephemeral. So it may be too high after a snapshot is restored.
+   */
+  lastWrite = 0;
   /** Null: there is no listener. */
   listener: KeyValueListener | null = null;
   /** Called when a lock is requested, granted or released. Null: any lock may have changed. */
@@ -149,6 +154,7 @@ export class KeyValueMachine {
     this.#revision = revision;
     this.#hasRevisions = true;
     this.#history.startAt(revision);
+    if (this.#items.size > 0) this.lastWrite = revision;
     this.#items.startRevisionsAt(revision);
   }
 
@@ -238,7 +244,7 @@ export class KeyValueMachine {
     this.#owned = owned;
     if (hasRevisions) {
       this.#revision = rest.integer();
-      this.#history.restore(rest);
+      this.lastWrite = this.#history.restore(rest, isUserData);
       this.locks.restore(rest);
     } else {
       this.#revision = 0;
@@ -254,6 +260,8 @@ export class KeyValueMachine {
     const revision = this.#revision;
     if (item === undefined && value === null) return;
     this.#history.add(revision, key, value, item?.value ?? null);
+    const isLasting = item?.owner === 0 || (value !== null && owner === 0);
+    if (isLasting && isUserData(key)) this.lastWrite = revision;
     const listener = this.listener?.isIdle === true ? null : this.listener;
     const previous = listener !== null && item !== undefined ? decodeText(item.value) : null;
     if (item !== undefined && item.owner !== 0) this.#owned.remove(item.owner, key);

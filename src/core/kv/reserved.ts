@@ -9,6 +9,16 @@ export const GUESTS = `${TRANSIENT}guests/`;
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
 
+/** The marks of the last leaders (`src/node/copies/marks.ts`). */
+export const MARKS = `${TRANSIENT}marks/`;
+/** Each tab writes this key by itself when it brings a higher version of the actions. */
+export const ACTIONS_VERSION_KEY = `${RESERVED}actions/version`;
+
+/** Whether a user would miss a write of this key. The library's bookkeeping does not count, but timers and invitations do. */
+export function isUserData(key: string): boolean {
+  return key.startsWith(TRANSIENT) ? key.startsWith(GUESTS) : key !== ACTIONS_VERSION_KEY;
+}
+
 /** A range or a prefix covers reserved keys only if it starts among them. `from` is its start. */
 export function isHidden(key: string, from: string): boolean {
   return key.startsWith(RESERVED) && !from.startsWith(RESERVED);

@@ -65,6 +65,8 @@ export type Input =
    * effect on a server that follows another leader. A wrong hint costs at most an election.
    */
   | { readonly type: 'hurry'; readonly member: MemberId | null }
+  /** This server's disk cannot be trusted. It acts as a removed one from now on. */
+  | { readonly type: 'withdraw' }
   /** A hint to a leader: a client of `member` waits for what is committed, although it has forwarded nothing. */
   | { readonly type: 'supply'; readonly member: MemberId }
   /** The longest typical round trip to a voter. The election timeouts follow it. */

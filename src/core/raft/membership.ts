@@ -260,7 +260,7 @@ function leaveCluster(raft: Raft, index: number): void {
   if (configurationInForce(raft).index === index && raft.rules.leavesWhenRemoved()) becomeRemoved(raft);
 }
 
-function becomeRemoved(raft: Raft): void {
+export function becomeRemoved(raft: Raft): void {
   leaveParent(raft);
   becomeFollower(raft, raft.term, null);
   raft.membership.isRemoved = true;

@@ -113,6 +113,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'hurry':
       election.handleEarlyElection(raft, input.member);
       return;
+    case 'withdraw':
+      membership.becomeRemoved(raft);
+      return;
     case 'supply':
       replication.supply(raft, input.member);
       return;

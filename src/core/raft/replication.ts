@@ -86,11 +86,11 @@ export function becomeLeader(raft: Raft): void {
   raft.heartbeatElapsedTicks = 0;
   raft.logTimeMs = raft.rules.logTimeOfLeader(raft.logTimeMs, newestCommandTime(raft));
   for (const { id } of allMembers(configurationInForce(raft).configuration)) {
-    // The no-op below, the first entry of this term, is the first probe.
+    // The first entry of this term is the first probe.
     if (id !== raft.id) raft.leadership.progress.set(id, createProgress(raft.log.lastIndex + 1, raft.ticks));
   }
   // §8: a leader learns the commit index by committing an entry of its own term.
-  appendAsLeader(raft, { kind: 'noop' });
+  appendAsLeader(raft, raft.rules.firstEntry());
 }
 
 function newestCommandTime(raft: Raft): number {

@@ -1,6 +1,6 @@
 import type { MemberId, RequestId } from '../common/ids.ts';
 import { electorates, isQuorum, quorumIndex } from './configuration.ts';
-import type { Configuration } from './log-entry.ts';
+import type { Configuration, Payload } from './log-entry.ts';
 import type { LeaderOperation, RaftMessage } from './message.ts';
 
 /** The last entry of a log, which elections compare. */
@@ -201,6 +201,9 @@ export const RULES = {
    * accepts any command.
    */
   whyUnreadable: (() => null) as (command: Uint8Array, clusterVersion: number) => string | null,
+
+  /** §8: the entry with which a leader starts its term. Raft itself needs only a no-op. */
+  firstEntry: (): Payload => ({ kind: 'noop' }),
 
   /** The length of a command before a node has compressed it. Raft itself compresses nothing. */
   uncompressedLength: (command: Uint8Array): number => command.length,

@@ -441,7 +441,7 @@ export function isSnapshotDurable({ unwritten, disk }: Raft): boolean {
   return !unwritten.snapshot && disk.snapshotSequence <= disk.durableSequence;
 }
 
-function storedConfigurations({ snapshot, entries }: InitialState): KnownConfiguration[] {
+export function storedConfigurations({ snapshot, entries }: InitialState): KnownConfiguration[] {
   const configurations: KnownConfiguration[] = [];
   if (snapshot !== null) {
     const { configurationIndex: index, configuration } = snapshot.metadata;

@@ -131,6 +131,10 @@ export interface NodeStatus {
   readonly fullMembers?: readonly string[];
   /** Absent: this node treats its members as servers, as the lab does. */
   readonly voting?: VotingStatus;
+  /** Absent: all linked nodes share this one's history. */
+  readonly copies?: CopiesStatus;
+  /** A closed copy of this browser has writes that this node's history lacks. */
+  readonly hasForkedSibling?: true;
   /** Guests have been invited, so the page must serve them. */
   readonly hasGuestKeys?: true;
   /** The cluster version in force. */
@@ -141,6 +145,20 @@ export interface NodeStatus {
   readonly resent?: number;
   /** How many inputs were rejected or lost since the node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
+}
+
+/** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/0073). */
+export interface CopiesStatus {
+  /** The links over which the node exchanges no messages. */
+  readonly apart: readonly string[];
+  /** This copy and a linked one each have writes of their own. */
+  readonly isForked: boolean;
+  /** The node has given its copy up, and its page must fetch another one. */
+  readonly isOutdated: boolean;
+  /** Another history has writes that this one will never get. */
+  readonly lacksWrites: boolean;
+  /** The links to the copies that can replace this one, best first. In a fork, those of the other side. */
+  readonly sources: readonly string[];
 }
 
 export type Voter = Pick<MemberView, 'id' | 'name'>;
@@ -207,6 +225,8 @@ export interface Capabilities {
   readonly observers?: boolean;
   /** It reads forwarded batches. */
   readonly batches?: boolean;
+  /** It compares copies, so it reads and sends summaries. */
+  readonly copies?: boolean;
 }
 
 /**
@@ -313,6 +333,8 @@ export type OperationHandlers = {
  */
 export type WatchScope = KeyScope & {
   readonly from?: number;
+  /** The `mark` of the message before `from`. */
+  readonly mark?: number | undefined;
   /** Further scopes. The first message has their state. */
   readonly also?: readonly KeyScope[];
   /** The watch leaves out the keys that its reader may not see. */
@@ -327,6 +349,10 @@ export type WatchMessage =
     /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
     | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] }
   ) & {
+    /** Identifies the history up to `revision`. Absent: it has no marks, or the node is of 0.4.0 or older. */
+    readonly mark?: number;
+    /** The reader's earlier messages were from another history, so the revision may go back. */
+    readonly isOtherHistory?: true;
     /** The further scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
     readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
   };
@@ -390,6 +416,12 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   report(): NodeReport<S> | null;
   /** This node's data, as the initial state of a new cluster. Null: it has none. */
   bootstrapState(): BootstrapState | null;
+  /** All that this node stores, for `adoptCopy` of another one. Null: it has nothing, or has given its copy up. */
+  logCopy(): Uint8Array | null;
+  /** Gives this copy up for the other side of a fork. */
+  leaveFork(): void;
+  /** Ends a node that has given its copy up, and deletes that copy. `newMember` is stored first, with `copy`. */
+  adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void>;
   /** The checksum of the keys in a state, without the ephemeral ones. */
   checksumOf(state: BootstrapState): number;
   /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */

@@ -10,7 +10,9 @@ import { VotePlacer } from '../../runtime/departures/vote-placer.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Request } from '../../runtime/session/session.ts';
-import type { DepartureHint, StorageKind, VotingStatus } from '../contract/contract.ts';
+import type { DepartureHint, VotingStatus } from '../contract/contract.ts';
+import type { OwnHistory } from '../copies/own-history.ts';
+import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Siblings } from './siblings.ts';
@@ -21,7 +23,8 @@ const ROUND_TRIP_STEP_MS = 250;
 interface DeparturesDeps {
   readonly platform: WorkerPlatform;
   readonly clusterId: string;
-  readonly storageKind: StorageKind;
+  readonly copies: StoredCopies;
+  readonly history: OwnHistory;
   readonly core: Replica;
   readonly pinger: Pinger;
   onChange(): void;
@@ -48,6 +51,10 @@ export class Departures {
     this.#handOver = new HandOver(parts, this.#placer);
     this.#leases = new EndedLeases(parts);
     this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
+  }
+
+  get hasForkedSibling(): boolean {
+    return this.#siblings.hasForked;
   }
 
   get #policy(): VotingPolicy {

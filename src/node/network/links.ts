@@ -6,6 +6,7 @@ import { PortCarrier } from '../../transport/port.ts';
 import { MemberLink } from '../../transport/member-link.ts';
 import type { LinkStamps } from '../../transport/stamps.ts';
 import type { DepartureHint, LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
+import type { CopyGuard } from '../copies/copy-guard.ts';
 import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
 
 export interface LinkTableHandlers<S> {
@@ -41,6 +42,8 @@ type Received<S> = readonly [Message, S | null];
  * other page knows. Otherwise a tab that returns behind a partition would be heard across it.
  */
 export class LinkTable<S = never> {
+  /** Set before the first link opens. Null: this node compares no copies. */
+  guard: CopyGuard | null = null;
   readonly #sessions = new Map<string, MemberLink<S>>();
   /** Messages that arrived over links that are not in use yet. */
   readonly #withheld = new Map<string, Received<S>[]>();
@@ -64,7 +67,21 @@ export class LinkTable<S = never> {
 
   send(message: Message, stamp: S | null): boolean {
     const link = this.#byMember.get(message.to);
-    return link !== undefined && this.#sessions.get(link)?.send(message, stamp) === true;
+    if (link === undefined || this.guard?.maySend(link) === false) return false;
+    return this.#sessions.get(link)?.send(message, stamp) === true;
+  }
+
+  /** Call this when the guard has set links apart, or has admitted them again. */
+  review(): void {
+    for (const [member, link] of this.#byMember) if (this.#isApart(link)) this.#byMember.delete(member);
+    for (const [link, { member }] of [...this.#sessions].reverse())
+      if (member !== null && !this.#byMember.has(member) && !this.#isApart(link))
+        this.#byMember.set(member, link);
+    this.#changed();
+  }
+
+  #isApart(link: string): boolean {
+    return this.guard?.isApart(link) === true;
   }
 
   /** The number of members with an open link. */
@@ -82,6 +99,7 @@ export class LinkTable<S = never> {
 
   close(): void {
     this.port.onmessage = null;
+    this.guard?.close();
     for (const session of this.#sessions.values()) session.close();
     this.#local?.close();
   }
@@ -118,7 +136,7 @@ export class LinkTable<S = never> {
   }
 
   #open(link: string, carrier: Carrier): void {
-    const { clusterId, self } = this;
+    const { clusterId, self, guard } = this;
     this.#withheld.set(link, []);
     const session: MemberLink<S> = new MemberLink<S>(
       carrier,
@@ -129,7 +147,9 @@ export class LinkTable<S = never> {
         stamps: this.createStamps(),
       },
       {
+        ...(guard && { onSummary: (summary: Uint8Array) => guard.onSummary(link, summary) }),
         onOpen: (member) => {
+          guard?.onOpen(link, member, (summary) => session.sendSummary(summary));
           if (this.#withheld.has(link)) this.platform.clock.after(RULES_TIMEOUT_MS, () => this.#use(link));
           else this.#onOpen(link, member);
         },
@@ -150,7 +170,7 @@ export class LinkTable<S = never> {
     this.#withheld.delete(link);
     const member = this.#sessions.get(link)?.member ?? null;
     if (member !== null) this.#onOpen(link, member);
-    for (const [message, stamp] of withheld) this.handlers.onMessage(message, stamp);
+    for (const [message, stamp] of withheld) this.#deliver(link, message, stamp);
   }
 
   #onCapabilities(link: string, capabilities: Capabilities): void {
@@ -159,11 +179,13 @@ export class LinkTable<S = never> {
     session?.setNewestVersion(capabilities.frames);
     const member = session?.member ?? null;
     if (member !== null) this.handlers.onCapabilities(member, capabilities);
+    this.guard?.setCompares(link, capabilities.copies === true);
   }
 
   #onOpen(link: string, member: MemberId): void {
     const capabilities = this.#capabilities.get(link);
-    if (capabilities !== undefined) this.handlers.onCapabilities(member, capabilities);
+    if (capabilities !== undefined) this.#onCapabilities(link, capabilities);
+    if (this.#isApart(link)) return;
     // The newest link to a member carries its messages. An older one is about to close.
     this.#byMember.set(member, link);
     this.#changed();
@@ -193,8 +215,13 @@ export class LinkTable<S = never> {
   #onMessage(link: string, message: Message, stamp: S | null): void {
     if (this.#probed.size > 0) this.#endProbe(link);
     const withheld = this.#withheld.get(link);
-    if (withheld === undefined) this.handlers.onMessage(message, stamp);
+    if (withheld === undefined) this.#deliver(link, message, stamp);
     else if (withheld.length < MAX_WITHHELD) withheld.push([message, stamp]);
+  }
+
+  #deliver(link: string, message: Message, stamp: S | null): void {
+    if (this.guard === null) this.handlers.onMessage(message, stamp);
+    else this.guard.receive(link, message, () => this.handlers.onMessage(message, stamp));
   }
 
   #onClosed(link: string, { member }: MemberLink<S>): void {
@@ -203,10 +230,11 @@ export class LinkTable<S = never> {
     this.#capabilities.delete(link);
     this.#endProbe(link);
     this.#tell(link, 'closed');
+    this.guard?.onClosed(link);
     if (member === null || this.#byMember.get(member) !== link) return;
     this.#byMember.delete(member);
     for (const [other, session] of this.#sessions) {
-      if (session.member !== member) continue;
+      if (session.member !== member || this.#isApart(other)) continue;
       this.#use(other); // The other page's rules have already arrived over the closed link.
       this.#byMember.set(member, other);
     }

@@ -19,6 +19,10 @@ import { slowestRoundTripMs, writeRoundTripMs } from '../../runtime/round-trips/
 import type { Storage, StorageError } from '../../storage/common/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../../transport/stamps.ts';
 import type { NodeApi, NodeStatus, Role } from '../contract/contract.ts';
+import { createCopyCalls, type CopyCalls } from '../copies/copy-calls.ts';
+import { CopyGuard } from '../copies/copy-guard.ts';
+import { firstEntryOf } from '../copies/marks.ts';
+import { StoredCopies } from '../copies/stored-copies.ts';
 import { Departures } from './departures.ts';
 import {
   createReplica,
@@ -87,7 +91,9 @@ export class NetworkedReplica<S = never> {
   readonly #fullDisks: FullDisks;
   readonly #comeback: Comeback;
   /** Null: this node treats its members as servers. */
-  readonly #departures: Departures | null;
+  readonly #departures: Departures | null = null;
+  /** Null in the same case. */
+  readonly copyCalls: CopyCalls | null = null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
@@ -136,6 +142,7 @@ export class NetworkedReplica<S = never> {
       if (extension === null) this.#links.send(message, null);
       else extension.send(message);
     };
+    const run = platform.randomSeed();
     this.core = createReplica({
       ...loaded,
       storage,
@@ -144,9 +151,12 @@ export class NetworkedReplica<S = never> {
       maxPausedMessages: MAX_PAUSED_MESSAGES,
       roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
-      random: createRandom(platform.randomSeed()),
+      random: createRandom(run),
       ...(extension?.registers && { registers: extension.registers }),
-      ...(extension?.rules && { rules: extension.rules }),
+      rules: (raft) => ({
+        ...(config.voting !== undefined && { firstEntry: () => firstEntryOf(raft(), run) }),
+        ...extension?.rules?.(raft),
+      }),
       observe: (raft) =>
         this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
     });
@@ -164,10 +174,13 @@ export class NetworkedReplica<S = never> {
     );
     const { core, pinger } = this;
     this.pinger.onEstimate = () => this.#followRoundTrips();
-    this.#departures =
-      config.voting === undefined
-        ? null
-        : new Departures({ ...parts, core, pinger, storageKind: config.storage.kind });
+    if (config.voting !== undefined) {
+      const guard = new CopyGuard({ ...core, clock, run, onChange: () => this.#links.review() });
+      const copies = new StoredCopies(platform, clusterId, config.storage.kind);
+      this.#links.guard = guard;
+      this.copyCalls = createCopyCalls(this, guard, copies);
+      this.#departures = new Departures({ ...parts, core, pinger, copies, history: guard.own });
+    }
     const isBehind = (): boolean => core.raft.appliedIndex < (parts.shownIndex ?? 0);
     this.operations = new NodeOperations({
       ...this.core,
@@ -175,7 +188,12 @@ export class NetworkedReplica<S = never> {
       follow: extension?.follow ?? null,
       isBehind,
     });
-    this.subscriptions = new Subscriptions(this.core, clock, () => this.#role() === 'joining' || isBehind());
+    this.subscriptions = new Subscriptions(
+      this.core,
+      clock,
+      () => this.#role() === 'joining' || isBehind(),
+      (revision) => this.#links.guard?.own.runAt(revision),
+    );
   }
 
   /**
@@ -201,6 +219,9 @@ export class NetworkedReplica<S = never> {
     const { memberId } = this.parts;
     const members = allMembers(configurationInForce(raft).configuration);
     const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
+    const copies = this.#links.guard?.status ?? null;
+    // A node that has given its copy up only acts as a removed one.
+    const removed = raft.membership.isRemoved && copies?.isOutdated !== true;
     return {
       memberId,
       name: this.nameOf(memberId),
@@ -218,20 +239,22 @@ export class NetworkedReplica<S = never> {
       })),
       links: this.#links.views((member) => this.pinger.roundTripMs(member)),
       paused: driver.isPaused,
-      removed: raft.membership.isRemoved,
+      removed,
       // Where the cluster places its votes, no user removes a member.
-      removedWhileAway: raft.membership.isRemoved && (this.#wasAway || this.#departures !== null),
+      removedWhileAway: removed && (this.#wasAway || this.#departures !== null),
       joinRefusal: joinRejection(raft),
       ...this.#arrival(),
       isFull: isFull(raft),
       parent: raft.observers.parent?.id ?? null,
-      stoppedReason: driver.stoppedReason ?? (raft.membership.isRemoved ? REMOVED : null),
+      stoppedReason: driver.stoppedReason ?? (removed ? REMOVED : null),
       ...(driver.stopCode !== null && { stopCode: driver.stopCode }),
-      canRestart: driver.canRestart && !raft.membership.isRemoved,
+      canRestart: driver.canRestart && !removed,
       ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.#departures !== null && { voting: this.#departures.status() }),
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
+      ...(copies !== null && { copies }),
+      ...(this.#departures?.hasForkedSibling === true && { hasForkedSibling: true }),
       ...(this.#hasGuestKeys && { hasGuestKeys: true }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
@@ -378,6 +401,7 @@ export class NetworkedReplica<S = never> {
 
   #role(): Role {
     const { raft, driver } = this.core;
+    if (this.#links.guard?.isOutdated === true) return 'joining';
     const role = driver.stoppedReason === null ? roleOf(raft) : 'stopped';
     if (role === 'stopped' || raft.role !== 'follower' || raft.observers.parent === null) return role;
     return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';

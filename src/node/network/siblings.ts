@@ -3,7 +3,10 @@ import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import type { TabPresence } from '../../runtime/departures/roster.ts';
 import { memberLock } from '../platform/claim.ts';
-import type { StorageKind } from '../contract/contract.ts';
+import type { Pinger } from '../../runtime/round-trips/pinger.ts';
+import { differenceOf, hasOwnWrites, haveParted } from '../copies/comparison.ts';
+import type { OwnHistory } from '../copies/own-history.ts';
+import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import type { Replica } from '../replica/replica.ts';
 
@@ -11,20 +14,28 @@ import type { Replica } from '../replica/replica.ts';
 const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
 /** A tab that wants a member back waits longer than this for its lock. */
 const CONFIRM_MS = 2000;
+/** For this long, a closed tab may still count as reachable, and a new member may not have started yet. */
+const SETTLED_MS = 5000;
 
 export type SiblingList = Pick<TabPresence, 'stored' | 'closed'>;
 
 interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
   readonly platform: WorkerPlatform;
   readonly clusterId: string;
-  readonly storageKind: StorageKind;
+  readonly copies: StoredCopies;
+  readonly history: OwnHistory;
+  readonly pinger: Pinger;
   onChange(): void;
 }
 
-/** Watches the members that this browser stores, and deletes the copies of those that the cluster has removed. */
+/** Watches the members that this browser stores, and deletes the copies of those that are removed or run in another browser. */
 export class Siblings {
   /** Null: not known yet. */
   list: SiblingList | null = null;
+  /** The closed copies that have writes of their own. They stay until their user chooses. */
+  #forked: readonly string[] = [];
+  /** When this browser last got a new member. */
+  #grownAt = Number.NEGATIVE_INFINITY;
   #pauseMs = POLL_MS.first;
   #cancel: (() => void) | null = null;
   #isChecking = false;
@@ -41,6 +52,10 @@ export class Siblings {
   refresh(): void {
     this.#pauseMs = POLL_MS.first;
     if (!this.#isChecking) this.#plan();
+  }
+
+  get hasForked(): boolean {
+    return this.#forked.length > 0;
   }
 
   close(): void {
@@ -65,7 +80,7 @@ export class Siblings {
     const pauseMs = this.#pauseMs;
     try {
       const { closed } = await this.#read();
-      const former = raft.leader === null ? undefined : closed.find((id) => !this.#isMember(id));
+      const former = raft.leader === null ? undefined : closed.find((id) => this.#seemsSpare(id as MemberId));
       if (former !== undefined) await this.#delete(former as MemberId);
     } catch {
       // A later check repeats a failed deletion.
@@ -76,19 +91,22 @@ export class Siblings {
     const areAllLinked = this.list?.stored.every(
       (id) => id === raft.id || raft.membership.linked.includes(id as MemberId),
     );
-    if (areAllLinked !== true || this.#pauseMs < pauseMs) this.#plan();
+    if (areAllLinked !== true || this.list?.closed.length !== 0 || this.#pauseMs < pauseMs) this.#plan();
   }
 
   async #read(): Promise<SiblingList> {
-    const { platform, clusterId, storageKind } = this.deps;
-    const stored = (await platform.listMembers(clusterId, storageKind)).sort();
+    const { platform, clusterId, copies } = this.deps;
+    const stored = (await copies.list()).sort();
     const { held } = await platform.queryLocks();
     return this.#set({ stored, closed: stored.filter((id) => !held.includes(memberLock(clusterId, id))) });
   }
 
   #set(list: SiblingList): SiblingList {
     if (JSON.stringify(list) === JSON.stringify(this.list)) return list;
+    if (list.stored.some((id) => this.list?.stored.includes(id) === false))
+      this.#grownAt = this.deps.platform.clock.now();
     this.list = list;
+    this.#forked = this.#forked.filter((id) => list.closed.includes(id));
     this.deps.onChange();
     return list;
   }
@@ -97,23 +115,43 @@ export class Siblings {
     return findMember(configurationInForce(this.deps.raft).configuration, member as MemberId) !== null;
   }
 
+  #seemsSpare(member: MemberId): boolean {
+    if (this.#forked.includes(member) || this.deps.platform.clock.now() - this.#grownAt < SETTLED_MS)
+      return false;
+    return !this.#isMember(member) || (this.#pauseMs > SETTLED_MS && this.deps.pinger.isReachable(member));
+  }
+
+  async #delete(member: MemberId): Promise<void> {
+    const { copies } = this.deps;
+    await copies.ifClosed(member, async () => {
+      if (!(await this.#isSpare(member))) return;
+      if (await this.hasOwnWrites(member)) {
+        this.#forked = [...this.#forked, member];
+        this.deps.onChange();
+      } else await copies.delete(member);
+      this.#pauseMs = POLL_MS.first;
+    });
+  }
+
   /**
    * This node's configuration may be old, and the member a voter in a newer one. So a linearizable read confirms the
    * removal, while the lock keeps the member from joining. The read also shows that this browser keeps a current copy.
+   * A member that answers a ping while its lock is held here runs in another browser.
    */
-  async #delete(memberId: MemberId): Promise<void> {
-    const { platform, clusterId, driver } = this.deps;
-    const release = await platform.acquireLock(memberLock(clusterId, memberId), 0);
-    if (release === null) return;
-    try {
-      const { outcome } = await new Promise<{ outcome: string }>((resolve) =>
-        driver.request({ kind: 'read' }, CONFIRM_MS, resolve),
-      );
-      if (outcome !== 'ok' || this.#isMember(memberId)) return;
-      await platform.deleteMember({ clusterId, memberId });
-      this.#pauseMs = POLL_MS.first;
-    } finally {
-      release();
-    }
+  async #isSpare(member: MemberId): Promise<boolean> {
+    const { driver, pinger } = this.deps;
+    const [{ outcome }, roundTripMs] = await Promise.all([
+      new Promise<{ outcome: string }>((resolve) => driver.request({ kind: 'read' }, CONFIRM_MS, resolve)),
+      this.#isMember(member) ? pinger.ping(member, CONFIRM_MS) : null,
+    ]);
+    return outcome === 'ok' && (!this.#isMember(member) || roundTripMs !== null);
+  }
+
+  async hasOwnWrites(member: MemberId): Promise<boolean> {
+    const { copies, history } = this.deps;
+    const closed = await copies.read(member, history.marks);
+    if (closed === null) return false;
+    const difference = differenceOf(closed, history);
+    return haveParted(closed, history, difference) && hasOwnWrites(closed, difference);
   }
 }

@@ -10,6 +10,9 @@ import { covers, scopeId, withoutOverlaps, type KeyScope } from '../contract/key
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
 
+/** Identifies the node's history up to a revision. Undefined: it cannot. */
+export type MarkAt = (revision: number) => number | undefined;
+
 /** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
 /**
@@ -24,6 +27,8 @@ const BEHIND_MS = 100;
 const sizeOf = ({ key, value, previous }: StoredChange): number =>
   64 + key.length + (value?.length ?? 0) + (previous?.length ?? 0);
 
+export type ResumedWatch = Pick<Watch, 'isAhead' | 'onConfirmed' | 'tell'>;
+
 /** Sends changes to pages when this node applies them. Watches cause no traffic in the cluster. */
 export class Watches implements KeyValueListener {
   readonly #watches = new Set<Watch>();
@@ -31,12 +36,16 @@ export class Watches implements KeyValueListener {
   constructor(
     private readonly values: KeyValueMachine,
     private readonly clock: Pick<Clock, 'soon' | 'after'>,
+    private readonly markAt: MarkAt = () => undefined,
   ) {}
 
-  add(scope: WatchScope, port: WatchPort): void {
-    const watch = new Watch(scope, port, this.values, this.clock, () => this.#watches.delete(watch));
+  add(scope: WatchScope, port: WatchPort): ResumedWatch {
+    const watch = new Watch(scope, port, this.values, this.clock, this.markAt, () =>
+      this.#watches.delete(watch),
+    );
     this.#watches.add(watch);
     watch.tell();
+    return watch;
   }
 
   get isIdle(): boolean {
@@ -75,14 +84,19 @@ class Watch {
   /** The further scopes whose keys the reader lacks. Null: it knows the current list. */
   #added: readonly KeyScope[] | null;
   #cancelAlarm: (() => void) | null = null;
+  /** The reader's mark, until this node has reached its revision and compared it. */
+  #mark: number | undefined;
+  #isOtherHistory = false;
 
   constructor(
-    private readonly scope: WatchScope,
+    private scope: WatchScope,
     private readonly port: WatchPort,
     private readonly values: KeyValueMachine,
     private readonly clock: Pick<Clock, 'after'>,
+    private readonly markAt: MarkAt,
     private readonly onEnd: () => void,
   ) {
+    this.#mark = scope.mark;
     this.#also = scope.also ?? [];
     this.#added = scope.also ?? null;
     this.#catchUp(0);
@@ -133,14 +147,46 @@ class Watch {
     this.#catchUp(before + 1);
   }
 
+  /** The reader has seen a later revision than this node has. */
+  get isAhead(): boolean {
+    return this.#mark !== undefined && this.values.revision + 1 < (this.scope.from ?? 0);
+  }
+
+  /** This node has applied all that was committed when the watch began. */
+  onConfirmed(): void {
+    if (this.isAhead) this.#startOver();
+    this.tell();
+  }
+
+  #compareHistory(): void {
+    if (this.#mark === undefined || this.isAhead) return;
+    if ((this.markAt((this.scope.from ?? 0) - 1) ?? this.#mark) !== this.#mark) this.#startOver();
+    this.#mark = undefined;
+  }
+
+  /** Changes of this history would not fit the reader's state. */
+  #startOver(): void {
+    this.scope = { ...this.scope, from: 0 };
+    this.#mark = undefined;
+    this.#backlog = null;
+    this.#isOtherHistory = true;
+  }
+
   tell(): void {
+    this.#compareHistory();
     if (!this.#isReady || !this.#isDue) return;
     // A node that has restarted may be behind its reader. The keys of further scopes would then go back.
     if (this.#added !== null && this.values.revision + 1 < (this.scope.from ?? 0)) {
       this.#setAlarm(BEHIND_MS);
       return;
     }
-    this.port.postMessage(this.#message(this.#backlog));
+    const mark = this.markAt(this.values.revision);
+    const history = {
+      ...(mark !== undefined && { mark }),
+      ...(this.#isOtherHistory && { isOtherHistory: true }),
+    };
+    this.port.postMessage({ ...this.#message(this.#backlog), ...history });
+    this.#isOtherHistory = false;
     this.#isReady = false;
     this.#isAsked = false;
     this.#added = null;
@@ -170,6 +216,8 @@ class Watch {
   }
 
   close(): void {
+    this.#mark = undefined;
+    this.#isReady = false;
     this.#cancelAlarm?.();
     this.port.close();
     this.onEnd();

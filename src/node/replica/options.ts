@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { ticksOf } from '../../config/ticks.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import { CLUSTER_VERSION, VOTING_VERSION } from '../../core/common/cluster-version.ts';
+import { CLUSTER_VERSION, RANGE_VERSION } from '../../core/common/cluster-version.ts';
 import { firstConfiguration } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../../core/raft/log-entry.ts';
@@ -70,9 +70,11 @@ export async function foundCluster(
     return;
   }
   const payloads: Payload[] = [{ kind: 'configuration', configuration: firstConfiguration(memberId, names) }];
+  // The first leader's mark needs this version.
+  if (voting !== undefined) payloads.push({ kind: 'level', level: RANGE_VERSION });
   if (voting !== undefined && (voting.quorum !== 'fixed' || voting.voters !== servers.length)) {
     const command = encodeEnvelope({ kind: 'voting', policy: voting });
-    payloads.push({ kind: 'level', level: VOTING_VERSION }, { kind: 'command', command, timeMs: 0 });
+    payloads.push({ kind: 'command', command, timeMs: 0 });
   }
   await storage.write({
     hardState: { term: 1, votedFor: null, commitIndex: 0 },

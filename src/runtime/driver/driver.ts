@@ -60,6 +60,8 @@ type OnResult = (result: OperationResult) => void;
 export class Driver {
   /** Also takes the writes of the registers, so that they are merged with Raft's. */
   readonly disk: Disk;
+  /** The core has installed a snapshot in this turn, and the state machine does not have it yet. */
+  isRestoring = false;
   readonly #commitIndexWriter: CommitIndexWriter;
   readonly #ticker: Ticker;
   #inputs: Input[] = [];
@@ -146,6 +148,11 @@ export class Driver {
 
   campaign(): void {
     this.#feed({ type: 'campaign' });
+  }
+
+  /** The node acts as a removed one from now on. */
+  withdraw(): void {
+    this.#feed({ type: 'withdraw' });
   }
 
   /** Lets so many ticks pass at once, as on a clock that jumps. */
@@ -321,6 +328,7 @@ export class Driver {
         const inputs = this.#inputs;
         this.#inputs = [];
         const effects = step(this.raft, inputs);
+        this.isRestoring = effects.some(({ type }) => type === 'restore');
         this.deps.onStep?.(inputs, effects);
         for (const effect of effects) {
           if (this.stoppedReason !== null) break; // an earlier effect of this turn stopped the node
@@ -357,6 +365,7 @@ export class Driver {
         this.#snapshots.cancel();
         if (effect.snapshot.data === null) this.#receiver.install();
         else this.deps.machine.restore(effect.snapshot.data);
+        this.isRestoring = false;
         return;
       case 'stagePart':
         this.#receiver.stage(effect.metadata, effect.offset, effect.part);

@@ -96,15 +96,30 @@ export interface ScheduledFault {
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
  * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
  * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
- * `waits`: whole tabs, whose calls are timed on slow networks and after absences.
+ * `waits`: whole tabs, whose calls are timed on slow networks and after absences. `copies`: whole tabs, whose browsers are
+ * restored or copied.
  */
-export const ALGORITHMS = ['raft', 'abd', 'coordination', 'tabs', 'days', 'guests', 'waits'] as const;
+export const ALGORITHMS = [
+  'raft',
+  'abd',
+  'coordination',
+  'tabs',
+  'days',
+  'guests',
+  'waits',
+  'copies',
+] as const;
 export type SimAlgorithm = (typeof ALGORITHMS)[number];
 
-export type TabAlgorithm = 'tabs' | 'days' | 'guests' | 'waits';
+export type TabAlgorithm = 'tabs' | 'days' | 'guests' | 'waits' | 'copies';
 
 export function isOfTabs(algorithm: SimAlgorithm | null): algorithm is TabAlgorithm {
-  return algorithm === 'tabs' || algorithm === 'days' || algorithm === 'guests' || algorithm === 'waits';
+  return algorithm === 'tabs' || algorithm === 'guests' || isScripted(algorithm);
+}
+
+/** These runs play a script of events, and have no schedule of faults. */
+export function isScripted(algorithm: SimAlgorithm | null): algorithm is 'days' | 'waits' | 'copies' {
+  return algorithm === 'days' || algorithm === 'waits' || algorithm === 'copies';
 }
 
 /** The random parameters of one run, except its faults. */
@@ -177,7 +192,7 @@ const ELECTION_STORM: readonly ScheduledFaultKind[] = [
 export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFault[] {
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
-  if (algorithm === 'days' || algorithm === 'waits') return [];
+  if (isScripted(algorithm)) return [];
   if (algorithm === 'guests')
     return [
       ...drawFaults(seed, 'tabs').filter(({ kind }) => kind !== 'deploy'),

@@ -129,6 +129,13 @@ export class SimDisk {
     return this.#inFlight !== null;
   }
 
+  /** One batch that gives an empty disk the log that is durable on this one. */
+  toBatch(): WriteBatch {
+    const { hardState, snapshot, entries } = this.image;
+    const later = entries.filter(({ index }) => index > (snapshot?.metadata.index ?? 0));
+    return { hardState, snapshot, compactTo: null, truncateFrom: null, entries: later };
+  }
+
   /** Stores the initial state of a founding member. */
   found(batch: WriteBatch): void {
     this.#apply(batch);

@@ -1,6 +1,7 @@
 import type { Mutant } from '../common/mutant.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
 import { COORDINATION_MUTANTS } from '../coordination/mutants.ts';
+import { COPY_MUTANTS } from '../scenarios/copies/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
 import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
 import { TAB_MUTANTS } from '../scenarios/tabs/mutants.ts';
@@ -14,6 +15,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...DAY_MUTANTS,
   ...GUEST_MUTANTS,
   ...WAIT_MUTANTS,
+  ...COPY_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */

@@ -1,3 +1,4 @@
+import type { Replica } from '../../node/replica/replica.ts';
 import { TraceHash } from '../../trace/events/hash.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
@@ -43,6 +44,10 @@ export const INVARIANTS = {
   lastCopy: 'no call gives up the last copy of a write',
   handOver: 'an awaited departure hands over',
   fork: 'both sides of a fork are told',
+  silent: 'copies never differ in silence',
+  unmixed: 'no copy mixes two histories',
+  catchesUp: 'a copy without writes of its own catches up',
+  falseAlarm: 'only a restored or copied disk raises an alarm',
   guestReads: 'the reads of a guest are linearizable',
   guestOnce: 'the actions of a guest take effect once, in order',
   guestId: 'a guest keeps its id, and nobody else has it',
@@ -98,6 +103,11 @@ export class Referee {
 
   check(holds: boolean, invariant: Invariant, detail: string): void {
     if (!holds) this.violation ??= { invariant: INVARIANTS[invariant], detail };
+  }
+
+  /** The node's disk is never restored or copied. */
+  trustDisk({ driver, raft }: Replica): void {
+    driver.withdraw = () => this.check(false, 'falseAlarm', `${raft.id} gives its copy up`);
   }
 
   /** Plays a run with the mutant's bug. An error that no code handles is a violation. */

@@ -57,6 +57,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'tick':
     case 'woke':
     case 'compact':
+    case 'withdraw':
     case 'campaign':
     case 'hurry':
     case 'supply':

@@ -1,3 +1,4 @@
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium, type BrowserContext, type Page } from '@playwright/test';
 import { findHeadlessShell } from '../../../scripts/browser.mjs';
@@ -68,6 +69,12 @@ export class Person {
 
   async newTab(): Promise<PersonTab> {
     return new AppTab(await this.newPage());
+  }
+
+  /** Replaces the profile by another person's, as a backup program does. Both browsers must have quit. */
+  async takeProfileOf(other: Person): Promise<void> {
+    await rm(this.profile, { recursive: true, force: true });
+    await cp(other.profile, this.profile, { recursive: true, verbatimSymlinks: true });
   }
 
   /** Ends the browser's process. */

@@ -121,6 +121,7 @@ function renderInput(node: string, input: Input): string {
     case 'tick':
     case 'woke':
     case 'compact':
+    case 'withdraw':
     case 'campaign':
       return `${node} ${input.type}`;
     default:

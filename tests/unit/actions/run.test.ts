@@ -343,7 +343,12 @@ describe('each call takes effect once', () => {
       await repeat(a);
       const receipts = () =>
         partsOf(b.cluster).data.items(
-          { from: '\ufffftabraft/transient/actions/receipts/', to: null, limit: 9, isReversed: false },
+          {
+            from: '\ufffftabraft/transient/actions/receipts/',
+            to: '\ufffftabraft/transient/actions/receipts0',
+            limit: 9,
+            isReversed: false,
+          },
           {},
         );
       expect(await receipts()).toHaveLength(1);

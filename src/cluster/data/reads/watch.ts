@@ -1,6 +1,7 @@
 import { inMicrotask } from '../../../base/microtask.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { scopeAfter } from '../../../node/contract/resumed-scope.ts';
 
 /** Asks a node to feed `port`. */
 export type WatchSource<P = MessagePort> = (scope: WatchScope, port: P, isResumed: boolean) => void;
@@ -50,6 +51,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.#disconnect();
     const scope = { ...this.scope };
     delete scope.from;
+    delete scope.mark;
     this.scope = scope;
   }
 
@@ -92,8 +94,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
 
   #onMessage(message: WatchMessage): void {
     // Revision 0: the cluster has no history to resume from.
-    if (message.revision > 0)
-      this.scope = { ...this.scope, from: Math.max(message.revision + 1, this.scope.from ?? 0) };
+    if (message.revision > 0) this.scope = scopeAfter(this.scope, message);
     this.#isResumed = true;
     this.#hasPaused = true;
     this.#unread.push(this.unpack(message));

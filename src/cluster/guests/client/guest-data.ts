@@ -146,6 +146,7 @@ export class GuestData<V> extends ReadableData<V> {
         id,
         scope: keyScopeOf(scope),
         from: scope.from,
+        mark: scope.mark,
         // The former member may have granted more than this one.
         also: scope.also?.filter((each) => this.permit?.allows(each) ?? true),
       });

@@ -47,6 +47,7 @@ export interface WatchRequest {
   readonly scope: KeyScope;
   /** The revision at which the watch continues. Absent: it starts with the state. */
   readonly from?: number | undefined;
+  readonly mark?: number | undefined;
   /** Further scopes. Only one watch of a guest may have this field. */
   readonly also?: readonly KeyScope[] | undefined;
 }

@@ -60,6 +60,7 @@ const ControlSchema = v.variant('type', [
         frames: Version,
         observers: v.exactOptional(v.boolean()),
         batches: v.exactOptional(v.boolean()),
+        copies: v.exactOptional(v.boolean()),
       }),
     ),
   }),

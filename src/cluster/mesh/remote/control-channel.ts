@@ -1,3 +1,4 @@
+import type { Capabilities } from '../../../node/contract/contract.ts';
 import { ControlSender } from '../messages/control-sender.ts';
 import { EarlyMessages } from '../messages/early-messages.ts';
 import { LossyQueue } from '../messages/lossy-queue.ts';
@@ -24,6 +25,8 @@ export class ControlChannel {
   /** Null: the page has not greeted yet. */
   memberId: string | null = null;
   readonly early: EarlyMessages;
+  /** Those of the page's node. */
+  #capabilities: Capabilities | null = null;
   readonly #sender: ControlSender;
   /** The path whose messages are delivered. Null: the path of the next message. */
   #heard: Path | null = null;
@@ -68,8 +71,10 @@ export class ControlChannel {
       type: 'hello',
       memberId: this.context.memberId,
       reads: CAPABILITIES,
-      node: OWN_CAPABILITIES,
+      node: { ...OWN_CAPABILITIES, ...(this.context.host.comparesCopies === true && { copies: true }) },
     });
+    // The node waits for them, and the page's new greeting may be held.
+    if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
   }
 
   onText(path: Path, text: string): void {
@@ -115,7 +120,8 @@ export class ControlChannel {
     } else {
       if (message.type === 'hello') {
         this.memberId = message.memberId;
-        context.host.setCapabilities(path.link, message.node ?? FIRST_CAPABILITIES);
+        this.#capabilities = message.node ?? FIRST_CAPABILITIES;
+        context.host.setCapabilities(path.link, this.#capabilities);
         this.#sender.onGreeted(path, message.reads ?? []);
         this.#announceMove();
         for (const early of this.early.take()) if (this.reads('topic')) this.#lossy?.add(early);

@@ -269,6 +269,10 @@ export class Remote {
     this.hangUp();
   }
 
+  hasLink(link: string): boolean {
+    return this.#pathOf(link) !== undefined;
+  }
+
   #pathOf(link: string): Path | undefined {
     return [this.#path, this.#replaced].find((path) => path?.link === link) ?? undefined;
   }

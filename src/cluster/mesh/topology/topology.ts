@@ -136,7 +136,8 @@ export class Topology {
     isAnnounced: boolean,
     now: number,
   ): boolean {
-    if (this.isFull) return true;
+    // Two copies of one member must meet, so that one of them gives up.
+    if (this.isFull || memberId === this.memberId) return true;
     if (this.#isOutside)
       return this.#candidates.has(page) || (memberId !== null && memberId === this.#place.parent);
     // An observer keeps the link to its parent by itself.

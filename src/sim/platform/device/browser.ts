@@ -19,6 +19,13 @@ interface WindowListener {
   readonly listener: () => void;
 }
 
+/** All that a browser has stored at one moment. */
+export interface SimProfile {
+  readonly disks: ReturnType<SiteStorage['backUp']>;
+  readonly localStorage: ReadonlyMap<string, string>;
+  readonly catalogs: ReadonlyMap<string | null, CatalogEntry[]>;
+}
+
 /** One browser on a device of its own. */
 export class SimBrowser implements Device {
   readonly storage: SiteStorage;
@@ -111,6 +118,22 @@ export class SimBrowser implements Device {
     this.storage.clear();
     this.localStorage.clear();
     this.#catalogs.clear();
+  }
+
+  backUp(): SimProfile {
+    return {
+      disks: this.storage.backUp(),
+      localStorage: new Map(this.localStorage),
+      catalogs: new Map(this.#catalogs),
+    };
+  }
+
+  /** The profile may be another browser's. No tab of this one may be open. */
+  restore({ disks, localStorage, catalogs }: SimProfile): void {
+    this.clearSiteData();
+    this.storage.restore(disks);
+    for (const [key, value] of localStorage) this.localStorage.set(key, value);
+    for (const [app, entries] of catalogs) this.#catalogs.set(app, entries);
   }
 
   openCatalog(page: Thread, app: string | null): Catalog {

@@ -56,6 +56,18 @@ export class SiteStorage {
     this.close();
   }
 
+  backUp(): ReadonlyMap<string, WriteBatch> {
+    return new Map([...this.#disks].map(([name, disk]) => [name, disk.toBatch()]));
+  }
+
+  restore(disks: ReadonlyMap<string, WriteBatch>): void {
+    for (const [name, batch] of disks) {
+      const disk = this.#createDisk();
+      disk.found(batch);
+      this.#disks.set(name, disk);
+    }
+  }
+
   platformOf(
     thread: Thread,
   ): Pick<WorkerPlatform, 'listMembers' | 'openMember' | 'deleteMember' | 'watchSpace'> {

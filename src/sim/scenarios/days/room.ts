@@ -46,7 +46,7 @@ export interface Visit {
 export class DayRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
-  readonly people: readonly DayPerson[];
+  readonly people: DayPerson[] = [];
   readonly policy: { readonly quorum: Quorum; readonly voters: 3 | 5 };
   readonly roundTripMs: number;
   /** The shortest election timeout on this network. */
@@ -62,7 +62,8 @@ export class DayRoom {
   #nodes: { readonly replica: Replica; readonly worker: Thread }[] = [];
   #count = 0;
 
-  constructor(seed: number, voters: number | null, narrate?: (line: string) => void) {
+  /** `trustsDisks`: no disk is restored or copied, so Raft's own invariants hold. */
+  constructor(seed: number, voters: number | null, narrate?: (line: string) => void, trustsDisks = true) {
     this.#random = createRandom(seed ^ 0xda75);
     const size = this.pick(SIZES);
     const hasFive = voters === null ? size >= 4 && this.chance(0.5) : voters === 5;
@@ -80,17 +81,19 @@ export class DayRoom {
         this.#nodes = [...this.#nodes.filter((node) => node.worker.isAlive), { replica, worker }];
         const checks = votes.get(clusterId) ?? new VoteChecks(this.referee);
         votes.set(clusterId, checks);
-        checks.follow(replica, worker);
+        if (trustsDisks) checks.follow(replica, worker);
       },
     });
     this.referee = new Referee(this.network.time, narrate);
-    this.people = PEOPLE.slice(0, size).map((name) => ({
-      name,
-      browser: new SimBrowser(this.network.time, diskMs),
-      visits: [],
-      closedTabs: [],
-    }));
+    for (const name of PEOPLE.slice(0, size)) this.addPerson(name);
     this.referee.note('room', `${size} people, ${JSON.stringify(this.policy)}, ${this.roundTripMs} ms`);
+  }
+
+  addPerson(name: string): DayPerson {
+    const { time, options } = this.network;
+    const person = { name, browser: new SimBrowser(time, options.diskMs), visits: [], closedTabs: [] };
+    this.people.push(person);
+    return person;
   }
 
   get present(): DayPerson[] {

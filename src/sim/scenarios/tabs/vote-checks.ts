@@ -21,6 +21,7 @@ export class VoteChecks {
     const isRunning = former?.worker.isAlive === true && former.replica.driver.stoppedReason === null;
     this.referee.check(!isRunning, 'oneRun', `${raft.id} starts while it runs`);
     this.#runs.set(raft.id, { replica, worker });
+    this.referee.trustDisk(replica);
     const apply = machine.apply.bind(machine);
     machine.apply = (command, index, timeMs) => {
       if (raft.leadership !== null && raft.log.termAt(index) === raft.term) this.#checkCommit(raft, index);

@@ -34,7 +34,10 @@ export class WaitRoom {
     this.#random = createRandom(seed ^ 0x3a17);
     this.network = new TabNetwork({
       ...drawNetwork(seed, voters, false),
-      onReplica: (replica) => this.replicas.push(replica),
+      onReplica: (replica) => {
+        this.replicas.push(replica);
+        this.referee.trustDisk(replica);
+      },
     });
     this.referee = new Referee(this.network.time, narrate);
     const personAt = (role: CallerRole, at: number): WaitingPerson => ({

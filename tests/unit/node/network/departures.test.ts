@@ -13,12 +13,14 @@ it(
     const departures = new Departures({
       platform: {
         clock,
-        listMembers: () => Promise.resolve([core.raft.id, 'sibling']),
         queryLocks: () => Promise.resolve({ held: [], pending: [] }),
-        acquireLock: () => Promise.resolve(null),
       } as unknown as WorkerPlatform,
       clusterId: 'cluster',
-      storageKind: 'indexeddb',
+      copies: {
+        list: () => Promise.resolve([core.raft.id, 'sibling']),
+        ifClosed: () => Promise.resolve(),
+      } as never,
+      history: null as never,
       core,
       pinger: null as never,
       onChange: () => undefined,

@@ -57,6 +57,7 @@ const RequestSchema = v.variant('type', [
     id: Count,
     scope: Scope,
     from: v.optional(Count),
+    mark: v.optional(Count),
     also: v.optional(FurtherScopes),
   }),
   v.object({

@@ -1,5 +1,6 @@
 import type { WatchMessage, WatchScope } from '../../../../node/contract/contract.ts';
 import type { KeyScope } from '../../../../node/contract/key-scope.ts';
+import { scopeAfter } from '../../../../node/contract/resumed-scope.ts';
 import type { Watch } from '../../../data/reads/watch.ts';
 import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol/messages.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
@@ -27,7 +28,7 @@ export class WatchHandler<V> {
 
   constructor(private readonly session: SessionContext<V>) {}
 
-  open({ id, scope, from, also }: WatchRequest): void {
+  open({ id, scope, from, mark, also }: WatchRequest): void {
     const { session } = this;
     session.charge(REQUEST_COST.watch);
     if (this.#watches.has(id) || this.#watches.size >= MAX_WATCHES)
@@ -37,7 +38,7 @@ export class WatchHandler<V> {
     if (!session.authorize(id, [scope, ...(also ?? [])])) return;
     const watch: GuestWatch = {
       id,
-      scope: { ...scope, ...(from !== undefined && { from }), ...(also !== undefined && { also }) },
+      scope: { ...scope, ...(from !== undefined && { from, mark }), ...(also !== undefined && { also }) },
       source: null,
       reader: { state: 'waiting' },
     };
@@ -130,7 +131,7 @@ export class WatchHandler<V> {
       session.charge(JSON.stringify(message ?? '').length * REQUEST_COST.droppedChar);
     }
     if (message === undefined || !this.#isOpen(watch)) return;
-    watch.scope = { ...watch.scope, from: Math.max(message.revision + 1, watch.scope.from ?? 0) };
+    watch.scope = scopeAfter(watch.scope, message);
     watch.reader = { state: 'holding', ticks: 0 };
     await session.send({ type: 'watch', id: watch.id, message: this.#withoutForbiddenKeys(message) });
   }

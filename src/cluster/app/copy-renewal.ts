@@ -1,0 +1,42 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import type { MemberTab } from '../member/cluster-tab.ts';
+import { RELOAD } from '../supervisor/platform.ts';
+
+/** Replaces a member that has given its copy up by a new one, which starts with another tab's copy (docs/decisions/0073). */
+export class CopyRenewal<V> {
+  #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;
+
+  constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
+
+  /** Each run is renewed once. False: no other copy has arrived, so the member runs again with its own. */
+  renew(run: AppHandle): Promise<boolean> {
+    if (this.#last?.run !== run) this.#last = { run, done: this.#renew(run) };
+    return this.#last.done;
+  }
+
+  async #renew(run: AppHandle): Promise<boolean> {
+    const { supervisor, setup, data } = this.tab;
+    const copy = await run.fetchCopy();
+    if (!run.isRunning) return false;
+    if (copy === null) {
+      // The member will accept writes again, although it knows better.
+      if (run.status?.copies?.lacksWrites === true) run.lineage.setForked(true);
+      await supervisor.restart(false);
+      return false;
+    }
+    const member = setup.platform.createSecret();
+    try {
+      await run.adoptCopy(copy, member);
+    } catch (error) {
+      // A full disk may be the cause, so the attempts have pauses and an end.
+      const reason = `This tab could not store the newer copy of another tab: ${messageOf(error)}`;
+      run.stop({ reason, canRestart: true, advice: RELOAD });
+      return false;
+    }
+    data.forgetRevisions();
+    await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
+    return true;
+  }
+}

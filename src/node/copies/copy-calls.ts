@@ -1,0 +1,28 @@
+import { assert } from '../../core/common/assert.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { NodeApi } from '../contract/contract.ts';
+import type { Replica } from '../replica/replica.ts';
+import { Adoption } from './adoption.ts';
+import type { CopyGuard } from './copy-guard.ts';
+import { decodeLogCopy, encodeLogCopy } from './log-copy.ts';
+import type { StoredCopies } from './stored-copies.ts';
+
+export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'adoptCopy'>;
+
+/** The calls with which pages move a copy from one node to another. */
+export function createCopyCalls(
+  node: { readonly core: Replica; close(): Promise<void> },
+  guard: CopyGuard,
+  stored: StoredCopies,
+): CopyCalls {
+  return {
+    logCopy: () => (guard.isOutdated ? null : encodeLogCopy(node.core)),
+    leaveFork: () => guard.giveUp('chosen'),
+    adoptCopy: async (bytes, newMember) => {
+      assert(guard.isOutdated, 'only a copy that was given up is replaced');
+      const adoption = new Adoption(guard, stored, decodeLogCopy(bytes));
+      await node.close();
+      await adoption.replace(node.core.raft.id, newMember as MemberId | null);
+    },
+  };
+}

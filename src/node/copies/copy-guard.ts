@@ -1,0 +1,199 @@
+import type { Clock } from '../../base/clock.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { Message } from '../../core/message.ts';
+import type { CopiesStatus } from '../contract/contract.ts';
+import type { Replica } from '../replica/replica.ts';
+import { ComparedLink } from './compared-link.ts';
+import { compareEnds, hasOwnWrites, haveParted, judgeCopy, type CopySummary } from './comparison.ts';
+import { OwnHistory } from './own-history.ts';
+import { decodeSummary } from './summary-codec.ts';
+
+/** While two logs differ, their nodes renew their summaries this often. */
+const REVIEW_MS = 250;
+/** How many messages may wait for a link's first summary. More are dropped. */
+const MAX_EARLY = 1000;
+
+/** Why a node gives its copy up: by a verdict, or because its user has chosen the other side of a fork. */
+type Reason = 'parted' | 'behind' | 'chosen';
+
+interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
+  readonly clock: Clock;
+  /** The random number of this run. */
+  readonly run: number;
+  /** `isApart` or `status` has changed. */
+  onChange(): void;
+}
+
+/**
+ * Lets a node hear only nodes that share its history (docs/decisions/0073). A summary precedes the first message on a link,
+ * and the first one after each new mark. Links keep their order, so each message is judged by the history that it is from.
+ */
+export class CopyGuard {
+  readonly own: OwnHistory;
+  /** Null: all links are shared, and this node keeps its copy. */
+  status: CopiesStatus | null = null;
+  readonly #links = new Map<string, ComparedLink>();
+  #reason: Reason | null = null;
+  #lacksWrites = false;
+  #cancelReview: (() => void) | null = null;
+
+  constructor(private readonly deps: GuardDeps) {
+    this.own = new OwnHistory(deps, deps.run);
+  }
+
+  /** This node has given its copy up. It stays only until its page has fetched another one. */
+  get isOutdated(): boolean {
+    return this.#reason !== null;
+  }
+
+  get isChosen(): boolean {
+    return this.#reason === 'chosen';
+  }
+
+  /** The link carries only summaries. */
+  isApart(id: string): boolean {
+    const link = this.#links.get(id);
+    return this.isOutdated || link?.verdict !== 'shared' || link.member === this.deps.raft.id;
+  }
+
+  /** The other nodes that have sent a summary. */
+  peers(): { readonly member: MemberId; readonly summary: CopySummary }[] {
+    return [...this.#links.values()].flatMap(({ member, summary }) =>
+      summary === null ? [] : { member, summary },
+    );
+  }
+
+  onOpen(id: string, member: MemberId, send: (summary: Uint8Array) => boolean): void {
+    this.#links.set(id, new ComparedLink(this.own, member, send));
+  }
+
+  onClosed(id: string): void {
+    this.#links.delete(id);
+    this.#report();
+  }
+
+  setCompares(id: string, compares: boolean): void {
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    link.compares ??= compares;
+    link.tellMarks(this.isOutdated);
+    this.#report();
+    if (!link.isWaiting) for (const deliver of link.early.splice(0)) deliver();
+  }
+
+  /** Throws `DecodeError`. */
+  onSummary(id: string, bytes: Uint8Array): void {
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    link.summary = decodeSummary(bytes);
+    this.#judge(link);
+    this.setCompares(id, true);
+  }
+
+  /** Call it before each message. False: the message must be dropped. */
+  maySend(id: string): boolean {
+    // The log may be ahead of a state that is being replaced. Only replies to observers are sent at that moment.
+    return this.deps.driver.isRestoring || this.#links.get(id)?.tellMarks(this.isOutdated) === true;
+  }
+
+  /** Calls `deliver` now or later, if the message is from this node's history. */
+  receive(id: string, message: Message, deliver: () => void): void {
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    if (link.isWaiting) {
+      if (link.early.length < MAX_EARLY) link.early.push(() => this.receive(id, message, deliver));
+      return;
+    }
+    this.#judge(link);
+    if (this.isApart(id)) return;
+    if (!this.hasForgotten(link, message)) deliver();
+    // A leader of an earlier release cannot send a copy. The page then wipes this member, as if it had been removed.
+    else if (link.summary === null) this.deps.driver.withdraw();
+    else this.giveUp('behind');
+  }
+
+  /** A heartbeat commits only entries that its receiver has acknowledged. */
+  hasForgotten(link: ComparedLink, message: Message): boolean {
+    if (message.type !== 'heartbeat' || message.term < this.own.term) return false;
+    const differsAt = link.summary === null ? Infinity : link.differenceFrom(link.summary).index;
+    return message.commitIndex > this.own.lastIndex || message.commitIndex >= differsAt;
+  }
+
+  /** The node stops voting, leading and writing, for good. */
+  giveUp(reason: Reason): void {
+    if (this.isOutdated) return;
+    this.#reason = reason;
+    this.deps.driver.withdraw();
+    this.#review();
+  }
+
+  close(): void {
+    this.#cancelReview?.();
+    this.#links.clear();
+  }
+
+  #judge(link: ComparedLink): void {
+    const { summary, member, verdict: before } = link;
+    if (summary === null) return;
+    const { own } = this;
+    const difference = link.differenceFrom(summary);
+    const verdict = judgeCopy(own, summary, difference, member === this.deps.raft.id);
+    link.verdict = verdict;
+    this.#lacksWrites ||= verdict === 'forked' || (verdict === 'parted' && hasOwnWrites(summary, difference));
+    if (verdict === 'parted' || verdict === 'behind') this.giveUp(verdict);
+    if (verdict !== before) {
+      link.tellAll(this.isOutdated);
+      this.#report();
+    }
+    if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(REVIEW_MS, () => this.#review());
+  }
+
+  /** The verdict may change without a new mark. */
+  #isInDoubt(link: ComparedLink): boolean {
+    const { summary, verdict } = link;
+    if (summary === null) return false;
+    const differs = link.differenceFrom(summary).index <= Math.min(this.own.lastIndex, summary.lastIndex);
+    return differs || verdict !== 'shared' || this.isOutdated;
+  }
+
+  #review(): void {
+    this.#cancelReview?.();
+    this.#cancelReview = null;
+    for (const link of this.#links.values()) {
+      this.#judge(link);
+      if (this.#isInDoubt(link)) link.tellAll(this.isOutdated);
+    }
+    this.#report();
+  }
+
+  #report(): void {
+    const apart = [...this.#links].flatMap(([id, { isWaiting }]) =>
+      !isWaiting && this.isApart(id) ? id : [],
+    );
+    const { isOutdated } = this;
+    const isForked = !isOutdated && [...this.#links.values()].some(({ verdict }) => verdict === 'forked');
+    const status =
+      isOutdated || apart.length > 0
+        ? { apart, isForked, isOutdated, lacksWrites: this.#lacksWrites, sources: this.#sources() }
+        : null;
+    if (JSON.stringify(status) === JSON.stringify(this.status)) return;
+    this.status = status;
+    this.deps.onChange();
+  }
+
+  #sources(): string[] {
+    return [...this.#links]
+      .flatMap(([id, link]) =>
+        link.summary && this.#isSource(link, link.summary) ? { id, ...link.summary } : [],
+      )
+      .sort((one, other) => compareEnds(other, one))
+      .map(({ id }) => id);
+  }
+
+  #isSource(link: ComparedLink, summary: CopySummary): boolean {
+    if (summary.isOutdated) return false;
+    if (this.#reason === null || this.isChosen) return link.verdict === 'forked';
+    if (haveParted(this.own, summary, link.differenceFrom(summary))) return link.verdict === 'parted';
+    return this.#reason === 'behind' && compareEnds(summary, this.own) >= 0;
+  }
+}

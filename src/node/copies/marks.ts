@@ -1,0 +1,90 @@
+import { DecodeError } from '../../core/common/bytes.ts';
+import { RANGE_VERSION } from '../../core/common/cluster-version.ts';
+import { decodeTransaction, encodeTransaction, type Instruction } from '../../core/kv/instruction.ts';
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import { isUserData, MARKS } from '../../core/kv/reserved.ts';
+import { versionInForce } from '../../core/raft/cluster-versions.ts';
+import type { LogEntry, Payload } from '../../core/raft/log-entry.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import { decodeEnvelope, encodeEnvelope } from '../../core/session/envelope.ts';
+
+/**
+ * A disk that was restored or copied can lead a term for a second time, so a term does not identify a history. Each
+ * leader therefore starts its term with a mark. A mark is a write of a reserved key, so snapshots keep it, and so do
+ * nodes of earlier releases (docs/decisions/0073).
+ */
+export interface LeaderMark {
+  readonly index: number;
+  readonly term: number;
+  /** The random number of the leader's run. */
+  readonly run: number;
+}
+
+export interface StoredMark extends LeaderMark {
+  /** The `shortId` of each member that has voted for this leader. */
+  readonly voters: readonly string[];
+}
+
+/** A state keeps the marks of this many terms. */
+export const MARKED_TERMS = 512;
+
+export const shortId = (member: string): string => member.slice(0, 8);
+
+const keyOf = (term: number): string => `${MARKS}${term % MARKED_TERMS}`;
+
+/** The first entry of a leader that has just been elected. Earlier cluster versions would show the key to apps. */
+export function firstEntryOf(raft: Raft, run: number): Payload {
+  if (versionInForce(raft) < RANGE_VERSION) return { kind: 'noop' };
+  const voters = raft.election.votes.flatMap(({ voter, granted }) => (granted ? shortId(voter) : []));
+  const val = [raft.term, run, ...voters].join(' ');
+  const command = encodeTransaction([{ op: 'SET', key: keyOf(raft.term), val }]);
+  return { kind: 'command', command: encodeEnvelope({ kind: 'plain', command }), timeMs: raft.logTimeMs };
+}
+
+/** The marks that a state has of the terms up to `lastTerm`, oldest first. */
+export function marksInState(values: Pick<KeyValueMachine, 'item'>, lastTerm: number): StoredMark[] {
+  const marks: StoredMark[] = [];
+  for (let term = Math.max(1, lastTerm + 1 - MARKED_TERMS); term <= lastTerm; term += 1) {
+    const item = values.item(keyOf(term));
+    if (item !== null) marks.push(...parseMark(item.value, item.modified, term));
+  }
+  return marks;
+}
+
+/** Adds the marks of the entries that follow a state. The state may have applied some of them. */
+export function withMarksOf(entries: readonly LogEntry[], applied: readonly StoredMark[]): StoredMark[] {
+  const marks = [...applied];
+  let lastTerm = applied.at(-1)?.term ?? 0;
+  for (const { index, term, payload } of entries) {
+    if (term <= lastTerm) continue;
+    lastTerm = term;
+    const [first] = instructionsOf(payload);
+    if (first?.op === 'SET' && first.key === keyOf(term))
+      marks.push(...parseMark(first.val ?? '', index, term));
+  }
+  return marks.slice(-MARKED_TERMS);
+}
+
+/** The index of the last entry that may change the users' data. 0: there is none. */
+export function lastWriteIn(entries: readonly LogEntry[]): number {
+  const isWrite = ({ op, key }: Instruction): boolean =>
+    (op === 'SET' || op === 'DELETE_PREFIX') && isUserData(key);
+  return entries.findLast(({ payload }) => instructionsOf(payload).some(isWrite))?.index ?? 0;
+}
+
+/** Empty: the key still has the mark of a much earlier term. */
+function parseMark(text: string, index: number, term: number): StoredMark[] {
+  const [marked, run, ...voters] = text.split(' ');
+  return Number(marked) === term ? [{ index, term, run: Number(run) >>> 0, voters }] : [];
+}
+
+function instructionsOf(payload: Payload): Instruction[] {
+  if (payload.kind !== 'command') return [];
+  try {
+    const envelope = decodeEnvelope(payload.command);
+    return 'command' in envelope && envelope.kind !== 'epochs' ? decodeTransaction(envelope.command) : [];
+  } catch (error) {
+    if (error instanceof DecodeError) return []; // Such a command changes nothing.
+    throw error;
+  }
+}

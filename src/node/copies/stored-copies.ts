@@ -1,0 +1,91 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import { StorageError, type Storage, type StoredState } from '../../storage/common/storage.ts';
+import type { StorageKind } from '../contract/contract.ts';
+import { memberLock } from '../platform/claim.ts';
+import type { WorkerPlatform } from '../platform/platform.ts';
+import { createState } from '../replica/replica.ts';
+import type { CopyHistory } from './comparison.ts';
+import type { LogCopy } from './log-copy.ts';
+import { lastWriteIn, marksInState, withMarksOf, type StoredMark } from './marks.ts';
+
+const NOTHING = (): void => undefined;
+
+/** The copies of one cluster in this browser. A caller must hold the lock of each member that it reads or changes. */
+export class StoredCopies {
+  constructor(
+    private readonly platform: WorkerPlatform,
+    private readonly clusterId: string,
+    private readonly kind: StorageKind,
+  ) {}
+
+  async list(): Promise<MemberId[]> {
+    return (await this.platform.listMembers(this.clusterId, this.kind)) as MemberId[];
+  }
+
+  /** Runs `work` under the member's lock, unless a worker holds it. */
+  async ifClosed(member: MemberId, work: () => Promise<void>): Promise<void> {
+    const release = await this.platform.acquireLock(memberLock(this.clusterId, member), 0);
+    if (release !== null) await work().finally(release);
+  }
+
+  /** `assumed`: as for `historyOf`. Null: no node of this release can read the copy. */
+  async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory | null> {
+    try {
+      return historyOf(await this.#use(member, false, (storage) => storage.load()), assumed);
+    } catch (error) {
+      if (error instanceof StorageError && error.isTransient) throw error;
+      return null;
+    }
+  }
+
+  /** One batch has the whole copy, so a crash leaves all of it or an empty member. */
+  async create(member: MemberId, copy: LogCopy): Promise<void> {
+    try {
+      await this.#use(member, true, (storage) =>
+        storage.write({ ...copy, compactTo: null, truncateFrom: null }),
+      );
+    } catch (error) {
+      await this.delete(member);
+      throw error;
+    }
+  }
+
+  async delete(memberId: MemberId): Promise<void> {
+    await this.platform.deleteMember({ clusterId: this.clusterId, memberId });
+  }
+
+  async #use<T>(memberId: MemberId, isNew: boolean, use: (storage: Storage) => Promise<T>): Promise<T> {
+    const handlers = { onLost: NOTHING, onNotice: NOTHING, freeSpace: () => Promise.resolve() };
+    const storage = await this.platform.openMember(
+      { clusterId: this.clusterId, memberId },
+      isNew,
+      this.kind,
+      handlers,
+    );
+    return use(storage).finally(() => storage.close());
+  }
+}
+
+/** A snapshot in chunks is too large to be read for its marks. It is taken to have those of `assumed`. */
+export function historyOf(
+  { hardState, snapshot, entries }: StoredState,
+  assumed: readonly StoredMark[],
+): CopyHistory {
+  const { index = 0, term = 0 } = snapshot?.metadata ?? {};
+  const { index: lastIndex, term: lastTerm } = entries.at(-1) ?? { index, term };
+  const later = entries.filter((entry) => entry.index > index);
+  const { machine, values } = createState();
+  if (snapshot?.data) machine.restore(snapshot.data);
+  const isUnread = snapshot?.data === null;
+  const applied = isUnread
+    ? assumed.filter((mark) => mark.index <= index && mark.term <= term)
+    : marksInState(values, lastTerm);
+  return {
+    term: hardState?.term ?? 0,
+    commitIndex: Math.max(index, hardState?.commitIndex ?? 0),
+    lastIndex,
+    lastTerm,
+    lastWrite: lastWriteIn(later) || (isUnread ? index : values.lastWrite),
+    marks: withMarksOf(later, applied),
+  };
+}

@@ -1,0 +1,63 @@
+import type { Entry, LiveView } from '../../../cluster/index.ts';
+import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
+
+/**
+ * Judges histories by the data that tabs show, and knows nothing of marks. Each write has a key of its own, so the keys
+ * with lower revisions are the history in which it was made.
+ */
+export class Histories {
+  /** The keys that each browser has shown, and must keep. */
+  readonly held = new Map<DayPerson, readonly string[]>();
+  /** The keys before each key, as the first tab has shown them. */
+  readonly #before = new Map<string, string>();
+  readonly #views = new Map<Visit, LiveView<string>>();
+
+  constructor(private readonly room: DayRoom) {}
+
+  /** The view stays open, whichever member the tab runs later. */
+  follow(visit: Visit): void {
+    const view = visit.cluster.live({ prefix: '' });
+    this.#views.set(visit, view);
+    view.subscribe(() => {
+      const keys = this.keysOf(visit);
+      for (const [at, key] of keys.entries()) {
+        const before = keys.slice(0, at).join();
+        const known = this.#before.get(key) ?? before;
+        this.#before.set(key, known);
+        const detail = `${visit.name} shows ${key} after [${before}], and another tab after [${known}]`;
+        this.room.referee.check(known === before, 'unmixed', detail);
+      }
+    });
+  }
+
+  /** The lasting keys that the tab shows, oldest first. */
+  keysOf(visit: Visit): string[] {
+    const entries: Entry<string>[] = [...(this.#views.get(visit)?.getSnapshot().entries.values() ?? [])];
+    return entries
+      .filter(({ value }) => value !== EPHEMERAL)
+      .sort((one, other) => one.revision - other.revision)
+      .map(({ key }) => key);
+  }
+
+  /** Call it when the tabs have been idle for long enough to store what they show. */
+  noteHeld(): void {
+    for (const person of this.room.present) {
+      const shown = person.visits.flatMap((visit) => this.keysOf(visit));
+      this.held.set(person, [...new Set([...(this.held.get(person) ?? []), ...shown])]);
+    }
+  }
+
+  /** Whether the browsers hold two keys of which neither was written after the other. */
+  get isForked(): boolean {
+    const keys = [...new Set([...this.held.values()].flat())];
+    return new Set(keys.map((key) => this.#before.get(key))).size < keys.length;
+  }
+
+  /** Whether all open tabs show the same keys. */
+  get areEqual(): boolean {
+    return new Set(this.room.visits.map((visit) => this.keysOf(visit).join())).size === 1;
+  }
+}
+
+/** The value of ephemeral keys. They are no writes that a copy must keep. */
+export const EPHEMERAL = 'ephemeral';

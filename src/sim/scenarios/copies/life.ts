@@ -1,0 +1,50 @@
+import { isReady } from '../days/judge.ts';
+import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
+import { EPHEMERAL, type Histories } from './histories.ts';
+
+/** What people do before and after a disk is restored or copied. */
+export class Life {
+  /** A write has ended without an answer, so a log may hold one that no tab has shown. */
+  hasUnknownWrite = false;
+
+  constructor(
+    private readonly room: DayRoom,
+    private readonly histories: Histories,
+  ) {}
+
+  async open(people: readonly DayPerson[]): Promise<void> {
+    const { room } = this;
+    const closed = people.filter(({ visits }) => visits.length === 0);
+    const tabs = closed.flatMap((person) => (room.chance(0.25) ? [person, person] : [person]));
+    await Promise.all(
+      tabs.map((person) => room.sleep(room.draw([0, 1500])).then(() => this.openTab(person))),
+    );
+  }
+
+  async openTab(person: DayPerson): Promise<Visit> {
+    const { room } = this;
+    const restored = room.chance(0.3) ? person.closedTabs.shift() : undefined;
+    const visit = await room.open(person, restored ?? room.network.openTab(person.browser));
+    this.histories.follow(visit);
+    // Nobody waits for it, as for a presence.
+    if (room.chance(0.3))
+      void room.settle(visit.cluster.put(visit.name, EPHEMERAL, { ephemeral: true }), room.timeoutMs);
+    return visit;
+  }
+
+  close(people: readonly DayPerson[]): void {
+    const { room } = this;
+    for (const visit of people.flatMap(({ visits }) => visits)) room.close(visit, room.chance(0.8));
+  }
+
+  /** The people write, if their tabs become ready. Then the room is idle for a moment. */
+  async work(people: readonly DayPerson[], writes: number): Promise<void> {
+    const { room } = this;
+    const visits = people.flatMap((person) => person.visits);
+    await room.until(() => visits.every(isReady), 3000 + 3 * room.timeoutMs, room.timeoutMs);
+    for (let left = writes; left > 0 && visits.some(isReady); left -= 1)
+      if ((await room.write(room.pick(visits.filter(isReady)))) === null) this.hasUnknownWrite = true;
+    await room.sleep(1000 + room.timeoutMs);
+    this.histories.noteHeld();
+  }
+}

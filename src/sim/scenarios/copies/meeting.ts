@@ -1,0 +1,104 @@
+import { ClusterError } from '../../../cluster/index.ts';
+import { isReady } from '../days/judge.ts';
+import type { DayRoom, Visit } from '../days/room.ts';
+import type { Histories } from './histories.ts';
+import type { Life } from './life.ts';
+
+const isQuiet = (visit: Visit): boolean => isReady(visit) && visit.cluster.status.message === null;
+const isTold = ({ cluster: { status } }: Visit): boolean => status.isForked && status.message !== null;
+
+/** All browsers are open and connected. Compares what they then do with the manual. */
+export class CopiesMeeting {
+  constructor(
+    private readonly room: DayRoom,
+    private readonly histories: Histories,
+    private readonly life: Life,
+    /** The members that a restored browser has lost altogether, as if they were wiped. */
+    private readonly wiped: readonly string[],
+  ) {}
+
+  get #limitMs(): number {
+    return 30_000 + 20 * this.room.timeoutMs;
+  }
+
+  /** False: the cluster cannot continue, and says so. */
+  async judge(): Promise<boolean> {
+    const { room, histories, life } = this;
+    const { referee, visits } = room;
+    const isUnited = (): boolean => this.#isUnited && !histories.isForked;
+    await room.until(() => isUnited() || visits.every(isTold), this.#limitMs, 3000 + 3 * room.timeoutMs);
+    const quiet = new Set(visits.filter(isQuiet).map((visit) => histories.keysOf(visit).join()));
+    referee.check(quiet.size <= 1, 'silent', this.#describe());
+    histories.noteHeld();
+    if (histories.isForked || visits.some(isTold)) {
+      referee.check(histories.isForked || life.hasUnknownWrite, 'falseAlarm', this.#describe());
+      if (!visits.some(isTold)) this.#checkKept();
+      referee.check(visits.every(isTold), 'fork', this.#describe());
+      referee.note('fork reported');
+      await this.#choose();
+    }
+    if (!this.#isUnited && this.#lacksWipedVoter) {
+      referee.note('votes lost');
+      return false;
+    }
+    referee.check(this.#isUnited, 'catchesUp', this.#describe());
+    this.#checkKept();
+    for (const visit of visits)
+      referee.check((await room.write(visit)) !== null, 'works', `${visit.name} cannot write`);
+    referee.note('united');
+    return true;
+  }
+
+  get #isUnited(): boolean {
+    const { visits } = this.room;
+    const names = new Set(visits.map(({ cluster }) => cluster.status.name));
+    return visits.every(isQuiet) && this.histories.areEqual && names.size === visits.length;
+  }
+
+  get #lacksWipedVoter(): boolean {
+    return this.room.visits.every(({ cluster: { status } }) => {
+      const isAwaited = status.members.some(({ id, kind }) => kind === 'voter' && this.wiped.includes(id));
+      return !status.hasQuorum && status.message !== null && isAwaited;
+    });
+  }
+
+  #checkKept(): void {
+    const { room, histories } = this;
+    for (const [person, held] of histories.held) {
+      const shown = person.visits.flatMap((visit) => histories.keysOf(visit));
+      const lost = held.filter((key) => !shown.includes(key));
+      room.referee.check(lost.length === 0, 'lastCopy', `${person.name} has lost ${lost.join()}`);
+    }
+  }
+
+  /** The users agree on one tab's data. All that have other writes give them up. */
+  async #choose(): Promise<void> {
+    const { room, histories } = this;
+    // A closed copy has the other side, and the browser's next tabs show it.
+    for (const person of histories.areEqual ? room.present : [])
+      while (person.visits.length < person.browser.storage.members.length) await this.life.openTab(person);
+    await room.sleep(2000 + 3 * room.timeoutMs);
+    this.#checkKept();
+    const chosen = histories.keysOf(room.pick(room.visits));
+    const isOtherSide = (visit: Visit): boolean =>
+      histories.keysOf(visit).some((key, at) => key !== (chosen[at] ?? key));
+    for (const { name, cluster, person } of room.visits.filter(isOtherSide)) {
+      const refusal = await room.settle(cluster.startAnew(), this.#limitMs);
+      const isRefused = refusal instanceof ClusterError && refusal.code === 'newer-copy';
+      room.referee.check(isRefused, 'lastCopy', `startAnew() of ${name} does not throw newer-copy`);
+      const result = await room.settle(cluster.startAnew({ successor: 'force' }), this.#limitMs);
+      room.referee.check(result !== null && 'value' in result, 'fork', `${name} cannot change sides`);
+      histories.held.set(person, chosen);
+    }
+    await room.until(() => this.#isUnited, this.#limitMs, 3 * room.timeoutMs);
+  }
+
+  #describe(): string {
+    const describe = (visit: Visit): string => {
+      const { name, phase, message } = visit.cluster.status;
+      const last = this.histories.keysOf(visit).at(-1);
+      return `${visit.name} (${name}, ${phase}, up to ${last}): ${message ?? 'No message.'}`;
+    };
+    return this.room.visits.map(describe).join(' ');
+  }
+}

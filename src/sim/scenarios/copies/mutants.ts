@@ -1,0 +1,50 @@
+import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
+import { Adoption } from '../../../node/copies/adoption.ts';
+import { CopyGuard } from '../../../node/copies/copy-guard.ts';
+import { OwnHistory } from '../../../node/copies/own-history.ts';
+import { both, patch, type TabMutant } from '../tabs/patch.ts';
+
+const NOTHING = (): void => undefined;
+
+const BUGS: readonly TabMutant[] = [
+  {
+    name: 'parted-in-silence',
+    bug: 'nodes with different histories ignore each other, and tell nobody',
+    patchTabs: patch(LineageGossip.prototype, 'setForked', () => NOTHING),
+  },
+  {
+    name: 'trusts-terms',
+    bug: 'a node takes the entries of another history if their terms fit',
+    patchTabs: both(
+      patch(CopyGuard.prototype, 'isApart', () => () => false),
+      patch(CopyGuard.prototype, 'hasForgotten', () => () => false),
+    ),
+  },
+  {
+    name: 'drops-needed-vote',
+    bug: 'a sole voter that has gone back is deleted with its vote',
+    patchTabs: patch(Adoption.prototype, 'neededVoters', () => () => []),
+  },
+  {
+    name: 'gives-up-own-writes',
+    bug: 'a node takes the other side of a fork without asking its user',
+    patchTabs: patch(CopyGuard.prototype, 'onSummary', (onSummary, guard) => (id, bytes) => {
+      Object.defineProperty(guard.own, 'lastWrite', { value: 0 });
+      onSummary(id, bytes);
+    }),
+  },
+];
+
+/** Bugs in the comparison of copies. */
+export const COPY_MUTANTS = [
+  ...BUGS.map((bug) => ({ ...bug, runs: 'copies' as const })),
+  {
+    name: 'lag-is-amnesia',
+    bug: 'a member that has only missed an election is taken for one that has forgotten its vote',
+    runs: 'days' as const,
+    patchTabs: patch(OwnHistory.prototype, 'summaryFor', (summaryFor, own) => (...given) => ({
+      ...summaryFor(...given),
+      votedTerm: own.lastTerm,
+    })),
+  },
+];

@@ -1,0 +1,130 @@
+import type { RunResult, SeedOptions } from '../../invariants/result.ts';
+import type { SimProfile } from '../../platform/device/browser.ts';
+import { DayRoom, type DayPerson } from '../days/room.ts';
+import { Histories } from './histories.ts';
+import { Life } from './life.ts';
+import { CopiesMeeting } from './meeting.ts';
+
+const LIMIT_MS = 3_600_000;
+const FAULTS = ['restored', 'copied'] as const;
+
+export const MUST_HAPPEN_TO_COPIES = [
+  ...FAULTS.flatMap((fault) =>
+    ['leader', 'follower', 'learner', 'sole voter'].map((role) => `${fault} ${role}`),
+  ),
+  'with a snapshot',
+  'without a snapshot',
+  'others open',
+  'others closed',
+  'fork reported',
+  'united',
+];
+
+interface Backup {
+  readonly profile: SimProfile;
+  readonly held: readonly string[];
+  /** The role of its first tab. */
+  readonly role: string;
+}
+
+/** Runs one seed in which a browser's storage returns to an earlier moment, or is copied to a second browser. */
+export async function runCopies({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
+  const room = new DayRoom(seed, nodes, narrate, false);
+  const story = new CopyStory(room);
+  await room.referee.play(() => story.play(), mutant, LIMIT_MS);
+  return room.referee.resultOf({
+    seed,
+    elections: Math.max(1, ...room.replicas.map(({ raft }) => raft.term)) - 1,
+    committed: Math.max(0, ...room.replicas.map(({ raft }) => raft.commitIndex)),
+    faults: story.faults,
+  });
+}
+
+class CopyStory {
+  readonly faults = new Map<string, number>();
+  readonly #histories: Histories;
+  readonly #life: Life;
+
+  constructor(private readonly room: DayRoom) {
+    this.#histories = new Histories(room);
+    this.#life = new Life(room, this.#histories);
+    // Histories part most often in small rooms, where one browser is a large share of the votes.
+    room.people.splice(room.pick([2, 2, 3, 3, 6]));
+    const { options } = room.network;
+    const snapshots = { snapshotEntries: room.draw([5, 20]), retainedEntries: room.draw([0, 5]) };
+    if (room.chance(0.5))
+      options.config = { ...options.config, limits: { ...options.config.limits, ...snapshots } };
+  }
+
+  async play(): Promise<void> {
+    const { room } = this;
+    const life = this.#life;
+    const founder = room.pick(room.people.slice(0, 1));
+    await life.openTab(founder);
+    await life.open(room.people);
+    await life.work(room.people, room.draw([5, 25]));
+    const owner = room.chance(0.6) ? founder : room.pick(room.people);
+    const backup = this.#backUp(owner);
+    for (let left = room.draw([0, 2]); left > 0; left -= 1) await this.#goOn();
+    const members = owner.browser.storage.members;
+    const victim = this.#strike(owner, backup);
+    const wiped = members.filter((member) => room.ownerOf(member) === undefined);
+    await this.#liveApart(victim);
+    await life.open(room.people);
+    const meeting = new CopiesMeeting(room, this.#histories, life, wiped);
+    if (!(await meeting.judge()) || room.chance(0.6)) return;
+    // Closed copies must not bring the trouble back.
+    await life.work(room.people, 0);
+    life.close(room.people);
+    await life.open(room.people);
+    await meeting.judge();
+  }
+
+  #backUp(owner: DayPerson): Backup {
+    const { room } = this;
+    const { role, members } = room.pick(owner.visits.slice(0, 1)).cluster.status;
+    const isSole = role === 'leader' && members.filter(({ kind }) => kind === 'voter').length === 1;
+    this.#life.close(room.pick([[], [owner], room.people]));
+    const held = this.#histories.held.get(owner) ?? [];
+    return { profile: owner.browser.backUp(), held, role: isSole ? 'sole voter' : role };
+  }
+
+  async #goOn(): Promise<void> {
+    const { room } = this;
+    this.#life.close(room.people.filter(() => room.chance(0.3)));
+    await this.#life.open(room.people.filter(() => room.chance(0.85)));
+    await this.#life.work(room.present, room.pick([0, 1, 3, 20]));
+  }
+
+  /** Returns the person whose browser has the backup now. */
+  #strike(owner: DayPerson, { profile, held, role }: Backup): DayPerson {
+    const { room } = this;
+    const fault = room.pick(FAULTS);
+    const victim = fault === 'restored' ? owner : room.addPerson(`${owner.name}’s copy `);
+    this.#life.close(room.chance(0.5) ? room.people : [victim]);
+    victim.browser.restore(profile);
+    this.#histories.held.set(victim, held);
+    const hasSnapshot = [...profile.disks.values()].some(({ snapshot }) => snapshot !== null);
+    this.faults.set(`${fault} ${role}`, 1);
+    room.referee.note('fault', `${fault} ${role}: ${victim.name}`);
+    room.referee.note(hasSnapshot ? 'with a snapshot' : 'without a snapshot');
+    room.referee.note(room.present.length > 0 ? 'others open' : 'others closed');
+    return victim;
+  }
+
+  /** Both sides may go on before they meet. Some people may be on the victim's side. */
+  async #liveApart(victim: DayPerson): Promise<void> {
+    const { room } = this;
+    const life = this.#life;
+    if (room.chance(0.2)) return;
+    const near = room.people.filter(
+      (person) => person === victim || (person.visits.length === 0 && room.chance(0.6)),
+    );
+    const far = room.people.filter((person) => !near.includes(person));
+    for (const { browser } of near) for (const other of far) browser.blocked.add(other.browser);
+    await life.open(room.chance(0.5) ? near : room.people);
+    await Promise.all([near, far].map((side) => life.work(side, room.pick([0, 1, 2, 20]))));
+    life.close(room.people.filter(() => room.chance(0.3)));
+    for (const { browser } of near) browser.blocked.clear();
+  }
+}
