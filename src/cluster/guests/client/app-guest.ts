@@ -79,7 +79,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
       random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
-      onWelcome: (welcome, mayDiffer) => this.#onWelcome(welcome, mayDiffer),
+      onWelcome: (welcome) => this.#onWelcome(welcome),
       onMessage: (message) => this.#onMessage(message),
       onLockedOut: (how) => this.#end(how),
       onChange: () => this.#onChange(),
@@ -186,14 +186,14 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Resolves once the new member has written the guest's presences. */
-  #onWelcome({ terms, grantsOwnKeys, time, problems = [] }: Welcome, mayDiffer: boolean): Promise<unknown> {
+  #onWelcome({ terms, grantsOwnKeys, history, time, problems = [] }: Welcome): Promise<unknown> {
     this.#problems = problems;
     this.#terms ??= completeTerms(terms);
     // This is late by the message's way. The response to `ask` corrects it.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
     const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
-    this.#data.onWelcome(new Permit(rights, this.#tab), mayDiffer);
+    this.#data.onWelcome(new Permit(rights, this.#tab), history);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener();
     this.#onChange();

@@ -48,11 +48,8 @@ interface DialerDeps {
   /** From 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
-  /**
-   * Another member serves this guest from now on. Resolves once that member has written the guest's presences.
-   * `mayDiffer`: it may have another history than the former member.
-   */
-  onWelcome(welcome: Welcome, mayDiffer: boolean): Promise<unknown>;
+  /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
+  onWelcome(welcome: Welcome): Promise<unknown>;
   /** The further messages of that member. */
   onMessage(message: DataMessage | TopicDelivery): void;
   onLockedOut(how: 'revoked' | 'removed'): void;
@@ -217,7 +214,7 @@ export class Dialer {
   #onWelcome(candidate: Candidate, welcome: Welcome): void {
     // Two copies of one cluster give their histories the same name, even after those have parted.
     const isForked = welcome.problems?.includes('forked') === true;
-    const mayDiffer = this.#history !== null && (isForked || welcome.history !== this.#history);
+    const mayDiffer = isForked || welcome.history !== this.#history;
     // An even load is no reason to change to the other side of a fork.
     if (this.#serving !== null && mayDiffer) {
       this.#onLost(candidate, null);
@@ -229,7 +226,7 @@ export class Dialer {
     candidate.refusal = null;
     this.#serving = candidate;
     const formerStream = this.#formerStream;
-    const hasMoved = Promise.all([this.deps.onWelcome(welcome, mayDiffer), formerStream?.drained()]);
+    const hasMoved = Promise.all([this.deps.onWelcome(welcome), formerStream?.drained()]);
     void hasMoved.then(() => formerStream?.close());
   }
 

@@ -48,6 +48,8 @@ export class GuestData<V> extends ReadableData<V> {
   #lastId = 0;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #fed = new Map<number, FedWatch>();
+  /** The history from which the watches have their revisions. Null: no member has served the guest yet. */
+  #history: string | null = null;
 
   constructor(
     deps: ReadDeps<V>,
@@ -90,12 +92,14 @@ export class GuestData<V> extends ReadableData<V> {
     });
   }
 
-  /** Another member serves the guest from now on. `mayDiffer`: the revisions of the watches may be of another history. */
-  onWelcome(permit: Permit, mayDiffer: boolean): void {
+  /** Another member serves the guest from now on. */
+  onWelcome(permit: Permit, history: string): void {
     this.permit = permit;
     for (const [id, pending] of this.#pending) this.#send(id, pending);
-    if (mayDiffer) this.forgetRevisions();
+    const isStartedAnew = this.#history !== null && this.#history !== history;
+    if (isStartedAnew) this.forgetRevisions();
     else this.feedAll();
+    this.#history = history;
   }
 
   onMessage(message: DataMessage): void {

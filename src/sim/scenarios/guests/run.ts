@@ -73,7 +73,10 @@ class GuestRun {
     this.#schedule = options.faults ?? drawFaults(seed, 'guests');
     this.#network = new TabNetwork({
       ...drawNetwork(seed, this.#voters, false),
-      onReplica: (replica) => referee.oracle.follow(replica),
+      onReplica: (replica) => {
+        referee.oracle.follow(replica);
+        referee.trustDisk(replica);
+      },
     });
     const referee = new Referee(this.#network.time, narrate);
     this.runner = new ScenarioRunner(referee, () => this.hosts);
