@@ -143,6 +143,8 @@ describe.each(['removed', 'starting', 'joining'])('a tab that joins again, in th
   async function interrupt(tabs: SimTabs) {
     const all = await tabs.gather('ab');
     const { laptop, phone } = await returnAfterRemoval(tabs, 'was closed', all);
+    // The new member reports its phase before it can reach the leader.
+    all[1].tab.browser.extraDelayMs = 100;
     const write = outcomeOf(phone.put('seat', 'Ada', { timeoutMs: 4000 }));
     const calledAt = tabs.time.now;
     await new Promise((resolve) =>
