@@ -40,6 +40,8 @@ test('a test names the user’s fault that is in its way, and passes after the o
   await b.show();
   await goTo(b.page, 'Inspect', 'Tests');
   await a.page.evaluate(() => window.tabraft.node.crash('C'));
+  // The tab that runs the test may hear of the crash later than the one that caused it.
+  await expect(b.page.getByRole('button', { name: /^C: Stopped/ })).toBeVisible();
   const obstacles = [{ kind: 'crash', member: 'C' }];
   expect(await run(b, 'read-after-write', {})).toMatchObject({ inconclusive: true, obstacles });
   const result = b.page.getByRole('status', { name: 'Result' });

@@ -59,6 +59,7 @@ test('a room sees the cluster, and a key writes, kills the leader, splits the vo
       (name) => window.tabraft.raft.transferLeadership(name),
       (await leading.status()).name ?? '',
     );
+  await expect.poll(async () => (await tab.status()).role).not.toBe('leader');
   const doomed = await agreedLeader(tabs);
   // The key kills the leader that the page shows.
   await expect
