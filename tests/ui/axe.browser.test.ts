@@ -377,7 +377,15 @@ function embed(name: string, text: string): void {
   document.body.append(element);
 }
 
+function tagsIn(root: Document | ShadowRoot): string[] {
+  return [...root.querySelectorAll('*')].flatMap(({ localName, shadowRoot }) =>
+    shadowRoot === null ? [localName] : [localName, ...tagsIn(shadowRoot)],
+  );
+}
+
 let app: LabApp | null = null;
+/** The tags that each state showed when it was last opened. */
+const shownTags = new Map<string, string[]>();
 
 async function open(name: string): Promise<void> {
   const state = STATES[name] ?? (() => undefined);
@@ -398,6 +406,7 @@ async function open(name: string): Promise<void> {
   scrollTo(0, 0);
   // What components below it render, and what those do, up to the next paint.
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  shownTags.set(name, tagsIn(document));
 }
 
 beforeAll(() => {
@@ -461,18 +470,12 @@ test('the states show every component', async () => {
   const tags = Object.values(sources).flatMap((text) =>
     [...text.matchAll(/@customElement\('([^']+)'\)/g)].map(([, tag = '']) => tag),
   );
-  const shown = new Set<string>();
-  const collect = (root: Document | ShadowRoot): void => {
-    for (const element of root.querySelectorAll('*')) {
-      shown.add(element.localName);
-      if (element.shadowRoot !== null) collect(element.shadowRoot);
-    }
-  };
   for (const name of Object.keys(STATES)) {
+    if (shownTags.has(name)) continue;
     await open(name);
-    collect(document);
     document.querySelector('tabraft-story')?.remove();
     app?.remove();
   }
+  const shown = new Set([...shownTags.values()].flat());
   expect(tags.filter((tag) => !shown.has(tag))).toEqual([]);
 });
