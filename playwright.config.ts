@@ -1,6 +1,6 @@
 import { defineConfig } from '@playwright/test';
-import { findHeadlessShell } from './scripts/browser.mjs';
 import { LAUNCH } from './tests/e2e/support/launch.ts';
+import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
 
 pinFonts();
@@ -39,7 +39,7 @@ export default defineConfig({
   expect: { timeout: 30_000 },
   // Without a limit of its own, a click on what never comes takes the whole test's time and says nothing.
   use: {
-    launchOptions: { ...LAUNCH, executablePath: findHeadlessShell() ?? LAUNCH.executablePath },
+    launchOptions: LEAN_LAUNCH ?? LAUNCH,
     actionTimeout: 60_000,
     // A service worker would answer the requests that tests intercept, and store the whole page in the new browser of
     // each test. The tests of offline use allow it.
