@@ -1,6 +1,5 @@
 import {
   BACKED_UP_PREFIX,
-  decodeCall,
   GUEST_RESPONSE_TOPIC,
   GUESTS_WAIT_TOPIC,
   REQUEST_TOPIC,
@@ -97,14 +96,12 @@ export class MemberRuntime implements MemberContext {
 
   /** A guest of 0.4.0 learns only from this response that no member can execute. So does the guest of a member without actions. */
   #onRequest(request: CallRequest, page: string): void {
-    const lastCall = request.calls.at(-1);
-    if (this.#vacancy.health !== 'no-executor' || request.grant === undefined || lastCall === undefined) {
+    if (this.#vacancy.health !== 'no-executor' || request.grant === undefined) {
       this.#executor.onRequest(request, page);
       return;
     }
     this.seam.send(page, GUEST_RESPONSE_TOPIC, {
       opening: request.opening,
-      last: decodeCall(lastCall).number,
       error: storedError(failed('older-tabs', OLDER_MEMBERS)),
     } satisfies ExecutorResponse);
   }

@@ -73,6 +73,7 @@ export interface ExecutorResponse {
   readonly opening: string;
   /** Present: the cluster has rejected the commit of the calls up to `last`, and would do so again. */
   readonly error?: StoredError;
+  /** Absent: the error is for all pending calls. */
   readonly last?: number;
 }
 

@@ -1,6 +1,8 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { MessageStream } from '../../../../../src/cluster/guests/protocol/message-stream.ts';
 import { GuestServer } from '../../../../../src/cluster/guests/server/guest-server.ts';
 import { LiveSuccessors } from '../../../../../src/cluster/successors/live-successors.ts';
+import { patch } from '../../../../../src/sim/scenarios/tabs/patch.ts';
 import { add, openWith, threeWith } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
@@ -124,6 +126,26 @@ describe('a forked room', () => {
       await reopenOld();
       await addAll(guests);
       expect(await phone.valueOf('n')).toBe(5);
+    }),
+  );
+
+  it(
+    'mixes no two histories in a view if both sides have one name, as copies of one cluster do',
+    inTabs(async (tabs) => {
+      const giveOneName = patch(MessageStream.prototype, 'send', (send) => (message) => {
+        send(message instanceof Object && 'history' in message ? { ...message, history: 'same' } : message);
+      });
+      onTestFinished(giveOneName());
+      const { phone, link, reopenOld } = await startAnew(tabs);
+      const [old] = await reopenOld();
+      await old.cluster.put('n/old', 1);
+      await phone.cluster.put('n/new', 1);
+      const view = (await visit(tabs, link)).guest.live({ prefix: 'n/' });
+      await tabs.sleep(5000);
+      expect(view.getSnapshot().entries).toMatchObject([{ key: 'n/new' }]);
+      phone.tab.closeWithGoodbye();
+      await tabs.sleep(10_000);
+      expect(view.getSnapshot().entries).toMatchObject([{ key: 'n/old' }]);
     }),
   );
 
