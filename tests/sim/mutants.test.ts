@@ -91,7 +91,7 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'denied-callback-again': 32,
   'lock-needs-leader': 8,
   'lock-not-requeued': 2,
-  'lost-worker-is-failed': 64,
+  'lost-worker-is-failed': 104,
   'demotes-first': 15,
   'no-stand-in': 13,
   'action-repeated': 7,

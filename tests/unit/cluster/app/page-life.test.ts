@@ -135,3 +135,19 @@ it(
     expect(second.cluster.status.message).toMatch(/^Tab A has left/);
   }),
 );
+
+it(
+  'a tab that is hidden while it waits for its former member stops waiting',
+  inTabs(async (tabs) => {
+    const [first] = await tabs.gather('a');
+    const show = first.tab.suspend(SUSPENDED_MS);
+    await tabs.sleep(2000);
+    await tabs.open(tabs.openTab(first.tab.browser));
+    show();
+    await tabs.sleep(500);
+    expect(hasWorker(first)).toBe(true);
+    first.tab.suspend(SUSPENDED_MS);
+    await tabs.sleep(2000);
+    expect(hasWorker(first)).toBe(false);
+  }),
+);

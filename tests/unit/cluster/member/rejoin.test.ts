@@ -49,6 +49,14 @@ const ABSENCES = {
   },
 } satisfies Record<string, (tabs: SimTabs, phone: OpenTab) => () => Cluster | Promise<Cluster>>;
 
+/** Adds so many keys that a backup takes a while. */
+async function fill(cluster: Cluster): Promise<void> {
+  for (let part = 0; part < 30; part += 1) {
+    const then = Array.from({ length: 100 }, (_, at) => ({ put: `${part}/${at}`, value: '' }));
+    await cluster.transact({ then });
+  }
+}
+
 /** The last tab is away until the cluster has removed it, and has just come back. */
 async function returnAfterRemoval(tabs: SimTabs, absence: keyof typeof ABSENCES, all: readonly OpenTab[]) {
   const laptop = all[0]?.cluster ?? expect.fail();
@@ -181,3 +189,38 @@ describe.each(['removed', 'starting', 'joining'])('a tab that joins again, in th
     ),
   );
 });
+
+it(
+  'a removed member finishes the backups of its copy, and is then replaced without delay',
+  inTabs(
+    async (tabs) => {
+      const all = await tabs.gather('ab');
+      await fill(all[0].cluster);
+      await tabs.sleep(2000);
+      const { phone } = await returnAfterRemoval(tabs, 'was closed', all);
+      const openedAt = tabs.time.now;
+      const write = phone.put('seat', 'Ada');
+      const backups: Promise<string>[] = [];
+      while (phone.status.phase === 'no-quorum') {
+        backups.push(outcomeOf(phone.export({ consistency: 'local' })));
+        await tabs.sleep(30);
+      }
+      expect(new Set(await Promise.all(backups))).toEqual(new Set(['ok']));
+      await write;
+      expect(tabs.time.now - openedAt).toBeLessThan(2000);
+    },
+    { config },
+  ),
+);
+
+it(
+  'a tab that only closes does not wait for its backup',
+  inTabs(async (tabs) => {
+    const [{ cluster }] = await tabs.gather('a');
+    await fill(cluster);
+    const backup = outcomeOf(cluster.export({ consistency: 'local' }));
+    await tabs.sleep(10);
+    await cluster.close();
+    expect(await backup).toBe('closed/failed');
+  }),
+);
