@@ -116,6 +116,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       bootstrapState: () => this.node.bootstrapState(),
       logCopy: () => this.node.copyCalls?.logCopy() ?? null,
       leaveFork: () => this.node.copyCalls?.leaveFork(),
+      dropOtherSide: async () => this.node.copyCalls?.dropOtherSide(),
       adoptCopy: async (...given) => this.node.copyCalls?.adoptCopy(...given),
       checksumOf,
       backup: (app, capture) => this.#backups.write(this.node, app, capture, this.platform),

@@ -345,7 +345,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       isElectionOverdue: this.#electionTimer.isOverdue,
       knowsSuccessor: successor !== null,
       isSuccessorOlder: newestLog !== null && compareLogs(newestLog, successor?.base ?? newestLog) > 0,
-      isForked: run?.lineage.isForked ?? false,
+      isForked: run?.lineage.isForked === true || run?.status?.hasForkedSibling === true,
       isLinked: peers.some(({ state }) => state === 'connected'),
       permission: missingPermission(peers),
       lacksTime: !this.identity.clock.isSet,

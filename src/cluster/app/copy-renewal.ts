@@ -27,6 +27,7 @@ export class CopyRenewal<V> {
       return false;
     }
     const member = setup.platform.createSecret();
+    const { isForked } = run.lineage;
     try {
       await run.adoptCopy(copy, member);
     } catch (error) {
@@ -35,6 +36,7 @@ export class CopyRenewal<V> {
       run.stop({ reason, canRestart: true, advice: RELOAD });
       return false;
     }
+    if (isForked) data.calls.sideChanges += 1;
     data.forgetRevisions();
     await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
     return true;

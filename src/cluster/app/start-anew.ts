@@ -69,6 +69,7 @@ export class FreshStart<V> {
     const { successor, fork, isForked } = run.lineage;
     if (run.isOutdated) return this.#renew();
     if (choice !== 'ignore' && run.source !== null) return this.#changeSides(choice === 'force');
+    if (choice === 'ignore' && this.#isOtherSideClosed) return this.#dropOtherSide();
     const joinsFork = choice === 'force' || (isForked && run.status?.hasQuorum === true);
     const known = choice === 'ignore' ? null : (successor ?? (joinsFork ? fork : null));
     if (known !== null) return this.#join(known, choice === 'force');
@@ -93,6 +94,19 @@ export class FreshStart<V> {
     await run.refresh();
     await this.#renew();
     tab.supervisor.run?.survivors?.gossip.announceEnd();
+  }
+
+  /** This side of a fork of copies can write, and no tab of the other side is open. */
+  get #isOtherSideClosed(): boolean {
+    const { status, source, lineage } = this.deps.run;
+    const isOfCopies = lineage.isForked && lineage.fork === null && lineage.predecessor === null;
+    return status?.hasQuorum === true && source === null && (isOfCopies || status.hasForkedSibling === true);
+  }
+
+  async #dropOtherSide(): Promise<void> {
+    const { run } = this.deps;
+    await run.node.dropOtherSide();
+    run.survivors?.gossip.announceEnd();
   }
 
   async #renew(): Promise<void> {
@@ -128,6 +142,7 @@ export class FreshStart<V> {
         const { status } = last;
         await this.#stop(last, checked);
         this.#noteMove(copy.keys, base);
+        if (isForced) tab.data.calls.sideChanges += 1;
         await this.#leave(status, copy);
       });
     } finally {

@@ -22,7 +22,7 @@ export class Survivors {
   onChange(): void {
     const { run } = this.deps;
     if (run.status?.hasQuorum === true) run.lineage.onQuorum();
-    const seesFork = run.status?.copies?.isForked === true || run.status?.hasForkedSibling === true;
+    const seesFork = run.status?.copies?.isForked === true;
     if (seesFork && run.isRunning && !run.lineage.isForked) this.gossip.setForked(true);
     this.transfer.onChange();
     this.election.onChange();

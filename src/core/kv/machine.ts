@@ -50,7 +50,7 @@ export class KeyValueMachine {
   #hasRevisions = false;
   /**
    * No later entry has changed the users' data, apart from ephemeral keys. Snapshots do not have this number, nor do they
-   * say which changes were ephemeral. So it may be too high after a snapshot is restored.
+   * say which deleted keys were ephemeral. So it may be too high after a snapshot is restored.
    */
   lastWrite = 0;
   /** Null: there is no listener. */
@@ -244,7 +244,7 @@ export class KeyValueMachine {
     this.#owned = owned;
     if (hasRevisions) {
       this.#revision = rest.integer();
-      this.lastWrite = this.#history.restore(rest, isUserData);
+      this.lastWrite = this.#history.restore(rest, (key) => isUserData(key) && !items.getEncoded(key)?.owner);
       this.locks.restore(rest);
     } else {
       this.#revision = 0;

@@ -420,6 +420,8 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   logCopy(): Uint8Array | null;
   /** Gives this copy up for the other side of a fork. */
   leaveFork(): void;
+  /** Deletes the closed copies of this browser whose histories have parted from this one. */
+  dropOtherSide(): Promise<void>;
   /** Ends a node that has given its copy up, and deletes that copy. `newMember` is stored first, with `copy`. */
   adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void>;
   /** The checksum of the keys in a state, without the ephemeral ones. */

@@ -25,8 +25,7 @@ export class Adoption {
   /** The node must have released its storage, but not its lock. `newMember` gets the copy before anything is deleted. */
   async replace(self: MemberId, newMember: MemberId | null): Promise<void> {
     const { guard, stored, copy } = this;
-    const members = await stored.list();
-    const needed = this.neededVoters(members);
+    const needed = this.neededVoters(await stored.list());
     const replace = async (member: MemberId, { term }: CopyHistory): Promise<void> => {
       await stored.delete(member);
       // It may have voted in this term.
@@ -36,12 +35,7 @@ export class Adoption {
     if (newMember !== null) await stored.ifClosed(newMember, () => stored.create(newMember, copy));
     await replace(self, guard.own);
     // A closed copy of the side that the user has left would bring the fork back.
-    for (const member of guard.isChosen ? members : []) {
-      await stored.ifClosed(member, async () => {
-        const history = await stored.read(member, guard.own.marks);
-        if (history !== null && this.#isOtherSide(history)) await replace(member, history);
-      });
-    }
+    if (guard.isChosen) await stored.eachParted(this.#history, guard.own.marks, replace);
   }
 
   /**

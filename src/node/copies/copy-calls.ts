@@ -7,7 +7,7 @@ import type { CopyGuard } from './copy-guard.ts';
 import { decodeLogCopy, encodeLogCopy } from './log-copy.ts';
 import type { StoredCopies } from './stored-copies.ts';
 
-export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'adoptCopy'>;
+export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'dropOtherSide' | 'adoptCopy'>;
 
 /** The calls with which pages move a copy from one node to another. */
 export function createCopyCalls(
@@ -18,6 +18,7 @@ export function createCopyCalls(
   return {
     logCopy: () => (guard.isOutdated ? null : encodeLogCopy(node.core)),
     leaveFork: () => guard.giveUp('chosen'),
+    dropOtherSide: () => stored.eachParted(guard.own, guard.own.marks, (member) => stored.delete(member)),
     adoptCopy: async (bytes, newMember) => {
       assert(guard.isOutdated, 'only a copy that was given up is replaced');
       const adoption = new Adoption(guard, stored, decodeLogCopy(bytes));

@@ -4,7 +4,7 @@ import type { StorageKind } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import { createState } from '../replica/replica.ts';
-import type { CopyHistory } from './comparison.ts';
+import { differenceOf, haveParted, type CopyHistory } from './comparison.ts';
 import type { LogCopy } from './log-copy.ts';
 import { lastWriteIn, marksInState, withMarksOf, type StoredMark } from './marks.ts';
 
@@ -35,6 +35,21 @@ export class StoredCopies {
     } catch (error) {
       if (error instanceof StorageError && error.isTransient) throw error;
       return null;
+    }
+  }
+
+  /** Runs `work` for each closed copy that has parted from `history`, under its lock. `assumed`: as for `historyOf`. */
+  async eachParted(
+    history: CopyHistory,
+    assumed: readonly StoredMark[],
+    work: (member: MemberId, closed: CopyHistory) => Promise<void>,
+  ): Promise<void> {
+    for (const member of await this.list()) {
+      await this.ifClosed(member, async () => {
+        const closed = await this.read(member, assumed);
+        if (closed !== null && haveParted(closed, history, differenceOf(closed, history)))
+          await work(member, closed);
+      });
     }
   }
 

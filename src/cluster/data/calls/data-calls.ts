@@ -1,8 +1,9 @@
 import type { NodeConfig } from '../../../config/node-config.ts';
-import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
+import { decodeTransaction, encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
 import type { SessionPlace } from '../../../core/session/client.ts';
 import type {
   CallOf,
+  OperationCall,
   OperationName,
   PageRequest,
   OperationResultOf,
@@ -21,6 +22,11 @@ const STARTING: Failure = {
   reason: 'This tab’s node did not start in time, so nothing was done.',
 };
 
+const OTHER_SIDE: Failure = {
+  outcome: 'failed',
+  code: 'not-running',
+  reason: 'This tab has moved to the other side of a fork, so the revisions in this write no longer count.',
+};
 const HELD: Failure = {
   outcome: 'failed',
   code: 'timed-out',
@@ -41,6 +47,8 @@ export class DataCalls {
   /** Why calls fail without waiting. Null: a node runs, or will run. */
   stop: Failure | null = null;
   readonly claims: Claims;
+  /** How often this tab has moved to the other side of a fork, where the same revision names another write. */
+  sideChanges = 0;
   #node: OperationCalls | null = null;
   readonly #queue: CallQueue;
   /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
@@ -125,10 +133,12 @@ export class DataCalls {
     queue = this.#queue,
   ): Promise<OperationResultOf<M> | Failure> {
     const endWait = this.waits.begin('cluster');
+    const { sideChanges } = this;
     return new Promise((resolve) => {
       const start = (leftMs: number): boolean => {
         if (this.#node === null || !mayStart()) return false;
-        resolve(this.#node.call(call, leftMs, endWait));
+        if (sideChanges !== this.sideChanges && comparesRevisions(call)) fail(OTHER_SIDE);
+        else resolve(this.#node.call(call, leftMs, endWait));
         return true;
       };
       const fail = (failure: Failure): void => {
@@ -150,4 +160,9 @@ export class DataCalls {
     this.#queue.add(call);
     return () => this.#queue.cancel(call);
   }
+}
+
+function comparesRevisions(call: OperationCall): boolean {
+  const ops = ['ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_RANGE', 'ASSERT_LOCK'];
+  return call.method === 'transact' && decodeTransaction(call.command).some(({ op }) => ops.includes(op));
 }

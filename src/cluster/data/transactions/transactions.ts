@@ -152,6 +152,7 @@ class Attempt<V> {
   /** Null: the attempt conflicted with another write. */
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
     const { data, limit } = this;
+    const { sideChanges } = data.calls;
     limit.options();
     const reads = new ReadSet({
       item: async (key) => (await this.#read([key]))[0],
@@ -160,6 +161,7 @@ class Attempt<V> {
     const { tx, writes, end } = openScope(data, reads);
     const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(tx) });
     const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
+    if (data.calls.sideChanges !== sideChanges) return null;
     const conditions = [...reads.conditions];
     if ('value' in ended && writes.size > 0) {
       this.instructions = [...conditions, ...writes.values()];

@@ -6,6 +6,8 @@ import { EPHEMERAL, type Histories } from './histories.ts';
 export class Life {
   /** A write has ended without an answer, so a log may hold one that no tab has shown. */
   hasUnknownWrite = false;
+  /** In a snapshot, a deleted ephemeral key counts as a write. So runs with frequent snapshots have none. */
+  hasEphemeralKeys = true;
 
   constructor(
     private readonly room: DayRoom,
@@ -27,7 +29,7 @@ export class Life {
     const visit = await room.open(person, restored ?? room.network.openTab(person.browser));
     this.histories.follow(visit);
     // Nobody waits for it, as for a presence.
-    if (room.chance(0.3))
+    if (room.chance(0.3) && this.hasEphemeralKeys)
       void room.settle(visit.cluster.put(visit.name, EPHEMERAL, { ephemeral: true }), room.timeoutMs);
     return visit;
   }

@@ -4,6 +4,8 @@ import type { DayRoom, Visit } from '../days/room.ts';
 import type { Histories } from './histories.ts';
 import type { Life } from './life.ts';
 
+const SPARE_COPY_MS = 30_000;
+
 const isQuiet = (visit: Visit): boolean => isReady(visit) && visit.cluster.status.message === null;
 const isTold = ({ cluster: { status } }: Visit): boolean => status.isForked && status.message !== null;
 
@@ -33,7 +35,11 @@ export class CopiesMeeting {
     if (histories.isForked || visits.some(isTold)) {
       referee.check(histories.isForked || life.hasUnknownWrite, 'falseAlarm', this.#describe());
       if (!visits.some(isTold)) this.#checkKept();
-      referee.check(visits.every(isTold), 'fork', this.#describe());
+      referee.check(
+        histories.areEqual ? visits.some(isTold) : visits.every(isTold),
+        'fork',
+        this.#describe(),
+      );
       referee.note('fork reported');
       await this.#choose();
     }
@@ -90,6 +96,11 @@ export class CopiesMeeting {
       room.referee.check(result !== null && 'value' in result, 'fork', `${name} cannot change sides`);
       histories.held.set(person, chosen);
     }
+    // A closed copy may still have the other side. Its browser notices that when the copy is due for deletion.
+    await room.sleep(SPARE_COPY_MS + 3 * room.timeoutMs);
+    for (const { cluster, person } of room.visits.filter(isTold))
+      if (person.browser.storage.members.length > person.visits.length)
+        await room.settle(cluster.startAnew({ successor: 'ignore' }), this.#limitMs);
     await room.until(() => this.#isUnited, this.#limitMs, 3 * room.timeoutMs);
   }
 

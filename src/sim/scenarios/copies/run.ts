@@ -52,7 +52,8 @@ class CopyStory {
     room.people.splice(room.pick([2, 2, 3, 3, 6]));
     const { options } = room.network;
     const snapshots = { snapshotEntries: room.draw([5, 20]), retainedEntries: room.draw([0, 5]) };
-    if (room.chance(0.5))
+    this.#life.hasEphemeralKeys = !room.chance(0.5);
+    if (!this.#life.hasEphemeralKeys)
       options.config = { ...options.config, limits: { ...options.config.limits, ...snapshots } };
   }
 

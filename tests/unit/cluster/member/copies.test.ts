@@ -279,7 +279,43 @@ describe('histories that have parted', () => {
       const first = await tabs.open(laptopWith(tabs, { ...mixed, disks, localStorage: new Map(hints) }));
       await tabs.sleep(40_000);
       expect(first.cluster.status).toMatchObject(FORKED);
-      expect(await keysOf(await tabs.open(tabs.openTab(first.tab.browser)))).toBe('0,1');
+      const second = await tabs.open(tabs.openTab(first.tab.browser));
+      expect(await keysOf(second)).toBe('0,1');
+      await tabs.sleep(1000);
+      await expect(first.cluster.startAnew({ successor: 'ignore' })).rejects.toMatchObject({
+        code: 'invalid',
+      });
+      await close(tabs, second);
+      await tabs.sleep(1000);
+      await first.cluster.startAnew({ successor: 'ignore' });
+      await tabs.sleep(30_000);
+      expect([await keysOf(first), first.cluster.status]).toMatchObject(['0,2', QUIET]);
+      expect(first.tab.browser.storage.members).toHaveLength(1);
+    }),
+  );
+
+  it(
+    'accept no write on one side that was read on the other, although the revisions are equal',
+    inTabs(async (tabs) => {
+      const [first] = await tabs.gather('a');
+      await close(tabs, first);
+      const open = () => tabs.open(laptopWith(tabs, first.tab.browser.backUp(), true));
+      const [ada, bob] = [await open(), await open()];
+      const { revision } = await ada.cluster.put('k', 'Ada');
+      expect(await bob.cluster.put('k', 'Bob')).toMatchObject({ revision });
+      for (const { tab } of [ada, bob]) tab.browser.isOffline = false;
+      await tabs.until(() => bob.cluster.status.isForked);
+      const moving = bob.cluster.startAnew({ successor: 'force' });
+      const update = bob.cluster.update('k', (value) => moving.then(() => `${value}+`));
+      await tabs.until(() => isRenewing(bob));
+      const write = bob.cluster.transact({
+        if: [{ key: 'k', revision }],
+        then: [{ put: 'k', value: 'Cleo' }],
+      });
+      const plain = bob.cluster.put('other', 'x');
+      await expect(write).rejects.toMatchObject({ code: 'not-running', outcome: 'failed' });
+      expect(await update).toMatchObject({ value: 'Ada+' });
+      await plain;
     }),
   );
 });
