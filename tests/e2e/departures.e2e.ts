@@ -143,13 +143,13 @@ test('on an imitated iPhone, the tab in front takes the member of the hidden one
   });
   const [first] = await gather([await newPage(context)]);
   const second = new AppTab(await newPage(context));
-  await first.page.evaluate(() => setHidden(true));
+  await first.page.evaluate(() => globalThis.setHidden?.(true));
   await expect.poll(() => second.page.evaluate(async () => (await navigator.locks.query()).held)).toEqual([]);
   await second.open();
   await second.until({ phase: 'ready', name: 'A' });
   await second.expectToWrite();
-  await second.page.evaluate(() => setHidden(true));
-  await first.page.evaluate(() => setHidden(false));
+  await second.page.evaluate(() => globalThis.setHidden?.(true));
+  await first.page.evaluate(() => globalThis.setHidden?.(false));
   await first.expectToWrite();
   await second.until({ phase: 'starting' });
 });
