@@ -27,7 +27,6 @@ export class CopyRenewal<V> {
       return false;
     }
     const member = setup.platform.createSecret();
-    const { isForked } = run.lineage;
     try {
       await run.adoptCopy(copy, member);
     } catch (error) {
@@ -36,7 +35,7 @@ export class CopyRenewal<V> {
       run.stop({ reason, canRestart: true, advice: RELOAD });
       return false;
     }
-    if (isForked) data.calls.sideChanges += 1;
+    data.calls.historyChanges += 1;
     data.forgetRevisions();
     await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
     return true;

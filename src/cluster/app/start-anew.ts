@@ -111,7 +111,10 @@ export class FreshStart<V> {
 
   async #renew(): Promise<void> {
     const { run, renewal } = this.deps;
-    if (!(await renewal.renew(run))) throw new ClusterError('no-leader', 'failed', OTHER_SIDE_GONE);
+    if (await renewal.renew(run)) return;
+    throw run.stoppedReason === null
+      ? new ClusterError('no-leader', 'failed', OTHER_SIDE_GONE)
+      : new Error(run.stoppedReason);
   }
 
   async #found(state: BootstrapState | null): Promise<void> {
@@ -142,7 +145,7 @@ export class FreshStart<V> {
         const { status } = last;
         await this.#stop(last, checked);
         this.#noteMove(copy.keys, base);
-        if (isForced) tab.data.calls.sideChanges += 1;
+        if (isForced) tab.data.calls.historyChanges += 1;
         await this.#leave(status, copy);
       });
     } finally {

@@ -172,7 +172,9 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   #onChange(): void {
     const { run } = this.supervisor;
     const stop = this.#stop();
-    this.data.setNode(stop === null && run?.isRunning === true ? run.operations : null, stop);
+    // A node that has given its copy up holds no lock, and serves no call.
+    const serves = stop === null && run?.isRunning === true && run.status?.copies?.isOutdated !== true;
+    this.data.setNode(serves ? run.operations : null, stop);
     if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
     this.#owner?.onChange();
     for (const listener of this.listeners) listener();

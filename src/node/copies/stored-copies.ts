@@ -56,9 +56,10 @@ export class StoredCopies {
   /** One batch has the whole copy, so a crash leaves all of it or an empty member. */
   async create(member: MemberId, copy: LogCopy): Promise<void> {
     try {
-      await this.#use(member, true, (storage) =>
-        storage.write({ ...copy, compactTo: null, truncateFrom: null }),
-      );
+      await this.#use(member, true, async (storage) => {
+        await storage.load(); // A store takes no write before that.
+        await storage.write({ ...copy, compactTo: null, truncateFrom: null });
+      });
     } catch (error) {
       await this.delete(member);
       throw error;

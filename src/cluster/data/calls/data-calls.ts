@@ -22,10 +22,11 @@ const STARTING: Failure = {
   reason: 'This tab’s node did not start in time, so nothing was done.',
 };
 
-const OTHER_SIDE: Failure = {
+const OTHER_HISTORY: Failure = {
   outcome: 'failed',
   code: 'not-running',
-  reason: 'This tab has moved to the other side of a fork, so the revisions in this write no longer count.',
+  reason:
+    'This tab has taken another copy of the data, so the revisions and tokens in this write no longer count.',
 };
 const HELD: Failure = {
   outcome: 'failed',
@@ -47,8 +48,8 @@ export class DataCalls {
   /** Why calls fail without waiting. Null: a node runs, or will run. */
   stop: Failure | null = null;
   readonly claims: Claims;
-  /** How often this tab has moved to the other side of a fork, where the same revision names another write. */
-  sideChanges = 0;
+  /** How often this tab has moved to another history, where the same revision may name another write. */
+  historyChanges = 0;
   #node: OperationCalls | null = null;
   readonly #queue: CallQueue;
   /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
@@ -133,11 +134,11 @@ export class DataCalls {
     queue = this.#queue,
   ): Promise<OperationResultOf<M> | Failure> {
     const endWait = this.waits.begin('cluster');
-    const { sideChanges } = this;
+    const { historyChanges } = this;
     return new Promise((resolve) => {
       const start = (leftMs: number): boolean => {
         if (this.#node === null || !mayStart()) return false;
-        if (sideChanges !== this.sideChanges && comparesRevisions(call)) fail(OTHER_SIDE);
+        if (historyChanges !== this.historyChanges && comparesRevisions(call)) fail(OTHER_HISTORY);
         else resolve(this.#node.call(call, leftMs, endWait));
         return true;
       };

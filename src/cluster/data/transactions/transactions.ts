@@ -69,7 +69,12 @@ export class Transactions<V> {
         }
         if (conflicts > 0) await limit.race((claim ??= this.data.calls.claims.take()).turn(lost));
         const attempt = new Attempt(this.data, limit, conflicts > 0);
-        const result = await attempt.run(callback);
+        const result = await attempt.run(callback).catch((error: unknown) => {
+          const isRefused =
+            error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';
+          if (isRefused && attempt.isOfOtherHistory) return null;
+          throw error;
+        });
         if (result !== null) return result;
         this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
           type: 'retry',
@@ -140,6 +145,7 @@ class Attempt<V> {
   #firstRead: Promise<unknown> | null = null;
   /** The node whose copy has everything that was committed before this attempt. */
   #freshNode: unknown;
+  readonly #historyChanges: number;
 
   constructor(
     private readonly data: SharedData<V>,
@@ -147,12 +153,16 @@ class Attempt<V> {
     private readonly isRetry: boolean,
   ) {
     this.#place = isRetry ? 'first' : 'last';
+    this.#historyChanges = data.calls.historyChanges;
+  }
+
+  get isOfOtherHistory(): boolean {
+    return this.data.calls.historyChanges !== this.#historyChanges;
   }
 
   /** Null: the attempt conflicted with another write. */
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
     const { data, limit } = this;
-    const { sideChanges } = data.calls;
     limit.options();
     const reads = new ReadSet({
       item: async (key) => (await this.#read([key]))[0],
@@ -161,7 +171,7 @@ class Attempt<V> {
     const { tx, writes, end } = openScope(data, reads);
     const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(tx) });
     const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
-    if (data.calls.sideChanges !== sideChanges) return null;
+    if (this.isOfOtherHistory) return null;
     const conditions = [...reads.conditions];
     if ('value' in ended && writes.size > 0) {
       this.instructions = [...conditions, ...writes.values()];

@@ -57,10 +57,15 @@ describe('a disk that has gone back', () => {
       const { backup, bobsTab } = await yesterday(tabs);
       const ada = await tabs.open(laptopWith(tabs, backup));
       await ada.cluster.presence('here').set('Ada');
-      await ada.cluster.locks.request('lock', () => undefined);
+      const signal = await new Promise<AbortSignal | undefined>((resolve) => {
+        ada.cluster.locks
+          .request('lock', (lock) => new Promise(() => resolve(lock?.signal)))
+          .catch(() => undefined);
+      });
       const bob = await tabs.open(bobsTab);
       await tabs.until(() => isRenewing(ada));
       expect(ada.cluster.status).toMatchObject({ phase: 'joining', hasQuorum: false, isForked: false });
+      expect(signal?.aborted).toBe(true);
       const sale = await ada.cluster.transact({
         if: [{ key: '1', value: null }],
         then: [{ put: '1', value: 'y' }],
@@ -305,17 +310,24 @@ describe('histories that have parted', () => {
       expect(await bob.cluster.put('k', 'Bob')).toMatchObject({ revision });
       for (const { tab } of [ada, bob]) tab.browser.isOffline = false;
       await tabs.until(() => bob.cluster.status.isForked);
-      const moving = bob.cluster.startAnew({ successor: 'force' });
-      const update = bob.cluster.update('k', (value) => moving.then(() => `${value}+`));
-      await tabs.until(() => isRenewing(bob));
+      const renewing = tabs.until(() => isRenewing(bob));
+      const moving = tabs.sleep(100).then(() => bob.cluster.startAnew({ successor: 'force' }));
+      const updates = [renewing, moving].map((pause) =>
+        bob.cluster.runTransaction(async (tx) => {
+          const entry = await tx.get('k');
+          await pause;
+          tx.put(pause === moving ? 'late' : 'early', entry?.value ?? '');
+        }),
+      );
+      await renewing;
       const write = bob.cluster.transact({
         if: [{ key: 'k', revision }],
         then: [{ put: 'k', value: 'Cleo' }],
       });
       const plain = bob.cluster.put('other', 'x');
       await expect(write).rejects.toMatchObject({ code: 'not-running', outcome: 'failed' });
-      expect(await update).toMatchObject({ value: 'Ada+' });
-      await plain;
+      await Promise.all([...updates, plain]);
+      expect((await ada.cluster.entries()).map(({ value }) => value)).toEqual(['Ada', 'Ada', 'Ada', 'x']);
     }),
   );
 });
