@@ -11,6 +11,14 @@ import type { Request } from '../session/session.ts';
 const MAX_LEASES = 256;
 /** A follower needs a moment to apply what it has requested. */
 const PAUSE_MS = 500;
+/** A lease that keeps getting new keys is alive: its tab runs in the browser from which this profile was copied. */
+const MAX_RELEASES = 2;
+
+interface WatchedLease {
+  isInFlight: boolean;
+  /** How many releases have succeeded. */
+  releases: number;
+}
 
 interface EndedLeasesDeps {
   readonly clock: Clock;
@@ -25,36 +33,38 @@ interface EndedLeasesDeps {
  * lease. A lease is watched until it has expired, because a write of its tab may still be in flight.
  */
 export class EndedLeases {
-  /** True: a release is in flight. */
-  readonly #leases = new Map<number, boolean>();
+  readonly #leases = new Map<number, WatchedLease>();
 
   constructor(private readonly deps: EndedLeasesDeps) {}
 
   /** The page of this lease has aborted its locks, or is gone. */
   add(lease: number): void {
-    if (this.#leases.size < MAX_LEASES && !this.#leases.has(lease)) this.#leases.set(lease, false);
+    if (this.#leases.size < MAX_LEASES && !this.#leases.has(lease))
+      this.#leases.set(lease, { isInFlight: false, releases: 0 });
     this.onTurn();
   }
 
   onTurn(): void {
     const { raft, values, machine } = this.deps;
-    for (const [lease, isInFlight] of this.#leases) {
-      if (isInFlight || raft.leader === null) continue;
-      if (values.isOwner(lease)) this.#release(lease);
+    for (const [lease, watched] of this.#leases) {
+      if (watched.isInFlight || raft.leader === null) continue;
+      if (watched.releases >= MAX_RELEASES) this.#leases.delete(lease);
+      else if (values.isOwner(lease)) this.#release(lease, watched);
       else if (raft.appliedIndex >= lease && machine.lastAppliedOf(lease) === null)
         this.#leases.delete(lease);
     }
   }
 
-  #release(owner: number): void {
+  #release(owner: number, watched: WatchedLease): void {
     const { clock, request } = this.deps;
-    this.#leases.set(owner, true);
+    watched.isInFlight = true;
     const command = encodeEnvelope({
       kind: 'plain',
       command: encodeTransaction([{ op: 'DISOWN', key: '', owner }]),
     });
-    request({ kind: 'command', command, repeatable: true }, LEASE_TTL_MS, () =>
-      clock.after(PAUSE_MS, () => this.#leases.set(owner, false)),
-    );
+    request({ kind: 'command', command, repeatable: true }, LEASE_TTL_MS, ({ outcome }) => {
+      if (outcome === 'ok') watched.releases += 1;
+      clock.after(PAUSE_MS, () => (watched.isInFlight = false));
+    });
   }
 }

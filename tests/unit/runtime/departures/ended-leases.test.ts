@@ -11,14 +11,20 @@ function rig() {
   const raft: { leader: MemberId | null; appliedIndex: number } = { leader: id('A'), appliedIndex: LEASE };
   const state = { ownsKeys: true, isOpen: true };
   /** Each answers one request for a release. */
-  const releases: (() => void)[] = [];
+  const releases: ((isOk?: boolean) => void)[] = [];
   const leases = new EndedLeases({
     clock,
     raft,
     values: { isOwner: () => state.ownsKeys },
     machine: { lastAppliedOf: () => (state.isOpen ? 0 : null) },
     request: (_operation, _timeoutMs, onResult) =>
-      void releases.push(() => onResult({ outcome: 'failed', code: 'no-leader', reason: '' })),
+      void releases.push((isOk) =>
+        onResult(
+          isOk
+            ? { outcome: 'ok', index: 1, term: 1, value: new Uint8Array() }
+            : { outcome: 'failed', code: 'no-leader', reason: '' },
+        ),
+      ),
   });
   return { clock, raft, state, releases, leases };
 }
@@ -55,6 +61,17 @@ it.each([
     expect(releases).toHaveLength(count);
   },
 );
+
+it('a lease that owns keys again after two releases is left alone', () => {
+  const { clock, releases, leases } = rig();
+  leases.add(LEASE);
+  for (const isOk of [false, true, true]) {
+    releases.at(-1)?.(isOk);
+    clock.advance(500);
+    leases.onTurn();
+  }
+  expect(releases).toHaveLength(3);
+});
 
 it('at most 256 leases are watched', () => {
   const { releases, leases } = rig();
