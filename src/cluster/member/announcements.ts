@@ -36,6 +36,8 @@ export class Announcements {
   readonly #withQuorum = new Map<string, string>();
   /** The node's links to other histories and to copies of this member. */
   #apart = '';
+  /** The pages at those links, also after they have closed. A lease of theirs may have the number of one in this history. */
+  readonly #strangers = new Set<string>();
   #lease: number | null = null;
   /** The pages of this browser whose end this one waits for, and whether it has been connected to each. */
   readonly #watched = new Map<string, boolean>();
@@ -71,6 +73,11 @@ export class Announcements {
   setStatus(status: NodeStatus): void {
     this.#setApart(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
+    // These leases must not be ended in the history that replaces this one.
+    if (status.copies?.isOutdated === true) {
+      this.#lease = null;
+      for (const member of before) this.forgetLease(member);
+    }
     const siblings = status.voting?.siblings ?? null;
     const log = status.hasQuorum ? null : logViewOf(status);
     if (JSON.stringify([siblings, log]) === JSON.stringify([this.#siblings, this.#log])) return;
@@ -86,6 +93,8 @@ export class Announcements {
   #setApart(apart: string): void {
     if (apart === this.#apart) return;
     this.#apart = apart;
+    for (const page of this.deps.mesh.connectedPages())
+      if (this.deps.isApart(page)) this.#strangers.add(page);
     this.onPeers();
     this.#announce();
   }
@@ -131,16 +140,14 @@ export class Announcements {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
     const isLocal = this.#watched.has(page);
-    // A lease of another history may have the number of one in this history.
-    const hint = {
+    if (wasSeen) mesh.dismiss(page);
+    this.deps.hint({
       type: 'goodbye',
       member,
       page,
-      lease: this.deps.isApart(page) ? null : lease,
+      lease: this.#strangers.has(page) ? null : lease,
       isLocal,
-    } as const;
-    if (wasSeen) mesh.dismiss(page);
-    this.deps.hint(hint);
+    });
   }
 
   /** Returns the pages that were told. */

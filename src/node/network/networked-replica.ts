@@ -121,23 +121,7 @@ export class NetworkedReplica<S = never> {
     const { memberId, clusterId, config, storage, platform } = parts;
     const { clock } = platform;
     this.#ledAt = clock.deviceNow();
-    // A stamp of type `never` cannot exist, so a node without an extension never writes or reads one.
-    const createStamps = extension?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
-    this.#links = new LinkTable<S>(platform, clusterId, memberId, parts.links, createStamps, {
-      onMessage: (message, stamp) => this.#onMessage(message, stamp),
-      onLinks: (linked) => {
-        this.pinger.setLinks(linked);
-        this.core.driver.setLinks(linked);
-        this.#departures?.onLinks(linked);
-        extension?.onLinks(linked);
-      },
-      onHint: (hint) => this.#departures?.onHint(hint),
-      onCapabilities: (member, { level, observers = false, batches }) =>
-        this.core.driver.setMemberVersion(member, level, observers, batches),
-      onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
-      roundTripMs: (member) => this.pinger.typicalMs(member),
-      onRejected: (reason) => this.#rejected('frames', reason),
-    });
+    this.#links = this.#createLinks();
     const send = (message: Message): void => {
       if (extension === null) this.#links.send(message, null);
       else extension.send(message);
@@ -194,6 +178,28 @@ export class NetworkedReplica<S = never> {
       () => this.#role() === 'joining' || isBehind(),
       (revision) => this.#links.guard?.own.runAt(revision),
     );
+  }
+
+  #createLinks(): LinkTable<S> {
+    const { extension } = this;
+    const { platform, clusterId, memberId, links } = this.parts;
+    // A stamp of type `never` cannot exist, so a node without an extension never writes or reads one.
+    const createStamps = extension?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
+    return new LinkTable<S>(platform, clusterId, memberId, links, createStamps, {
+      onMessage: (message, stamp) => this.#onMessage(message, stamp),
+      onLinks: (linked) => {
+        this.pinger.setLinks(linked);
+        this.core.driver.setLinks(linked);
+        this.#departures?.onLinks(linked);
+        extension?.onLinks(linked);
+      },
+      onHint: (hint) => this.#departures?.onHint(hint),
+      onCapabilities: (member, { level, observers = false, batches }) =>
+        this.core.driver.setMemberVersion(member, level, observers, batches),
+      onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
+      roundTripMs: (member) => this.pinger.typicalMs(member),
+      onRejected: (reason) => this.#rejected('frames', reason),
+    });
   }
 
   /**

@@ -59,7 +59,7 @@ describe('a disk that has gone back', () => {
       await ada.cluster.presence('here').set('Ada');
       const signal = await new Promise<AbortSignal | undefined>((resolve) => {
         ada.cluster.locks
-          .request('lock', (lock) => new Promise(() => resolve(lock?.signal)))
+          .request('lock', (lock) => new Promise(() => resolve(lock.signal)))
           .catch(() => undefined);
       });
       const bob = await tabs.open(bobsTab);
@@ -305,7 +305,8 @@ describe('histories that have parted', () => {
       const [first] = await tabs.gather('a');
       await close(tabs, first);
       const open = () => tabs.open(laptopWith(tabs, first.tab.browser.backUp(), true));
-      const [ada, bob] = [await open(), await open()];
+      const ada = await open();
+      const bob = await open();
       const { revision } = await ada.cluster.put('k', 'Ada');
       expect(await bob.cluster.put('k', 'Bob')).toMatchObject({ revision });
       for (const { tab } of [ada, bob]) tab.browser.isOffline = false;

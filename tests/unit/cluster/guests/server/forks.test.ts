@@ -133,7 +133,11 @@ describe('a forked room', () => {
     'mixes no two histories in a view if both sides have one name, as copies of one cluster do',
     inTabs(async (tabs) => {
       const giveOneName = patch(MessageStream.prototype, 'send', (send) => (message) => {
-        send(message instanceof Object && 'history' in message ? { ...message, history: 'same' } : message);
+        send(
+          message instanceof Object && 'history' in message
+            ? Object.assign({}, message, { history: 'same' })
+            : message,
+        );
       });
       onTestFinished(giveOneName());
       const { phone, link, reopenOld } = await startAnew(tabs);
