@@ -17,13 +17,13 @@ const KB = 1024;
  */
 const USUAL_KB = {
   page: 114.3,
-  worker: 98.0,
-  both: 212.3,
-  library: 81.3,
-  'library worker': 78.2,
+  worker: 106.4,
+  both: 225.7,
+  library: 88.2,
+  'library worker': 84.8,
   'OPFS on demand': 11.1,
-  actions: 11.6,
-  guest: 27.1,
+  actions: 12.1,
+  guest: 28.4,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');

@@ -46,8 +46,6 @@ test('a restored profile that sells a seat again is a fork, until its user takes
   await visit(ada);
   const buyer = await visit(bob, invitation);
   expect(await buy(buyer, 'Bob')).toBe(true);
-  // A second write waits for the disk, behind the sale.
-  await buyer.put('after');
   await buyer.call('close');
   await ada.quit();
 

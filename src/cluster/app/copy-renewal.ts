@@ -27,6 +27,7 @@ export class CopyRenewal<V> {
       return false;
     }
     const member = setup.platform.createSecret();
+    const { isForked } = run.lineage;
     try {
       await run.adoptCopy(copy, member);
     } catch (error) {
@@ -36,7 +37,8 @@ export class CopyRenewal<V> {
       return false;
     }
     data.calls.historyChanges += 1;
-    data.forgetRevisions();
+    // A watch notices another history by its marks, but the sides of a fork may have parted before the first one.
+    if (isForked) data.forgetRevisions();
     await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
     return true;
   }

@@ -317,6 +317,8 @@ export class NetworkedReplica<S = never> {
     this.#links.close();
     this.subscriptions.close();
     this.core.lease.close();
+    // Without its commit index, this copy would let a restored leader overwrite its last writes.
+    if (this.#departures !== null) await this.core.driver.flush();
     await this.core.driver.close('The tab has ended this node.');
   }
 

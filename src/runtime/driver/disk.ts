@@ -16,6 +16,7 @@ const MAX_JOINED_BYTES = 512 * 1024;
  */
 export class Disk {
   #waiting: Waiting[] = [];
+  #written: Promise<void> | null = null;
   #isWriting = false;
   #isClosed = false;
 
@@ -26,7 +27,12 @@ export class Disk {
 
   write(batch: WriteBatch, onDurable: () => void): void {
     this.#waiting.push({ batch, onDurable });
-    if (!this.#isWriting) void this.#writeAll();
+    if (!this.#isWriting) this.#written = this.#writeAll();
+  }
+
+  /** Resolves once no write waits, or one has failed. */
+  async drained(): Promise<void> {
+    await this.#written;
   }
 
   /** From now on no write is reported as durable. */

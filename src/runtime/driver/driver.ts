@@ -287,6 +287,13 @@ export class Driver {
     this.deps.onStop(reason);
   }
 
+  /** Resolves once the disk has the entries and the commit index of this moment. */
+  async flush(): Promise<void> {
+    if (this.#stopped !== null) return;
+    this.#commitIndexWriter.store();
+    await this.disk.drained();
+  }
+
   /** Resolves once the storage is released. */
   async close(reason: string): Promise<void> {
     this.stop(reason);

@@ -62,10 +62,10 @@ export class CopiesMeeting {
   }
 
   get #lacksWipedVoter(): boolean {
-    return this.room.visits.every(({ cluster: { status } }) => {
-      const isAwaited = status.members.some(({ id, kind }) => kind === 'voter' && this.wiped.includes(id));
-      return !status.hasQuorum && status.message !== null && isAwaited;
-    });
+    const statuses = this.room.visits.map(({ cluster }) => cluster.status);
+    const voters = statuses.flatMap(({ members }) => members.filter(({ kind }) => kind === 'voter'));
+    const areTold = statuses.every(({ hasQuorum, message }) => !hasQuorum && message !== null);
+    return areTold && voters.some(({ id }) => this.wiped.includes(id));
   }
 
   #checkKept(): void {

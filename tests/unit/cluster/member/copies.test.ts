@@ -214,6 +214,21 @@ describe('histories that have parted', () => {
     }),
   );
 
+  it(
+    'are a fork also if a tab has called close() just after its write',
+    inTabs(async (tabs) => {
+      const [ada, bob] = await tabs.gather('ab');
+      const backup = ada.tab.browser.backUp();
+      await bob.cluster.put('1', 'x');
+      await bob.cluster.close();
+      ada.tab.close();
+      await (await tabs.open(laptopWith(tabs, backup))).cluster.put('2', 'x');
+      const again = await tabs.open(bob.tab);
+      await tabs.sleep(3000);
+      expect([await keysOf(again), again.cluster.status]).toMatchObject(['1', FORKED]);
+    }),
+  );
+
   it.each([
     ['ada', '0,1,3'],
     ['bob', '0,2,3'],
@@ -334,19 +349,14 @@ describe('histories that have parted', () => {
 });
 
 it(
-  'a view follows its tab to another copy, although a read takes longer than a second',
-  inTabs(
-    async (tabs) => {
-      const [ada, bob] = await tabs.gather('ab');
-      const tab = laptopWith(tabs, bob.tab.browser.backUp(), true);
-      await bob.cluster.put('1', 'x', { timeoutMs: 30_000 });
-      await close(tabs, bob);
-      const view = (await tabs.open(tab)).cluster.live({ prefix: '' });
-      await tabs.until(() => view.getSnapshot().loaded);
-      tab.browser.isOffline = false;
-      await tabs.until(() => view.getSnapshot().entries.length === 1);
-      expect(ada.cluster.status.members).toHaveLength(3);
-    },
-    { networkMs: [700, 700] },
-  ),
+  'a view follows its tab to the other side, although a read takes longer than a second',
+  inTabs(async (tabs) => {
+    const { ada, bob } = await fork(tabs);
+    const view = bob.cluster.live({ prefix: '' });
+    await tabs.until(() => view.getSnapshot().loaded);
+    ada.tab.browser.extraDelayMs = 700;
+    await bob.cluster.startAnew({ successor: 'force' });
+    await tabs.sleep(40_000);
+    expect(view.getSnapshot().entries.map(({ key }) => key)).toEqual(['0', '2']);
+  }),
 );
