@@ -1,6 +1,6 @@
 import type { MemberStatus } from '../api.ts';
 import type { LabStatus, LogSummary } from '../node/contract.ts';
-import { stateOf, type LiveNode, type Picture } from '../view.ts';
+import { stateOf, type LiveNode, type PageView } from '../view.ts';
 
 /** What a page learns from the other nodes while its own one is crashed, paused or cut off. */
 
@@ -33,7 +33,7 @@ export function observedLeader({
   status,
   nodes,
   live,
-}: Pick<Picture, 'status' | 'nodes' | 'live'>): { leader: string; term: number } | null {
+}: Pick<PageView, 'status' | 'nodes' | 'live'>): { leader: string; term: number } | null {
   const leaders = live.nodes.flatMap(({ memberId, role, term }) => {
     const name = status.members.find(({ id }) => id === memberId)?.name;
     return role === 'leader' && name !== undefined && stateOf(nodes, name) === 'running'

@@ -129,7 +129,10 @@ export class Space {
     this.#cancel = null;
     const bytes = this.deps.stateBytes();
     // The small reserve of an empty state may fit on a full disk.
-    if (bytes === null) return this.#checkIn(QUICK_PERIOD_MS);
+    if (bytes === null) {
+      this.#checkIn(QUICK_PERIOD_MS);
+      return;
+    }
     this.#stateBytes = bytes;
     this.#startedChecks += 1;
     const number = this.#startedChecks;
