@@ -1,6 +1,7 @@
 import { createRandom, nextInteger, type Random } from '../../../core/common/random.ts';
 import { toBase64Url } from '../../../base/base64url.ts';
 import { Scheduler } from '../../common/scheduler.ts';
+import { batchedImmediates } from './immediates.ts';
 
 export type DurationRange = readonly [minMs: number, maxMs: number];
 
@@ -16,7 +17,7 @@ export class VirtualTime {
   /** `nextTask` calls back in a new task of the real event loop. */
   constructor(
     seed: number,
-    private readonly nextTask: (callback: () => void) => unknown = (callback) => setImmediate(callback),
+    private readonly nextTask: (callback: () => void) => unknown = batchedImmediates(),
     readonly scheduler = new Scheduler(),
   ) {
     this.random = createRandom(seed);
