@@ -25,7 +25,7 @@ const LEFT_OUT = [
   // These are long, and the tests of seeds run the same simulator one seed at a time.
   /^tests\/sim\/(?!(day-)?seeds\.|tabs\.)/,
 ];
-/** These tests replace globals or timers, as `ISOLATED` in vitest.config.ts says. */
+/** These tests may replace globals or timers. See `ISOLATED` in vitest.config.ts. */
 const ISOLATED =
   /\/((browser|mesh|net)\/[\w/-]+|outside-browser|supervisor|claim|links|clock|private-files)\.test\.ts$/;
 /**
