@@ -98,7 +98,7 @@ export class CopiesMeeting {
     }
     // A closed copy may still have the other side. Its browser notices that when the copy is due for deletion.
     await room.sleep(SPARE_COPY_MS + 3 * room.timeoutMs);
-    for (const { cluster, person } of room.visits.filter(isTold))
+    for (const { cluster, person } of room.visits.filter(isTold).filter(isReady))
       if (person.browser.storage.members.length > person.visits.length)
         await room.settle(cluster.startAnew({ successor: 'ignore' }), this.#limitMs);
     await room.until(() => this.#isUnited, this.#limitMs, 3 * room.timeoutMs);
