@@ -41,7 +41,11 @@ const HEAVY = [
 ];
 /** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */
 const SWEEPS = [
-  'tests/sim/{coordination-history,idle-states,page-claims,recordings,simulator,steered,tabs}.test.ts',
+  'tests/sim/{coordination-history,idle-states,page-claims,recordings,simulator,steered}.test.ts',
+];
+/** These run with the sweeps. They share their processes, because Vitest limits the time for the start of each. */
+const TABS = [
+  'tests/sim/tabs.test.ts',
   'tests/unit/cluster/{net/cut-sockets,app/five-voters}.test.ts',
   'tests/unit/{actions/large,cluster/guests/server/classroom}.test.ts',
   'tests/unit/cluster/data/{writes/full-disk,locks/lock-faults}.test.ts',
@@ -91,7 +95,7 @@ export default defineConfig({
             'tests/{unit,paper,scenarios,sim,replays}/**/*.test.ts',
             'tests/contracts/**/*.node.test.ts',
           ],
-          exclude: [...ISOLATED, ...LONG, ...HEAVY, ...SEEDS, ...SWEEPS, ...MUTANTS],
+          exclude: [...ISOLATED, ...LONG, ...HEAVY, ...SEEDS, ...SWEEPS, ...TABS, ...MUTANTS],
         },
       },
       {
@@ -99,12 +103,13 @@ export default defineConfig({
           ...IN_NODE,
           name: 'isolated',
           include: ISOLATED,
-          exclude: [...LONG, ...HEAVY, ...SWEEPS],
+          exclude: [...LONG, ...HEAVY, ...TABS],
         },
       },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'mutants', include: MUTANTS } },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'seeds', include: SEEDS } },
       { plugins: [bundledTests], test: { ...PATIENT, name: 'sweeps', include: SWEEPS } },
+      { plugins: [bundledTests], test: { ...PATIENT, name: 'tabs', include: TABS, isolate: false } },
       { plugins: [bundledTests], test: { ...IN_NODE, name: 'heavy', include: HEAVY } },
       { test: { ...IN_NODE, name: 'long', include: LONG } },
       {

@@ -37,7 +37,7 @@ const quick = (args) => [
   ...MAIN,
   ...projects(
     'mutants',
-    ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'heavy', 'seeds', 'sweeps'] : []),
+    ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'heavy', 'seeds', 'sweeps', 'tabs'] : []),
   ),
   ...args,
 ];
@@ -46,7 +46,7 @@ const quick = (args) => [
 const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
   '--rest': () => ({ unit: projects('long', 'heavy', 'browser'), e2e: ['--grep-invert=@main'] }),
-  '--sweeps': () => ({ unit: projects('mutants', 'seeds', 'sweeps') }),
+  '--sweeps': () => ({ unit: projects('mutants', 'seeds', 'sweeps', 'tabs') }),
   '--node': () => ({ unit: MAIN, e2e: ['package.e2e'] }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
