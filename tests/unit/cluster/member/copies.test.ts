@@ -211,6 +211,11 @@ describe('histories that have parted', () => {
       const alone = await tabs.open(ada.tab);
       await alone.cluster.ready();
       expect(alone.cluster.status).toMatchObject(FORKED);
+      await alone.cluster.startAnew({ successor: 'ignore' });
+      expect(alone.cluster.status).toMatchObject(QUIET);
+      await expect(alone.cluster.startAnew({ successor: 'ignore' })).rejects.toMatchObject({
+        code: 'invalid',
+      });
     }),
   );
 

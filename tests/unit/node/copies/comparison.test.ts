@@ -89,6 +89,7 @@ describe('two copies', () => {
   it('of one member leave the more up-to-date one', () => {
     expect(verdicts(copy([], endsAt(20, 9)), copy([X], endsAt(10)), true)).toBe('behind prevails');
     expect(verdicts(copy([], { ...endsAt(19), run: 6 }), copy([]), true)).toBe('behind prevails');
+    expect(verdicts(copy([]), copy([]), true)).toBe('prevails prevails');
     expect(verdicts(copy([], { run: 4 }), copy([]), true)).toBe('behind prevails');
   });
 

@@ -11,10 +11,15 @@ import { entryAt } from '../../../support/entry-context.ts';
 class Rig {
   readonly values = new KeyValueMachine();
   readonly planned: (() => void)[] = [];
-  readonly watches = new Watches(this.values, {
-    ...systemClock,
-    soon: (callback) => this.planned.push(callback),
-  });
+  readonly watches = new Watches(
+    this.values,
+    {
+      ...systemClock,
+      soon: (callback) => this.planned.push(callback),
+    },
+    () => this.mark,
+  );
+  mark: number | undefined;
   #revision = 1;
 
   constructor(clusterVersion = CLUSTER_VERSION) {
@@ -58,6 +63,24 @@ class Rig {
 const MEBI = 1024 * 1024;
 
 describe('the node’s end of a watch', () => {
+  it('starts over once for a reader of another history, and continues for one of its own', () => {
+    const rig = new Rig();
+    rig.mark = 7;
+    rig.set('a', '1');
+    rig.set('b', '1');
+    const own = rig.open({ prefix: '', from: 3, mark: 7 });
+    const other = rig.open({ prefix: '', from: 3, mark: 8 });
+    expect(other.messages).toMatchObject([{ mark: 7, isOtherHistory: true }]);
+    expect([own.take(), other.take()]).toEqual([['changes 3 b'], ['state 3 a b']]);
+    rig.mark = 9;
+    rig.set('c', '1');
+    for (const { answer, messages } of [own, other]) {
+      answer('more');
+      expect(messages).toMatchObject([{ type: 'changes', mark: 9 }]);
+      expect(messages[0]).not.toHaveProperty('isOtherHistory');
+    }
+  });
+
   it('sends one message for all changes of a task, and the next one only when the reader asks', () => {
     const rig = new Rig();
     const { take, answer } = rig.open({ prefix: 'a' });

@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { Adoption } from '../../../../src/node/copies/adoption.ts';
+import { historyOf, StoredCopies } from '../../../../src/node/copies/stored-copies.ts';
+import { MemoryStorage } from '../../../../src/storage/memory.ts';
+import { id } from '../../../support/core-cluster.ts';
+import { GuardedNode, markedLog, type Step } from '../../../support/marked-log.ts';
+
+const ADOPTED: readonly Step[] = [[4, 8], 'write'];
+
+function browser() {
+  const disks = new Map<string, MemoryStorage>();
+  const state = { isFull: false };
+  const platform = {
+    listMembers: () => Promise.resolve([...disks.keys()]),
+    acquireLock: (name: string) => Promise.resolve(name.endsWith(id('A')) ? null : () => undefined),
+    deleteMember: ({ memberId }: { memberId: string }) => Promise.resolve(disks.delete(memberId)),
+    openMember: ({ memberId }: { memberId: string }) => {
+      const disk = disks.get(memberId) ?? new MemoryStorage();
+      disks.set(memberId, Object.assign(disk, { close: () => Promise.resolve() }));
+      if (state.isFull) disk.write = () => Promise.reject(new Error('No space.'));
+      return Promise.resolve(disk);
+    },
+  };
+  disks.set(id('A'), new MemoryStorage());
+  const stored = new StoredCopies(platform as never, 'cluster', 'indexeddb');
+  const adoptionOf = ({ guard }: GuardedNode) => new Adoption(guard, stored, markedLog(ADOPTED) as never);
+  return { disks, state, stored, adoptionOf };
+}
+
+describe('an adoption', () => {
+  it('keeps voters only if the others could elect no leader', () => {
+    const { adoptionOf } = browser();
+    const node = new GuardedNode('A', [[3, 7]]);
+    const both = [id('A'), id('B')];
+    expect(adoptionOf(node).neededVoters([id('A')])).toEqual([]);
+    expect(adoptionOf(node).neededVoters(both)).toEqual(both);
+    node.meet('b', 'B', [[3, 7]]);
+    expect(adoptionOf(node).neededVoters([id('A')])).toEqual(both);
+    node.meet('its twin', 'B', ADOPTED);
+    expect(adoptionOf(node).neededVoters(both)).toEqual([]);
+  });
+
+  it.each([
+    [3, 4],
+    [6, 6],
+  ])('lets a kept voter of term %i vote in no term up to %i', async (own, term) => {
+    const { disks, adoptionOf } = browser();
+    await adoptionOf(new GuardedNode('A', [[own, 7, 'AB']])).replace(id('A'), id('N'));
+    expect((await disks.get(id('A'))?.load())?.hardState).toEqual({
+      term,
+      votedFor: id('A'),
+      commitIndex: 5,
+    });
+    expect(await disks.get(id('N'))?.load()).toEqual(markedLog(ADOPTED));
+  });
+
+  it.each([
+    ['parted', 'DE'],
+    ['chosen', 'E'],
+  ] as const)('for the reason %s leaves the closed copies %s', async (reason, left) => {
+    const { disks, stored, adoptionOf } = browser();
+    const node = new GuardedNode('A', [[3, 7]]);
+    node.guard.giveUp(reason);
+    await stored.create(id('D'), markedLog([[3, 7], 'write']) as never);
+    await stored.create(id('E'), markedLog([]) as never);
+    await adoptionOf(node).replace(id('A'), null);
+    expect([...disks.keys()]).toEqual(Array.from(left, (name) => id(name)));
+  });
+
+  it('changes nothing on a full disk', async () => {
+    const { disks, state, adoptionOf } = browser();
+    state.isFull = true;
+    await expect(adoptionOf(new GuardedNode('A', [])).replace(id('A'), id('N'))).rejects.toThrow('No space.');
+    expect([...disks.keys()]).toEqual([id('A')]);
+  });
+});
+
+it('a snapshot in chunks has the assumed marks, and counts as a write', () => {
+  const assumed = new GuardedNode('A', [
+    [3, 7],
+    [4, 8],
+  ]).guard.own.marks;
+  const snapshot = { metadata: { index: 4, term: 3 } as never, data: null };
+  const { marks, lastWrite } = historyOf(
+    {
+      ...markedLog([
+        [3, 7],
+        [5, 9],
+      ]),
+      snapshot,
+    },
+    assumed,
+  );
+  expect([marks.map(({ run }) => run), lastWrite]).toEqual([[1, 7, 9], 4]);
+});

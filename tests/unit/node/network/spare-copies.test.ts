@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { Siblings } from '../../../../src/node/network/siblings.ts';
+import { memberLock } from '../../../../src/node/platform/claim.ts';
+import { id } from '../../../support/core-cluster.ts';
+import { GuardedNode } from '../../../support/marked-log.ts';
+
+/** The node A follows a leader. Its browser runs the members of `running`. */
+function rig(running: string) {
+  const { raft, clock } = new GuardedNode('A', []);
+  const stored = Array.from(running, (name) => id(name));
+  const held = stored.map((member) => memberLock('cluster', member));
+  const tried: string[] = [];
+  raft.leader = id('C');
+  const siblings = new Siblings({
+    raft,
+    clusterId: 'cluster',
+    platform: { clock, queryLocks: () => Promise.resolve({ held }) },
+    copies: { list: () => Promise.resolve([...stored]), ifClosed: (member: string) => tried.push(member) },
+    onChange: () => undefined,
+  } as never);
+  const pass = async (ms: number): Promise<void> => {
+    for (let left = ms; left >= 0; left -= 100) {
+      clock.advance(100);
+      await new Promise(setImmediate);
+    }
+  };
+  return { raft, clock, siblings, stored, tried, pass };
+}
+
+it('a node watches its browser’s members until all of them are linked', async () => {
+  const { raft, clock, pass } = rig('AB');
+  await pass(1000);
+  expect(clock.pendingTimers).toBe(1);
+  raft.membership.linked = [id('B')];
+  await pass(3000);
+  expect(clock.pendingTimers).toBe(0);
+});
+
+it('a node leaves a new member time to start, before it takes that for a removed one', async () => {
+  const { siblings, stored, tried, pass } = rig('A');
+  await pass(100);
+  stored.push(id('N'));
+  siblings.refresh();
+  await pass(4500);
+  expect(tried).toEqual([]);
+  await pass(4000);
+  expect(tried).toEqual([id('N')]);
+});
