@@ -15,7 +15,7 @@ import { deriveCircuitKey, type ClusterKeys, type SignalEnvelope } from '../../n
  */
 const Payload = { open: 0, answer: 1, sealed: 2, last: 3 } as const;
 /** The first byte of a record. `WANTS_ACK` may be added to it. */
-const Record = { empty: 0, ack: 1, frame: 2, control: 3 } as const;
+const Record = { empty: 0, ack: 1, frame: 2, control: 3, preview: 4 } as const;
 const WANTS_ACK = 0x80;
 /** The number of the `last` record. A circuit may encrypt several with it, and sends one at most. */
 const LAST_NUMBER = -1;
@@ -38,6 +38,9 @@ export interface CircuitOptions {
   send(payload: Bytes): void;
   /** Gives the link to the worker. Null: there is no worker. */
   addPort(link: string): MessagePort | null;
+  /** The page's greeting. The answering side sends it in advance, because the other node waits for its capabilities. */
+  readonly preview?: string;
+  onPreview?(link: string, text: string): void;
 }
 
 /** Whether a payload is the first one of a circuit. */
@@ -85,6 +88,8 @@ export class Circuit extends Path {
     if (opening === null) return;
     this.#begin([opening.subarray(1), this.#nonce]);
     // Only a page with the secret can read the node's greeting. So it need not wait a round trip for the proof.
+    if (options.preview !== undefined)
+      this.#send(prefixed(Record.preview, new TextEncoder().encode(options.preview)));
     this.#linkWorker();
   }
 
@@ -172,6 +177,10 @@ export class Circuit extends Path {
         return;
       case Record.frame:
         this.#port?.postMessage(body, [body]);
+        return;
+      // Earlier releases ignore this kind.
+      case Record.preview:
+        if (this.isOpen) this.options.onPreview?.(this.link, new TextDecoder().decode(body));
         return;
       case Record.control:
         this.onControl?.(new TextDecoder().decode(body));

@@ -67,14 +67,25 @@ export class ControlChannel {
     // The queue sends in a later task, so these follow the greeting.
     if (former !== null) for (const text of this.#lossy?.takeWaiting() ?? []) lossy.add(text);
     this.#lossy = lossy;
-    this.send(path, {
+    this.send(path, this.hello);
+    // The node waits for them, and the page's new greeting may be held.
+    if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
+  }
+
+  get hello(): object {
+    return {
       type: 'hello',
       memberId: this.context.memberId,
       reads: CAPABILITIES,
       node: { ...OWN_CAPABILITIES, ...(this.context.host.comparesCopies === true && { copies: true }) },
-    });
-    // The node waits for them, and the page's new greeting may be held.
-    if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
+    };
+  }
+
+  /** The page has sent its greeting before its end of the path is open. Only the node may use that. */
+  onPreview(link: string, text: string): void {
+    const parsed = parseControl(text);
+    if (parsed?.kind === 'own' && parsed.message.type === 'hello' && parsed.message.node !== undefined)
+      this.context.host.setCapabilities(link, parsed.message.node);
   }
 
   onText(path: Path, text: string): void {
