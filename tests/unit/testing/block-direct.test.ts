@@ -41,6 +41,8 @@ test('a block between two tabs leaves their other paths, and outlasts the heal o
   await untilPaths(network, b, 'A server, C server');
   await all.heal();
   await untilPaths(network, b, 'A direct, C direct');
+  // The other end of a connection opens a moment later. So would the blocked pair.
+  await network.sleep(1000);
   expect(await pathsOf(a)).toBe('B direct, C server');
   await network.heal();
   await untilPaths(network, a, 'B direct, C direct');

@@ -68,8 +68,14 @@ export class InvitingMember extends MemberPerson {
     const label = app.uniqueName();
     const expiresAt = app.chance(0.3) ? app.cluster.now() + this.referee.time.draw(LIFETIME_MS) : null;
     const options = { ...rights, label, expiresAt: expiresAt ?? undefined };
-    const link = await app.call(`invite ${label}`, app.cluster.invite(options));
-    if (link instanceof ClusterError) return;
+    // An invitation that expires while its call waits is rightly refused.
+    const inviting = app.cluster.invite(options).catch((error: unknown) => {
+      const isRefused = error instanceof ClusterError && error.message.startsWith('expiresAt');
+      if (isRefused && app.cluster.now() >= (expiresAt ?? Infinity)) return null;
+      throw error;
+    });
+    const link = await app.call(`invite ${label}`, inviting);
+    if (typeof link !== 'string') return;
     const pass = { link, label, rights, expiresAt, endings: new Map() };
     // No check knows the exact time of the member that serves a guest.
     if (expiresAt !== null) invitations.beginEnding(pass, EXPIRED);
