@@ -8,9 +8,9 @@ import { BROWSER_WORKER } from '../../src/node/platform/browser-platform.ts';
 // An app's worker whose cluster is full with two members. It is an option of tests alone.
 
 const host = new WorkerMain<NetworkedReplica, NodeStatus, NodeConfig>(
-  BROWSER_WORKER,
+  { ...BROWSER_WORKER, limits: { ...BROWSER_WORKER.limits, maxMembers: 2 } },
   {
-    start: (parts) => NetworkedReplica.start({ ...parts, limits: { maxMembers: 2 } }),
+    start: (parts) => NetworkedReplica.start(parts),
     statusKey: statusKeyOf,
   },
   false,

@@ -3,7 +3,7 @@ import { ORDER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { commandsOf, joinReplies } from '../../src/core/raft/batch.ts';
 import type { FailureCode, OperationResult } from '../../src/core/raft/message.ts';
 import { createState } from '../../src/node/replica/replica.ts';
-import { NodeSession, type Request } from '../../src/runtime/session/session.ts';
+import { NodeSession, SESSION_LIMITS, type Request } from '../../src/runtime/session/session.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export interface Sent {
@@ -39,6 +39,7 @@ export class Rig {
     machine.upgrade(clusterVersion, 1);
     values.listener = { onSet: (key) => this.applied.push(Number(key)), onRestored: () => undefined };
     this.session = new NodeSession({
+      limits: SESSION_LIMITS,
       clock,
       request: this.#request,
       maxPending,

@@ -10,7 +10,7 @@ import {
   type ExecutorResponse,
 } from '../../cluster/addon.ts';
 import type { ErrorCode } from '../../cluster/index.ts';
-import { executorOf, MAX_PENDING_CALLS, standingOf, timeOf, type ActionContext } from '../common/context.ts';
+import { executorOf, standingOf, timeOf, type ActionContext } from '../common/context.ts';
 import { failed, OLDER_MEMBERS, restoredError } from '../common/errors.ts';
 import { invocationOf } from '../common/invocation.ts';
 import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
@@ -18,8 +18,6 @@ import type { PendingCall } from './pending-call.ts';
 import { RecentRevision } from './recent-revision.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
-/** Later calls are not sent while the arguments of the sent ones are this long. */
-const WINDOW_CHARS = 128 * 1024;
 /** A call may have blocked its executor's page by an endless loop. So it goes to no more than this many. */
 const MAX_EXECUTORS = 4;
 
@@ -132,7 +130,7 @@ export class ActionCaller {
     const refusal = seam.failure() ?? this.#refusalOfGuest(action);
     if (refusal !== null) throw refusal;
     if (standingOf(this.context) === 'outdated') throw failed('outdated', OUTDATED);
-    const maxCalls = seam.kind === 'guest' ? MAX_GUEST_CALLS : MAX_PENDING_CALLS;
+    const maxCalls = Math.min(seam.limits.pendingCalls, seam.kind === 'guest' ? MAX_GUEST_CALLS : Infinity);
     if (this.pending.size >= maxCalls)
       throw failed('overloaded', `This tab has ${maxCalls} pending actions.`);
   }
@@ -245,7 +243,7 @@ export class ActionCaller {
     const unsent: EncodedCall[] = [];
     let chars = 0;
     for (const call of this.pending.values()) {
-      if (chars >= WINDOW_CHARS) break;
+      if (chars >= this.context.seam.limits.sentCallChars) break;
       chars += call.invocation.args.length;
       if (call.number <= this.#sentUpTo) continue;
       if (call.since === null) {

@@ -16,8 +16,6 @@ import type { ActionContext } from '../common/context.ts';
 import { invoke, type InvokeResult } from '../common/invoke.ts';
 import type { PendingCall } from './pending-call.ts';
 
-/** The mirror keeps this many of the scopes that predictions have read outside the views. */
-const MAX_READ_SCOPES = 256;
 /** A member watches at most 128 scopes for a guest's actions, and the guest's views need some of them. */
 const MAX_GUEST_READ_SCOPES = 60;
 
@@ -56,7 +54,8 @@ export class Predictor {
 
   /** False: they are more than the mirror may keep. */
   #addReadScopes(scopes: readonly KeyScope[]): boolean {
-    const maxScopes = this.context.seam.kind === 'guest' ? MAX_GUEST_READ_SCOPES : MAX_READ_SCOPES;
+    const { kind, limits } = this.context.seam;
+    const maxScopes = Math.min(limits.predictedScopes, kind === 'guest' ? MAX_GUEST_READ_SCOPES : Infinity);
     const fit = this.readScopes.size + scopes.length <= maxScopes;
     if (fit) for (const scope of scopes) this.readScopes.set(scopeId(scope), scope);
     else this.readScopes.clear();

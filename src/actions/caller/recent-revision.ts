@@ -1,9 +1,9 @@
 import { EXECUTOR_KEY } from '../../cluster/addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
-/** Both times are far below the age at which receipts are deleted. */
-const RENEW_MS = 10 * 60_000;
-const MAX_AGE_MS = 30 * 60_000;
+/** Both are shares of the age at which receipts are deleted. They make 10 and 30 minutes. */
+const RENEWAL_AGE = 1 / 12;
+const MAX_AGE = 1 / 4;
 /** The read has no caller who waits for its end, so it takes its time on a slow link. */
 const READ_MS = 120_000;
 
@@ -23,13 +23,13 @@ export class RecentRevision {
 
   /** Null: the tab's copy may be too old. */
   get value(): number | null {
-    if (this.#confirmed === null || this.#ageMs > MAX_AGE_MS) return null;
+    if (this.#confirmed === null || this.#age > MAX_AGE) return null;
     return Math.max(this.#confirmed.revision, this.context.mirror.revision);
   }
 
   /** Asks the leader if that is due. Call it each second, so that a call seldom has to wait. */
   renew(): void {
-    if (this.#isAsking || this.#ageMs < RENEW_MS || !this.context.cluster.status.hasQuorum) return;
+    if (this.#isAsking || this.#age < RENEWAL_AGE || !this.context.cluster.status.hasQuorum) return;
     void this.#ask();
   }
 
@@ -48,8 +48,9 @@ export class RecentRevision {
   }
 
   /** The date counts, because the monotonic clock may stop while the device sleeps. */
-  get #ageMs(): number {
+  get #age(): number {
     const askedOn = this.#confirmed?.askedOn ?? -Infinity;
-    return Math.abs(this.context.seam.clock.deviceNow() - askedOn);
+    const { clock, limits } = this.context.seam;
+    return Math.abs(clock.deviceNow() - askedOn) / limits.receiptAgeMs;
   }
 }

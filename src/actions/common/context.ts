@@ -11,8 +11,6 @@ import { executorIn, versionIn, type ExecutorRecord } from './stored-state.ts';
 import type { TimerIndex } from './timers.ts';
 import type { ActionMap, ActionsOptions } from './types.ts';
 
-/** A member may have this many pending calls. */
-export const MAX_PENDING_CALLS = 1024;
 /** A tab that waits for the executor asks it this often. */
 export const TICK_MS = 1000;
 

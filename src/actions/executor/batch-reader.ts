@@ -16,7 +16,6 @@ import {
 const SLOW_MS = 5;
 /** A batch reads at most so many prefixes ahead, and this much of each. */
 const MAX_PREFIXES = 8;
-const MAX_ITEMS = 1024;
 const MAX_CHARS = 256 * 1024;
 /** The first reads of an action predict those of the next one. */
 const MAX_NOTED_READS = 32;
@@ -54,7 +53,7 @@ export class BatchReader implements Source {
   #misses: string[] = [];
   #earlierMisses: string[] = [];
 
-  constructor(private readonly seam: Pick<MemberSeam, 'read' | 'clock'>) {}
+  constructor(private readonly seam: Pick<MemberSeam, 'read' | 'clock' | 'limits'>) {}
 
   get isReading(): boolean {
     return this.#openTrips > 0;
@@ -119,9 +118,10 @@ export class BatchReader implements Source {
 
   async #readAhead(prefix: string): Promise<void> {
     const { from, to } = boundsOfPrefix(prefix);
-    const items = await this.#trip({ from, to, limit: MAX_ITEMS, maxChars: MAX_CHARS, isReversed: false });
+    const limit = this.seam.limits.keysReadAhead;
+    const items = await this.#trip({ from, to, limit, maxChars: MAX_CHARS, isReversed: false });
     const chars = items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-    const isComplete = items.length < MAX_ITEMS && chars < MAX_CHARS;
+    const isComplete = items.length < limit && chars < MAX_CHARS;
     const end = isComplete ? to : (items.at(-1)?.key ?? from);
     this.#regions.push({ bounds: { from, to: end }, items: byKey(items) });
   }

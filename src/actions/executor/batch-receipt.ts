@@ -3,9 +3,6 @@ import { receiptIn, writeOf, type CallOutcome } from '../common/stored-state.ts'
 import type { CallerQueue } from './caller-queue.ts';
 import { EMPTY_RECEIPT_CHARS } from './receipt-quota.ts';
 
-/** A caller must take its results before it gets more than this. */
-const MAX_OUTCOME_CHARS = 64 * 1024;
-
 export function receiptKeyOf({ header }: CallerQueue): string {
   return RECEIPTS_PREFIX + header.opening;
 }
@@ -27,6 +24,7 @@ export class BatchReceipt {
     private readonly queue: CallerQueue,
     item: ItemView | undefined,
     deletedReceiptsUpTo: number,
+    maxOutcomeChars: number,
   ) {
     const { first, since } = queue.header;
     const { last, at, outcomes } = receiptIn(item);
@@ -40,7 +38,7 @@ export class BatchReceipt {
     this.#storedChars = item === undefined ? 0 : EMPTY_RECEIPT_CHARS + item.value.length;
     // A deleted receipt may have shown that the call was executed.
     const isInDoubt = item === undefined && since < deletedReceiptsUpTo;
-    this.isUsable = !isInDoubt && outcomeChars < MAX_OUTCOME_CHARS;
+    this.isUsable = !isInDoubt && outcomeChars < maxOutcomeChars;
   }
 
   get write(): Write {

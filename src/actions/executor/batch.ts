@@ -25,16 +25,14 @@ import { BatchTimers, type TimerPlace } from '../common/timers.ts';
 import { BatchReader } from './batch-reader.ts';
 import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
 import type { CallerQueue } from './caller-queue.ts';
-import { EMPTY_COMMIT, grown, MAX_INSTRUCTIONS, MAX_MEBIBYTES } from './commit-size.ts';
+import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
 /** A batch takes no further action beyond any of these. Its time does not include the trips of its reads. */
-const MAX_ACTIONS = 256;
 const MAX_MS = 20;
 const MAX_TRIPS = 32;
-const MAX_CHARS = 64 * 1024;
 /** One trip reads the receipts and grants of this many callers, or this many timers. */
 const READ_TOGETHER = 64;
 const MAX_STORED_FAILURES = 20;
@@ -139,8 +137,9 @@ export class ActionBatch {
     // The first action always runs, however long the reads before it took.
     if (this.#actions === 0) return true;
     const { trips, waitedMs } = this.#reader;
+    const { batchActions, batchChars } = seam.limits;
     const ownMs = seam.clock.now() - this.#startedAt - waitedMs;
-    return ownMs <= MAX_MS && trips < MAX_TRIPS && this.#actions < MAX_ACTIONS && this.#chars < MAX_CHARS;
+    return ownMs <= MAX_MS && trips < MAX_TRIPS && this.#actions < batchActions && this.#chars < batchChars;
   }
 
   async #serve(next: ScheduledCall, delaysTimer: boolean): Promise<void> {
@@ -184,7 +183,8 @@ export class ActionBatch {
       grant === undefined ? null : seam.readGrant(grant, this.#layer),
       upcoming,
     ]);
-    const receipt = new BatchReceipt(queue, item, executorOf(this.context)?.collected ?? 0);
+    const collected = executorOf(this.context)?.collected ?? 0;
+    const receipt = new BatchReceipt(queue, item, collected, seam.limits.outcomeChars);
     queue.continueAfter(receipt.last);
     this.#callers.set(queue, { receipt, invitationAt });
     if (!receipt.isUsable) this.#skipped.add(queue);
@@ -272,7 +272,8 @@ export class ActionBatch {
     this.#actions += 1;
 
     const writes = result.kind === 'returned' ? result.writes : [];
-    const size = grown(this.#size, [...this.conditions.slice(this.#measuredConditions), ...writes]);
+    const added = [...this.conditions.slice(this.#measuredConditions), ...writes];
+    const size = grown(this.#size, added, this.context.seam.limits.commitInstructions);
     if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);
     this.#size = size;
     this.#measuredConditions = this.conditions.length;
@@ -288,7 +289,7 @@ export class ActionBatch {
     this.conditions.length = wasAlone ? conditionsBefore : this.#measuredConditions;
     this.state = wasAlone ? 'full' : 'needs-room';
     if (!wasAlone) return null;
-    const problem = `expected at most ${MAX_INSTRUCTIONS} reads and changes, with ${MAX_MEBIBYTES} MiB together`;
+    const problem = `expected at most ${this.context.seam.limits.commitInstructions} reads and changes, with ${MAX_MEBIBYTES} MiB together`;
     return { outcome: { error: storedError(invalid(`The action "${action}"`, problem)) }, writes: [] };
   }
 

@@ -1,5 +1,4 @@
 import { decodeCall, type CallRequest, type Invocation, type RequestHeader } from '../../cluster/addon.ts';
-import { MAX_PENDING_CALLS } from '../common/context.ts';
 
 export interface ArrivedCall {
   readonly number: number;
@@ -26,7 +25,11 @@ export class CallerQueue {
   /** The calls up to this number are in a batch, or were executed. Only the receipt is certain, and each batch reads it. */
   #takenUpTo = 0;
 
-  constructor(header: RequestHeader, page: string) {
+  constructor(
+    header: RequestHeader,
+    page: string,
+    private readonly maxCalls: number,
+  ) {
     this.header = header;
     this.page = page;
   }
@@ -47,7 +50,7 @@ export class CallerQueue {
     const { first } = this.header;
     for (const number of this.#calls.keys()) if (number < first) this.#calls.delete(number);
     for (const { number, action, args } of calls.map(decodeCall)) {
-      if (number >= first + MAX_PENDING_CALLS || this.#calls.has(number)) continue;
+      if (number >= first + this.maxCalls || this.#calls.has(number)) continue;
       this.#calls.set(number, {
         number,
         invocation: { action, args },

@@ -1,7 +1,6 @@
 import type { Instruction } from '../../cluster/addon.ts';
 
-/** A node takes 65,536 instructions and 16 MiB in one command. The rest is for the receipts. */
-export const MAX_INSTRUCTIONS = 65_000;
+/** A node takes 16 MiB in one command. The rest is for the receipts. */
 export const MAX_MEBIBYTES = 12;
 
 /** The tag and the numbers of an instruction take at most this. */
@@ -16,12 +15,14 @@ export interface CommitSize {
 export const EMPTY_COMMIT: CommitSize = { instructions: 0, bytes: 0 };
 
 /** The size with further instructions. Null: the commit would be too large. */
-export function grown(size: CommitSize, more: readonly Instruction[]): CommitSize | null {
+export function grown(
+  size: CommitSize,
+  more: readonly Instruction[],
+  maxInstructions: number,
+): CommitSize | null {
   const instructions = size.instructions + more.length;
   const bytes = more.reduce((sum, instruction) => sum + bytesOf(instruction), size.bytes);
-  return instructions <= MAX_INSTRUCTIONS && bytes <= MAX_MEBIBYTES * 2 ** 20
-    ? { instructions, bytes }
-    : null;
+  return instructions <= maxInstructions && bytes <= MAX_MEBIBYTES * 2 ** 20 ? { instructions, bytes } : null;
 }
 
 function bytesOf(instruction: Instruction): number {

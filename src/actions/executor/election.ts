@@ -22,9 +22,6 @@ import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
 const RETRY_MS = 1000;
 /** A leader that another tab has replaced as the executor waits this long, because that tab may not reach it. */
 const REPLACED_MS = 10_000;
-/** A receipt is stale after this time. A takeover deletes up to `MAX_STALE` of them. */
-const STALE_MS = 2 * 3_600_000;
-const MAX_STALE = 100;
 const MAX_STALE_CHARS = 256 * 1024;
 
 /** `blocked`: the executor's node responds, and its page does not. An action may be the cause. */
@@ -69,7 +66,7 @@ export class ExecutorElection {
   collectReceipts(page: string): void {
     const stale = this.#staleReceipts();
     const chars = stale.reduce((sum, { value }) => sum + value.length, 0);
-    const isWorthIt = stale.length === MAX_STALE || chars >= MAX_STALE_CHARS;
+    const isWorthIt = stale.length === this.context.seam.limits.staleReceipts || chars >= MAX_STALE_CHARS;
     if (this.#mayTakeOver && isWorthIt) void this.#takeOver(page, 'other');
   }
 
@@ -94,10 +91,11 @@ export class ExecutorElection {
   }
 
   #staleReceipts(): ItemView[] {
-    const staleBefore = timeOf(this.context) - STALE_MS;
+    const { receiptAgeMs, staleReceipts } = this.context.seam.limits;
+    const staleBefore = timeOf(this.context) - receiptAgeMs;
     return itemsUnder(this.context, RECEIPTS_PREFIX)
       .filter((item) => receiptIn(item).at < staleBefore)
-      .slice(0, MAX_STALE);
+      .slice(0, staleReceipts);
   }
 
   async #takeOver(page: string, reason: TakeoverReason): Promise<void> {

@@ -18,7 +18,6 @@ import type { CallerQueue } from './caller-queue.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
 import { CallSchedule } from './schedule.ts';
 
-const MAX_COMMITS_IN_FLIGHT = 32;
 /** The pause after a commit has failed for another reason than a conflict. */
 const RETRY_MS = 250;
 /** The worker wakes the executor at least this often while there are timers. */
@@ -46,7 +45,7 @@ export class Executor {
   readonly #quota: ReceiptQuota;
   readonly #commits = new Set<Promise<void>>();
   /** It is 1 while a large action waits for the commits to end. */
-  #maxCommits = MAX_COMMITS_IN_FLIGHT;
+  #maxCommits: number;
   /** The newest write of each key in those commits. */
   readonly #inFlight = new Map<string, Write>();
   #pipeline: Pipeline = { state: 'healthy' };
@@ -59,6 +58,7 @@ export class Executor {
   constructor(private readonly context: MemberContext) {
     this.#schedule = new CallSchedule(context);
     this.#quota = new ReceiptQuota(context);
+    this.#maxCommits = context.seam.limits.commitsInFlight;
   }
 
   onRequest(request: CallRequest, page: string): void {
@@ -146,7 +146,7 @@ export class Executor {
     const state = { schedule: this.#schedule, quota: this.#quota, inFlight: this.#inFlight };
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);
-    this.#maxCommits = batch.state === 'needs-room' ? 1 : MAX_COMMITS_IN_FLIGHT;
+    this.#maxCommits = batch.state === 'needs-room' ? 1 : context.seam.limits.commitsInFlight;
     for (const queue of batch.rejected) this.#tellRejected(queue);
 
     if (!hasEnded || batch.isBroken) this.#interrupt({ state: 'failed' });

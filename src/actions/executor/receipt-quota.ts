@@ -1,8 +1,6 @@
 import { invitationOfOpening, RECEIPTS_PREFIX } from '../../cluster/addon.ts';
 import { itemsUnder, type MemberContext } from '../common/context.ts';
 
-/** The receipts of all guests of one invitation may have about this many characters. */
-const MAX_CHARS = 2 * 1024 * 1024;
 /** What a receipt takes besides its outcomes: its key, and its other fields. */
 export const EMPTY_RECEIPT_CHARS = 150;
 
@@ -17,7 +15,7 @@ export class ReceiptQuota {
   take(invitation: string, chars: number): boolean {
     this.#usedChars ??= this.#count();
     const used = (this.#usedChars.get(invitation) ?? 0) + chars;
-    if (used > MAX_CHARS) return false;
+    if (used > this.context.seam.limits.receiptQuotaChars) return false;
     this.#usedChars.set(invitation, used);
     return true;
   }

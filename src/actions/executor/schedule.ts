@@ -34,8 +34,9 @@ export class CallSchedule {
   }
 
   add(request: CallRequest, page: string): CallerQueue {
-    const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page);
-    queue.add(request, page, this.context.seam.clock.now());
+    const { clock, limits } = this.context.seam;
+    const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page, limits.pendingCalls);
+    queue.add(request, page, clock.now());
     this.#queues.set(request.opening, queue);
     this.#turns.add(queue);
     return queue;

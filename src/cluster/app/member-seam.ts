@@ -29,7 +29,7 @@ export function createMemberSeam<V>(
   const { platform } = tab.setup;
   const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
   return {
-    ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform.clock),
+    ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
     kind: 'member',
     isSureOfTime: () => guests.sharedClock.isSure,
     createId: () => platform.createSecret(),

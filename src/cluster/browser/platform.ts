@@ -2,6 +2,7 @@ import { estimateStorage } from '../../base/estimate-storage.ts';
 import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../net/secret.ts';
+import { PAGE_LIMITS } from '../seam/page-limits.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';
@@ -18,6 +19,7 @@ export function browserPlatform(
   const web = browserMeshWeb();
   return {
     clock: pageClock,
+    limits: PAGE_LIMITS,
     createChannel: () => new MessageChannel(),
     startWorker,
     openSocket: (url) => web.openSocket(url),

@@ -1,4 +1,3 @@
-import type { DeviceClock } from '../../base/clock.ts';
 import { checkValue } from '../../base/text-checks.ts';
 import { toJson } from '../api/to-json.ts';
 import { createEntryDecoder, liveScopeOf } from '../data/reads/live.ts';
@@ -22,11 +21,12 @@ export const TAB_PARTS: unique symbol = Symbol.for('tabraft/tab-parts/1');
 
 export function createCommonSeam(
   { data, topics, sharedClock }: TabParts<ReadableData<unknown>>,
-  clock: DeviceClock,
+  { clock, limits }: Pick<CommonSeam, 'clock' | 'limits'>,
 ): CommonSeam {
-  const { limits } = data.deps.config;
+  const { valueBytes } = data.deps.config.limits;
   return {
     clock,
+    limits,
     clusterTime: () => sharedClock.estimate(),
     failure: () => data.failure,
     beginWait: () => data.waits.begin('executor'),
@@ -48,7 +48,7 @@ export function createCommonSeam(
     layer: (below, writes) => new Layer(below, writes),
     openScope: (source) => openScope(data, source),
     toJson,
-    checkText: (text, maxBytes = limits.valueBytes) =>
+    checkText: (text, maxBytes = valueBytes) =>
       typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a text',
   };
 }

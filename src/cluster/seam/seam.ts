@@ -18,6 +18,7 @@ import type { Layer, Source, Write } from '../data/transactions/layer.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope } from '../data/transactions/transaction-scope.ts';
 import type { ActionsDiagnosis } from '../status/diagnosis.ts';
+import type { PageLimits } from './page-limits.ts';
 
 /**
  * The property of a cluster or a guest that holds its seam. Raise the number when an interface below changes, so that an
@@ -30,6 +31,7 @@ export type Seam = MemberSeam | GuestSeam;
 /** What members and guests both offer. */
 export interface CommonSeam {
   readonly clock: DeviceClock;
+  readonly limits: PageLimits;
   /** The best guess of the cluster's time. 0: it is not known yet. */
   clusterTime(): number;
   /** Why all calls fail from now on. Null: they are served, or wait. */

@@ -3,10 +3,12 @@ import type { DeviceClock } from '../../base/clock.ts';
 import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
+import type { PageLimits } from '../seam/page-limits.ts';
 
 /** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
 export interface Platform {
   readonly clock: DeviceClock;
+  readonly limits: PageLimits;
   createChannel(): MessageChannel;
   /** Throws if the worker cannot be created. */
   startWorker(): NodeWorker;

@@ -10,7 +10,7 @@ export interface StoredChange {
   readonly previous: string | null;
 }
 
-const MAX_CHANGES = 4096;
+export const MAX_CHANGES = 4096;
 /** The size of all texts together, in UTF-16 units. It is replicated, so all releases must count alike. */
 const MAX_SIZE = 256 * 1024;
 /** Forgotten changes may take this much memory, and as much again as the known ones. */
@@ -38,6 +38,8 @@ export class History {
   /** The revision of the newest change that is forgotten. */
   #forgotten = 0;
 
+  constructor(private readonly maxChanges = MAX_CHANGES) {}
+
   /** The values are in UTF-8, and are copied. */
   add(revision: number, key: string, value: Uint8Array | null, previous: Uint8Array | null): void {
     const size =
@@ -48,7 +50,7 @@ export class History {
       this.startAt(revision);
       return;
     }
-    while (this.#end - this.#first === MAX_CHANGES || this.#size + size > MAX_SIZE) this.#forgetOldest();
+    while (this.#end - this.#first === this.maxChanges || this.#size + size > MAX_SIZE) this.#forgetOldest();
     this.#compact();
     const at = this.#end % MAX_CHANGES;
     this.#revisions[at] = revision;

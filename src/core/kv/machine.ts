@@ -43,7 +43,7 @@ export interface ArrivingState {
 export class KeyValueMachine {
   #items = new ItemTable();
   readonly locks = new LockTable();
-  readonly #history = new History();
+  readonly #history: History;
   #owned = new OwnerIndex();
   /** The index of the last entry that was applied. */
   #revision = 0;
@@ -57,6 +57,11 @@ export class KeyValueMachine {
   listener: KeyValueListener | null = null;
   /** Called when a lock is requested, granted or released. Null: any lock may have changed. */
   onLock: (name: string | null) => void = () => undefined;
+
+  /** All nodes of a cluster must keep the same number of changes. */
+  constructor(historyChanges?: number) {
+    this.#history = new History(historyChanges);
+  }
 
   /** Applies an encoded transaction and returns its encoded result. */
   apply(command: Uint8Array, at: EntryContext): Uint8Array {

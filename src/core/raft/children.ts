@@ -23,7 +23,7 @@ import {
  */
 
 /** The maximum number of observers that one server supplies. */
-const MAX_CHILDREN = 8;
+export const MAX_CHILDREN = 8;
 /** The pause between two proposals of an observer to a full cluster, in periods of `joinTicks`. */
 const FULL_PAUSE = 20;
 

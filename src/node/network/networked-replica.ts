@@ -4,7 +4,6 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { FULL_DISK_VERSION } from '../../core/common/cluster-version.ts';
 import type { Message } from '../../core/message.ts';
 import { allMembers, findMember } from '../../core/raft/configuration.ts';
-import type { RaftOptions } from '../../core/raft/interface.ts';
 import { joinRejection } from '../../core/raft/membership.ts';
 import { versionInForce, versionOf } from '../../core/raft/cluster-versions.ts';
 import { timeoutsFor } from '../../core/raft/pace.ts';
@@ -26,6 +25,7 @@ import { StoredCopies } from '../copies/stored-copies.ts';
 import { Departures } from './departures.ts';
 import {
   createReplica,
+  createState,
   type Replica,
   type CreateMachine,
   type NodeHooks,
@@ -55,8 +55,6 @@ export interface RunningParts {
   readonly links: MessagePort;
   /** As in `StartOptions`. */
   readonly shownIndex?: number;
-  /** Lower limits, for tests. */
-  readonly limits?: Pick<RaftOptions, 'maxMembers' | 'maxChildren'>;
   /** Something in `status` may have changed. */
   onChange(): void;
 }
@@ -106,11 +104,9 @@ export class NetworkedReplica<S = never> {
     parts: RunningParts,
     extension: NodeExtension<S> | null = null,
   ): Promise<NetworkedReplica<S>> {
-    return new NetworkedReplica(
-      parts,
-      await loadState(parts.storage, extension?.createMachine, parts.platform.inShortTasks),
-      extension,
-    );
+    const { limits, inShortTasks } = parts.platform;
+    const state = createState(extension?.createMachine, limits.historyChanges);
+    return new NetworkedReplica(parts, await loadState(parts.storage, state, inShortTasks), extension);
   }
 
   private constructor(
@@ -119,7 +115,8 @@ export class NetworkedReplica<S = never> {
     private readonly extension: NodeExtension<S> | null,
   ) {
     const { memberId, clusterId, config, storage, platform } = parts;
-    const { clock } = platform;
+    const { clock, limits } = platform;
+    const { maxMembers, maxChildren } = limits;
     this.#ledAt = clock.deviceNow();
     this.#links = this.#createLinks();
     const send = (message: Message): void => {
@@ -134,7 +131,8 @@ export class NetworkedReplica<S = never> {
       clock,
       maxPausedMessages: MAX_PAUSED_MESSAGES,
       roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
-      options: { ...raftOptions(memberId, config, extension?.seed ?? 1), ...parts.limits },
+      options: { ...raftOptions(memberId, config, extension?.seed ?? 1), maxMembers, maxChildren },
+      limits,
       random: createRandom(run),
       ...(extension?.registers && { registers: extension.registers }),
       rules: (raft) => ({

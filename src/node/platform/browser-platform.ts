@@ -5,9 +5,11 @@ import { BroadcastNetwork } from '../../transport/broadcast.ts';
 import type { WorkerPlatform } from './platform.ts';
 import { SharedSpace } from '../space/shared-space.ts';
 import { deleteMember, listMembers, openMember } from './stores.ts';
+import { WORKER_LIMITS } from './worker-limits.ts';
 
 export const BROWSER_WORKER: WorkerPlatform = {
   clock: deviceClock,
+  limits: WORKER_LIMITS,
   randomSeed: () => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
   createId,
   acquireLock,

@@ -3,6 +3,7 @@ import type { inShortTasks } from '../../storage/common/tasks.ts';
 import type { BroadcastNetwork } from '../../transport/broadcast.ts';
 import type { SharedSpace } from '../space/shared-space.ts';
 import type { deleteMember, listMembers, openMember } from './stores.ts';
+import type { WorkerLimits } from './worker-limits.ts';
 
 export type LocalLinks = Pick<BroadcastNetwork, 'connect' | 'close'>;
 export type WatchedSpace = Pick<SharedSpace, keyof SharedSpace>;
@@ -10,6 +11,7 @@ export type WatchedSpace = Pick<SharedSpace, keyof SharedSpace>;
 /** Everything that a worker needs from its environment. The browser is one platform, and the simulator another. */
 export interface WorkerPlatform {
   readonly clock: DeviceClock;
+  readonly limits: WorkerLimits;
   /** A random integer of 32 bits. */
   randomSeed(): number;
   /** A random id for a new member. */

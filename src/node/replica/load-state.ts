@@ -11,7 +11,7 @@ import { newerVersion } from '../../storage/common/errors.ts';
 import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
 import type { StagingStorage, Storage } from '../../storage/common/storage.ts';
 import { inShortTasks } from '../../storage/common/tasks.ts';
-import { createState, type CreateMachine, type NodeParts, type NodeState } from './replica.ts';
+import { createState, type NodeParts, type NodeState } from './replica.ts';
 
 /** A database takes longer to begin a read than to read a chunk. */
 const READ_BYTES = 32 * CHUNK_BYTES;
@@ -24,12 +24,11 @@ export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: Nod
  */
 export async function loadState(
   storage: Storage,
-  createMachine?: CreateMachine,
+  state = createState(),
   inTasks = inShortTasks,
 ): Promise<Loaded> {
   const stored = await storage.load();
   if (storedVersion(stored) > CLUSTER_VERSION) throw newerVersion();
-  const state = createState(createMachine);
   const { snapshot, entries, hardState } = stored;
   if (snapshot?.data !== null) return { stored, state };
 

@@ -15,7 +15,12 @@ import { Expiry } from '../../runtime/session/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../../runtime/calls/held-locks.ts';
 import type { RegisterRouter } from '../../runtime/driver/register-router.ts';
 import { ObserverProxy } from '../../runtime/session/observer-proxy.ts';
-import { NodeSession, type Request } from '../../runtime/session/session.ts';
+import {
+  NodeSession,
+  SESSION_LIMITS,
+  type Request,
+  type SessionLimits,
+} from '../../runtime/session/session.ts';
 import type { StateMachine } from '../../runtime/driver/state-machine.ts';
 import type { Storage, StoredState } from '../../storage/common/storage.ts';
 import { createOwnCalls, type OwnCalls } from './own-calls.ts';
@@ -49,6 +54,7 @@ export interface NodeParts {
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly lockRules?: LockRules;
+  readonly limits?: SessionLimits;
   /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
   readonly state?: NodeState;
   /** `state` has also applied the committed entries up to `appliedIndex`, which may have upgraded its cluster version. */
@@ -104,8 +110,8 @@ export interface Replica extends OwnCalls {
   receive(message: Message): void;
 }
 
-export function createState(createMachine?: CreateMachine): NodeState {
-  const values = new KeyValueMachine();
+export function createState(createMachine?: CreateMachine, historyChanges?: number): NodeState {
+  const values = new KeyValueMachine(historyChanges);
   return { values, machine: createMachine?.(values) ?? new SessionMachine(values) };
 }
 
@@ -167,6 +173,7 @@ export function createReplica(parts: NodeParts): Replica {
   const session = new NodeSession({
     clock,
     request,
+    limits: parts.limits ?? SESSION_LIMITS,
     maxPending: options.maxPendingRequests,
     clusterVersion: () => machine.clusterVersion,
     takesBatches: () => takesBatches(raft),

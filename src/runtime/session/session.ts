@@ -33,17 +33,24 @@ export type Request = (
  * clock.
  */
 export const SESSION_TTL_MS = 3_600_000;
-/** A session that was idle for longer may have expired, so the node probes it before the next command. */
-const MAX_IDLE_MS = SESSION_TTL_MS / 4;
+/** A session that was idle for this share of its life may have expired, so the node probes it before the next command. */
+const IDLE_SHARE = 1 / 4;
 /** How long the node waits before it sends a command again that found the node or the leader overloaded. */
 const BACKOFF_MS = 50;
-/** With its envelopes, a batch fits into one frame. Later messages may overtake a larger one. */
-const MAX_BATCH_BYTES = 60 * 1024;
 const MAX_ENVELOPE_BYTES = 32;
+
+export const SESSION_LIMITS = {
+  sessionTtlMs: SESSION_TTL_MS,
+  /** With its envelopes, a batch fits into one frame. Later messages may overtake a larger one. */
+  commandBatchBytes: 60 * 1024,
+};
+
+export type SessionLimits = Readonly<typeof SESSION_LIMITS>;
 
 export interface SessionDeps {
   readonly clock: Clock & Partial<DeviceClock>;
   readonly request: Request;
+  readonly limits: SessionLimits;
   /** How many commands may be pending. Further ones fail as `overloaded`. */
   readonly maxPending: number;
   /** The cluster version at the last entry that this node has applied. No later leader has a lower one. */
@@ -111,7 +118,7 @@ export class NodeSession {
 
   /** Like `command`. The commands of one task with one deadline form a batch. */
   add(command: Command): void {
-    const { clock, maxPending } = this.deps;
+    const { clock, maxPending, limits } = this.deps;
     const { size, last } = this.#queue;
     if (size >= maxPending) {
       const reason = `This node already has ${size} operations in progress.`;
@@ -120,10 +127,11 @@ export class NodeSession {
     }
     if (size === 0) {
       this.#window.onIdle();
-      if (this.#id !== null && this.#idleMs() > MAX_IDLE_MS) this.#probe ??= this.#queue.takeSequence();
+      const mayHaveExpired = this.#id !== null && this.#idleMs() > IDLE_SHARE * limits.sessionTtlMs;
+      if (mayHaveExpired) this.#probe ??= this.#queue.takeSequence();
     }
     const mayBatch = this.deps.clusterVersion() >= ORDER_VERSION && this.deps.takesBatches();
-    if (mayBatch && last !== null && fits(command, last)) {
+    if (mayBatch && last !== null && fits(command, last, limits.commandBatchBytes)) {
       this.#queue.extend(last, command);
       return;
     }
@@ -334,7 +342,7 @@ export class NodeSession {
     const sequence = this.#probe;
     const operation =
       id === null || sequence === null
-        ? openingRequest(SESSION_TTL_MS)
+        ? openingRequest(this.deps.limits.sessionTtlMs)
         : requestInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
     this.deps.request(operation, timeoutMs, (result) => {
       this.#isOpening = false;
@@ -354,10 +362,10 @@ export class NodeSession {
   }
 }
 
-function fits({ bytes, deadline }: Command, batch: Batch): boolean {
+function fits({ bytes, deadline }: Command, batch: Batch, maxBytes: number): boolean {
   const count = batch.commands.length + 1;
   if (batch.attempts > 0 || deadline !== batch.deadline || count > MAX_BATCH_COMMANDS) return false;
-  return batch.bytes + bytes.length + count * MAX_ENVELOPE_BYTES <= MAX_BATCH_BYTES;
+  return batch.bytes + bytes.length + count * MAX_ENVELOPE_BYTES <= maxBytes;
 }
 
 /** The oldest pending command waits for no other. Its `lowestPending` keeps all earlier ones from following it. */

@@ -3,12 +3,14 @@ import {
   deriveKeys,
   guestNetworkOf,
   Mesh,
+  PAGE_LIMITS,
   RELOAD,
   TEST_HOOK,
   type AppSetup,
   type GuestNetwork,
   type NodeWorker,
   type PageEvent,
+  type PageLimits,
   type Platform,
   type TestHook,
   type WorkerFailure,
@@ -28,8 +30,8 @@ import {
 } from '../../cluster/index.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { NodeApi } from '../../node/contract/contract.ts';
-import type { RunningParts } from '../../node/network/networked-replica.ts';
 import type { WorkerPlatform } from '../../node/platform/platform.ts';
+import { WORKER_LIMITS, type WorkerLimits } from '../../node/platform/worker-limits.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import { APP_NODE, type AppKind } from '../../node/app-node.ts';
 import { WorkerMain } from '../../node/worker-main.ts';
@@ -41,11 +43,14 @@ import { Thread } from './device/thread.ts';
 import type { DurationRange, VirtualTime } from './device/virtual-time.ts';
 import type { SimLinks } from './web/links.ts';
 
+export type PlatformLimits = PageLimits & WorkerLimits;
+
 export interface SimTabOptions {
   readonly config: NodeConfig;
   /** The delay of each message between page and worker. */
   readonly portMs: DurationRange;
-  readonly limits?: RunningParts['limits'];
+  /** These replace the limits of a browser. */
+  readonly limits?: Partial<PlatformLimits>;
   /** Called for each node that starts. */
   readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string) => void;
   /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
@@ -250,6 +255,7 @@ export class SimTab {
     const web = links.webOf(page, browser);
     return {
       clock: page,
+      limits: { ...PAGE_LIMITS, ...this.world.options.limits },
       createChannel: () => createChannel(page, page, this.#portDelay),
       startWorker: () => this.#startWorker(page),
       openSocket: (url) => web.openSocket(url),
@@ -300,11 +306,11 @@ export class SimTab {
         page.after(this.portDelay(thread), () => onFailure({ reason: 'it has crashed.', advice: '' }));
       },
     };
-    const { limits, onReplica } = this.world.options;
+    const { onReplica } = this.world.options;
     const platform = this.#workerPlatform(thread);
     const kind = this.kindOf(thread);
     const start: AppKind['start'] = async (parts) => {
-      const node = await kind.start({ ...parts, ...(limits && { limits }) });
+      const node = await kind.start(parts);
       worker.replica = node.core;
       onReplica?.(node.core, thread, parts.clusterId);
       return node;
@@ -335,6 +341,7 @@ export class SimTab {
     return {
       ...browser.storage.platformOf(thread),
       clock: thread,
+      limits: { ...WORKER_LIMITS, ...this.world.options.limits },
       randomSeed: () => time.draw([0, 2 ** 32 - 1]),
       createId: () => time.createId(),
       acquireLock: (name, timeoutMs) => browser.locks.acquire(thread, name, timeoutMs),

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchReader } from '../../../src/actions/executor/batch-reader.ts';
+import { PAGE_LIMITS } from '../../../src/cluster/platform.ts';
 import { isWithin, rangeOfPrefix, type KeyRange } from '../../../src/core/kv/range.ts';
 
 /** Each read of the worker takes `tripMs`. */
@@ -26,7 +27,11 @@ function readerOf(keys: readonly string[], tripMs = 30, value = 'x') {
     time.now = doneAt;
     return find(of);
   };
-  return { reader: new BatchReader({ read, clock: { now: () => time.now } } as never), asked, find };
+  return {
+    reader: new BatchReader({ read, limits: PAGE_LIMITS, clock: { now: () => time.now } } as never),
+    asked,
+    find,
+  };
 }
 
 const idsOf = (count: number) => Array.from({ length: count }, (_, at) => `guest-${(at * 7919) % 10_007}`);

@@ -9,7 +9,7 @@ function requestOf(first: number, ...numbers: number[]) {
 
 /** Each request comes from its own page, at the time of its position from 1. */
 function queueOf(...requests: ReturnType<typeof requestOf>[]) {
-  const queue = new CallerQueue(requests[0] ?? expect.unreachable(), 'page 1');
+  const queue = new CallerQueue(requests[0] ?? expect.unreachable(), 'page 1', 1024);
   for (const [at, request] of requests.entries()) queue.add(request, `page ${at + 1}`, at + 1);
   return queue;
 }

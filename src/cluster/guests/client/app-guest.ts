@@ -28,7 +28,7 @@ import { PROBLEMS, statusOf, type GuestEnding } from './guest-status.ts';
 import { GuestTopics, MEMBER } from './guest-topics.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
-  readonly platform: Pick<Platform, 'clock' | 'createSecret' | 'onPageEvent'>;
+  readonly platform: Pick<Platform, 'clock' | 'limits' | 'createSecret' | 'onPageEvent'>;
   readonly grant: Grant;
   /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
   readonly token: string;
@@ -98,7 +98,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     });
     this.#channels = new Channels(clock, topics, grant.guest, (channel) => this.#checkChannel(channel));
     this[TAB_PARTS] = { data: this.#data, topics, sharedClock: this.#sharedClock };
-    this[SEAM] = this.#createSeam();
+    this[SEAM] = this.#createSeam(setup);
     this.#stopListening = platform.onPageEvent((event) => {
       if (event === 'departing') this.#dialer.hangUp();
     });
@@ -160,9 +160,9 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return Promise.resolve();
   }
 
-  #createSeam(): GuestSeam {
+  #createSeam({ platform }: GuestSetup<V>): GuestSeam {
     return {
-      ...createCommonSeam(this[TAB_PARTS], this.#clock),
+      ...createCommonSeam(this[TAB_PARTS], platform),
       kind: 'guest',
       opening: this.#tab,
       invitation: () => (this.#terms === null ? null : { id: this.#terms.id, label: this.#terms.label }),

@@ -16,7 +16,6 @@ import { hasVersion, parseHello, parseRequest } from './session/requests.ts';
 import type { ServingMember } from './session/serving-member.ts';
 
 /** The most tabs of guests that one member serves, and the most of one guest. */
-const MAX_SESSIONS = 256;
 const MAX_TABS_OF_GUEST = 8;
 /** The most connections that wait for their admission. A further one displaces the oldest. */
 const MAX_STRANGERS = 256;
@@ -171,7 +170,7 @@ export class GuestAdmission<V> {
     const sessions = [...this.sessions.values()];
     const ownTabs = sessions.filter((session) => session.grant.guest === grant.guest);
     if (ownTabs.length >= MAX_TABS_OF_GUEST) return false;
-    if (sessions.length < MAX_SESSIONS) return true;
+    if (sessions.length < this.member.limits.guestTabs) return true;
     const displaced = whoMakesRoom(sessions, (session) => session.grant.invitation, grant.invitation);
     displaced?.end('full');
     return displaced !== null;

@@ -10,6 +10,7 @@ import type { Source } from '../../data/transactions/layer.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
 import type { AppHandle } from '../../member/app-handle.ts';
 import type { MemberTab } from '../../member/cluster-tab.ts';
+import type { PageLimits } from '../../seam/page-limits.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
 import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
 import type { PageNetworkOptions } from '../../supervisor/node-handle.ts';
@@ -55,6 +56,7 @@ interface Listening {
 /** Serves guests while this tab's node runs and the cluster has had an invitation. Until then, it costs nothing. */
 export class GuestServer<V> implements ServingMember<V> {
   readonly data: SharedData<V>;
+  readonly limits: PageLimits;
   readonly topics: Topics;
   readonly confirmer: Confirmer;
   readonly directory: GuestDirectory;
@@ -78,6 +80,7 @@ export class GuestServer<V> implements ServingMember<V> {
   ) {
     const { data, topics } = tab;
     this.data = data;
+    this.limits = tab.setup.platform.limits;
     this.topics = topics;
     this.#clock = tab.setup.platform.clock;
     this.confirmer = new Confirmer({
@@ -97,7 +100,8 @@ export class GuestServer<V> implements ServingMember<V> {
     });
     this.directory = new GuestDirectory(this.#clock, topics, () => this.#sessions.map(({ grant }) => grant));
     this.calls = new CallRouter(topics, this.#admission.sessions);
-    this.#leftovers = new LeftoverCollector(data, () => tab.supervisor.run?.status?.role === 'leader');
+    const isLeader = (): boolean => tab.supervisor.run?.status?.role === 'leader';
+    this.#leftovers = new LeftoverCollector(data, isLeader, this.limits.sweptKeys);
     channels.onPacket = (packet) => {
       for (const session of this.#admission.sessions.values()) session.channels.toGuest(packet);
     };

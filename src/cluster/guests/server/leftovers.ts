@@ -6,9 +6,6 @@ import type { SharedData } from '../../data/writes/shared-data.ts';
 import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
 import { grantOfTab, invitationKeyOf, NAMES_PREFIX, removalKeyOf } from '../protocol/grants.ts';
 
-/** One commit deletes at most this many keys. */
-const MAX_KEYS = 1000;
-
 /** A key that belongs to a grant or an invitation which has ended, with the condition that proves it. */
 interface Leftover {
   readonly key: string;
@@ -27,6 +24,7 @@ export class LeftoverCollector<V> {
   constructor(
     private readonly data: SharedData<V>,
     private readonly isLeader: () => boolean,
+    private readonly keysPerCommit: number,
   ) {}
 
   onInvitationsChanged(): void {
@@ -61,10 +59,10 @@ export class LeftoverCollector<V> {
     const leftovers = leftoversIn(receipts, byKey(items));
     if (leftovers.length === 0) return;
     const instructions = leftovers
-      .slice(0, MAX_KEYS)
+      .slice(0, this.keysPerCommit)
       .flatMap(({ key, condition }): Instruction[] => [condition, { op: 'SET', key, val: null }]);
     await data.commit(instructions, data.ownTimeoutMs, 'first');
-    if (leftovers.length > MAX_KEYS) this.#isDue = true;
+    if (leftovers.length > this.keysPerCommit) this.#isDue = true;
   }
 }
 

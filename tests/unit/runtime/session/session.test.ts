@@ -6,7 +6,7 @@ import {
   type Envelope,
   type Reply,
 } from '../../../../src/core/session/envelope.ts';
-import { NodeSession, type Request } from '../../../../src/runtime/session/session.ts';
+import { NodeSession, SESSION_LIMITS, type Request } from '../../../../src/runtime/session/session.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 
@@ -31,6 +31,7 @@ function rig(): {
     asked.push({ envelope: decodeEnvelope(operation.command), timeoutMs, answer });
   };
   const session = new NodeSession({
+    limits: SESSION_LIMITS,
     clock,
     request,
     maxPending: 100,

@@ -16,8 +16,6 @@ import type { SessionContext } from './session-context.ts';
 import { WatchHandler } from './watch-handler.ts';
 
 const MAX_RUNNING_TASKS = 4;
-/** No further request is read while so many wait. */
-const MAX_WAITING_REQUESTS = 64;
 /** A guest that is this far behind misses the messages that may be lost. */
 const MAX_LOSSY_CHARS = 32 * 1024;
 /** A guest whose grant is in doubt waits this long for the reason. */
@@ -70,7 +68,7 @@ export class GuestSession<V> implements SessionContext<V> {
   }
 
   get isBusy(): boolean {
-    return this.#waitingTasks.length + this.#reads.waitingReads >= MAX_WAITING_REQUESTS;
+    return this.#waitingTasks.length + this.#reads.waitingReads >= this.member.limits.guestRequests;
   }
 
   handle(request: ParsedRequest): void {

@@ -1,5 +1,6 @@
 import type { SharedData } from '../../../data/writes/shared-data.ts';
 import type { CallRequest } from '../../../seam/action-protocol.ts';
+import type { PageLimits } from '../../../seam/page-limits.ts';
 import type { SharedClock } from '../../../topics/shared-clock.ts';
 import type { Topics } from '../../../topics/topics.ts';
 import type { Confirmer } from './confirmer.ts';
@@ -7,6 +8,7 @@ import type { Confirmer } from './confirmer.ts';
 /** What the sessions of guests need from their member. */
 export interface ServingMember<V> {
   readonly data: SharedData<V>;
+  readonly limits: PageLimits;
   readonly topics: Topics;
   readonly sharedClock: SharedClock;
   readonly confirmer: Confirmer;

@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import { PAGE_LIMITS } from '../../../../../src/cluster/platform.ts';
 import { APP_DEFAULTS } from '../../../../../src/config/node-config.ts';
 import { GuestSession } from '../../../../../src/cluster/guests/server/session/guest-session.ts';
 import { parseRequest } from '../../../../../src/cluster/guests/server/session/requests.ts';
@@ -11,6 +12,7 @@ function open(rights = RIGHTS) {
   const never = () => new Promise<never>(() => undefined);
   const time = { now: 5000 };
   const member = {
+    limits: PAGE_LIMITS,
     data: {
       deps: { config: APP_DEFAULTS, platform: { clock: { now: () => time.now } } },
       withOwnTimeout: (call: (timeoutMs: number) => unknown) => call(1),

@@ -14,7 +14,7 @@ test('only the leader deletes receipts, a thousand at a time, and it tries again
   const items = ({ from }: { from: string }) =>
     Promise.resolve(from === RECEIPTS_PREFIX ? [...keys].map((key) => ({ key })) : []);
   let isLeader = false;
-  const collector = new LeftoverCollector({ items, commit, ownTimeoutMs: 9 } as never, () => isLeader);
+  const collector = new LeftoverCollector({ items, commit, ownTimeoutMs: 9 } as never, () => isLeader, 1000);
   const commitsAfterReview = async () => {
     collector.review();
     await settle();

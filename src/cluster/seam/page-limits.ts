@@ -1,0 +1,35 @@
+/**
+ * The limits and long durations that a page gets from its platform. A browser always has these values. The simulator draws
+ * smaller ones, so that a short run reaches them (docs/decisions/0078).
+ */
+export const PAGE_LIMITS = {
+  /** A tab may have this many pending actions. A guest has a lower limit too. */
+  pendingCalls: 1024,
+  /** Later calls are not sent while the arguments of the sent ones are this long. */
+  sentCallChars: 128 * 1024,
+  /** The mirror keeps this many of the scopes that predictions have read outside the views. */
+  predictedScopes: 256,
+  /** A batch takes no further action beyond either of these. */
+  batchActions: 256,
+  batchChars: 64 * 1024,
+  /** A batch reads this many keys of a prefix ahead. */
+  keysReadAhead: 1024,
+  /** A node takes 65,536 instructions in one command. The rest is for the receipts. */
+  commitInstructions: 65_000,
+  commitsInFlight: 32,
+  /** A caller must take its results before it gets more than this. */
+  outcomeChars: 64 * 1024,
+  /** The receipts of all guests of one invitation may have about this many characters. */
+  receiptQuotaChars: 2 * 1024 * 1024,
+  /** A receipt is stale after this time. A takeover deletes up to `staleReceipts` of them. */
+  receiptAgeMs: 2 * 3_600_000,
+  staleReceipts: 100,
+  /** One commit deletes this many keys that ended invitations have left. */
+  sweptKeys: 1000,
+  /** A member serves this many tabs of guests. */
+  guestTabs: 256,
+  /** A member reads no further request of a guest while so many wait. */
+  guestRequests: 64,
+};
+
+export type PageLimits = Readonly<typeof PAGE_LIMITS>;
