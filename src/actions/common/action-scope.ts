@@ -6,6 +6,7 @@ import { check, invalid } from './errors.ts';
 import { invocationOf } from './invocation.ts';
 import { deletionOf, TIMERS_PREFIX, writeOfTimer } from './stored-state.ts';
 import type { ActionScope, Timer } from './types.ts';
+import { watchedReads, type NumberWatcher } from './watched-reads.ts';
 
 const MAX_TIMER_ID_BYTES = 1000;
 
@@ -25,7 +26,12 @@ export interface OpenActionScope {
   readonly end: () => void;
 }
 
-export function openActionScope(context: ActionContext, source: Source, facts: RunFacts): OpenActionScope {
+export function openActionScope(
+  context: ActionContext,
+  source: Source,
+  facts: RunFacts,
+  watcher?: NumberWatcher,
+): OpenActionScope {
   const { seam } = context;
   const scope = seam.openScope(withoutReservedKeys(source));
   const timers = new Map<string, Invocation>();
@@ -62,7 +68,8 @@ export function openActionScope(context: ActionContext, source: Source, facts: R
   }
 
   const remove = (key: string): void => scope.tx.delete(unreserved(key));
-  const tx = { ...scope.tx, ...facts, put, delete: remove, schedule, cancel };
+  const reads = watcher === undefined ? scope.tx : watchedReads(scope.tx, scope.writes, watcher);
+  const tx = { ...reads, ...facts, put, delete: remove, schedule, cancel };
   return { tx, writes: scope.writes, timers, end: scope.end };
 }
 

@@ -5,6 +5,7 @@ import { openActionScope, type OpenActionScope, type RunFacts } from './action-s
 import type { ActionContext } from './context.ts';
 import { errorForGuest, failed, invalid, storedError } from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
+import type { NumberWatcher } from './watched-reads.ts';
 
 /** Timers count too. */
 const MAX_CHANGES = 4096;
@@ -17,6 +18,7 @@ export type InvokeResult =
 export interface RunSetup {
   /** Where the action reads. */
   readonly source: Source;
+  readonly watcher?: NumberWatcher;
   readonly limitMs: number;
   /** True: a read has not returned yet. That is not the action's fault, so its limit starts again. */
   readonly isReading?: () => boolean;
@@ -27,10 +29,10 @@ export function invoke(
   context: ActionContext,
   invocation: Invocation,
   facts: RunFacts,
-  { source, limitMs, isReading }: RunSetup,
+  { source, watcher, limitMs, isReading }: RunSetup,
 ): Promise<InvokeResult> {
   const { clock } = context.seam;
-  const scope = openActionScope(context, source, facts);
+  const scope = openActionScope(context, source, facts, watcher);
   return new Promise((resolve) => {
     let cancelLimit = clock.after(limitMs, onLimit);
 

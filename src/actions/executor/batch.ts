@@ -22,6 +22,7 @@ import {
   type FailedTimer,
 } from '../common/stored-state.ts';
 import { BatchTimers, type TimerPlace } from '../common/timers.ts';
+import { BatchNumbers } from './batch-numbers.ts';
 import { BatchReader } from './batch-reader.ts';
 import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
 import type { CallerQueue } from './caller-queue.ts';
@@ -58,10 +59,10 @@ interface ActionRun {
 }
 
 /**
- * `full`: the batch takes no further action. `needs-room`: the same, and the next action is so large that it must not build
- * on other writes.
+ * `full`: the batch takes no further action. `needs-commits`: the same, and the next action must not build on uncommitted
+ * writes, because it is large or reads their numbers.
  */
-type BatchState = 'open' | 'full' | 'needs-room';
+type BatchState = 'open' | 'full' | 'needs-commits';
 
 /** Some actions that run one after the other, and commit as one transaction. */
 export class ActionBatch {
@@ -80,6 +81,7 @@ export class ActionBatch {
   readonly #layer: Layer;
   /** The batch keeps these writes after their commits, because its reader may have the keys from before. */
   readonly #inFlight: Map<string, Write>;
+  readonly #numbers: BatchNumbers;
   readonly #timers: BatchTimers;
   readonly #callers = new Map<CallerQueue, BatchCaller>();
   /** The queues of which no further call may run in this batch. They do not put off a timer. */
@@ -104,6 +106,7 @@ export class ActionBatch {
     this.conditions = this.#reads.conditions;
     this.#layer = seam.layer(this.#reads);
     this.writes = this.#layer.writes;
+    this.#numbers = new BatchNumbers(this.writes, inFlight);
     this.#startedAt = seam.clock.now();
     this.#timers = new BatchTimers(context.timers);
     for (const write of inFlight.values()) {
@@ -155,8 +158,11 @@ export class ActionBatch {
     const { clock } = this.context.seam;
     const startedAt = clock.now();
     const run = await this.#runAction(call.invocation, facts);
-    if (run === null) return;
-    this.executor.schedule.noteRun(next, delaysTimer ? clock.now() - startedAt : null);
+    if (run === null) {
+      if (delaysTimer) this.executor.schedule.notePostponed(next, startedAt);
+      return;
+    }
+    this.executor.schedule.noteRun(next, delaysTimer ? startedAt : null);
 
     const { receipt } = caller;
     const growth = receipt.growthBy(run.outcome, !this.served.has(queue));
@@ -264,6 +270,7 @@ export class ActionBatch {
     reader.beginAction();
     const result = await invoke(this.context, invocation, facts, {
       source: this.#layer,
+      watcher: this.#numbers,
       limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
       isReading: () => reader.isReading,
     });
@@ -272,6 +279,8 @@ export class ActionBatch {
     this.#actions += 1;
 
     const writes = result.kind === 'returned' ? result.writes : [];
+    if (this.#numbers.hasReadUnknown) return this.#postpone('needs-commits');
+    if (!writes.every((write) => this.#numbers.canMerge(write))) return this.#postpone('full');
     const added = [...this.conditions.slice(this.#measuredConditions), ...writes];
     const size = grown(this.#size, added, this.context.seam.limits.commitInstructions);
     if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);
@@ -283,12 +292,19 @@ export class ActionBatch {
     };
   }
 
+  /** Ends the batch without the action that has just run. */
+  #postpone(state: BatchState): null {
+    this.conditions.length = this.#measuredConditions;
+    this.state = state;
+    return null;
+  }
+
   /** The batch ends, because a later read of the same keys would add no condition. The action fails only if it was alone. */
   #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
     const wasAlone = this.#actions === 1 && this.#inFlight.size === 0;
-    this.conditions.length = wasAlone ? conditionsBefore : this.#measuredConditions;
-    this.state = wasAlone ? 'full' : 'needs-room';
-    if (!wasAlone) return null;
+    if (!wasAlone) return this.#postpone('needs-commits');
+    this.conditions.length = conditionsBefore;
+    this.state = 'full';
     const problem = `expected at most ${this.context.seam.limits.commitInstructions} reads and changes, with ${MAX_MEBIBYTES} MiB together`;
     return { outcome: { error: storedError(invalid(`The action "${action}"`, problem)) }, writes: [] };
   }

@@ -44,7 +44,7 @@ export class Executor {
   readonly #schedule: CallSchedule;
   readonly #quota: ReceiptQuota;
   readonly #commits = new Set<Promise<void>>();
-  /** It is 1 while a large action waits for the commits to end. */
+  /** It is 1 while an action waits for the commits to end. */
   #maxCommits: number;
   /** The newest write of each key in those commits. */
   readonly #inFlight = new Map<string, Write>();
@@ -146,7 +146,7 @@ export class Executor {
     const state = { schedule: this.#schedule, quota: this.#quota, inFlight: this.#inFlight };
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);
-    this.#maxCommits = batch.state === 'needs-room' ? 1 : context.seam.limits.commitsInFlight;
+    this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
     for (const queue of batch.rejected) this.#tellRejected(queue);
 
     if (!hasEnded || batch.isBroken) this.#interrupt({ state: 'failed' });

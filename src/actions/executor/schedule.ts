@@ -26,6 +26,8 @@ export class CallSchedule {
   /** How long each caller has put off the timers up to the time `#delayedUpTo`, by its id. */
   readonly #delaysMs = new Map<string, number>();
   #delayedUpTo = -Infinity;
+  /** When the first run of a postponed call began. */
+  readonly #postponedAt = new WeakMap<ArrivedCall, number>();
 
   constructor(private readonly context: MemberContext) {}
 
@@ -67,10 +69,16 @@ export class CallSchedule {
     return queues;
   }
 
-  /** `delayMs`: how long the call has put off a timer. Null: none was due. A caller pays once, because conflicts are not its fault. */
-  noteRun({ queue, call }: ScheduledCall, delayMs: number | null): void {
+  /** The call puts off a timer, and has to run again in a later batch. Its caller pays for that wait too. */
+  notePostponed({ call }: ScheduledCall, startedAt: number): void {
+    if (!this.#postponedAt.has(call)) this.#postponedAt.set(call, startedAt);
+  }
+
+  /** `delaysSince`: since when the run has put off a timer. Null: none was due. A caller pays once, because conflicts are not its fault. */
+  noteRun({ queue, call }: ScheduledCall, delaysSince: number | null): void {
     const { caller } = queue.header;
-    if (delayMs !== null && !call.isPaid) {
+    if (delaysSince !== null && !call.isPaid) {
+      const delayMs = this.context.seam.clock.now() - (this.#postponedAt.get(call) ?? delaysSince);
       this.#delaysMs.set(caller, (this.#delaysMs.get(caller) ?? 0) + delayMs);
       call.isPaid = true;
     }
