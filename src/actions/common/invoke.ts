@@ -20,8 +20,8 @@ export interface RunSetup {
   readonly source: Source;
   readonly watcher?: NumberWatcher;
   readonly limitMs: number;
-  /** True: a read has not returned yet. That is not the action's fault, so its limit starts again. */
-  readonly isReading?: () => boolean;
+  /** True: the node is slow, and not the action, so its limit starts again. */
+  readonly isExcused?: () => boolean;
 }
 
 /** Runs an action once. It never rejects. */
@@ -29,7 +29,7 @@ export function invoke(
   context: ActionContext,
   invocation: Invocation,
   facts: RunFacts,
-  { source, watcher, limitMs, isReading }: RunSetup,
+  { source, watcher, limitMs, isExcused }: RunSetup,
 ): Promise<InvokeResult> {
   const { clock } = context.seam;
   const scope = openActionScope(context, source, facts, watcher);
@@ -43,7 +43,7 @@ export function invoke(
     }
 
     function onLimit(): void {
-      if (isReading?.() === true) {
+      if (isExcused?.() === true) {
         cancelLimit = clock.after(limitMs, onLimit);
         return;
       }

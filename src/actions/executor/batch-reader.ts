@@ -14,11 +14,14 @@ import {
 
 /** A batch reads ahead only after it has waited this long. On an idle page, single reads are cheaper. */
 const SLOW_MS = 5;
-/** A batch reads at most so many prefixes ahead, and this much of each. */
+/** A batch reads at most so many prefixes ahead for its next actions. One read takes this much. */
 const MAX_PREFIXES = 8;
 const MAX_CHARS = 256 * 1024;
 /** The first reads of an action predict those of the next one. */
 const MAX_NOTED_READS = 32;
+/** An action that has needed this many trips probably reads in a loop. Each further trip reads ahead, up to the second number. */
+const LOOP_TRIPS = 4;
+const MAX_LOOP_TRIPS = 64;
 
 /** All keys within some bounds, as one read has found them. */
 interface Region {
@@ -34,6 +37,7 @@ interface KeysRequest {
 /**
  * Reads the tab's copy for one batch, in few trips to the worker, because a trip takes a whole frame on a busy page. Keys
  * that are wanted together share a trip. If two actions read `players/a` and `players/b`, it reads `players/` ahead for the rest.
+ * It does the same for one action that reads in a loop.
  *
  * What it has read may be outdated. The conditions of the batch's commit reveal that.
  */
@@ -52,6 +56,8 @@ export class BatchReader implements Source {
   /** The keys for which the running action has needed a trip, and those of the last action that needed any. */
   #misses: string[] = [];
   #earlierMisses: string[] = [];
+  /** The first key of each trip of the running action. */
+  #tripKeys: string[] = [];
 
   constructor(private readonly seam: Pick<MemberSeam, 'read' | 'clock' | 'limits'>) {}
 
@@ -63,6 +69,7 @@ export class BatchReader implements Source {
   beginAction(): void {
     if (this.#misses.length > 0) this.#earlierMisses = this.#misses;
     this.#misses = [];
+    this.#tripKeys = [];
   }
 
   hasRead(key: string): boolean {
@@ -105,25 +112,54 @@ export class BatchReader implements Source {
   }
 
   #onMiss(key: string): void {
-    if (key.startsWith(RESERVED) || this.#misses.length >= MAX_NOTED_READS) return;
-    this.#misses.push(key);
-    if (this.waitedMs < SLOW_MS || this.#prefixes.size >= MAX_PREFIXES) return;
-    const shared = this.#earlierMisses.map((earlier) => commonPrefix(earlier, key));
-    const [prefix = ''] = shared.sort((one, other) => other.length - one.length);
-    if (prefix === '' || this.#prefixes.has(prefix)) return;
-    this.#prefixes.add(prefix);
-    // `hasFailed` reports a failure.
-    this.#readAhead(prefix).catch(() => undefined);
+    if (key.startsWith(RESERVED)) return;
+    if (this.#nextRequest === null && !this.isReading) this.#followLoop(key);
+    this.#followEarlierAction(key);
   }
 
-  async #readAhead(prefix: string): Promise<void> {
+  #followLoop(key: string): void {
+    const earlier = this.#tripKeys;
+    if (earlier.length >= MAX_LOOP_TRIPS) return;
+    this.#tripKeys = [...earlier, key];
+    if (earlier.length < LOOP_TRIPS || this.waitedMs < SLOW_MS) return;
+    const prefix = longestCommonPrefix(earlier, key);
+    if (!this.#prefixes.has(prefix)) {
+      this.#readPrefixAhead(prefix);
+      return;
+    }
+    // The prefix has more keys than one read takes, so this one continues in the direction of the loop.
     const { from, to } = boundsOfPrefix(prefix);
+    const isReversed = key < (earlier.findLast((each) => each.startsWith(prefix)) ?? '');
+    void this.#readAhead(isReversed ? { from, to: key } : { from: key, to }, isReversed);
+  }
+
+  #followEarlierAction(key: string): void {
+    if (this.#misses.length >= MAX_NOTED_READS) return;
+    this.#misses.push(key);
+    if (this.waitedMs < SLOW_MS || this.#prefixes.size >= MAX_PREFIXES) return;
+    const prefix = longestCommonPrefix(this.#earlierMisses, key);
+    if (prefix !== '' && !this.#prefixes.has(prefix)) this.#readPrefixAhead(prefix);
+  }
+
+  #readPrefixAhead(prefix: string): void {
+    this.#prefixes.add(prefix);
+    void this.#readAhead(boundsOfPrefix(prefix), false);
+  }
+
+  async #readAhead(wanted: Bounds, isReversed: boolean): Promise<void> {
     const limit = this.seam.limits.keysReadAhead;
-    const items = await this.#trip({ from, to, limit, maxChars: MAX_CHARS, isReversed: false });
+    let items: readonly ItemView[];
+    try {
+      items = await this.#trip({ ...wanted, limit, maxChars: MAX_CHARS, isReversed });
+    } catch {
+      // `hasFailed` reports it.
+      return;
+    }
     const chars = items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
     const isComplete = items.length < limit && chars < MAX_CHARS;
-    const end = isComplete ? to : (items.at(-1)?.key ?? from);
-    this.#regions.push({ bounds: { from, to: end }, items: byKey(items) });
+    const last = items.at(-1)?.key ?? wanted.from;
+    const part = isReversed ? { ...wanted, from: last } : { ...wanted, to: last };
+    this.#regions.push({ bounds: isComplete ? wanted : part, items: byKey(items) });
   }
 
   async #trip(of: readonly string[] | KeyRange): Promise<readonly ItemView[]> {
@@ -143,6 +179,11 @@ export class BatchReader implements Source {
       if (this.#openTrips === 0) this.waitedMs += clock.now() - this.#waitingSince;
     }
   }
+}
+
+function longestCommonPrefix(others: readonly string[], key: string): string {
+  const shared = others.map((other) => commonPrefix(other, key));
+  return shared.sort((one, other) => other.length - one.length)[0] ?? '';
 }
 
 function commonPrefix(one: string, other: string): string {

@@ -27,6 +27,7 @@ import { BatchReader } from './batch-reader.ts';
 import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
+import type { LostRuns } from './lost-runs.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
 
@@ -34,6 +35,8 @@ const DEFAULT_DEADLINE_MS = 2000;
 /** A batch takes no further action beyond any of these. Its time does not include the trips of its reads. */
 const MAX_MS = 20;
 const MAX_TRIPS = 32;
+/** The deadline does not end an action during its first trips. Beyond them, the action is slow, and not the node. */
+const EXCUSED_TRIPS = 32;
 /** One trip reads the receipts and grants of this many callers, or this many timers. */
 const READ_TOGETHER = 64;
 const MAX_STORED_FAILURES = 20;
@@ -42,6 +45,7 @@ const MAX_STORED_FAILURES = 20;
 export interface ExecutorState {
   readonly schedule: CallSchedule;
   readonly quota: ReceiptQuota;
+  readonly lostRuns: LostRuns;
   /** The writes of earlier batches whose commits have not ended. */
   readonly inFlight: ReadonlyMap<string, Write>;
 }
@@ -74,6 +78,8 @@ export class ActionBatch {
   readonly served = new Map<CallerQueue, number>();
   /** The queues with a call for whose outcome its invitation has no room. That call has no effect. */
   readonly rejected = new Set<CallerQueue>();
+  /** An id for each call and timer in this batch. It is the same if that runs again. */
+  readonly runIds: string[] = [];
   state: BatchState = 'open';
   readonly #reader: BatchReader;
   readonly #reads: ReadSet;
@@ -157,7 +163,7 @@ export class ActionBatch {
     }
     const { clock } = this.context.seam;
     const startedAt = clock.now();
-    const run = await this.#runAction(call.invocation, facts);
+    const run = await this.#attempt(`${receiptKeyOf(queue)} ${call.number}`, call.invocation, facts);
     if (run === null) {
       if (delaysTimer) this.executor.schedule.notePostponed(next, startedAt);
       return;
@@ -242,7 +248,7 @@ export class ActionBatch {
     const id = key.slice(TIMERS_PREFIX.length);
     const { invocation, caller, invitation } = timer;
     const facts = { caller, invitation, now, arrivedAt: at, timer: id, isPrediction: false };
-    const run = await this.#runAction(invocation, facts);
+    const run = await this.#attempt(`${key} ${at}`, invocation, facts);
     if (run === null) return;
     for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
     const { error } = run.outcome;
@@ -263,16 +269,30 @@ export class ActionBatch {
     this.#write(writeOfFailures([...earlier, { number, ...failure }].slice(-MAX_STORED_FAILURES)));
   }
 
+  /** Runs the action, unless it has lost too many commits. Null: it has to wait for a later batch. */
+  async #attempt(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const { lostRuns } = this.executor;
+    if (lostRuns.mustRunAlone(id)) {
+      this.state = 'full';
+      if (this.#actions > 0) return null;
+    }
+    const error = lostRuns.errorOf(id, invocation.action);
+    const run = error === null ? await this.#runAction(invocation, facts) : failedRun(error);
+    if (run !== null) this.runIds.push(id);
+    return run;
+  }
+
   /** Null: the action does not fit into this batch, and has to run again. */
   async #runAction(invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
     const reader = this.#reader;
     const conditionsBefore = this.conditions.length;
+    const tripsBefore = reader.trips;
     reader.beginAction();
     const result = await invoke(this.context, invocation, facts, {
       source: this.#layer,
       watcher: this.#numbers,
       limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
-      isReading: () => reader.isReading,
+      isExcused: () => reader.isReading && reader.trips - tripsBefore <= EXCUSED_TRIPS,
     });
     // A read that the action has not awaited still adds a condition.
     if (reader.isReading) await this.#reads.settled();
@@ -306,7 +326,7 @@ export class ActionBatch {
     this.conditions.length = conditionsBefore;
     this.state = 'full';
     const problem = `expected at most ${this.context.seam.limits.commitInstructions} reads and changes, with ${MAX_MEBIBYTES} MiB together`;
-    return { outcome: { error: storedError(invalid(`The action "${action}"`, problem)) }, writes: [] };
+    return failedRun(invalid(`The action "${action}"`, problem));
   }
 
   #write(write: Write): void {
@@ -314,4 +334,8 @@ export class ActionBatch {
     this.writes.set(write.key, write);
     this.#timers.noteWrite(write);
   }
+}
+
+function failedRun(error: Error): ActionRun {
+  return { outcome: { error: storedError(error) }, writes: [] };
 }

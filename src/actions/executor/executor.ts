@@ -15,6 +15,7 @@ import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
 import { ActionBatch } from './batch.ts';
 import type { CallerQueue } from './caller-queue.ts';
+import { LostRuns } from './lost-runs.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
 import { CallSchedule } from './schedule.ts';
 
@@ -27,11 +28,15 @@ const NO_ROOM = 'The cluster keeps too many results for the guests of this invit
 
 /**
  * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write has
- * changed what the batch with these instructions had read. `failed`: a read or a commit has failed.
+ * changed what the batch with these instructions and callers had read. `failed`: a read or a commit has failed.
  */
 type Pipeline =
   | { readonly state: 'healthy' }
-  | { readonly state: 'conflict'; readonly instructions: readonly Instruction[] }
+  | {
+      readonly state: 'conflict';
+      readonly instructions: readonly Instruction[];
+      readonly queues: readonly CallerQueue[];
+    }
   | { readonly state: 'failed' };
 
 /**
@@ -43,6 +48,7 @@ type Pipeline =
 export class Executor {
   readonly #schedule: CallSchedule;
   readonly #quota: ReceiptQuota;
+  readonly #lostRuns: LostRuns;
   readonly #commits = new Set<Promise<void>>();
   /** It is 1 while an action waits for the commits to end. */
   #maxCommits: number;
@@ -58,6 +64,7 @@ export class Executor {
   constructor(private readonly context: MemberContext) {
     this.#schedule = new CallSchedule(context);
     this.#quota = new ReceiptQuota(context);
+    this.#lostRuns = new LostRuns(context);
     this.#maxCommits = context.seam.limits.commitsInFlight;
   }
 
@@ -71,6 +78,7 @@ export class Executor {
   /** Call this each second. */
   tick(): void {
     this.#schedule.forgetSilent();
+    this.#lostRuns.forgetOld();
     this.#quota.forget();
     this.review();
   }
@@ -131,7 +139,7 @@ export class Executor {
       this.#claim ??= seam.takeClaim();
       await this.#claim.turn(pipeline.instructions);
     }
-    this.#schedule.rewind();
+    this.#schedule.rewind(pipeline.state === 'conflict' ? pipeline.queues : []);
     this.#pipeline = { state: 'healthy' };
   }
 
@@ -143,7 +151,12 @@ export class Executor {
 
     // The commit fails if another tab has taken over by then.
     const fence = unchangedIn(context.mirror.items, EXECUTOR_KEY);
-    const state = { schedule: this.#schedule, quota: this.#quota, inFlight: this.#inFlight };
+    const state = {
+      schedule: this.#schedule,
+      quota: this.#quota,
+      lostRuns: this.#lostRuns,
+      inFlight: this.#inFlight,
+    };
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);
     this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
@@ -171,19 +184,25 @@ export class Executor {
     }
   }
 
-  #commit({ conditions, writes, served }: ActionBatch, fence: Instruction): void {
+  #commit({ conditions, writes, served, runIds }: ActionBatch, fence: Instruction): void {
     const { seam } = this.context;
     const instructions = [fence, ...conditions, ...writes.values()];
     for (const [key, write] of writes) this.#inFlight.set(key, write);
 
     const onResult = ({ applied }: { readonly applied: boolean }): void => {
-      if (applied) this.#releaseClaim();
-      else this.#interrupt({ state: 'conflict', instructions });
+      if (applied) {
+        this.#lostRuns.noteCommitted(runIds);
+        this.#releaseClaim();
+      } else {
+        if (this.#pipeline.state === 'healthy') this.#lostRuns.noteLost(runIds, null);
+        this.#interrupt({ state: 'conflict', instructions, queues: [...served.keys()] });
+      }
       for (const { page } of served.keys()) seam.pushCommitTo(page);
     };
     const onError = (error: unknown): void => {
       this.#interrupt({ state: 'failed' });
       if (!isLasting(error)) return;
+      this.#lostRuns.noteLost(runIds, error);
       for (const [queue, last] of served)
         this.#respond(queue, queue.page, { last, error: storedError(error) });
     };

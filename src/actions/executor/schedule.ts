@@ -85,9 +85,12 @@ export class CallSchedule {
     if (this.#turns.delete(queue)) this.#turns.add(queue);
   }
 
-  /** Batches have been lost, so any call may have to run again. */
-  rewind(): void {
-    for (const queue of this.#queues.values()) {
+  /** Batches have been lost, so any call may have to run again. `first` go first, because the executor's claim is for their keys. */
+  rewind(first: readonly CallerQueue[]): void {
+    const known = new Set(this.#queues.values());
+    const order = new Set([...first.filter((queue) => known.has(queue)), ...this.#turns, ...known]);
+    this.#turns.clear();
+    for (const queue of order) {
       queue.rewind();
       this.#turns.add(queue);
     }

@@ -52,6 +52,20 @@ test('on a busy page, 200 actions with keys of their own need as many trips as t
   expect(reader).toMatchObject({ trips: 5, waitedMs: 150, isReading: false });
 });
 
+const padded = Array.from({ length: 5000 }, (_, at) => `p/${String(at).padStart(4, '0')}`);
+const unrelated = Array.from({ length: 200 }, (_, at) => String.fromCharCode(0x100 + at));
+
+test.each([
+  ['without a common prefix', unrelated, unrelated],
+  ['forwards among 5,000', padded, padded.filter((_, at) => at % 25 === 0)],
+  ['backwards among 5,000', padded, padded.filter((_, at) => at % 25 === 0).reverse()],
+  ['scattered among 5,000', idsOf(5000), idsOf(200)],
+])('one action reads 200 keys %s in few trips', async (_, stored, wanted) => {
+  const { reader } = readerOf(stored);
+  for (const key of wanted) expect(await reader.item(key)).toMatchObject({ key });
+  expect(reader.trips).toBeLessThan(25);
+});
+
 test('on an idle page, a batch reads nothing ahead', async () => {
   const ids = idsOf(5);
   const { reader, asked } = readerOf(
@@ -93,7 +107,7 @@ test('any reads give what the worker has', async () => {
     limit: fc.integer({ min: 1, max: 9 }),
     isReversed: fc.boolean(),
   });
-  const actions = fc.array(fc.array(fc.oneof(key, key, range), { maxLength: 4 }), { minLength: 8 });
+  const actions = fc.array(fc.array(fc.oneof(key, key, range), { maxLength: 12 }), { minLength: 8 });
   const check = async (keys: string[], all: (string | KeyRange)[][], chars: number) => {
     const { reader, find } = readerOf(keys, 30, 'x'.repeat(chars));
     for (const reads of all) {

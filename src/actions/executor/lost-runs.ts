@@ -1,0 +1,69 @@
+import type { ClusterError } from '../../cluster/addon.ts';
+import type { MemberContext } from '../common/context.ts';
+import { failed } from '../common/errors.ts';
+
+/** A claim needs up to three attempts until no write from before it is left. These are above that. */
+const MAX_SHARED_LOSSES = 4;
+const MAX_OWN_LOSSES = 5;
+/** An action that has lost no commit for this long has ended elsewhere, or its caller has given it up. */
+const FORGET_MS = 300_000;
+
+interface Losses {
+  readonly count: number;
+  /** How many of these commits had no other action. */
+  readonly ownCount: number;
+  /** By the monotonic clock. */
+  readonly firstAt: number;
+  readonly lastAt: number;
+  /** Why the cluster has rejected the last commit. Null: a condition has failed. */
+  readonly rejection: ClusterError | null;
+}
+
+/**
+ * Ends an action whose commit never succeeds, because all others wait for it. A lost commit does not say which of its
+ * actions is the cause. So they first run alone, and only one that still loses fails.
+ */
+export class LostRuns {
+  /** By the id that a batch gives a call or a timer. */
+  readonly #losses = new Map<string, Losses>();
+
+  constructor(private readonly context: MemberContext) {}
+
+  noteLost(ids: readonly string[], rejection: ClusterError | null): void {
+    const now = this.context.seam.clock.now();
+    for (const id of ids) {
+      const { count = 0, ownCount = 0, firstAt = now } = this.#losses.get(id) ?? {};
+      const counts = { count: count + 1, ownCount: ids.length === 1 ? ownCount + 1 : ownCount };
+      this.#losses.set(id, { ...counts, firstAt, lastAt: now, rejection });
+    }
+  }
+
+  noteCommitted(ids: readonly string[]): void {
+    for (const id of ids) this.#losses.delete(id);
+  }
+
+  forgetOld(): void {
+    const now = this.context.seam.clock.now();
+    for (const [id, { lastAt }] of this.#losses) if (now - lastAt > FORGET_MS) this.#losses.delete(id);
+  }
+
+  mustRunAlone(id: string): boolean {
+    return (this.#lastingLossesOf(id)?.count ?? 0) >= MAX_SHARED_LOSSES;
+  }
+
+  /** Why the action fails without another run. Null: it may run. */
+  errorOf(id: string, action: string): ClusterError | null {
+    const losses = this.#lastingLossesOf(id);
+    if (losses === null || losses.ownCount < MAX_OWN_LOSSES) return null;
+    const message = `The action "${action}" ran ${losses.count} times, and each time its keys or the executor changed before its commit. Make it shorter.`;
+    return losses.rejection ?? failed('conflict', message);
+  }
+
+  /** A leader can lose many commits before its claim reaches a distant writer, so quick losses prove nothing. */
+  #lastingLossesOf(id: string): Losses | null {
+    const losses = this.#losses.get(id);
+    return losses !== undefined && losses.lastAt - losses.firstAt > this.context.seam.patienceMs()
+      ? losses
+      : null;
+  }
+}
