@@ -199,7 +199,8 @@ export class ActionBatch {
     const receipt = new BatchReceipt(queue, item, collected, seam.limits.outcomeChars);
     queue.continueAfter(receipt.last);
     this.#callers.set(queue, { receipt, invitationAt });
-    if (!receipt.isUsable) this.#skipped.add(queue);
+    queue.isHeld = !receipt.isUsable;
+    if (queue.isHeld) this.#skipped.add(queue);
   }
 
   /** These reads become no conditions, because the batch may end before it serves their callers. */

@@ -3,15 +3,20 @@ import { decodeCall, type CallRequest, type Invocation, type RequestHeader } fro
 export interface ArrivedCall {
   readonly number: number;
   readonly invocation: Invocation;
-  /** When it first arrived, by the monotonic clock. */
-  readonly heardAt: number;
+  /** When it arrived, by the monotonic clock. */
+  heardAt: number;
   /** The same by the cluster's time. Null: no batch has looked at the call yet. Only a batch is sure of that time. */
   arrivedAt: number | null;
   /** It has put off a timer, and its caller has paid for that. If its batch is lost, it goes before the timer again. */
   isPaid: boolean;
 }
 
-/** The calls of one opening, as the executor has them. Requests may come late, twice, or not at all. */
+/**
+ * The calls of one opening, as the executor has them. Requests may come late, twice, or not at all.
+ *
+ * A call arrives with the last request that it needs in order to run. Otherwise a caller could send several calls that
+ * cannot run yet, choose one of them later, and keep the early time.
+ */
 export class CallerQueue {
   /** From the newest request. `first` never falls, so a late request cannot bring back a call that has ended. */
   header: RequestHeader;
@@ -21,9 +26,16 @@ export class CallerQueue {
   heardAt = 0;
   /** The call with this number does not run again. Later ones wait until the caller has given it up. -1: there is none. */
   rejected = -1;
+  /** A batch has found that the receipt lets no call run. Only a further request can change that. */
+  isHeld = false;
   readonly #calls = new Map<number, ArrivedCall>();
-  /** The calls up to this number are in a batch, or were executed. Only the receipt is certain, and each batch reads it. */
-  #takenUpTo = 0;
+  /**
+   * The calls up to this number are in a batch, or were executed. Only the receipt is certain, and each batch reads it.
+   * Null: none has read it yet.
+   */
+  #takenUpTo: number | null = null;
+  /** When `header.first` last rose, by the monotonic clock. */
+  #firstRoseAt = -Infinity;
 
   constructor(
     header: RequestHeader,
@@ -36,21 +48,25 @@ export class CallerQueue {
 
   /** Null: the next call has not arrived. Calls run in the order of their numbers, so later ones wait for it. */
   get next(): ArrivedCall | null {
-    const number = Math.max(this.#takenUpTo + 1, this.header.first);
+    const number = Math.max((this.#takenUpTo ?? 0) + 1, this.header.first);
     return number === this.rejected ? null : (this.#calls.get(number) ?? null);
   }
 
   add(request: CallRequest, page: string, heardAt: number): void {
     const { calls, ...header } = request;
     if (header.first >= this.header.first) {
+      if (header.first > this.header.first) this.#firstRoseAt = heardAt;
+      if (this.isHeld || header.version !== this.header.version) this.#postponeArrivals(heardAt);
       this.header = header;
       this.page = page;
       this.heardAt = heardAt;
     }
     const { first } = this.header;
     for (const number of this.#calls.keys()) if (number < first) this.#calls.delete(number);
+    let lowestAdded = Infinity;
     for (const { number, action, args } of calls.map(decodeCall)) {
-      if (number >= first + this.maxCalls || this.#calls.has(number)) continue;
+      if (number < first || number >= first + this.maxCalls || this.#calls.has(number)) continue;
+      lowestAdded = Math.min(lowestAdded, number);
       this.#calls.set(number, {
         number,
         invocation: { action, args },
@@ -59,15 +75,34 @@ export class CallerQueue {
         isPaid: false,
       });
     }
+    // The calls behind a gap have waited for this request.
+    this.#postponeArrivals(heardAt, lowestAdded);
+    this.#noteWithdrawal();
   }
 
   /** The next call is the one after this number. */
   continueAfter(number: number): void {
     this.#takenUpTo = number;
+    this.#noteWithdrawal();
   }
 
   /** Batches have been lost, so any call may have to run again. */
   rewind(): void {
-    this.#takenUpTo = 0;
+    this.#takenUpTo = null;
+  }
+
+  /** A caller that has given up a call which was not executed has chosen the later ones only then. */
+  #noteWithdrawal(): void {
+    if (this.#takenUpTo !== null && this.#takenUpTo + 1 < this.header.first)
+      this.#postponeArrivals(this.#firstRoseAt);
+  }
+
+  /** No call from this number on has arrived before the time. */
+  #postponeArrivals(heardAt: number, fromNumber = 0): void {
+    for (const call of this.#calls.values()) {
+      if (call.number < fromNumber || call.heardAt >= heardAt) continue;
+      call.heardAt = heardAt;
+      call.arrivedAt = null;
+    }
   }
 }

@@ -14,12 +14,32 @@ function queueOf(...requests: ReturnType<typeof requestOf>[]) {
   return queue;
 }
 
-test('a call waits for the one before it, and keeps the time of its first arrival', () => {
+test('a call waits for the one before it, and arrives with it', () => {
   expect(queueOf(requestOf(1, 2)).next).toBeNull();
-  const queue = queueOf(requestOf(1, 2), requestOf(1, 1, 2));
+  const queue = queueOf(requestOf(1, 2), requestOf(1, 1, 2), requestOf(1, 1, 2, 3));
   expect(queue.next).toMatchObject({ number: 1, heardAt: 2 });
   queue.continueAfter(1);
-  expect(queue.next).toMatchObject({ number: 2, heardAt: 1 });
+  expect(queue.next).toMatchObject({ number: 2, heardAt: 2 });
+});
+
+test.each([
+  { first: 'was executed', last: 1, heardAt: 1 },
+  { first: 'was withdrawn', last: 0, heardAt: 2 },
+])('after a lost batch, a call arrives at $heardAt if the one before it $first', ({ last, heardAt }) => {
+  const queue = queueOf(requestOf(1, 1, 2));
+  queue.continueAfter(2);
+  queue.rewind();
+  queue.add(requestOf(2), 'page', 2);
+  queue.add(requestOf(2, 2), 'page', 3);
+  queue.continueAfter(last);
+  expect(queue.next).toMatchObject({ number: 2, heardAt });
+});
+
+test('a call arrives anew if the one before it is withdrawn during a batch', () => {
+  const queue = queueOf(requestOf(1, 1, 2));
+  queue.continueAfter(0);
+  queue.add(requestOf(2), 'page', 2);
+  expect(queue.next).toMatchObject({ number: 2, heardAt: 2 });
 });
 
 test('a late request brings back no call that has ended, and does not change the page', () => {
