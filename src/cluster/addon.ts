@@ -21,7 +21,14 @@ export { ClusterError } from './api/cluster-error.ts';
 
 // Keys
 export type { Instruction } from '../core/kv/instruction.ts';
-export { boundsOfPrefix, isInside, isWithin, type Bounds, type KeyRange } from '../core/kv/range.ts';
+export {
+  boundsOfPrefix,
+  isInside,
+  isWithin,
+  rangeOfPrefix,
+  type Bounds,
+  type KeyRange,
+} from '../core/kv/range.ts';
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
 export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
 export { contains, covers, scopeId, type KeyScope } from '../node/contract/key-scope.ts';

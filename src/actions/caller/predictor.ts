@@ -2,8 +2,6 @@ import {
   boundsOfPrefix,
   contains,
   covers,
-  inRangeOrder,
-  isWithin,
   scopeId,
   type KeyRange,
   type KeyScope,
@@ -90,8 +88,7 @@ function sourceOf(mirror: Mirror, missing: KeyScope[]): Source {
     range(range) {
       const prefix = prefixAround(range);
       if (!mirror.scopes.some((scope) => contains(scope, { prefix }))) missing.push({ prefix });
-      const items = [...mirror.items.values()].filter(({ key }) => isWithin(range, key));
-      return Promise.resolve(inRangeOrder(items, range));
+      return Promise.resolve(mirror.range(range));
     },
   };
 }

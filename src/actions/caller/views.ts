@@ -21,7 +21,9 @@ type ShownItem = ItemView & { readonly pending?: true };
 interface OpenView extends ViewParts {
   readonly publish: (changes: Partial<ActionSnapshot<unknown>>) => void;
   /** The items of the last snapshot. An item that has not changed stays the same object, and so does its entry. */
-  shown: Map<string, ShownItem>;
+  readonly shown: Map<string, ShownItem>;
+  /** The keys in which `shown` may differ from the mirror. */
+  stale: Set<string>;
 }
 
 /**
@@ -49,10 +51,11 @@ export class ActionViews {
   }
 
   open(scope: LiveScope): ActionView<unknown> {
-    const { seam } = this.context;
+    const { seam, mirror } = this.context;
     if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
       throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
-    const view: OpenView = { ...seam.createView(scope), shown: new Map() };
+    const parts = seam.createView(scope);
+    const view: OpenView = { ...parts, shown: new Map(), stale: new Set(mirror.keysIn(parts.scope)) };
     view.publish({ pending: false, error: this.#error });
     this.#open.add(view);
     this.updateScopes();
@@ -65,6 +68,7 @@ export class ActionViews {
   /** Resolves once the views are current. Only a new call leaves the earlier predictions valid. */
   refresh(change: 'call-added' | 'calls-ended' | 'mirror-changed'): Promise<void> {
     if (change !== 'call-added') this.#generation += 1;
+    if (change === 'mirror-changed') this.#noteChangedKeys();
     this.#isDirty = true;
     this.#refreshing ??= Promise.resolve().then(() => this.#refreshUntilCurrent());
     return this.#refreshing;
@@ -96,6 +100,11 @@ export class ActionViews {
     mirror.watch.watchAlso([...this.fixedScopes, ...viewScopes, ...readScopes.values()]);
   }
 
+  #noteChangedKeys(): void {
+    for (const view of this.#open)
+      for (const key of this.context.mirror.changed.keys()) if (covers(view.scope, key)) view.stale.add(key);
+  }
+
   async #refreshUntilCurrent(): Promise<void> {
     while (this.#isDirty) {
       this.#isDirty = false;
@@ -116,27 +125,24 @@ export class ActionViews {
     const { mirror } = this.context;
     const isLoaded = mirror.scopes.some((scope) => scopeId(scope) === scopeId(view.scope));
     if (!isLoaded) return;
-    const ownWrites = [...predicted.values()].filter(({ key }) => covers(view.scope, key));
-    const pending = ownWrites.length > 0;
-    const shown = this.#itemsOf(view, ownWrites);
+    const predictedKeys = [...predicted.keys()].filter((key) => covers(view.scope, key));
+    const pending = predictedKeys.length > 0;
+    const changed: string[] = [];
+    for (const key of [...view.stale, ...predictedKeys]) {
+      const former = view.shown.get(key);
+      const write = predicted.get(key);
+      const item = write === undefined ? mirror.items.get(key) : predictedItem(write, former);
+      if (item === former) continue;
+      changed.push(key);
+      if (item === undefined) view.shown.delete(key);
+      else view.shown.set(key, item);
+    }
+    view.stale = new Set(predictedKeys);
 
     const last = view.getSnapshot() as ActionSnapshot<unknown>;
-    if (last.loaded && last.pending === pending && hasSameItems(shown, view.shown)) return;
-    view.shown = shown;
-    const { entries, error } = view.decode([...shown.values()]);
+    if (last.loaded && last.pending === pending && changed.length === 0) return;
+    const { entries, error } = view.entries.update(view.shown, changed);
     view.publish({ loaded: true, revision: mirror.revision, pending, entries, error: this.#error ?? error });
-  }
-
-  #itemsOf(view: OpenView, predicted: readonly Write[]): Map<string, ShownItem> {
-    const items = new Map<string, ShownItem>();
-    for (const [key, item] of this.context.mirror.items) if (covers(view.scope, key)) items.set(key, item);
-    for (const { key, val: value } of predicted) {
-      const former = view.shown.get(key);
-      if (value === null) items.delete(key);
-      else if (former?.pending === true && former.value === value) items.set(key, former);
-      else items.set(key, { key, value, revision: 0, createdRevision: 0, version: 0, pending: true });
-    }
-    return items;
   }
 }
 
@@ -144,6 +150,9 @@ function needsPrediction({ prediction }: PendingCall, generation: number): boole
   return prediction === null || (prediction.basis !== 'final' && prediction.basis < generation);
 }
 
-function hasSameItems(one: ReadonlyMap<string, ShownItem>, other: ReadonlyMap<string, ShownItem>): boolean {
-  return one.size === other.size && [...one.values()].every((item) => other.get(item.key) === item);
+/** Undefined: the write deletes its key. */
+function predictedItem({ key, val: value }: Write, former: ShownItem | undefined): ShownItem | undefined {
+  if (value === null) return undefined;
+  if (former?.pending === true && former.value === value) return former;
+  return { key, value, revision: 0, createdRevision: 0, version: 0, pending: true };
 }

@@ -1,5 +1,6 @@
 import {
   EXECUTOR_KEY,
+  rangeOfPrefix,
   VERSION_KEY,
   type ItemView,
   type MemberSeam,
@@ -55,9 +56,7 @@ export function isExecutor(context: MemberContext): boolean {
 }
 
 export function itemsUnder({ mirror }: MemberContext, prefix: string): ItemView[] {
-  const found: ItemView[] = [];
-  for (const item of mirror.items.values()) if (item.key.startsWith(prefix)) found.push(item);
-  return found;
+  return mirror.range(rangeOfPrefix(prefix));
 }
 
 /** The cluster's time, as actions get it. 0: this tab does not know it yet. */

@@ -1,8 +1,9 @@
 import { checkValue } from '../../base/text-checks.ts';
 import { toJson } from '../api/to-json.ts';
-import { createEntryDecoder, liveScopeOf } from '../data/reads/live.ts';
+import { liveScopeOf } from '../data/reads/live.ts';
 import { Mirror } from '../data/reads/mirror.ts';
 import type { ReadableData } from '../data/reads/readable-data.ts';
+import { ViewEntries } from '../data/reads/view-entries.ts';
 import { createViewStore } from '../data/reads/view-store.ts';
 import { Layer } from '../data/transactions/layer.ts';
 import { openScope } from '../data/transactions/transaction-scope.ts';
@@ -41,7 +42,7 @@ export function createCommonSeam(
     untilShown: (revision) => data.untilShown([''], revision),
     createView: (scope) => ({
       scope: liveScopeOf(data, scope),
-      decode: createEntryDecoder(data),
+      entries: new ViewEntries(data),
       ...createViewStore(clock),
     }),
 

@@ -10,9 +10,10 @@ import type { WatchScope } from '../../node/contract/contract.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { KeyScope } from '../../node/contract/key-scope.ts';
 import type { ClusterError } from '../api/cluster-error.ts';
-import type { LiveScope, ReadOptions, Snapshot, TransactionResult } from '../api/types.ts';
+import type { LiveScope, ReadOptions, TransactionResult } from '../api/types.ts';
 import type { Claim } from '../data/calls/claims.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
+import type { ViewEntries } from '../data/reads/view-entries.ts';
 import type { ViewStore } from '../data/reads/view-store.ts';
 import type { Layer, Source, Write } from '../data/transactions/layer.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
@@ -67,7 +68,7 @@ export interface CommonSeam {
 
 export interface ViewParts extends ViewStore<unknown> {
   readonly scope: KeyScope;
-  decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
+  readonly entries: ViewEntries<unknown>;
 }
 
 /** A member can also write, and so can execute actions. */

@@ -1,6 +1,6 @@
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { nextTask } from '../../storage/common/tasks.ts';
-import { firstAt } from '../../trace/merging/first-at.ts';
+import { firstAt } from '../../base/first-at.ts';
 import type { StatesExcerpt, StatesRow } from './contract.ts';
 
 /** A search looks at so many keys in some milliseconds. The node does its other work in between. */

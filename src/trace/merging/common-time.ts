@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { RUN_LENGTH, type TraceEvent } from '../events/event.ts';
-import { firstAt } from './first-at.ts';
+import { firstAt } from '../../base/first-at.ts';
 import { SIGN_MS, type Offset } from './offsets.ts';
 
 /**

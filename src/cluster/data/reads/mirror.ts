@@ -1,8 +1,10 @@
+import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
 import type { WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
-import { covers, type KeyScope } from '../../../node/contract/key-scope.ts';
+import { covers, scopeId, type KeyScope } from '../../../node/contract/key-scope.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
 import type { ReadableData } from './readable-data.ts';
+import { SortedList } from './sorted-list.ts';
 import type { Watch } from './watch.ts';
 
 type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & {
@@ -28,11 +30,15 @@ export interface MirrorListener {
 /** The page's copy of some keys, which one watch feeds. All keys are always at one revision. */
 export class Mirror {
   /** An item stays the same object until its key changes. */
-  items = new Map<string, ItemView>();
+  readonly items = new Map<string, ItemView>();
+  /** The keys of `items` that the last message may have changed, each with its former item. Undefined: it had none. */
+  readonly changed = new Map<string, ItemView | undefined>();
   /** The scopes whose keys are all here. It is empty before the first message. */
   scopes: readonly KeyScope[] = [];
   revision = 0;
   readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'watchAlso' | 'return'>;
+  /** Null: nobody has read a range yet. */
+  #sorted: SortedList<ItemView> | null = null;
   /** The revision that the listener has shown. */
   #shown = 0;
   /** The writes that wait for this mirror, with their revisions. */
@@ -48,6 +54,19 @@ export class Mirror {
     });
     this.watch = watch;
     void this.#follow(watch);
+  }
+
+  range(range: KeyRange): ItemView[] {
+    if (this.#sorted === null) {
+      this.#sorted = new SortedList(({ key }) => key);
+      this.#sorted.update(this.items);
+    }
+    return this.#sorted.range(range);
+  }
+
+  keysIn(scope: KeyScope): string[] {
+    if ('key' in scope) return this.items.has(scope.key) ? [scope.key] : [];
+    return this.range(rangeOfPrefix(scope.prefix)).map(({ key }) => key);
   }
 
   async #follow(watch: Watch<WatchMessage>): Promise<void> {
@@ -95,31 +114,51 @@ export class Mirror {
   /** Returns whether the keys or the scopes have changed. */
   #apply(message: WatchMessage): boolean {
     const { also } = message;
-    const { table } = this.listener;
-    const before = this.items;
-    const placeOf = (key: string): Omit<MirrorTable, 'prefix'> =>
-      table !== undefined && key.startsWith(table.prefix) ? table : this.items;
-    const set = (item: ItemView): void => {
-      const old = before.get(item.key);
-      placeOf(item.key).set(item.key, old !== undefined && isSame(old, item) ? old : item);
-    };
+    this.changed.clear();
     this.revision = message.revision;
     if (message.type === 'state') {
-      this.items = new Map();
-      table?.clear();
-      message.items.forEach(set);
+      this.listener.table?.clear();
+      for (const key of this.items.keys()) this.#delete(key);
+      for (const item of message.items) this.#set(item);
+    } else {
+      for (const { key, value, revision } of message.changes) {
+        const { createdRevision = revision, version = 0 } = this.items.get(key) ?? {};
+        if (value === null) this.#delete(key);
+        else this.#set({ key, value, revision, createdRevision, version: version + 1 });
+      }
     }
-    for (const { key, value, revision } of message.type === 'state' ? [] : message.changes) {
-      const { createdRevision = revision, version = 0 } = before.get(key) ?? {};
-      if (value === null) placeOf(key).delete(key);
-      else set({ key, value, revision, createdRevision, version: version + 1 });
-    }
-    if (also !== undefined || this.scopes.length === 0) this.scopes = [this.scope, ...(also?.scopes ?? [])];
-    if (also === undefined) return message.type === 'state' || message.changes.length > 0;
-    also.items.forEach(set);
-    for (const key of this.items.keys())
-      if (!this.scopes.some((scope) => covers(scope, key))) this.items.delete(key);
-    return true;
+    for (const item of also?.items ?? []) this.#set(item);
+    if (also !== undefined) this.#setScopes([this.scope, ...also.scopes]);
+    else if (this.scopes.length === 0) this.scopes = [this.scope];
+    this.#sorted?.update(new Map([...this.changed.keys()].map((key) => [key, this.items.get(key)])));
+    return also !== undefined || message.type === 'state' || message.changes.length > 0;
+  }
+
+  /** Deletes the keys that no scope covers. The message itself may have brought some, from a scope that came and went. */
+  #setScopes(scopes: readonly KeyScope[]): void {
+    const kept = new Set(scopes.map(scopeId));
+    const dropped = this.scopes.filter((scope) => !kept.has(scopeId(scope)));
+    this.scopes = scopes;
+    for (const key of [...this.changed.keys(), ...dropped.flatMap((scope) => this.keysIn(scope))])
+      if (!scopes.some((scope) => covers(scope, key))) this.#delete(key);
+  }
+
+  #set(item: ItemView): void {
+    const place = this.#beginChange(item.key);
+    const former = this.changed.get(item.key);
+    place.set(item.key, former !== undefined && isSame(former, item) ? former : item);
+  }
+
+  #delete(key: string): void {
+    this.#beginChange(key).delete(key);
+  }
+
+  /** Notes the key's former item, and returns where the key is kept. */
+  #beginChange(key: string): Pick<MirrorTable, 'set' | 'delete'> {
+    const { table } = this.listener;
+    if (table !== undefined && key.startsWith(table.prefix)) return table;
+    if (!this.changed.has(key)) this.changed.set(key, this.items.get(key));
+    return this.items;
   }
 }
 

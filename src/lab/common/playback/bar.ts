@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import * as text from '../texts/playback/bar.ts';
 import { controls } from '../controls.ts';
 import { label } from '../label.ts';

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import type { TimelineSpan } from '../../view.ts';
 
 /** What belongs to an election before its winner is known, and after it (milliseconds). */

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import type { Moment, Moments } from './moments.ts';
 import { stateAfter } from './state-after.ts';
 

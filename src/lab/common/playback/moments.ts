@@ -1,5 +1,5 @@
 import type { FaultRule, MemberStatus } from '../../api.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import type { LiveNode, PageView, Picture } from '../../view.ts';
 
 /** The state of the cluster, as this page knew it. */

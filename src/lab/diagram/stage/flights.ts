@@ -1,6 +1,6 @@
 import type { MessageType } from '../../../core/message.ts';
 import type { MessageFacts, TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import type { Algorithm } from '../../api.ts';
 
 /** A message as it is drawn. `end`: what happens to it. */

@@ -1,6 +1,6 @@
 import type { Span } from '../../api.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import type { ColourOf } from '../../common/palette.ts';
 import { groupOf, relationTo, type Group } from './groups.ts';
 import type { Arrow, Lane, LaneRole, TimelineModel } from './model.ts';

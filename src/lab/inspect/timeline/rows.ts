@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../trace/merging/first-at.ts';
+import { firstAt } from '../../../base/first-at.ts';
 import { groupOf, type Group } from './groups.ts';
 
 /** What the reader has left in the picture, and so in the words below it. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TraceDetail, TraceEvent } from '../../../../../src/trace/events/event.ts';
-import { firstAt } from '../../../../../src/trace/merging/first-at.ts';
+import { firstAt } from '../../../../../src/base/first-at.ts';
 import {
   groupOf,
   GROUPS,

@@ -1,0 +1,58 @@
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { ClusterError } from '../../api/cluster-error.ts';
+import type { Entry, Snapshot } from '../../api/types.ts';
+import type { ReadableData } from './readable-data.ts';
+import { SortedList } from './sorted-list.ts';
+
+interface Undecodable {
+  readonly key: string;
+  readonly error: ClusterError;
+}
+
+/** The decoded entries of a view. A new snapshot costs its changes, and one copy of the array. */
+export class ViewEntries<V> {
+  readonly #entries = new SortedList<Entry<V>>(({ key }) => key);
+  readonly #undecodable = new SortedList<Undecodable>(({ key }) => key);
+  /** An item that a prediction has hidden for a while gets the same entry again. */
+  readonly #known = new WeakMap<ItemView, Entry<V>>();
+
+  constructor(private readonly data: Pick<ReadableData<V>, 'decode'>) {}
+
+  /** `items` has the view's items. It differs from the last time only in the `changed` keys. */
+  update(
+    items: ReadonlyMap<string, ItemView>,
+    changed: Iterable<string>,
+  ): Pick<Snapshot<V>, 'entries' | 'error'> {
+    const entries = new Map<string, Entry<V> | undefined>();
+    const undecodable = new Map<string, Undecodable | undefined>();
+    for (const key of changed) {
+      const item = items.get(key);
+      try {
+        entries.set(key, item && this.#entryOf(item));
+        undecodable.set(key, undefined);
+      } catch (error) {
+        entries.set(key, undefined);
+        undecodable.set(key, { key, error: error as ClusterError });
+      }
+    }
+    this.#entries.update(entries);
+    this.#undecodable.update(undecodable);
+    return {
+      entries: Object.freeze(this.#entries.elements.slice()),
+      error: this.#undecodable.elements[0]?.error ?? null,
+    };
+  }
+
+  #entryOf(item: ItemView): Entry<V> {
+    const entry = this.#known.get(item) ?? frozen({ ...item, value: this.data.decode(item.key, item.value) });
+    this.#known.set(item, entry);
+    return entry;
+  }
+}
+
+/** Freezes arrays and plain objects deeply. Instances of classes may need to change. */
+function frozen<T>(value: T): T {
+  const isPlain = Array.isArray(value) || (value instanceof Object && value.constructor === Object);
+  if (isPlain && !Object.isFrozen(value)) Object.values(Object.freeze(value) as object).forEach(frozen);
+  return value;
+}
