@@ -9,7 +9,13 @@ import { LastVoters } from './last-voters.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
 import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
-import { electionTimeoutOf, logEndOf, type ReportedLogEnd, type LogView } from '../supervisor/votes.ts';
+import {
+  electionTimeoutOf,
+  roundTripOf,
+  logEndOf,
+  type ReportedLogEnd,
+  type LogView,
+} from '../supervisor/votes.ts';
 
 /** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
 const HAND_OVER_TIMEOUTS = 2;
@@ -226,7 +232,7 @@ export class AppHandle extends NodeHandle {
   }
 
   #handOverMs(intent: 'yield' | 'leave'): number {
-    const roundTripMs = this.status?.voting?.roundTripMs ?? 0;
+    const roundTripMs = roundTripOf(this.status);
     return (
       Math.max(HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status), HAND_OVER_ROUND_TRIPS * roundTripMs) +
       (intent === 'leave' ? QUORUM_MS : 0)

@@ -11,7 +11,7 @@ import {
 } from '../supervisor/platform.ts';
 import type { HandleOptions, NodeHandle } from '../supervisor/node-handle.ts';
 import { Supervisor } from '../supervisor/supervisor.ts';
-import { electionTimeoutOf } from '../supervisor/votes.ts';
+import { electionTimeoutOf, roundTripOf } from '../supervisor/votes.ts';
 import type { Failure } from '../../base/results.ts';
 import { ClusterError, type ErrorCode } from '../api/cluster-error.ts';
 import type { Codec } from '../api/codec.ts';
@@ -103,6 +103,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     this.data = new SharedData({
       ...setup,
       topics: this.topics,
+      roundTripMs: () => roundTripOf(this.supervisor.run?.status ?? null),
       electionTimeoutMs: () => electionTimeoutOf(this.supervisor.run?.status ?? null),
       errorOf: (failure) => this.#errorOf(failure),
     });

@@ -52,6 +52,11 @@ export function electionTimeoutOf(status: NodeStatus | null): number {
   return status?.voting?.electionTimeoutMs ?? APP_DEFAULTS.timing.electionTimeoutMs[0];
 }
 
+/** The round trip to the leader or to a majority, whichever is longer. It is rounded down, so it is 0 on a fast network. */
+export function roundTripOf(status: NodeStatus | null): number {
+  return status?.voting?.roundTripMs ?? 0;
+}
+
 /** Positive if `one` is the newer log, as elections compare them. */
 export function compareLogs(one: ReportedLogEnd, other: ReportedLogEnd): number {
   return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;

@@ -5,8 +5,10 @@ import type { Topics } from '../../topics/topics.ts';
 
 /** A claim ends this long after its last renewal, because its tab may be gone, or its callback may hang. */
 const CLAIM_MS = 5000;
-/** A claim that waits for its turn is renewed this often. */
+/** A claim is renewed this often: while it waits for its turn, and then for the round trips of its attempt. */
 const RENEW_MS = 1000;
+/** A follower's read takes two round trips, and so does its commit. The others allow for lost packets. */
+const ATTEMPT_ROUND_TRIPS = 6;
 
 /** A claim, as pages send it. No keys: it has ended. */
 type Message = readonly [id: string, ticket: number, keys: readonly Bounds[]];
@@ -38,6 +40,7 @@ export class Claims {
   constructor(
     private readonly clock: Clock,
     private readonly topics?: Topics,
+    private readonly roundTripMs: () => number = () => 0,
   ) {
     topics?.on('claim', (message: Message) => this.#note(message));
   }
@@ -71,29 +74,37 @@ export class Claims {
   take(): Claim {
     const ticket = (this.#lastTicket += 1);
     const id = `${this.topics?.page ?? ''}/${ticket}`;
-    let stopWaiting = (): void => undefined;
+    let stopRenewing = (): void => undefined;
     const announce = (keys: readonly Bounds[]): void => {
       this.topics?.broadcast('claim', [id, ticket, keys]);
       this.#note([id, ticket, keys]);
     };
     const turn = (instructions: readonly Instruction[]): Promise<void> =>
       new Promise((resolve) => {
+        const keys = instructions.filter(({ op }) => op.startsWith('ASSERT')).map(boundsOf);
+        let attemptBeganAt = Infinity;
         let cancel: () => void;
         const renew = (): void => {
+          if (this.clock.now() > attemptBeganAt + ATTEMPT_ROUND_TRIPS * this.roundTripMs()) return;
           cancel = this.clock.after(RENEW_MS, renew);
-          announce(instructions.filter(({ op }) => op.startsWith('ASSERT')).map(boundsOf));
+          announce(keys);
         };
         const check = (): void => {
           if (this.#isBehind(id, ticket, instructions)) return;
-          stopWaiting();
+          this.listeners.delete(check);
+          attemptBeganAt = this.clock.now();
           resolve();
         };
-        stopWaiting = () => (cancel(), void this.listeners.delete(check));
+        stopRenewing();
+        stopRenewing = () => {
+          cancel();
+          this.listeners.delete(check);
+        };
         this.listeners.add(check);
         renew();
       });
     const release = (): void => {
-      stopWaiting();
+      stopRenewing();
       announce([]);
     };
     return { turn, release };

@@ -51,6 +51,8 @@ export class DataCalls {
   /** How often this tab has moved to another history, where the same revision may name another write. */
   historyChanges = 0;
   #node: OperationCalls | null = null;
+  /** How many writes could not wait for a claim any longer. */
+  #overdueWrites = 0;
   readonly #queue: CallQueue;
   /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
   readonly #handedBack: CallQueue;
@@ -60,10 +62,11 @@ export class DataCalls {
     { limits }: NodeConfig,
     private readonly waits: LongWaits,
     topics?: Topics,
+    roundTripMs?: () => number,
   ) {
     this.#queue = new CallQueue(clock, limits.pendingRequests, STARTING);
     this.#handedBack = new CallQueue(clock, Infinity, STARTING);
-    this.claims = new Claims(clock, topics);
+    this.claims = new Claims(clock, topics, roundTripMs);
     this.claims.listeners.add(() => this.#queue.resume());
   }
 
@@ -108,13 +111,16 @@ export class DataCalls {
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
     if (isHeld === null) return this.call(call, timeoutMs, place);
-    // The write keeps half of its time for itself.
-    let isOverdue = false;
+    // The write keeps half of its time for itself. It then takes all held writes along, so that another pause follows. If
+    // each left at its own time, a steady writer would never pause again.
+    const overdueBefore = this.#overdueWrites;
     const cancel = this.clock.after(timeoutMs / 2, () => {
-      isOverdue = true;
+      if (mayStart()) return;
+      this.#overdueWrites += 1;
       this.#queue.resume();
     });
-    return this.#enqueue(call, timeoutMs, () => isOverdue || !isHeld()).finally(cancel);
+    const mayStart = (): boolean => this.#overdueWrites > overdueBefore || !isHeld();
+    return this.#enqueue(call, timeoutMs, mayStart).finally(cancel);
   }
 
   call<M extends OperationName>(

@@ -34,6 +34,8 @@ export interface DataDeps<V> extends ReadDeps<V> {
   readonly errorOf: (failure: Failure) => ClusterError;
   /** The shortest election timeout, which follows the round trips. */
   readonly electionTimeoutMs?: () => number;
+  /** A write of this tab takes at most two of these round trips. */
+  readonly roundTripMs?: () => number;
 }
 
 /** A call that the library makes by itself may take so many election timeouts. */
@@ -50,7 +52,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       config,
       errorOf,
     } = deps;
-    this.calls = new DataCalls(clock, config, this.waits, deps.topics);
+    this.calls = new DataCalls(clock, config, this.waits, deps.topics, deps.roundTripMs);
     this.locks = new ClusterLocks({
       clock,
       calls: this.calls,

@@ -236,6 +236,29 @@ describe('a follower’s transaction does not starve while a key is written 20 t
   );
 });
 
+it.each([
+  { roundTripMs: 1000, timeoutMs: 5000 },
+  { roundTripMs: 3000, timeoutMs: 60_000 },
+])(
+  'a transaction does not starve at a round trip of $roundTripMs ms, beside writes with a timeout of $timeoutMs ms',
+  ({ roundTripMs, timeoutMs }) =>
+    inTabs(
+      async (tabs) => {
+        const [leader, follower] = await tabs.openThree();
+        await tabs.sleep(10 * roundTripMs);
+        const writes = Array.from({ length: 125 }, async (_, count) => {
+          await tabs.sleep((count * roundTripMs) / 5);
+          await leader.cluster.put('hot', '0', { timeoutMs });
+        });
+        await tabs.sleep(3 * roundTripMs);
+        const updated = await follower.cluster.update('hot', plusOne, { timeoutMs: 20 * roundTripMs });
+        expect(updated.value).toBe('1');
+        await Promise.all(writes);
+      },
+      { networkMs: [roundTripMs / 2, roundTripMs / 2] },
+    )(),
+);
+
 it(
   'a write waits for a claim at most half of its timeout, and later calls keep their order behind it',
   inTabs(async (tabs) => {
