@@ -2,7 +2,7 @@ import { estimateStorage } from '../../base/estimate-storage.ts';
 import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../net/secret.ts';
-import { PAGE_LIMITS } from '../seam/page-limits.ts';
+import { PAGE_LIMITS } from '../supervisor/page-limits.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, erase, onDeletion } from './deletion.ts';

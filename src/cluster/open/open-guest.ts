@@ -15,7 +15,7 @@ import { checkX25519 } from '../guests/network/guest-keys.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import { AppGuest } from '../guests/client/app-guest.ts';
-import { PAGE_LIMITS } from '../seam/page-limits.ts';
+import { PAGE_LIMITS } from '../supervisor/page-limits.ts';
 
 /** The guests of one page share their id, even if the browser does not store it. */
 const ownHints: OwnHints = new Map();

@@ -19,7 +19,7 @@ import type { Layer, Source, Write } from '../data/transactions/layer.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope } from '../data/transactions/transaction-scope.ts';
 import type { ActionsDiagnosis } from '../status/diagnosis.ts';
-import type { PageLimits } from './page-limits.ts';
+import type { PageLimits } from '../supervisor/page-limits.ts';
 
 /**
  * The property of a cluster or a guest that holds its seam. Raise the number when an interface below changes, so that an

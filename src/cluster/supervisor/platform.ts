@@ -3,7 +3,7 @@ import type { DeviceClock } from '../../base/clock.ts';
 import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import type { PageLimits } from '../seam/page-limits.ts';
+import type { PageLimits } from './page-limits.ts';
 
 /** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
 export interface Platform {

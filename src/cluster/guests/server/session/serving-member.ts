@@ -1,6 +1,6 @@
 import type { SharedData } from '../../../data/writes/shared-data.ts';
 import type { CallRequest } from '../../../seam/action-protocol.ts';
-import type { PageLimits } from '../../../seam/page-limits.ts';
+import type { PageLimits } from '../../../supervisor/page-limits.ts';
 import type { SharedClock } from '../../../topics/shared-clock.ts';
 import type { Topics } from '../../../topics/topics.ts';
 import type { Confirmer } from './confirmer.ts';
