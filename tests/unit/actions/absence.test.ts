@@ -2,7 +2,11 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { withActions } from '../../../src/actions/index.ts';
 import { createTestNetwork } from '../../../src/testing/index.ts';
 import { COUNTER } from '../../support/counter-action.ts';
+import { add, openWith } from '../../support/sim-actions.ts';
+import { visitWith } from '../../support/sim-guests.ts';
+import { inTabs } from '../../support/sim-tabs.ts';
 
+const RULES = { version: 1, actions: { add } };
 const OPTIONS = { app: 'test', signaling: '/signaling' } as const;
 const HOURS = 3 * 3_600_000;
 
@@ -82,3 +86,33 @@ test('a member that opens a copy from hours ago succeeds with an action before i
   expect(await run('add', 'n')).toBe(4);
   expect(network.now - from).toBeLessThan(5000);
 });
+
+test(
+  'a guest that was only quiet succeeds with an action while a takeover deletes the receipts',
+  inTabs(
+    async (tabs) => {
+      const host = await openWith(tabs, RULES);
+      const guest = await visitWith(tabs, await host.cluster.invite({ actions: ['add'] }), RULES);
+      await guest.run('add', 'n');
+      await tabs.sleep(1000);
+      await host.run('add', 'n');
+      await tabs.sleep(65_000);
+      host.tab.reload();
+      const [count] = await Promise.all([guest.run('add', 'n'), openWith(tabs, RULES, host.tab)]);
+      expect(count).toBe(3);
+    },
+    { limits: { receiptAgeMs: 60_000 } },
+  ),
+);
+
+test(
+  'a guest can call although a read takes much of the age of receipts',
+  inTabs(
+    async (tabs) => {
+      const host = await openWith(tabs, RULES);
+      const guest = await visitWith(tabs, await host.cluster.invite({ actions: ['add'] }), RULES);
+      expect(await guest.run('add', 'n')).toBe(1);
+    },
+    { limits: { receiptAgeMs: 4000 }, networkMs: [700, 700] },
+  ),
+);
