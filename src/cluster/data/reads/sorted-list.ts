@@ -51,3 +51,8 @@ export class SortedList<T> {
     return firstAt(this.#elements, this.keyOf, key);
   }
 }
+
+/** A key that orders by the whole part of a number that is not negative, and then by the id. */
+export function sortKeyOf(number: number, id: string): string {
+  return String(Math.min(Math.floor(number), Number.MAX_SAFE_INTEGER)).padStart(16, '0') + id;
+}

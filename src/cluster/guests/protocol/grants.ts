@@ -35,6 +35,13 @@ export function isInvitation({ key }: ItemView): boolean {
   return key.startsWith(INVITATIONS_PREFIX) && !key.includes('/', INVITATIONS_PREFIX.length);
 }
 
+/** The id in the key of an invitation or of a removal. Null: the key is neither. */
+export function invitationOfKey(key: string): string | null {
+  if (!key.startsWith(INVITATIONS_PREFIX)) return null;
+  const [id = null] = key.slice(INVITATIONS_PREFIX.length).split('/');
+  return id;
+}
+
 /** The keys of the guests that were removed from an invitation start with this. */
 export function removalPrefixOf(id: string): string {
   return `${invitationKeyOf(id)}/`;

@@ -37,16 +37,24 @@ export class GuestDirectory {
     topics.on(TOPIC, (grants: Grant[], page) => this.#onList(grants, page));
   }
 
-  /** The guests of all members that this tab reaches, by their ids. */
-  guestsOf(invitation: string): Invitation['guests'] {
+  /** The guests of all members that this tab reaches, by their invitation. Each list is in the order of their ids. */
+  guests(): Map<string, Invitation['guests']> {
     const othersGrants = this.topics.peers.flatMap(({ page }) => {
       const list = this.#lists.get(page);
       return list === undefined || this.#isOld(list) ? [] : list.grants;
     });
-    const tabs = new Map<string, number>();
-    for (const grant of [...this.ownGrants(), ...othersGrants])
-      if (grant.invitation === invitation) tabs.set(grant.guest, (tabs.get(grant.guest) ?? 0) + 1);
-    return [...tabs.keys()].sort().map((id) => ({ id, tabs: tabs.get(id) ?? 0 }));
+    const grants = [...this.ownGrants(), ...othersGrants].sort((one, other) =>
+      one.guest < other.guest ? -1 : 1,
+    );
+    const byInvitation = new Map<string, { id: string; tabs: number }[]>();
+    for (const { invitation, guest } of grants) {
+      const guests = byInvitation.get(invitation) ?? [];
+      const last = guests.at(-1);
+      if (last?.id === guest) last.tabs += 1;
+      else guests.push({ id: guest, tabs: 1 });
+      byInvitation.set(invitation, guests);
+    }
+    return byInvitation;
   }
 
   /** A guest of this member has come or gone. */

@@ -24,6 +24,7 @@ import { invitationKeyOf, keysOfGrant, termsOf, type Grant } from '../protocol/g
 import { TICK_MS } from '../protocol/message-stream.ts';
 import { PROBLEMS_TOPIC, type RoomProblem } from '../protocol/messages.ts';
 import { CallRouter } from './call-router.ts';
+import { ExpiryIndex } from './expiry-index.ts';
 import { GuestAdmission } from './guest-admission.ts';
 import { GuestDirectory } from './guest-directory.ts';
 import { invitationsIn } from './invitation-list.ts';
@@ -61,6 +62,8 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly confirmer: Confirmer;
   readonly directory: GuestDirectory;
   readonly calls: CallRouter<V>;
+  /** Each mirror has its own. */
+  expiries = new ExpiryIndex();
   readonly #admission: GuestAdmission<V>;
   readonly #leftovers: LeftoverCollector<V>;
   readonly #clock: Clock;
@@ -188,11 +191,13 @@ export class GuestServer<V> implements ServingMember<V> {
     const onEnd = (): void => {
       this.#mirror = null;
     };
-    return new Mirror(
+    this.expiries = new ExpiryIndex();
+    const mirror: Mirror = new Mirror(
       this.data,
       { prefix: GUESTS },
-      { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd },
+      { onMessage: (hasChanged) => this.#onMirror(mirror, hasChanged), onEnd },
     );
+    return mirror;
   }
 
   #listen(keys: GuestKeys): WireListener | null {
@@ -216,9 +221,10 @@ export class GuestServer<V> implements ServingMember<V> {
   }
 
   /** A message without a change is the alarm. */
-  #onMirror(hasChanged: boolean): undefined {
+  #onMirror(mirror: Mirror, hasChanged: boolean): undefined {
     if (hasChanged) {
-      this.#leftovers.onInvitationsChanged();
+      this.expiries.update(mirror);
+      this.#leftovers.onChange(mirror);
       this.#review();
       this.#confirmDoubtfulGrants();
     }

@@ -1,6 +1,6 @@
 import { checkValue } from '../../../base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
-import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
+import { rangeOfPrefix } from '../../../core/kv/range.ts';
 import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, invalid } from '../../api/cluster-error.ts';
@@ -24,7 +24,7 @@ import {
 } from '../protocol/grants.ts';
 import type { GuestServer } from './guest-server.ts';
 import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
-import { checkExpiry, checkSameTerms, parseTerms, type WantedTerms } from './invite-options.ts';
+import { checkExpiry, checkSameTerms, parseTerms } from './invite-options.ts';
 
 /** A new invitation deletes up to this many that have expired. */
 const MAX_EXPIRED = 50;
@@ -47,10 +47,10 @@ export class Invitations<V> {
 
     // Of two first invitations, one creates the guest keys, and the other starts over. So does one of two with the same name.
     for (;;) {
-      const items = await data.items(keysToRead(terms), { timeoutMs: timeLeftMs() });
+      const items = await this.#read(terms.name, timeLeftMs);
       // A browser that is new to the cluster has learned the time meanwhile.
       checkExpiry(terms.expiresAt, sharedClock.estimate());
-      const link = await this.#findOrStore(stored, byKey(items), timeLeftMs);
+      const link = await this.#findOrStore(stored, items, timeLeftMs);
       if (link !== null) return link;
     }
   }
@@ -82,13 +82,30 @@ export class Invitations<V> {
     return applied;
   }
 
+  /** Reads the guest keys, the name and its invitation at one revision. This tab's mirror usually knows which one that is. */
+  async #read(name: string | null, timeLeftMs: () => number): Promise<ReadonlyMap<string, ItemView>> {
+    const read = async (...keys: string[]): Promise<Map<string, ItemView>> =>
+      byKey(await this.server.data.items([GUEST_KEYS_KEY, ...keys], { timeoutMs: timeLeftMs() }));
+    if (name === null) return read();
+    const nameKey = NAMES_PREFIX + name;
+    let expectedId = this.server.items.get(nameKey)?.value;
+    for (;;) {
+      const items = await (expectedId === undefined
+        ? read(nameKey)
+        : read(nameKey, invitationKeyOf(expectedId)));
+      const id = items.get(nameKey)?.value;
+      if (id === undefined || id === expectedId) return items;
+      expectedId = id;
+    }
+  }
+
   /** Resolves with the link. Null: another call has changed `items`. */
   async #findOrStore(
     invitation: StoredInvitation,
     items: ReadonlyMap<string, ItemView>,
     timeLeftMs: () => number,
   ): Promise<string | null> {
-    const { data, network } = this.server;
+    const { data, network, expiries, sharedClock } = this.server;
     const { terms, token } = invitation;
     const storedKeys = items.get(GUEST_KEYS_KEY);
     const keys = storedKeys === undefined ? await network.createGuestKeys() : guestKeysIn(storedKeys);
@@ -106,8 +123,9 @@ export class Invitations<V> {
       instructions.push(unchangedIn(items, nameKey), { op: 'SET', key: nameKey, val: terms.id });
     if (storedKeys === undefined)
       instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
+    const expired = expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
     // An expired invitation would hold again if the cluster's time went back.
-    for (const { key } of [...this.#expired(), ...(namesake === undefined ? [] : [namesake])])
+    for (const { key } of [...expired, ...(namesake === undefined ? [] : [namesake])])
       instructions.push({ op: 'DELETE_PREFIX', key });
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
     const { applied } = await data.commit(instructions, timeLeftMs(), 'first');
@@ -123,12 +141,6 @@ export class Invitations<V> {
     return network.digest(token);
   }
 
-  #expired(): ItemView[] {
-    return [...this.server.items.values()]
-      .filter((item) => isInvitation(item) && this.#hasExpired(item))
-      .slice(0, MAX_EXPIRED);
-  }
-
   #hasExpired(item: ItemView): boolean {
     return hasExpired(invitationIn(item).terms, this.server.sharedClock.estimate());
   }
@@ -139,11 +151,6 @@ export class Invitations<V> {
     const deadline = platform.clock.now() + timeoutOf(options, config);
     return () => Math.max(1, Math.round(deadline - platform.clock.now()));
   }
-}
-
-/** A name leads to the key of its invitation, so a call with one reads them all. */
-function keysToRead({ name }: WantedTerms): readonly string[] | KeyRange {
-  return name === null ? [GUEST_KEYS_KEY] : rangeOfPrefix(GUESTS);
 }
 
 /** Null: the whole invitation is revoked. A `guest` that is undefined by mistake must not do that, so it throws. */

@@ -1,10 +1,21 @@
+import { sleep } from '../../../base/clock.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import { GUESTS } from '../../../core/kv/reserved.ts';
-import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
+import { unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
+import type { Mirror } from '../../data/reads/mirror.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
 import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
-import { grantOfTab, invitationKeyOf, NAMES_PREFIX, removalKeyOf } from '../protocol/grants.ts';
+import {
+  grantOfTab,
+  invitationIn,
+  invitationKeyOf,
+  isInvitation,
+  NAMES_PREFIX,
+  removalKeyOf,
+} from '../protocol/grants.ts';
+
+/** A search reads all receipts. The pause after it grows with them, so that a series of revocations shares its searches. */
+const PAUSE_PER_RECEIPT_MS = 1;
 
 /** A key that belongs to a grant or an invitation which has ended, with the condition that proves it. */
 interface Leftover {
@@ -17,8 +28,12 @@ interface Leftover {
  * never holds again, so no call can run twice for lack of its receipt. Only the leader does this.
  */
 export class LeftoverCollector<V> {
-  /** Invitations may have ended since the last search. */
-  #isDue = true;
+  /** The mirror's keys of invitations. They may be behind, which the conditions reveal. */
+  #items: ReadonlyMap<string, ItemView> = new Map();
+  /** The keys of the names whose invitation is deleted. */
+  readonly #unusedNames = new Set<string>();
+  /** Grants may have ended since the last search. */
+  #isDue = false;
   #isRunning = false;
 
   constructor(
@@ -27,14 +42,30 @@ export class LeftoverCollector<V> {
     private readonly keysPerCommit: number,
   ) {}
 
-  onInvitationsChanged(): void {
-    this.#isDue = true;
+  /** A new invitation leaves nothing behind, so it causes no search. */
+  onChange({ items, changed }: Pick<Mirror, 'items' | 'changed'>): void {
+    if (items !== this.#items) this.#unusedNames.clear();
+    this.#items = items;
+    for (const [key, former] of changed) {
+      const item = items.get(key);
+      if (key.startsWith(NAMES_PREFIX)) this.#reviewName(key);
+      // This is a revocation, a removal, or the guest keys, which come with each whole state.
+      else if (item === undefined || !isInvitation(item)) this.#isDue = true;
+      const name = former !== undefined && isInvitation(former) ? invitationIn(former).terms.name : null;
+      if (name !== null) this.#reviewName(NAMES_PREFIX + name);
+    }
     this.review();
   }
 
   /** Call this after a change of the status. */
   review(): void {
     if (!this.#isRunning) void this.#run();
+  }
+
+  #reviewName(key: string): void {
+    const id = this.#items.get(key)?.value;
+    if (id === undefined || this.#items.has(invitationKeyOf(id))) this.#unusedNames.delete(key);
+    else this.#unusedNames.add(key);
   }
 
   async #run(): Promise<void> {
@@ -53,20 +84,28 @@ export class LeftoverCollector<V> {
 
   async #collect(): Promise<void> {
     const { data } = this;
-    const read = (prefix: string): Promise<readonly ItemView[]> =>
-      data.items(rangeOfPrefix(prefix), { consistency: 'local' });
-    const [receipts, items] = await Promise.all([read(RECEIPTS_PREFIX), read(GUESTS)]);
-    const leftovers = leftoversIn(receipts, byKey(items));
-    if (leftovers.length === 0) return;
+    const receipts = await data.items(rangeOfPrefix(RECEIPTS_PREFIX), { consistency: 'local' });
+    const leftovers = leftoversIn(receipts, this.#unusedNames, this.#items);
+    if (leftovers.length > 0) await this.#delete(leftovers);
+    if (leftovers.length > this.keysPerCommit) this.#isDue = true;
+    else await sleep(data.deps.platform.clock, receipts.length * PAUSE_PER_RECEIPT_MS);
+  }
+
+  async #delete(leftovers: readonly Leftover[]): Promise<void> {
+    const { data } = this;
     const instructions = leftovers
       .slice(0, this.keysPerCommit)
       .flatMap(({ key, condition }): Instruction[] => [condition, { op: 'SET', key, val: null }]);
-    await data.commit(instructions, data.ownTimeoutMs, 'first');
-    if (leftovers.length > this.keysPerCommit) this.#isDue = true;
+    const { applied } = await data.commit(instructions, data.ownTimeoutMs, 'first');
+    if (!applied) this.#isDue = true;
   }
 }
 
-function leftoversIn(receipts: readonly ItemView[], items: ReadonlyMap<string, ItemView>): Leftover[] {
+function leftoversIn(
+  receipts: readonly ItemView[],
+  unusedNames: Iterable<string>,
+  items: ReadonlyMap<string, ItemView>,
+): Leftover[] {
   const leftovers: Leftover[] = [];
   for (const { key } of receipts) {
     const grant = grantOfTab(key.slice(RECEIPTS_PREFIX.length));
@@ -76,8 +115,7 @@ function leftoversIn(receipts: readonly ItemView[], items: ReadonlyMap<string, I
     if (items.has(removalKey)) leftovers.push({ key, condition: unchangedIn(items, removalKey) });
     else if (!items.has(invitationKey)) leftovers.push({ key, condition: unchangedIn(items, invitationKey) });
   }
-  for (const { key, value: id } of items.values())
-    if (key.startsWith(NAMES_PREFIX) && !items.has(invitationKeyOf(id)))
-      leftovers.push({ key, condition: unchangedIn(items, key) });
+  // A new invitation may take the name before this commit.
+  for (const key of unusedNames) leftovers.push({ key, condition: unchangedIn(items, key) });
   return leftovers;
 }

@@ -1,7 +1,9 @@
 import { expect, test, vi } from 'vitest';
+import { invitationKeyOf } from '../../../../../src/cluster/guests/protocol/grants.ts';
 import { LeftoverCollector } from '../../../../../src/cluster/guests/server/leftovers.ts';
 import { RECEIPTS_PREFIX } from '../../../../../src/cluster/seam/action-protocol.ts';
 import type { Instruction } from '../../../../../src/core/kv/instruction.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
 
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -9,12 +11,17 @@ test('only the leader deletes receipts, a thousand at a time, and it tries again
   const keys = new Set(Array.from({ length: 1500 }, (_, at) => `${RECEIPTS_PREFIX}guest-${at}.gone.tab`));
   const commit = vi.fn((instructions: Instruction[]) => {
     for (const { op, key } of instructions) if (op === 'SET') keys.delete(key);
-    return Promise.resolve();
+    return Promise.resolve({ applied: true });
   });
   const items = ({ from }: { from: string }) =>
     Promise.resolve(from === RECEIPTS_PREFIX ? [...keys].map((key) => ({ key })) : []);
   let isLeader = false;
-  const collector = new LeftoverCollector({ items, commit, ownTimeoutMs: 9 } as never, () => isLeader, 1000);
+  const collector = new LeftoverCollector(
+    { items, commit, ownTimeoutMs: 9, deps: { platform: { clock: new ManualClock() } } } as never,
+    () => isLeader,
+    1000,
+  );
+  collector.onChange({ items: new Map(), changed: new Map([[invitationKeyOf('gone'), undefined]]) });
   const commitsAfterReview = async () => {
     collector.review();
     await settle();

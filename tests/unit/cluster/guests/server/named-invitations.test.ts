@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SharedData } from '../../../../../src/cluster/data/writes/shared-data.ts';
 import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
@@ -80,5 +81,51 @@ it(
     await b.cluster.invite({});
     await tabs.sleep(2000);
     expect(view.getSnapshot()).toBe(last);
+  }),
+);
+
+it(
+  'a name that is taken again right after a revocation survives the deletion of the old one',
+  inTabs(async (tabs) => {
+    const [{ cluster }] = await tabs.openThree();
+    let link = await cluster.invite(PUPILS);
+    for (let round = 0; round < 20; round += 1) {
+      const other = await cluster.invite({ name: 'other' });
+      await Promise.all([cluster.revoke(other), tabs.sleep(round).then(() => cluster.revoke(link))]);
+      link = await cluster.invite(PUPILS);
+      await tabs.sleep(200);
+      expect(await cluster.invite(PUPILS)).toBe(link);
+    }
+    expect(await cluster.entries({ prefix: GUESTS })).toHaveLength(3);
+  }),
+);
+
+it(
+  'a member finds a name before its mirror has it',
+  inTabs(async (tabs) => {
+    const { tab, cluster } = await tabs.open();
+    const link = await cluster.invite(PUPILS);
+    tab.reload();
+    expect(await (await tabs.open(tab)).cluster.invite(PUPILS)).toBe(link);
+  }),
+);
+
+it(
+  'invite and revoke read no other invitation, and a view keeps their objects',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open();
+    const view = cluster.liveInvitations();
+    await cluster.invite({ label: 'bystander' });
+    await tabs.sleep(1000);
+    const [bystander] = view.getSnapshot().invitations;
+    const reads = vi.spyOn(SharedData.prototype, 'items');
+    onTestFinished(() => reads.mockRestore());
+    await cluster.invite(PUPILS);
+    await cluster.revoke(await cluster.invite(PUPILS));
+    await tabs.sleep(1000);
+    expect(JSON.stringify(reads.mock.settledResults)).toContain('pupils');
+    expect(JSON.stringify(reads.mock.settledResults)).not.toContain('bystander');
+    expect(view.getSnapshot().invitations).toHaveLength(1);
+    expect(view.getSnapshot().invitations[0]).toBe(bystander);
   }),
 );
