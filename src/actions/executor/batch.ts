@@ -30,6 +30,7 @@ import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
 import type { LostRuns } from './lost-runs.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
+import type { TimerGate } from './timer-gate.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
 /** A batch takes no further action beyond any of these. Its time does not include the trips of its reads. */
@@ -44,6 +45,7 @@ const MAX_STORED_FAILURES = 20;
 /** What outlives a batch. */
 export interface ExecutorState {
   readonly schedule: CallSchedule;
+  readonly gate: TimerGate;
   readonly quota: ReceiptQuota;
   readonly lostRuns: LostRuns;
   /** The writes of earlier batches whose commits have not ended. */
@@ -134,7 +136,7 @@ export class ActionBatch {
       const timer = this.#timers.firstDue(timeOf(this.context));
       const next = this.executor.schedule.next(timer, this.#skipped);
       if (next !== null) await this.#serve(next, timer !== null);
-      else if (timer !== null) await this.#fire(timer);
+      else if (timer !== null && !this.executor.gate.holds(timer.at)) await this.#fire(timer);
       else break;
     }
     for (const [queue, { receipt }] of this.#callers) if (this.served.has(queue)) this.#write(receipt.write);

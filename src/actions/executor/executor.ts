@@ -18,6 +18,7 @@ import type { CallerQueue } from './caller-queue.ts';
 import { LostRuns } from './lost-runs.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
 import { CallSchedule } from './schedule.ts';
+import { TimerGate } from './timer-gate.ts';
 
 /** The pause after a commit has failed for another reason than a conflict. */
 const RETRY_MS = 250;
@@ -46,6 +47,7 @@ type Pipeline =
  * Every tab queues the calls that it gets, because a caller may learn first that this tab is the executor.
  */
 export class Executor {
+  readonly #gate: TimerGate;
   readonly #schedule: CallSchedule;
   readonly #quota: ReceiptQuota;
   readonly #lostRuns: LostRuns;
@@ -62,13 +64,15 @@ export class Executor {
   #isWoken = false;
 
   constructor(private readonly context: MemberContext) {
-    this.#schedule = new CallSchedule(context);
+    this.#gate = new TimerGate(context, () => this.review());
+    this.#schedule = new CallSchedule(context, this.#gate);
     this.#quota = new ReceiptQuota(context);
     this.#lostRuns = new LostRuns(context);
     this.#maxCommits = context.seam.limits.commitsInFlight;
   }
 
   onRequest(request: CallRequest, page: string): void {
+    this.#gate.look();
     const queue = this.#schedule.add(request, page);
     if (queue.rejected >= request.first) this.#tellRejected(queue);
     if (request.wantsResponse && this.context.cluster.status.hasQuorum) this.#respond(queue, page, {});
@@ -85,6 +89,7 @@ export class Executor {
 
   /** Call this after each message of the mirror. */
   review(): void {
+    this.#gate.look();
     if (isExecutor(this.context)) this.#setAlarm();
     this.#wake();
   }
@@ -99,7 +104,9 @@ export class Executor {
     const { timers, mirror } = this.context;
     if (timers.inOrder.length === 0) return;
     const now = timeOf(this.context);
-    mirror.watch.ask(Math.min(MAX_ALARM_MS, (timers.firstAfter(now) ?? Infinity) - now));
+    mirror.watch.ask(
+      Math.min(MAX_ALARM_MS, this.#gate.nextLookInMs, (timers.firstAfter(now) ?? Infinity) - now),
+    );
   }
 
   #wake(): void {
@@ -153,6 +160,7 @@ export class Executor {
     const fence = unchangedIn(context.mirror.items, EXECUTOR_KEY);
     const state = {
       schedule: this.#schedule,
+      gate: this.#gate,
       quota: this.#quota,
       lostRuns: this.#lostRuns,
       inFlight: this.#inFlight,

@@ -2,6 +2,7 @@ import type { CallRequest } from '../../cluster/addon.ts';
 import { isExecutor, type MemberContext } from '../common/context.ts';
 import type { TimerPlace } from '../common/timers.ts';
 import { CallerQueue, type ArrivedCall } from './caller-queue.ts';
+import type { TimerGate } from './timer-gate.ts';
 
 /** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
 const SILENT_MS = 5000;
@@ -29,7 +30,10 @@ export class CallSchedule {
   /** When the first run of a postponed call began. */
   readonly #postponedAt = new WeakMap<ArrivedCall, number>();
 
-  constructor(private readonly context: MemberContext) {}
+  constructor(
+    private readonly context: MemberContext,
+    private readonly gate: TimerGate,
+  ) {}
 
   get hasCalls(): boolean {
     return this.#waiting().next().done !== true;
@@ -52,7 +56,8 @@ export class CallSchedule {
     }
     for (const { queue, call } of this.#waiting()) {
       if (skipped.has(queue)) continue;
-      const arrivedAt = this.#arrivalOf(call);
+      call.arrivedAt ??= this.#arrivalOf(call, queue);
+      const { arrivedAt } = call;
       const hasTimeLeft = call.isPaid || (this.#delaysMs.get(queue.header.caller) ?? 0) < MAX_DELAY_MS;
       if (timer === null || (arrivedAt < timer.at && hasTimeLeft)) return { queue, call, arrivedAt };
     }
@@ -119,9 +124,11 @@ export class CallSchedule {
     }
   }
 
-  #arrivalOf(call: ArrivedCall): number {
+  #arrivalOf({ heardAt }: ArrivedCall, { page, header }: CallerQueue): number {
     const { seam } = this.context;
-    call.arrivedAt ??= Math.floor(seam.clusterTime() - (seam.clock.now() - call.heardAt));
-    return call.arrivedAt;
+    const time = Math.floor(seam.clusterTime() - (seam.clock.now() - heardAt));
+    // This page's own calls never wait behind its tasks.
+    const isOwn = page === seam.page() && header.grant === undefined;
+    return isOwn ? time : Math.min(time, this.gate.latestArrivalOf(heardAt));
   }
 }

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { Watch } from '../../../src/cluster/data/reads/watch.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
+import { visitWith } from '../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
 
 /** `order` has the name of each action that has taken effect. */
@@ -36,6 +37,42 @@ it(
     expect(late.arrivedAt).toSatisfy((time: number) => time >= at + 100 && time < at + 150);
     expect(await a.valueOf('rung/timer')).toMatchObject({ arrivedAt: at });
   }),
+);
+
+it.each([
+  { overMs: 1, counts: true },
+  { overMs: 1500, counts: true },
+  { overMs: 20_000, counts: false },
+])(
+  'calls wait behind a task that ends $overMs ms after a deadline, and count: $counts',
+  ({ overMs, counts }) =>
+    inTabs(async (tabs) => {
+      const host = await openWith(tabs, appOf(tabs));
+      const link = await host.cluster.invite({ actions: ['note'] });
+      // A second member would take over from a page that is blocked for long.
+      const callers = [
+        await visitWith(tabs, link, appOf(tabs)),
+        ...(counts ? [await openWith(tabs, appOf(tabs))] : []),
+      ];
+      await tabs.sleep(3000);
+      const at = await host.run('set', 2000);
+      await tabs.sleep(at - host.cluster.now() - 1400);
+      host.tab.page.freeze();
+      await tabs.sleep(400);
+      const answers = Promise.all(callers.map(({ run }) => run('note', 'answer')));
+      await tabs.sleep(1000 + overMs);
+      host.tab.page.thaw();
+      await Promise.all([
+        host.run('note', 'own'),
+        tabs.sleep(150).then(() => callers[0]?.run('note', 'late')),
+      ]);
+
+      for (const { arrivedAt } of await answers) expect(arrivedAt < at).toBe(counts);
+      const order = (await host.valueOf('order')) as string[];
+      expect(order.slice(0, order.indexOf('timer') + 1)).toEqual(
+        counts ? ['answer', 'answer', 'timer'] : ['timer'],
+      );
+    })(),
 );
 
 it(
