@@ -1,4 +1,5 @@
 import type { MemberTab } from './cluster-tab.ts';
+import { electionTimeoutOf } from '../supervisor/votes.ts';
 import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
 
 type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
@@ -6,8 +7,9 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
   readonly supervisor: Pick<MemberTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
 };
 
-/** A tab with a quorum waits this long for the time. Perhaps none of the tabs that it reaches knows it. */
-const MAX_WAIT_MS = 10_000;
+/** A tab with a quorum waits this long for the time, or so many election timeouts. Perhaps none of the tabs that it reaches knows it. */
+const MIN_WAIT_MS = 10_000;
+const WAIT_TIMEOUTS = 2;
 
 /** Who this browser is in a cluster, and what time it is there. Both outlive the page, and move to a successor. */
 export class Identity {
@@ -76,7 +78,8 @@ export class Identity {
     } else if (run.status.role === 'leader' || isOld) {
       this.clock.set(0);
     } else {
-      this.#cancelWait ??= clock.after(MAX_WAIT_MS, () => {
+      const waitMs = Math.max(MIN_WAIT_MS, WAIT_TIMEOUTS * electionTimeoutOf(run.status));
+      this.#cancelWait ??= clock.after(waitMs, () => {
         if (!this.clock.isSet) this.clock.set(0);
       });
     }

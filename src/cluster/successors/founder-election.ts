@@ -14,8 +14,9 @@ const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
 /** A join must not miss a copy of its browser, so it waits longer for them. */
 const OWN_COPIES_MS = 120_000;
-/** A tab that does not respond to a survey within this time is left out. */
+/** A tab that does not respond to a survey within this time and so many round trips is left out. */
 const SURVEY_MS = 3000;
+const SURVEY_ROUND_TRIPS = 2;
 /** How long to wait for the successor that another tab is founding, before asking again. */
 const FOUNDER_MS = 20_000;
 
@@ -131,7 +132,10 @@ export class FounderElection {
     await run.refresh();
     const isDone = (page: string): boolean =>
       this.#responses.has(page) || !mesh.connectedPages().includes(page);
-    await waitWhileRunning(run, SURVEY_MS, () => asked.every(isDone));
+    // The election timeout follows only the voters, and they may all be gone.
+    const slowestMs = Math.max(0, ...(run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
+    const timeoutMs = Math.min(SURVEY_MS + SURVEY_ROUND_TRIPS * slowestMs, FOUNDER_MS);
+    await waitWhileRunning(run, timeoutMs, () => asked.every(isDone));
     return [...this.#responses];
   }
 

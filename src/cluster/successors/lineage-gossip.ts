@@ -1,8 +1,10 @@
 import { tell, tellAll, type MessageOf } from '../supervisor/departure-messages.ts';
+import { electionTimeoutOf } from '../supervisor/votes.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
-/** A message that returns to a tab within this time is an echo. */
+/** A message that returns to a tab within this time, or so many election timeouts, is an echo. */
 const ECHO_MS = 10_000;
+const ECHO_TIMEOUTS = 5;
 
 /** Spreads the news of a successor or a fork among the tabs of a cluster (docs/decisions/0030). */
 export class LineageGossip {
@@ -60,7 +62,8 @@ export class LineageGossip {
   /** Two messages that replace each other would circle among the tabs for ever, so a tab forwards no echo. */
   #passOn(message: MessageOf<'successor' | 'fork'>): void {
     const now = this.deps.clock.now();
-    for (const [text, at] of this.#passedOn) if (now - at > ECHO_MS) this.#passedOn.delete(text);
+    const echoMs = Math.max(ECHO_MS, ECHO_TIMEOUTS * electionTimeoutOf(this.deps.run.status));
+    for (const [text, at] of this.#passedOn) if (now - at > echoMs) this.#passedOn.delete(text);
     const text = JSON.stringify(message);
     if (this.#passedOn.has(text)) return;
     this.#passedOn.set(text, now);

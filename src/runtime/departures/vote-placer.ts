@@ -133,9 +133,7 @@ export class VotePlacer {
     const silentMs = silent * raft.options.tickMs;
     const hasResponded = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
     // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
-    // Both limits grow with the election timeout, which follows the round trips.
-    const laterMs =
-      (raft.election.timeoutRange[1] - raft.options.electionTimeoutTicks[1]) * raft.options.tickMs;
+    const laterMs = this.#laterMs;
     if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
       roster.setAway(id, true);
       return silentMs >= GONE_MS + laterMs ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
@@ -145,10 +143,16 @@ export class VotePlacer {
     return 'here';
   }
 
+  /** The waits for other members grow with the election timeout, which follows the round trips. */
+  get #laterMs(): number {
+    const { election, options } = this.deps.raft;
+    return (election.timeoutRange[1] - options.electionTimeoutTicks[1]) * options.tickMs;
+  }
+
   #isArriving({ progress }: Leadership, { id, isVoter, isCaughtUp: isReady }: PlacedMember): boolean {
     const { raft, pinger } = this.deps;
     const knownForMs = (raft.ticks - (progress.get(id)?.sinceTick ?? raft.ticks)) * raft.options.tickMs;
-    return !isVoter && !isReady && knownForMs < ARRIVAL_MS && pinger.isReachable(id);
+    return !isVoter && !isReady && knownForMs < ARRIVAL_MS + this.#laterMs && pinger.isReachable(id);
   }
 }
 

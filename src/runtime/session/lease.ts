@@ -73,7 +73,7 @@ export class Lease {
 
   /** How long the lease lasts without a renewal, or else how long a new one would. A write of this tab ends well within it. */
   get ttlMs(): number {
-    return this.#held?.ttlMs ?? Math.max(LEASE_TTL_MS, Math.ceil(TTL_ROUND_TRIPS * this.deps.roundTripMs()));
+    return this.#held?.ttlMs ?? leaseTtlOf(this.deps.roundTripMs());
   }
 
   /** `done` gets the id of the session, which is opened if there is none. The caller has `timeoutMs` to use it. */
@@ -206,6 +206,10 @@ export class Lease {
     this.close();
     this.deps.onEnd(held.session.id);
   }
+}
+
+export function leaseTtlOf(roundTripMs: number): number {
+  return Math.max(LEASE_TTL_MS, Math.ceil(TTL_ROUND_TRIPS * roundTripMs));
 }
 
 function tooSlow(roundTripMs: number): Failure {

@@ -9,8 +9,9 @@ import { isFirstCopy, rejected, whyUnreadable } from '../../core/raft/requests.t
 import type { Raft } from '../../core/raft/state.ts';
 import type { Request } from './session.ts';
 
-/** How long this node tries. The observer repeats a request that gets no response. */
-const RELAY_TIMEOUT_MS = 3000;
+/** This node tries for so many election timeouts, and at least this long. The observer repeats a request that gets no response. */
+const RELAY_TIMEOUTS = 3;
+const MIN_RELAY_MS = 3000;
 
 /**
  * Runs the requests of observers like those of this node's own clients, and returns the responses
@@ -37,6 +38,11 @@ export class ObserverProxy {
     return true;
   }
 
+  get #timeoutMs(): number {
+    const { election, options } = this.raft;
+    return Math.max(MIN_RELAY_MS, RELAY_TIMEOUTS * election.timeoutRange[0] * options.tickMs);
+  }
+
   #passOn({ from, request, attempt, operation }: ForwardRequest): void {
     const name = `${from} ${request}`;
     const isInFlight = this.#attempts.has(name);
@@ -49,7 +55,7 @@ export class ObserverProxy {
     }
     const unreadable = whyUnreadable(this.raft, operation);
     const respond = (result: OperationResult): void => this.#respond(from, request, result);
-    if (unreadable === null) this.request(operation, RELAY_TIMEOUT_MS, respond);
+    if (unreadable === null) this.request(operation, this.#timeoutMs, respond);
     else respond(rejected(unreadable, this.raft.versions.batchReaders.has(from)));
   }
 
@@ -63,7 +69,7 @@ export class ObserverProxy {
   }
 
   #ask({ from: to, batch }: ReadIndexRequest): void {
-    this.request({ kind: 'read' }, RELAY_TIMEOUT_MS, (result) => {
+    this.request({ kind: 'read' }, this.#timeoutMs, (result) => {
       if (hasNoResponse(result)) return;
       const readIndex = result.outcome === 'ok' ? result.index : null;
       const envelope = { from: this.raft.id, to, term: this.raft.term };

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
-import { LEASE_TTL_MS } from '../../../runtime/session/lease.ts';
+import { leaseTtlOf } from '../../../runtime/session/lease.ts';
 import type { Entry } from '../../api/types.ts';
 
-/** A cluster that has regained its quorum deletes the keys of absent tabs within this time. */
-const CLEAN_UP_MS = LEASE_TTL_MS + 5000;
+/** A cluster that has regained its quorum deletes the keys of absent tabs within a lease and this time. */
+const CLEAN_UP_MS = 5000;
 
 /** `unknown`: the tab's node is starting, or an election is in progress. */
 export type QuorumState = 'present' | 'lost' | 'unknown';
@@ -20,6 +20,7 @@ export class AbsentEntries {
 
   constructor(
     private readonly clock: Clock,
+    private readonly roundTripMs: () => number,
     private readonly onCleanedUp: () => void,
   ) {}
 
@@ -36,7 +37,7 @@ export class AbsentEntries {
       this.close();
       return;
     }
-    this.#cancelTimer ??= this.clock.after(CLEAN_UP_MS, () => {
+    this.#cancelTimer ??= this.clock.after(leaseTtlOf(this.roundTripMs()) + CLEAN_UP_MS, () => {
       this.#revisions.clear();
       this.onCleanedUp();
     });

@@ -83,7 +83,11 @@ class HeldPresence<V> {
     const { clock } = deps.data.deps.platform;
     this.stored = createLiveView(deps.data, { prefix: `${name}/` });
     this.#shown = createViewStore<V>(clock);
-    this.#absent = new AbsentEntries(clock, () => this.refresh());
+    this.#absent = new AbsentEntries(
+      clock,
+      () => deps.data.roundTripMs,
+      () => this.refresh(),
+    );
     this.presence = {
       getSnapshot: this.#shown.getSnapshot,
       subscribe: this.#shown.subscribe,

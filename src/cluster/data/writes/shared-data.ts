@@ -66,6 +66,10 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return this.calls.stop && this.deps.errorOf(this.calls.stop);
   }
 
+  get roundTripMs(): number {
+    return this.deps.roundTripMs?.() ?? 0;
+  }
+
   /** The timeout of a call that the library makes by itself. It grows on a slow network. */
   get ownTimeoutMs(): number {
     const { config, electionTimeoutMs } = this.deps;

@@ -52,6 +52,17 @@ describe('startAnew()', () => {
     }),
   );
 
+  it(
+    'waits for the survivor with the newest copy at a round trip of 4 s',
+    inTabs(async (tabs) => {
+      const [behind] = await survivorsOf(tabs);
+      behind.tab.browser.extraDelayMs = 2000;
+      await tabs.sleep(30_000);
+      await behind.cluster.startAnew();
+      expect(await behind.cluster.entries()).toHaveLength(9);
+    }),
+  );
+
   it.each([0, 3, 10, 30, 100, 300, 600])('founds one successor if two tabs call it %i ms apart', (gapMs) =>
     inTabs(async (tabs) => {
       const both = await survivorsOf(tabs);

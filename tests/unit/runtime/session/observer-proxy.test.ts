@@ -6,8 +6,9 @@ import type {
   OperationResult,
   RaftMessage,
 } from '../../../../src/core/raft/message.ts';
+import { timeoutsFor } from '../../../../src/core/raft/pace.ts';
 import { RULES } from '../../../../src/core/raft/rules.ts';
-import { createRaft } from '../../../../src/core/raft/state.ts';
+import { createRaft, type Raft } from '../../../../src/core/raft/state.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
 import { ObserverProxy } from '../../../../src/runtime/session/observer-proxy.ts';
@@ -21,8 +22,13 @@ const COMMAND: LeaderOperation = {
 };
 const REMOVAL: LeaderOperation = { kind: 'change', changes: [{ kind: 'remove', id: id('C') }] };
 
-let asked: { readonly operation: Operation; readonly answer: (result: OperationResult) => void }[];
+let asked: {
+  readonly operation: Operation;
+  readonly timeoutMs: number;
+  readonly answer: (result: OperationResult) => void;
+}[];
 let sent: RaftMessage[];
+let raft: Raft;
 let proxy: ObserverProxy;
 
 /** B supplies the observer X. */
@@ -30,7 +36,7 @@ beforeEach(() => {
   asked = [];
   sent = [];
   const stored = { hardState: { term: 2, votedFor: null, commitIndex: 0 }, snapshot: null, entries: [] };
-  const raft = createRaft(options('B'), stored, { ...RULES, whyUnreadable });
+  raft = createRaft(options('B'), stored, { ...RULES, whyUnreadable });
   const times = { heardAtTick: 0, retryAtTick: 0, suppliedAtTick: 0, proposedAtTick: 0 };
   raft.observers.children.set(id('X'), {
     index: 0,
@@ -41,7 +47,7 @@ beforeEach(() => {
   });
   proxy = new ObserverProxy(
     raft,
-    (operation, _, answer) => asked.push({ operation, answer }),
+    (operation, timeoutMs, answer) => asked.push({ operation, timeoutMs, answer }),
     (message) => sent.push(message),
   );
 });
@@ -59,6 +65,13 @@ describe('a node that supplies an observer', () => {
     expect(sent).toEqual([
       { type: 'forwardResponse', from: id('B'), to: id('X'), term: 2, request: 9, attempt: 2, result: OK },
     ]);
+  });
+
+  it('gives its requests more than their two round trips on a slow network', () => {
+    raft.election.timeoutRange = timeoutsFor(raft.options, 6000);
+    forward(COMMAND);
+    proxy.receive({ type: 'readIndexRequest', ...envelope, batch: 1 });
+    expect(asked.map(({ timeoutMs }) => timeoutMs > 12_000)).toEqual([true, true]);
   });
 
   it('makes a change once, also if the message comes twice', () => {

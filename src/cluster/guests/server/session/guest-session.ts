@@ -18,8 +18,9 @@ import { WatchHandler } from './watch-handler.ts';
 const MAX_RUNNING_TASKS = 4;
 /** A guest that is this far behind misses the messages that may be lost. */
 const MAX_LOSSY_CHARS = 32 * 1024;
-/** A guest whose grant is in doubt waits this long for the reason. */
+/** A guest whose grant is in doubt waits this long for the reason, and the round trips of a read. */
 const VERDICT_MS = 1500;
+const VERDICT_ROUND_TRIPS = 2;
 
 export type DismissalReason = RefusalReason | GrantEnding;
 
@@ -137,8 +138,9 @@ export class GuestSession<V> implements SessionContext<V> {
     const holds = await this.member.confirmer.confirm(this.grant);
     if (holds || this.#hasEnded) return;
     this.#stopServing();
+    const timeoutMs = VERDICT_MS + VERDICT_ROUND_TRIPS * this.member.data.roundTripMs;
     // The copy may only be behind, or its node gone. Without a reason, the guest tries another member.
-    const terms = await readTerms(this.member, this.grant, VERDICT_MS).catch(() => null);
+    const terms = await readTerms(this.member, this.grant, timeoutMs).catch(() => null);
     this.end(typeof terms === 'string' ? terms : undefined);
   }
 
