@@ -2,6 +2,7 @@ import { abd } from './abd.ts';
 import { actions } from './actions.ts';
 import { backup } from './backup.ts';
 import type { Benchmark } from './benchmark.ts';
+import { callCost } from './call-cost.ts';
 import { catchUp } from './catch-up.ts';
 import { channels } from './channels.ts';
 import { check } from './check.ts';
@@ -57,6 +58,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   guests,
   guestCrowd,
   guestBurst,
+  callCost,
   badNetwork,
   relayed,
   failover,
