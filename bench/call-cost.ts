@@ -19,7 +19,7 @@ const RULES = {
   version: 1,
   actions: {
     /** It reads a range of the view, and a key outside it. */
-    async edit(tx: ActionScope, key: string, number: number): Promise<void> {
+    async edit(tx: ActionScope<string>, key: string, number: number): Promise<void> {
       await Promise.all([tx.entries({ prefix: key, limit: 1 }), tx.get(`other/${number}`)]);
       tx.put(key, String(number));
     },

@@ -17,7 +17,6 @@ import {
   hasExpired,
   invitationIn,
   invitationKeyOf,
-  isInvitation,
   NAMES_PREFIX,
   removalKeyOf,
   type StoredInvitation,
