@@ -30,6 +30,7 @@ import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from '../status/st
 import { MemberTab, type TabSetup } from '../member/cluster-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
+  readonly app: string;
   readonly network: PageNetworkOptions;
   /** Absent: this tab serves no guests. */
   readonly guestNetwork?: GuestNetwork | undefined;

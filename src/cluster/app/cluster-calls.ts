@@ -33,14 +33,16 @@ export abstract class ClusterCalls<V> extends EventTarget {
   protected readonly guestServer: GuestServer<V>;
   protected readonly actionsReport = new ActionsReport();
   readonly #deps: CallsDeps<V>;
+  readonly #app: string;
   readonly #channels: Channels;
   readonly #transactions: Transactions<V>;
   readonly #presences: Presences<V>;
   readonly #invitations: Invitations<V>;
 
-  constructor(deps: CallsDeps<V>, guests: GuestServerSetup) {
+  constructor(deps: CallsDeps<V>, setup: GuestServerSetup) {
     super();
     this.#deps = deps;
+    this.#app = setup.app;
     this.#transactions = new Transactions(deps.data);
     this.identity = new Identity(deps);
     this.self = Object.freeze({ id: this.identity.id });
@@ -52,7 +54,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
       isReached: (member) => isReached(deps.supervisor.run, member),
     });
     deps.listeners.add(() => this.#presences.onChange());
-    this.guestServer = new GuestServer(deps, guests, this.identity.clock, this.#channels);
+    this.guestServer = new GuestServer(deps, setup, this.identity.clock, this.#channels);
     this.#invitations = new Invitations(this.guestServer);
     this[TAB_PARTS] = { data: deps.data, topics: deps.topics, sharedClock: this.identity.clock };
     this[SEAM] = createMemberSeam(deps, this.guestServer, this.actionsReport);
@@ -143,7 +145,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
 
   /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
   async export(options: T.ReadOptions = {}): Promise<Blob> {
-    const { data, supervisor, setup } = this.#deps;
+    const { data, supervisor } = this.#deps;
     const problem = checkNames(options, ['consistency', 'timeoutMs']);
     if (problem !== null) throw invalid(problem);
     const call = { method: 'capture', consistency: consistencyOf(options) } as const;
@@ -153,7 +155,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
       call.consistency === 'local' ? 'first' : 'last',
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
-    const file = (await supervisor.run?.backup(setup.app ?? '', captured.value)) ?? null;
+    const file = (await supervisor.run?.backup(this.#app, captured.value)) ?? null;
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;
   }

@@ -256,7 +256,7 @@ export class AppHandle extends NodeHandle {
     };
     return {
       gatesLinks: false,
-      onOpen: (mesh) => this.#onOpen(mesh),
+      onOpen: (mesh, member) => this.#onOpen(mesh, member),
       onPeers: () => this.#announcements?.onPeers(),
       onConnected: greet,
       onGreeted: greet,
@@ -270,14 +270,14 @@ export class AppHandle extends NodeHandle {
     };
   }
 
-  #onOpen(mesh: PageMesh): void {
+  #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
     this.#announcements = new Announcements(
       {
         platform,
         mesh,
         clusterId: keys.clusterId,
-        member: this.memberId ?? '',
+        member,
         lastVoters: this.lastVoters,
         isApart: (page) => this.isApart(page),
         hint: (hint) => this.command(hint),

@@ -70,8 +70,8 @@ export class Identity {
   /** Nobody can tell the time if this tab leads, or if the leader runs an earlier release. The tab then takes its date. */
   #reviewUnset(run: Tab['supervisor']['run'], leaderPage: string | null): void {
     const { clock } = this.tab.setup.platform;
-    const hasGreeted = run?.peers().some(({ page, memberId }) => page === leaderPage && memberId !== null);
-    const isOld = hasGreeted === true && run?.mesh?.reads(leaderPage ?? '', 'topic') === false;
+    const greetedLeader = run?.peers().find(({ page, memberId }) => page === leaderPage && memberId !== null);
+    const isOld = greetedLeader !== undefined && run?.mesh?.reads(greetedLeader.page, 'topic') === false;
     if (run?.status?.hasQuorum !== true) {
       this.#cancelWait?.();
       this.#cancelWait = null;

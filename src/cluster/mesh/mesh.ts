@@ -64,15 +64,15 @@ export interface PeerView {
   readonly page: string;
   readonly memberId: string | null;
   readonly state: 'connecting' | 'connected' | 'failed';
-  /** How many attempts to connect have failed in a row. Absent: none. */
-  readonly failures?: number;
+  /** How many attempts to connect have failed in a row. */
+  readonly failures: number;
   readonly link: Remote['link'];
   /** The page has announced itself within this browser. */
   readonly isLocal: boolean;
   /** Whether the browser lets this page connect in the local network. Null: this has not mattered. */
   readonly permission: PermissionState | null;
-  /** Absent: no attempt at WebRTC has got far enough. */
-  readonly ice?: Remote['ice'];
+  /** Null: no attempt at WebRTC has got far enough. */
+  readonly ice: Remote['ice'];
 }
 
 /**
@@ -168,7 +168,7 @@ export class Mesh {
       sendCircuit: (page, payload) => this.#signaling?.sendCircuit(page, payload),
       onControl: (page, message) => this.#onControl(page, message),
       onOther: (page, message, link) => {
-        if (handlers.onMessage?.(page, message, link) !== true) this.#respondToUnknown(page, message);
+        if (handlers.onMessage?.(page, message, link) !== true) this.#respondToUnknown(page, message.type);
         handlers.onChange();
       },
       onRejected: (what, reason) => handlers.onRejected(what, reason),
@@ -605,8 +605,8 @@ export class Mesh {
   }
 
   /** Pages of releases that do not know the response get none. */
-  #respondToUnknown(page: string, message: object): void {
-    const what = 'type' in message ? String(message.type).slice(0, 32) : '';
+  #respondToUnknown(page: string, type: unknown): void {
+    const what = String(type).slice(0, 32);
     if (this.#remotes.get(page)?.reads('unknown') === true) this.send(page, { type: 'unknown', what });
   }
 

@@ -128,7 +128,7 @@ export class SignalingClient {
   close(): void {
     this.#isClosed = true;
     this.#stopListening();
-    this.#setTimer(null);
+    this.#cancelTimer?.();
     if (this.#isJoined) this.#send({ type: 'leave' });
     this.#joinedAt = null;
     this.#socket?.close();
@@ -141,7 +141,7 @@ export class SignalingClient {
   }
 
   #dial(): void {
-    this.#setTimer(null);
+    this.#cancelTimer?.();
     let socket: WebSocket;
     try {
       socket = this.web.openSocket(this.options.url);
@@ -308,8 +308,8 @@ export class SignalingClient {
     return true;
   }
 
-  #setTimer(delayMs: number | null, callback: () => void = () => undefined): void {
+  #setTimer(delayMs: number, callback: () => void): void {
     this.#cancelTimer?.();
-    this.#cancelTimer = delayMs === null ? null : this.web.clock.after(delayMs, callback);
+    this.#cancelTimer = this.web.clock.after(delayMs, callback);
   }
 }

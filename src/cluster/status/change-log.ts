@@ -86,7 +86,7 @@ export class ChangeLog {
         name,
         state,
       });
-    for (const { page, name, state, failures: count = 0 } of this.#peers) {
+    for (const { page, name, state, failures: count } of this.#peers) {
       const known = before.get(page);
       before.delete(page);
       if (state !== known?.state) say(page, name, state);

@@ -114,7 +114,7 @@ export async function diagnose(
       level: report.level,
       counters: { ...report.counters, ...Object.fromEntries(run?.counters ?? []) },
     },
-    links: (run?.peers() ?? []).map(({ page, memberId, state, link, ice = null }) => ({
+    links: (run?.peers() ?? []).map(({ page, memberId, state, link, ice }) => ({
       peer: page,
       name: status.members.find(({ id }) => id === memberId)?.name ?? null,
       state,

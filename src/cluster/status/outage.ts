@@ -26,17 +26,17 @@ export interface Surroundings {
   /** The members that this tab runs in place of closed tabs. */
   readonly standIns: readonly string[];
   /** The closed members whose stand-ins keep failing. A reload may fix those that are not corrupt. */
-  readonly broken?: ReadonlyMap<string, 'reload' | 'corrupt'>;
+  readonly broken: ReadonlyMap<string, 'reload' | 'corrupt'>;
   /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
-  readonly newestLog?: LogView | null;
+  readonly newestLog: LogView | null;
   /** A member that this tab hears has a leader. */
-  readonly hearsOfLeader?: boolean;
+  readonly hearsOfLeader: boolean;
   /** For several election timeouts, enough voters have been there, or another member has had a leader. */
-  readonly isElectionOverdue?: boolean;
+  readonly isElectionOverdue: boolean;
 }
 
 export function outageOf(status: NodeStatus, around: Surroundings): Outage {
-  const { signaling, listed, standIns, broken = new Map<string, never>() } = around;
+  const { signaling, listed, standIns, broken } = around;
   const { voting } = status;
   const { ballot } = around.newestLog ?? logViewOf(status);
   const copies = [...standIns, ...(voting?.siblings?.closed ?? [])];
@@ -51,7 +51,7 @@ export function outageOf(status: NodeStatus, around: Surroundings): Outage {
     missing: missing.map(({ name }) => name),
     needed,
   });
-  const { isElectionOverdue = false, hearsOfLeader = false } = around;
+  const { isElectionOverdue, hearsOfLeader } = around;
   if (isElectionOverdue && hearsOfLeader) return outage('leader-unreachable');
   if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
@@ -122,7 +122,7 @@ export function describeOutage({ cause, missing, needed }: Outage): string {
 }
 
 function inWords(names: readonly string[]): string {
-  return `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
+  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
 /** Whether tabs of other browsers can write now, and could not if this tab closed without `close` or `leave`. */
@@ -135,7 +135,7 @@ export function isEssential(status: NodeStatus, { standIns }: Surroundings): boo
 
 /** Whether this tab waits for a member that another tab of its browser holds, and that tab does not respond. */
 export function awaitsSilentSibling(status: NodeStatus, around: Surroundings): boolean {
-  if (status.hasQuorum || around.hearsOfLeader === true) return false;
+  if (status.hasQuorum || around.hearsOfLeader) return false;
   const { memberId, voting } = status;
   const { stored = [], closed = [] } = voting?.siblings ?? {};
   const excused = [memberId, ...closed, ...around.standIns, ...heardOf(status)];

@@ -61,19 +61,19 @@ export interface StatusSources extends Surroundings {
   /** A tab has announced that it has started anew from this cluster. */
   readonly knowsSuccessor: boolean;
   /** The successor began with a log that is shorter than the newest one here. */
-  readonly isSuccessorOlder?: boolean;
-  readonly isForked?: boolean;
+  readonly isSuccessorOlder: boolean;
+  readonly isForked: boolean;
   readonly failedConnections: number;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
   /** The browser's permission for the local network keeps this tab from reaching another one. */
-  readonly permission?: 'prompt' | 'denied' | null;
+  readonly permission: 'prompt' | 'denied' | null;
   /** The tab does not know the cluster's time yet. */
-  readonly lacksTime?: boolean;
+  readonly lacksTime: boolean;
   /** A higher version of the app's actions has executed. */
-  readonly isOutdated?: boolean;
+  readonly isOutdated: boolean;
   /** Why a call has waited for long. */
-  readonly waitMessage?: string | null;
+  readonly waitMessage: string | null;
 }
 
 export const CLOSED: ClusterStatus = {
@@ -101,11 +101,11 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const outage = phase === 'no-quorum' && status !== null ? outageOf(status, sources) : null;
   const isStuck = phase === 'joining' ? status?.leader === null : outage !== null && outage.needed > 0;
   const hasSuccessor = sources.knowsSuccessor && isStuck;
-  const { isForked = false, isSuccessorOlder = false } = sources;
+  const { isForked, isSuccessorOlder } = sources;
   const hasQuorum = phase === 'alone' || phase === 'ready';
   const successor = isSuccessorOlder ? OLDER_SUCCESSOR : SUCCESSOR;
   return {
-    phase: hasQuorum ? (sources.lacksTime === true ? 'joining' : 'ready') : phase,
+    phase: hasQuorum ? (sources.lacksTime ? 'joining' : 'ready') : phase,
     message: hasSuccessor ? successor : messageFor(phase, outage, sources),
     hasQuorum,
     outage,
@@ -182,8 +182,8 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
     case 'ready':
       return (
         (status && spaceMessage(status)) ??
-        (isForked === true ? FORKED : null) ??
-        (sources.isOutdated === true ? OUTDATED : null) ??
+        (isForked ? FORKED : null) ??
+        (sources.isOutdated ? OUTDATED : null) ??
         sources.waitMessage ??
         (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
       );

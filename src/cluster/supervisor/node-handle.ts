@@ -92,7 +92,7 @@ export interface StopView {
 export interface PageMessages {
   /** The nodes use a connection only after `use` was called for it. */
   readonly gatesLinks: boolean;
-  onOpen(mesh: PageMesh): void;
+  onOpen(mesh: PageMesh, memberId: string): void;
   onPeers(): void;
   /** A connection to the page has opened: the handler sends what that page should know. */
   onConnected(page: string): void;
@@ -482,7 +482,7 @@ export class NodeHandle<
     );
     if (signalingUrl === null) this.signaling = { state: 'none' };
     this.#mesh = mesh;
-    this.messages?.onOpen(mesh);
+    this.messages?.onOpen(mesh, memberId);
   }
 
   #linkHost(): LinkHost {

@@ -100,7 +100,7 @@ export class SharedClock {
     if (this.#offsetMs === null) return 0;
     const at = this.#monotonic();
     const byMs = this.deps.clock.deviceNow() - at - this.#dateMs;
-    if (Math.abs(byMs) > JUMP_MS) this.#onJump(at, byMs);
+    if (Math.abs(byMs) > JUMP_MS) this.#onJump(at, byMs, this.#offsetMs);
     if (this.#jump !== null && this.deps.clock.now() >= this.#jump.until)
       this.#setOffset(this.#offsetMs + this.#jump.byMs);
     return at + this.#offsetMs;
@@ -136,7 +136,7 @@ export class SharedClock {
     });
   };
 
-  #onJump(at: number, byMs: number): void {
+  #onJump(at: number, byMs: number, offsetMs: number): void {
     const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
     const totalMs = byMs + (this.#jump?.byMs ?? 0);
     this.#dateMs += byMs;
@@ -146,7 +146,7 @@ export class SharedClock {
     const sleptMs = totalMs - this.#undoStepBack(totalMs);
     // A date that a test has fixed falls behind again and again. That must not prolong the wait.
     const until = byMs < 0 && this.#jump !== null ? this.#jump.until : this.deps.clock.now() + waitMs;
-    if (sleptMs <= 0) this.#setOffset(this.#offsetMs ?? 0);
+    if (sleptMs <= 0) this.#setOffset(offsetMs);
     else this.#jump = { byMs: sleptMs, until };
     this.ask();
   }

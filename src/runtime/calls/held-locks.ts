@@ -46,7 +46,7 @@ export type RequestOptions = Omit<LockParameters, 'owner'>;
  * Releases a lock, or ends the wait for it. `done` is called once the cluster has done so, or the release has timed
  * out.
  */
-export type Release = (done?: () => void) => void;
+export type Release = (done: () => void) => void;
 
 interface Request {
   readonly name: string;
@@ -104,7 +104,7 @@ export class HeldLocks {
       fail: (failure) => notify({ type: 'failed', failure }),
     };
     const sending = calls.write(write);
-    return (done = () => undefined) => {
+    return (done) => {
       const releasing: QueuedCall = { timeoutMs: Infinity, start: () => this.#release(request, done) };
       calls.queue.add(releasing);
       if (request.id !== null) return;

@@ -421,7 +421,6 @@ export class Driver {
   }
 
   #onDurable(sequence: number): void {
-    if (this.#stopped !== null) return;
     this.#outbox.onDurable(sequence);
     this.#feed({ type: 'persisted', sequence });
   }

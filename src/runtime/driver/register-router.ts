@@ -129,7 +129,6 @@ export class RegisterRouter {
 
   /** Stops for good. Operations in progress end as `unknown`, because a replica may have stored something. */
   stop(reason: string): void {
-    if (this.#stopped !== null) return;
     this.#stopped = reason;
     this.#ticker.stop();
     this.#inputs = [];
@@ -236,7 +235,6 @@ export class RegisterRouter {
   }
 
   #onDurable(sequence: number): void {
-    if (this.#stopped !== null) return;
     this.#outbox.onDurable(sequence);
     this.#feed({ type: 'persisted', sequence });
   }

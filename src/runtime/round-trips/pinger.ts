@@ -78,15 +78,16 @@ export class Pinger {
       if (this.#peers.has(id)) continue;
       // A hello has just crossed the new link in both directions.
       const now = this.clock.now();
-      this.#peers.set(id, {
+      const peer: Peer = {
         sentAt: new Map(),
         pingedAt: now,
         samples: [],
         rise: null,
         heardAt: now,
         talkedAt: now,
-      });
-      this.#ping(id);
+      };
+      this.#peers.set(id, peer);
+      this.#ping(id, peer);
     }
   }
 
@@ -131,14 +132,15 @@ export class Pinger {
     if (silentMs <= QUIET_PERIODS * this.options.periodMs) return;
     peer.rise = { ms: silentMs, until: peer.heardAt + RISE_SILENCES * silentMs, pongs: 0 };
     // If the member has only stalled, this shows it at once.
-    this.#ping(id);
+    this.#ping(id, peer);
     this.onEstimate();
   }
 
   /** Sends one ping and measures its round trip. Null: no response came in time, or there is no link. */
   async ping(id: MemberId, timeoutMs: number): Promise<number | null> {
-    if (!this.#peers.has(id)) return null;
-    const nonce = this.#ping(id);
+    const peer = this.#peers.get(id);
+    if (peer === undefined) return null;
+    const nonce = this.#ping(id, peer);
     return new Promise((resolve) => {
       const cancel = this.clock.after(timeoutMs, () => {
         this.#waiting.delete(nonce);
@@ -152,7 +154,7 @@ export class Pinger {
   }
 
   pingAll(): void {
-    for (const id of this.#peers.keys()) this.#ping(id);
+    for (const [id, peer] of this.#peers) this.#ping(id, peer);
   }
 
   isReachable(id: MemberId): boolean {
@@ -201,19 +203,19 @@ export class Pinger {
   #pingSilentMembers(): void {
     const now = this.clock.now();
     const { periodMs } = this.options;
-    for (const [id, { talkedAt, pingedAt, samples }] of this.#peers) {
+    for (const [id, peer] of this.#peers) {
+      const { talkedAt, pingedAt, samples } = peer;
       const isHeard = now - talkedAt < RECENT * periodMs;
       const isInDoubt =
         (samples.at(-1) ?? 0) > (samples.length < SAMPLES ? 0 : this.typicalMs(id)) + SURPRISE_MS;
-      if (!isHeard || isInDoubt || now - pingedAt >= MEASURED_PERIODS * periodMs) this.#ping(id);
+      if (!isHeard || isInDoubt || now - pingedAt >= MEASURED_PERIODS * periodMs) this.#ping(id, peer);
     }
   }
 
-  #ping(id: MemberId): number {
+  #ping(id: MemberId, peer: Peer): number {
     const nonce = this.#nextNonce;
     this.#nextNonce += 1;
-    const peer = this.#peers.get(id);
-    if (peer !== undefined) this.#noteSent(peer, nonce);
+    this.#noteSent(peer, nonce);
     this.send({ type: 'ping', from: this.options.id, to: id, nonce });
     return nonce;
   }

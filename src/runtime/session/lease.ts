@@ -86,7 +86,8 @@ export class Lease {
     }
     const waiting: Done = (result) => done(result);
     const cancel = this.clock.after(timeoutMs, () => {
-      if (this.#waiting.delete(waiting)) done(NOT_HANDED_OVER);
+      this.#waiting.delete(waiting);
+      done(NOT_HANDED_OVER);
     });
     this.#waiting.set(waiting, cancel);
     this.#open();
@@ -202,7 +203,6 @@ export class Lease {
   }
 
   #end(held: Held): void {
-    if (this.#held !== held) return;
     this.close();
     this.deps.onEnd(held.session.id);
   }

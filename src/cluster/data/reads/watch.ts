@@ -39,7 +39,6 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
 
   /** Switches to another node as the source. */
   follow<P>({ port1, port2 }: { port1: ReaderPort; port2: P }, node: WatchSource<P>): void {
-    if (this.#errors !== null) return;
     this.#disconnect();
     this.#port = port1;
     port1.onmessage = ({ data }: MessageEvent<WatchMessage>) => this.#onMessage(data);

@@ -64,8 +64,11 @@ export class ReadSet implements Source {
       const gap = { from, to: write?.key ?? covered.to };
       let count = 0;
       let revision = 0;
-      for (; stored.length > 0 && isWithin(gap, stored.at(-1)?.key ?? ''); count += 1)
-        revision = Math.max(revision, stored.pop()?.revision ?? 0);
+      for (let item = stored.at(-1); item !== undefined && isWithin(gap, item.key); item = stored.at(-1)) {
+        stored.pop();
+        count += 1;
+        revision = Math.max(revision, item.revision);
+      }
       this.conditions.push({ op: 'ASSERT_RANGE', key: '', ...gap, count, revision });
       if (write === null) break;
       this.conditions.push({ op: 'ASSERT', key: write.key, val: write.val });

@@ -34,6 +34,7 @@ import type { GuestSession } from './session/guest-session.ts';
 import type { ServingMember } from './session/serving-member.ts';
 
 export interface GuestServerSetup {
+  readonly app: string;
   /** Absent: this tab cannot serve guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
   readonly network: PageNetworkOptions;
@@ -204,7 +205,7 @@ export class GuestServer<V> implements ServingMember<V> {
     const warn = (error: unknown): void =>
       this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
     try {
-      const options = { ...this.setup.network, app: this.tab.setup.app ?? '' };
+      const options = { ...this.setup.network, app: this.setup.app };
       return this.network.listen(keys, options, (wire) => this.#admission.onWire(wire), warn);
     } catch (error) {
       warn(error);

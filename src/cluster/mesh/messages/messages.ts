@@ -158,7 +158,7 @@ export type LocalMessage = v.InferOutput<typeof LocalSchema>;
  */
 export type ParsedControl =
   | { readonly kind: 'own'; readonly message: ControlMessage }
-  | { readonly kind: 'other'; readonly message: object }
+  | { readonly kind: 'other'; readonly message: { readonly type: unknown } }
   | null;
 
 export function parseControl(text: string): ParsedControl {

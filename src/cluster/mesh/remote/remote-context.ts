@@ -64,7 +64,7 @@ export interface RemoteContext {
   sendCircuit(page: string, payload: Uint8Array): void;
   onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' | 'echo' }>): void;
   /** A message that is not about connections. `link` belongs to the path that carried it. */
-  onOther(page: string, message: object, link: string): void;
+  onOther(page: string, message: { readonly type: unknown }, link: string): void;
   /** `what` is the name of a counter. */
   onRejected(what: string, reason: string): void;
   /** A path has opened. It may replace another one. */

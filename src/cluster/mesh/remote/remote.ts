@@ -403,9 +403,9 @@ export class Remote {
   }
 
   /** The tab was ready over the fallback, so it must not go on without a working link. */
-  #endOverlap(fallback: Path | null, path: Path): void {
-    fallback?.close();
-    if (path instanceof Connection) this.#closeIfNotTaken(path);
+  #endOverlap(fallback: Path, connection: Connection): void {
+    fallback.close();
+    this.#closeIfNotTaken(connection);
   }
 
   // ── Fallbacks ─────────────────────────────────────────────────────────────────────────────────
@@ -483,10 +483,11 @@ export class Remote {
     this.#replaced?.close();
     this.#path = path;
     this.#fallbacks = 0;
-    this.#replaced = isConnection && this.#hasFallenBack ? former : null;
+    const overlaps = isConnection && this.#hasFallenBack && former !== null;
+    this.#replaced = overlaps ? former : null;
     this.#control.greet(path, this.#replaced);
-    if (this.#replaced === null) former?.close();
-    else this.#setTimer('overlap', OVERLAP_MS, () => this.#endOverlap(former, path));
+    if (overlaps) this.#setTimer('overlap', OVERLAP_MS, () => this.#endOverlap(former, path));
+    else former?.close();
     this.#hasFallenBack = !isConnection;
     if (isConnection) this.#onConnectionOpen(path);
     else if (this.#attempt === null && !this.#timers.has('dial')) this.#plan();

@@ -10,6 +10,8 @@ const peer = (page: string, more: Partial<PeerView> = {}): PeerView => ({
   link: null,
   isLocal: false,
   permission: null,
+  failures: 0,
+  ice: null,
   ...more,
 });
 

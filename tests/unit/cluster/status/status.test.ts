@@ -65,6 +65,16 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     listed: [],
     standIns: [],
     failedConnections: 0,
+    broken: new Map(),
+    newestLog: null,
+    hearsOfLeader: false,
+    isElectionOverdue: false,
+    isSuccessorOlder: false,
+    isForked: false,
+    permission: null,
+    lacksTime: false,
+    isOutdated: false,
+    waitMessage: null,
     ...others,
   };
 }

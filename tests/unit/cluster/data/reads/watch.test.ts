@@ -310,13 +310,4 @@ describe('the end of a watch', () => {
     await expect(watch.next()).rejects.toThrow('The node has stopped.');
     expect(await watch.next()).toEqual(DONE);
   });
-
-  it('holds: a node that starts later has nothing to tell it', async () => {
-    const watch = watchOf(new WatchedNode());
-    await watch.return();
-    const later = vi.fn();
-    watch.follow(new MessageChannel(), later);
-    expect(later).not.toHaveBeenCalled();
-    expect(await watch.next()).toEqual(DONE);
-  });
 });
