@@ -1,4 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
@@ -115,17 +116,22 @@ export class AppHandle extends NodeHandle {
     await this.until(() => !this.isRunning || hasMetAll(), SEARCH_MS);
     const { source, survivors } = this;
     if (source === null || survivors === null) return null;
-    // The source may have given its own copy up meanwhile. The next run compares again.
-    return (await survivors.transfer.fetch(source, true).catch(() => null))?.data ?? null;
+    const state = await survivors.transfer.fetch(source, true).catch((error: unknown) => {
+      // The source may have given its own copy up meanwhile. The next run compares again.
+      const text = `This tab could not fetch the copy of another tab: ${messageOf(error)}`;
+      if (this.isRunning) this.options.onNotice({ level: 'warning', text });
+      return null;
+    });
+    return state?.data ?? null;
   }
 
   /** Stops the node, stores the copy for `newMember`, and deletes this member. */
   async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
     const { platform, keys } = this.options;
     this.abortLocks();
-    if (this.lineage.fork === null) this.lineage.setForked(false);
     await this.#retire();
     await this.node.adoptCopy(copy, newMember);
+    if (this.lineage.fork === null) this.lineage.setForked(false);
     if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
     if (this.#shownKey !== null) platform.tabStorage.removeItem(this.#shownKey);
   }

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { NodeHandle } from '../../../../src/cluster/supervisor/node-handle.ts';
 import { Adoption } from '../../../../src/node/copies/adoption.ts';
 import type { SimProfile } from '../../../../src/sim/platform/device/browser.ts';
 import { add, openWith } from '../../../support/sim-actions.ts';
@@ -259,6 +260,34 @@ describe('histories that have parted', () => {
       );
       expect(results).toMatchObject([{ reason: { code: 'no-leader' } }, { reason: { code: 'no-leader' } }]);
       expect([await keysOf(ada), await keysOf(bob)]).toEqual(['0,2', '0,1']);
+    }),
+  );
+
+  it(
+    'stay as they are, with a warning, if the other side cannot send its copy',
+    inTabs(async (tabs) => {
+      const { bob } = await fork(tabs);
+      vi.spyOn(NodeHandle.prototype, 'logCopy').mockResolvedValue(null);
+      await expect(bob.cluster.startAnew({ successor: 'force' })).rejects.toMatchObject({
+        code: 'no-leader',
+      });
+      expect(bob.tab.notices.join()).toMatch(/could not fetch the copy.*could not send it/);
+      expect(await keysOf(bob)).toBe('0,1');
+    }),
+  );
+
+  it(
+    'are still reported by a tab that could not store the other side',
+    inTabs(async (tabs) => {
+      const { ada, bob } = await fork(tabs);
+      vi.spyOn(Adoption.prototype, 'replace').mockImplementation(() => {
+        // Otherwise the next run would find the fork again.
+        ada.tab.close();
+        return Promise.reject(new Error('The disk is full.'));
+      });
+      await expect(bob.cluster.startAnew({ successor: 'force' })).rejects.toThrow('The disk is full.');
+      await tabs.sleep(5000);
+      expect([await keysOf(bob), bob.cluster.status.isForked]).toEqual(['0,1', true]);
     }),
   );
 
