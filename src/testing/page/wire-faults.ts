@@ -34,9 +34,9 @@ export class WireFaults {
     return {
       digest: (text) => network.digest(text),
       createGuestKeys: () => network.createGuestKeys(),
-      listen: (guestKeys, options, onWire) => {
+      listen: (guestKeys, options, onWire, onFailure) => {
         this.#introduce();
-        return network.listen(guestKeys, options, (wire) => onWire(faulty(wire)));
+        return network.listen(guestKeys, options, (wire) => onWire(faulty(wire)), onFailure);
       },
       search: (...given) => {
         this.#introduce();
