@@ -66,6 +66,14 @@ const STABLE_MS = 5000;
 
 /** When a server stops, another one or its next process takes over. The page shows no loss within this time. */
 const HAND_OVER_MS = 10_000;
+/** The server keeps the connection after these, so they do not explain its end. */
+const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
+  'no-such-peer',
+  'peer-busy',
+  'relay-room-rate',
+  'relay-address-rate',
+  'relay-server-rate',
+]);
 
 /** Keeps this page in its room. It reconnects with backoff whenever the socket closes. */
 export class SignalingClient {
@@ -252,7 +260,7 @@ export class SignalingClient {
         return;
       case 'refused':
         if (message.code === 'unknown-type') return;
-        this.#lastRejection = message.reason;
+        if (!ROUTINE_REFUSALS.has(message.code)) this.#lastRejection = message.reason;
         if (message.code === 'shutting-down' && this.#isJoined) {
           this.#handOverUntilMs = this.web.clock.now() + HAND_OVER_MS;
           return;

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
 import { createSignalingServer, type SignalingServer } from '../../../../signaling/index.ts';
@@ -18,6 +18,7 @@ class BrowserSocket extends WebSocket {
 let http: Server;
 let signaling: SignalingServer;
 let client: SignalingClient;
+let lastSocket: Socket;
 const states: SignalingState['state'][] = [];
 const rejected: string[] = [];
 
@@ -61,7 +62,7 @@ afterEach(async () => {
 });
 
 async function start(port: number): Promise<void> {
-  http = createServer();
+  http = createServer().on('connection', (socket) => (lastSocket = socket));
   signaling = createSignalingServer({ server: http });
   await once(http.listen(port, '127.0.0.1'), 'listening');
 }
@@ -75,6 +76,16 @@ test('a page reports no loss while the next server takes over', async () => {
   await expect.poll(() => states.at(-1)).toBe('connected');
   expect(new Set(states.slice(1, -1))).toEqual(new Set(['connecting']));
   expect(rejected).toEqual([]);
+});
+
+test('an undelivered message is not taken for the cause of a later cut', async () => {
+  client.relay('q'.repeat(16), 'c2VhbGVk');
+  await expect.poll(() => rejected).toEqual(['no-such-peer']);
+  const laterMs = performance.now() + 60_000;
+  vi.useFakeTimers({ toFake: ['performance'] });
+  vi.advanceTimersByTime(laterMs);
+  lastSocket.destroy();
+  await expect.poll(() => states).toEqual(['connected', 'connecting', 'connected']);
 });
 
 test('a page reports the loss if no server takes over in time', async () => {
