@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
 import { run } from '../../../src/sim/run.ts';
 import { algorithmOf } from '../../../src/sim/sweep.ts';
-
-interface SeedRange {
-  readonly algorithm: SimAlgorithm | 'both';
-  readonly nodes: number;
-  readonly from: number;
-  readonly seeds: number;
-}
+import type { SeedRange } from './seed-ranges.ts';
 
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
 export function describeSeeds(ranges: readonly SeedRange[]): void {

@@ -1,0 +1,23 @@
+import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
+
+export interface SeedRange {
+  readonly algorithm: SimAlgorithm | 'both';
+  readonly nodes: number;
+  readonly from: number;
+  readonly seeds: number;
+}
+
+/** The seeds that CI runs. `npm run coverage` lists the branches that none of them takes. */
+export const SEED_RANGES: readonly SeedRange[] = [
+  { algorithm: 'tabs', nodes: 3, from: 101, seeds: 36 },
+  { algorithm: 'tabs', nodes: 5, from: 201, seeds: 8 },
+  { algorithm: 'days', nodes: 3, from: 301, seeds: 40 },
+  { algorithm: 'days', nodes: 5, from: 401, seeds: 8 },
+  { algorithm: 'guests', nodes: 3, from: 501, seeds: 24 },
+  { algorithm: 'guests', nodes: 5, from: 601, seeds: 3 },
+  { algorithm: 'waits', nodes: 3, from: 701, seeds: 12 },
+  { algorithm: 'waits', nodes: 5, from: 801, seeds: 3 },
+  { algorithm: 'copies', nodes: 3, from: 901, seeds: 30 },
+  { algorithm: 'both', nodes: 3, from: 2001, seeds: 16 },
+  { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
+];
