@@ -1,6 +1,6 @@
 /** `tabraft/actions`: docs/actions.md. */
 
-import { SEAM, type Seam } from '../cluster/addon.ts';
+import { SEAM, SEAM_ADDITIONS, type Seam } from '../cluster/addon.ts';
 import type { Guest } from '../cluster/guest.ts';
 import type { Cluster, Schemas } from '../cluster/index.ts';
 import type { AnyActionsOptions, MemberContext } from './common/context.ts';
@@ -38,7 +38,8 @@ export function withActions(cluster: unknown, options: AnyActionsOptions): unkno
 }
 
 function isOpening(cluster: unknown): cluster is Opening {
-  return SEAM in Object(cluster);
+  const seam = (Object(cluster) as Partial<Opening>)[SEAM];
+  return (seam?.additions ?? 0) >= SEAM_ADDITIONS;
 }
 
 function install(cluster: Opening, options: AnyActionsOptions): Installed {

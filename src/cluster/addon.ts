@@ -3,7 +3,7 @@
  * small and pure, because the add-on's bundle gets a copy of each. The package does not export this module.
  */
 
-export { SEAM } from './seam/seam.ts';
+export { SEAM, SEAM_ADDITIONS } from './seam/seam.ts';
 export type {
   ActionsHealth,
   CallerInvitation,

@@ -36,6 +36,7 @@ export type { GuestData } from './guests/client/guest-data.ts';
 export type { TopicMessage } from './mesh/messages/messages.ts';
 export { TEST_HOOK, type TestHook } from './open/test-hook.ts';
 export { TAB_PARTS } from './seam/common-seam.ts';
+export { CLOCK_TOPIC } from './topics/shared-clock.ts';
 export type { Topics } from './topics/topics.ts';
 
 // A page without a mesh, for the simulation of locks and watches on bare nodes

@@ -65,6 +65,7 @@ export class ActionCaller {
         number: this.#lastNumber,
         invocation,
         calledAt: timeOf(context),
+        deadline: seam.clock.now() + timeoutMs,
         since: null,
         executors: 0,
         prediction: null,
@@ -85,9 +86,10 @@ export class ActionCaller {
     if (this.#executorPage === null) this.#dropRefused();
     const hasEnded = this.#endExecuted();
     if (hasEnded) this.#hasProgressed = true;
-    if (standingOf(context) === 'outdated') this.fail('outdated', OUTDATED);
     const executor = executorOf(context);
+    // This goes first, because `outdated` says that a call has had no effect.
     this.#failInDoubt(executor?.collected ?? 0);
+    if (standingOf(context) === 'outdated') this.fail('outdated', OUTDATED);
     const isReplaced = (executor?.page ?? null) !== this.#executorPage;
     if (isReplaced) this.#switchTo(executor);
     // A call that has ended makes room in the window.
@@ -270,8 +272,10 @@ export class ActionCaller {
       this.pending.delete(call.number);
       ended.push(call);
     }
-    if (ended.length === 0) return false;
-    const shown = Promise.all([this.showChange('calls-ended'), this.context.seam.untilShown(revision)]);
+    const [oldest] = ended;
+    if (oldest === undefined) return false;
+    const written = revision > 0 ? this.context.seam.untilShown(revision, oldest.deadline) : null;
+    const shown = Promise.all([this.showChange('calls-ended'), written]);
     void shown.then(() => ended.forEach(settle));
     return true;
   }

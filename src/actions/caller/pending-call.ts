@@ -7,6 +7,8 @@ export interface PendingCall {
   readonly invocation: Invocation;
   /** The cluster's time when the app has made the call. */
   readonly calledAt: number;
+  /** When its timeout ends, by the monotonic clock. */
+  readonly deadline: number;
   /** A recent revision when the call was first sent. It never changes then. Null: no executor can have the call. */
   since: number | null;
   /** How many executors have got the call. */

@@ -1,5 +1,5 @@
 import { EXECUTOR_KEY } from '../../cluster/addon.ts';
-import { TICK_MS, type ActionContext } from '../common/context.ts';
+import type { ActionContext } from '../common/context.ts';
 
 /** Both are shares of the age at which receipts are deleted. They make 10 and 30 minutes. */
 const RENEWAL_AGE = 1 / 12;
@@ -14,8 +14,6 @@ const READ_MS = 120_000;
 export class RecentRevision {
   /** `askedOn` is the device's date. Null: the leader has not responded yet. */
   #confirmed: { readonly revision: number; readonly askedOn: number } | null = null;
-  /** How long the last read took. */
-  #readMs = 0;
   #isAsking = false;
 
   constructor(
@@ -25,9 +23,7 @@ export class RecentRevision {
 
   /** Null: the tab's copy may be too old. */
   get value(): number | null {
-    // However slow the link is, a revision lasts until the next read can have returned.
-    const renewal = (2 * this.#readMs + TICK_MS) / this.context.seam.limits.receiptAgeMs;
-    if (this.#confirmed === null || this.#age > Math.max(MAX_AGE, RENEWAL_AGE + renewal)) return null;
+    if (this.#confirmed === null || this.#age > MAX_AGE) return null;
     return Math.max(this.#confirmed.revision, this.context.mirror.revision);
   }
 
@@ -40,7 +36,6 @@ export class RecentRevision {
   async #ask(): Promise<void> {
     const { seam, mirror } = this.context;
     const askedOn = seam.clock.deviceNow();
-    const askedAt = seam.clock.now();
     this.#isAsking = true;
     // A guest's mirror has no other receipts, so its revision stands still while others call. Their receipts are deleted next.
     mirror.watch.ask();
@@ -48,7 +43,6 @@ export class RecentRevision {
     const items = await seam.read([EXECUTOR_KEY], { timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
     if (items === null) return;
-    this.#readMs = Math.min(seam.clock.now() - askedAt, READ_MS);
     // The node may have caught up only for this read.
     mirror.watch.ask();
     // The executor's record is newer than all receipts that have been deleted.

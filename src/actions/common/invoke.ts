@@ -22,6 +22,8 @@ export interface RunSetup {
   readonly limitMs: number;
   /** True: the node is slow, and not the action, so its limit starts again. */
   readonly isExcused?: () => boolean;
+  /** True: the node has failed a read, so the outcome goes to nobody, and the action runs again. */
+  readonly isVoid?: () => boolean;
 }
 
 /** Runs an action once. It never rejects. */
@@ -29,7 +31,7 @@ export function invoke(
   context: ActionContext,
   invocation: Invocation,
   facts: RunFacts,
-  { source, watcher, limitMs, isExcused }: RunSetup,
+  { source, watcher, limitMs, isExcused, isVoid }: RunSetup,
 ): Promise<InvokeResult> {
   const { clock } = context.seam;
   const scope = openActionScope(context, source, facts, watcher);
@@ -54,7 +56,8 @@ export function invoke(
       finish({ kind: 'late', error: storedError(error) });
     }
 
-    run(context, invocation, facts, scope).then(finish, (thrown: unknown) =>
+    const isForGuest = (): boolean => goesToGuest(facts) && isVoid?.() !== true;
+    run(context, invocation, scope, isForGuest).then(finish, (thrown: unknown) =>
       finish({ kind: 'threw', error: storedError(thrown) }),
     );
   });
@@ -63,13 +66,13 @@ export function invoke(
 async function run(
   context: ActionContext,
   invocation: Invocation,
-  facts: RunFacts,
   { tx, writes, timers }: OpenActionScope,
+  isForGuest: () => boolean,
 ): Promise<InvokeResult> {
   const { action } = invocation;
   const body = functionOf(context, action);
   const rethrow = (thrown: unknown): never => {
-    throw goesToGuest(facts) ? errorForGuest(thrown, action) : thrown;
+    throw isForGuest() ? errorForGuest(thrown, action) : thrown;
   };
   const args = await argumentsOf(context, invocation, rethrow);
   try {

@@ -295,6 +295,7 @@ export class ActionBatch {
       source: this.#layer,
       watcher: this.#numbers,
       limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
+      isVoid: () => this.isBroken,
       isExcused: () => reader.isReading && reader.trips - tripsBefore <= EXCUSED_TRIPS,
     });
     // A read that the action has not awaited still adds a condition.

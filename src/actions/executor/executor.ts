@@ -11,6 +11,7 @@ import {
   type Instruction,
   type Write,
 } from '../../cluster/addon.ts';
+import type { TransactionResult } from '../../cluster/index.ts';
 import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
 import { ActionBatch } from './batch.ts';
@@ -59,6 +60,8 @@ export class Executor {
   #pipeline: Pipeline = { state: 'healthy' };
   /** Held from a conflict until a commit succeeds, or nothing is left to do. Other writes of its keys wait meanwhile. */
   #claim: Claim | null = null;
+  /** The mirror must have the timers of this commit before the next batch. A node that restarts gets another page id. */
+  #lastCommit: { readonly page: string | null; readonly revision: number } | null = null;
   #isWorking = false;
   /** Something has changed since the last look for work. */
   #isWoken = false;
@@ -127,6 +130,8 @@ export class Executor {
 
   get #canStartBatch(): boolean {
     const { context } = this;
+    const last = this.#lastCommit;
+    if (last?.page === context.seam.page() && context.mirror.revision < last.revision) return false;
     return isExecutor(context) && context.seam.isSureOfTime() && this.#commits.size < this.#maxCommits;
   }
 
@@ -194,11 +199,13 @@ export class Executor {
 
   #commit({ conditions, writes, served, runIds }: ActionBatch, fence: Instruction): void {
     const { seam } = this.context;
+    const ownPage = seam.page();
     const instructions = [fence, ...conditions, ...writes.values()];
     for (const [key, write] of writes) this.#inFlight.set(key, write);
 
-    const onResult = ({ applied }: { readonly applied: boolean }): void => {
+    const onResult = ({ applied, revision }: TransactionResult): void => {
       if (applied) {
+        this.#lastCommit = { page: ownPage, revision };
         this.#lostRuns.noteCommitted(runIds);
         this.#releaseClaim();
       } else {

@@ -9,7 +9,7 @@ import { Layer } from '../data/transactions/layer.ts';
 import { openScope } from '../data/transactions/transaction-scope.ts';
 import type { SharedClock } from '../topics/shared-clock.ts';
 import type { PeerTopics } from '../topics/topics.ts';
-import type { CommonSeam } from './seam.ts';
+import { SEAM_ADDITIONS, type CommonSeam } from './seam.ts';
 
 /** The objects behind a seam. Only the test kits and the simulator reach them, under the property `TAB_PARTS`. */
 export interface TabParts<Data, Topics = PeerTopics> {
@@ -26,6 +26,7 @@ export function createCommonSeam(
 ): CommonSeam {
   const { valueBytes } = data.deps.config.limits;
   return {
+    additions: SEAM_ADDITIONS,
     clock,
     limits,
     clusterTime: () => sharedClock.estimate(),
@@ -39,12 +40,16 @@ export function createCommonSeam(
     read: (of, options) => data.items(of, options),
     mirror: (scope, listener) => new Mirror(data, scope, listener),
     // The empty prefix overlaps every view.
-    untilShown: (revision) => data.untilShown([''], revision),
-    createView: (scope) => ({
-      scope: liveScopeOf(data, scope),
-      entries: new ViewEntries(data),
-      ...createViewStore(clock),
-    }),
+    untilShown: (revision, deadline) => data.untilShown([''], revision, deadline),
+    createView(scope) {
+      const entries = new ViewEntries(data);
+      return {
+        scope: liveScopeOf(data, scope),
+        entries,
+        decode: (items) => entries.replace(items),
+        ...createViewStore(clock),
+      };
+    },
 
     layer: (below, writes) => new Layer(below, writes),
     openScope: (source) => openScope(data, source),

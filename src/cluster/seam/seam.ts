@@ -10,7 +10,7 @@ import type { WatchScope } from '../../node/contract/contract.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { KeyScope } from '../../node/contract/key-scope.ts';
 import type { ClusterError } from '../api/cluster-error.ts';
-import type { LiveScope, ReadOptions, TransactionResult } from '../api/types.ts';
+import type { LiveScope, ReadOptions, Snapshot, TransactionResult } from '../api/types.ts';
 import type { Claim } from '../data/calls/claims.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
 import type { ViewEntries } from '../data/reads/view-entries.ts';
@@ -22,15 +22,19 @@ import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 import type { PageLimits } from '../supervisor/page-limits.ts';
 
 /**
- * The property of a cluster or a guest that holds its seam. Raise the number when an interface below changes, so that an
- * add-on of another release finds no seam.
+ * The property of a cluster or a guest that holds its seam. Raise the number when an interface below loses or changes a
+ * part, so that an earlier add-on finds no seam.
  */
-export const SEAM: unique symbol = Symbol.for('tabraft/seam/3');
+export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
+/** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
+export const SEAM_ADDITIONS = 1;
 
 export type Seam = MemberSeam | GuestSeam;
 
 /** What members and guests both offer. */
 export interface CommonSeam {
+  /** Absent in release 0.4.0. */
+  readonly additions?: number;
   readonly clock: DeviceClock;
   readonly limits: PageLimits;
   /** The best guess of the cluster's time. 0: it is not known yet. */
@@ -51,8 +55,8 @@ export interface CommonSeam {
   read(of: readonly string[] | KeyRange, options: ReadOptions): Promise<readonly ItemView[]>;
   /** Starts to keep a copy of some keys in the page. */
   mirror(scope: WatchScope, listener: MirrorListener): Mirror;
-  /** Resolves once all views of this tab show the revision. */
-  untilShown(revision: number): Promise<void>;
+  /** Resolves once all views of this tab show the revision, and at the latest soon after the deadline, by the monotonic clock. */
+  untilShown(revision: number, deadline?: number): Promise<void>;
   /** The parts of a live view. Throws for an invalid scope. */
   createView(scope: LiveScope): ViewParts;
 
@@ -69,6 +73,8 @@ export interface CommonSeam {
 export interface ViewParts extends ViewStore<unknown> {
   readonly scope: KeyScope;
   readonly entries: ViewEntries<unknown>;
+  /** The add-on of release 0.4.0 gives all items each time. */
+  decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
 }
 
 /** A member can also write, and so can execute actions. */

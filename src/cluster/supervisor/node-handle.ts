@@ -109,8 +109,6 @@ const REFRESH_TIMEOUT_MS = 1000;
 const END_TIMEOUT_MS = 5000;
 /** A large state takes a while to copy. */
 const COPY_TIMEOUT_MS = 30_000;
-/** The relay carries this much while WebRTC would still connect. */
-const LARGE_STATE_BYTES = 1_000_000;
 /** How long a node may take to release its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
 
@@ -456,7 +454,7 @@ export class NodeHandle<
     const { keys, network, platform } = this.options;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const servers = { iceServers: iceServers.list, renewer: iceServers };
-    const hasLargeState = (): boolean => (this.status?.stateBytes ?? 0) > LARGE_STATE_BYTES;
+    const hasLargeState = (): boolean => (this.status?.stateBytes ?? 0) > platform.limits.largeStateBytes;
     const mesh = platform.openMesh(
       { keys, memberId, ...servers, signalingUrl, reconnectMs, relay, socket: this.#socket, hasLargeState },
       this.#linkHost(),

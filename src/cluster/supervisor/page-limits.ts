@@ -1,6 +1,6 @@
 /**
  * The limits and long durations that a page gets from its platform. A browser always has these values. The simulator draws
- * smaller ones, so that a short run reaches them (docs/decisions/0078).
+ * smaller ones, so that a short run reaches them (docs/decisions/0077).
  */
 export const PAGE_LIMITS = {
   /** A tab may have this many pending actions. A guest has a lower limit too. */
@@ -30,6 +30,8 @@ export const PAGE_LIMITS = {
   guestTabs: 256,
   /** A member reads no further request of a guest while so many wait. */
   guestRequests: 64,
+  /** A larger state waits for WebRTC. The relay carries this much while WebRTC would still connect. */
+  largeStateBytes: 1_000_000,
 };
 
 export type PageLimits = Readonly<typeof PAGE_LIMITS>;

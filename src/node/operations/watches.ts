@@ -81,6 +81,11 @@ class Watch {
   /** The reader is ready for the next message. */
   #isReady = true;
   #also: readonly KeyScope[];
+  /**
+   * The further scopes of the last message. The reader keeps their keys until the next one, so the backlog has their changes,
+   * and no others. Null: no message was sent.
+   */
+  #told: readonly KeyScope[] | null = null;
   /** The further scopes whose keys the reader lacks. Null: it knows the current list. */
   #added: readonly KeyScope[] | null;
   #cancelAlarm: (() => void) | null = null;
@@ -122,8 +127,7 @@ class Watch {
   }
 
   #setAlso(scopes: readonly KeyScope[]): void {
-    const told = new Set(this.#also.map(scopeId));
-    for (const scope of this.#added ?? []) told.delete(scopeId(scope));
+    const told = new Set(this.#told?.map(scopeId));
     this.#added = scopes.filter((scope) => !told.has(scopeId(scope)));
     this.#also = scopes;
   }
@@ -189,6 +193,7 @@ class Watch {
     this.#isOtherHistory = false;
     this.#isReady = false;
     this.#isAsked = false;
+    this.#told = this.#also;
     this.#added = null;
     this.#backlog = [];
     this.#backlogSize = 0;
@@ -242,7 +247,7 @@ class Watch {
       const filter = this.#filterOf(scope);
       return filter === null || passes(filter, key);
     };
-    return shows(this.scope) || this.#also.some(shows);
+    return shows(this.scope) || (this.#told ?? this.scope.also ?? []).some(shows);
   }
 
   /** Null: the reader may see all keys of the scope. */

@@ -65,6 +65,9 @@ interface TabWorld {
   readonly options: SimTabOptions;
 }
 
+/** The ports of a tab are numbered as they are created. */
+type IsStalled = (port: number, message: unknown) => boolean;
+
 interface SimWorker {
   readonly thread: Thread;
   /** Null: the node is starting. */
@@ -90,6 +93,8 @@ export class SimTab {
   isWorkerGone = false;
   protected readonly time: VirtualTime;
   #worker: SimWorker | null = null;
+  #ports = 0;
+  #stall: { readonly untilMs: number; readonly isStalled: IsStalled } | null = null;
   readonly #sessionStorage = new Map<string, string>();
   readonly #listeners = new Set<(event: PageEvent) => void>();
   readonly #usedKeys = new Set<string>();
@@ -247,7 +252,19 @@ export class SimTab {
     return this.time.draw(this.portMs);
   }
 
-  readonly #portDelay = (sender: Thread): number => this.portDelay(sender);
+  /** Keeps the messages of some ports between page and worker for a while. */
+  stallPorts(forMs: number, isStalled: IsStalled): void {
+    this.#stall = { untilMs: this.time.now + forMs, isStalled };
+  }
+
+  #createChannel(first: Thread, second: Thread): MessageChannel {
+    const port = (this.#ports += 1);
+    return createChannel(first, second, (sender, message) => {
+      const stalledMs =
+        this.#stall?.isStalled(port, message) === true ? this.#stall.untilMs - this.time.now : 0;
+      return Math.max(0, stalledMs) + this.portDelay(sender);
+    });
+  }
 
   #platform(page: Thread): Platform {
     const { time, browser } = this;
@@ -256,7 +273,7 @@ export class SimTab {
     return {
       clock: page,
       limits: { ...PAGE_LIMITS, ...this.world.options.limits },
-      createChannel: () => createChannel(page, page, this.#portDelay),
+      createChannel: () => this.#createChannel(page, page),
       startWorker: () => this.#startWorker(page),
       openSocket: (url) => web.openSocket(url),
       openMesh: (options, host, handlers) =>
@@ -295,6 +312,7 @@ export class SimTab {
 
   #startWorker(page: Thread): NodeWorker {
     const thread = new Thread(this.time, this.browser);
+    this.world.taps.onTransition('start', page);
     const terminate = (): void => thread.kill();
     let onFailure: (failure: WorkerFailure) => void = () => undefined;
     const worker: SimWorker = {
@@ -315,7 +333,7 @@ export class SimTab {
       onReplica?.(node.core, thread, parts.clusterId);
       return node;
     };
-    const { port1, port2 } = createChannel(page, thread, this.#portDelay);
+    const { port1, port2 } = this.#createChannel(page, thread);
     thread.after(this.time.draw(WORKER_LOAD_MS), () => {
       if (this.isWorkerGone) {
         page.after(0, () => onFailure({ reason: 'it could not be loaded.', advice: RELOAD }));

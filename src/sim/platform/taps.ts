@@ -6,6 +6,7 @@ import type {
   PathKind,
   Wire,
 } from '../../cluster/platform.ts';
+import type { TabTransition } from '../common/fault-kinds.ts';
 import type { Thread } from './device/thread.ts';
 
 /** Gets each text that the page `member` sends to one guest. */
@@ -17,6 +18,8 @@ export class Taps {
   goodbyeDelays: () => readonly number[] = () => [0];
   /** Called for each path of the mesh that opens. `former`: the kind of the last path to that page. */
   onPath: (path: PathKind, former: PathKind | undefined) => void = () => undefined;
+  /** Called for the transitions that the platform sees. */
+  onTransition: (transition: TabTransition, page: Thread) => void = () => undefined;
   onGuestKeys: (guestKeys: GuestKeys) => void = () => undefined;
   /** Called when a guest dials. Null: nobody listens to the wires. */
   onDial: ((guest: Thread) => WireTap) | null = null;
@@ -30,6 +33,7 @@ export class Taps {
       onConnected: (other) => {
         const path = mesh.peers().find((peer) => peer.page === other)?.link?.path;
         if (path !== undefined) this.onPath(path, paths.get(other));
+        if (path === 'direct' && paths.get(other) === 'server') this.onTransition('path-switch', page);
         if (path !== undefined) paths.set(other, path);
         handlers.onConnected(other);
       },
@@ -56,6 +60,7 @@ export class Taps {
       listen: (guestKeys, options, onWire, onFailure) => {
         const onTappedWire = (wire: Wire): void => {
           onWire(wire);
+          this.onTransition('admission', page);
           if (this.onDial !== null) this.#tapMember(page, wire);
         };
         return network.listen(guestKeys, options, onTappedWire, onFailure);

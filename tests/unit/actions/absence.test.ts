@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { withActions } from '../../../src/actions/index.ts';
 import { createTestNetwork } from '../../../src/testing/index.ts';
 import { COUNTER } from '../../support/counter-action.ts';
-import { add, openWith } from '../../support/sim-actions.ts';
+import { add, openWith, type Tx } from '../../support/sim-actions.ts';
 import { visitWith } from '../../support/sim-guests.ts';
 import { inTabs } from '../../support/sim-tabs.ts';
 
@@ -106,13 +106,51 @@ test(
 );
 
 test(
-  'a guest can call although a read takes much of the age of receipts',
+  'an action ends at its timeout, also beside a view that cannot load',
+  inTabs(async (tabs) => {
+    await openWith(tabs, RULES);
+    const { tab, cluster, run } = await openWith(tabs, { ...RULES, timeoutMs: 1000 });
+    await run('add', 'n');
+    tab.stallPorts(10_000, () => true);
+    cluster.live({ key: 'n' });
+    const calledAt = tab.page.now();
+    await expect(run('add', 'n')).rejects.toMatchObject({ code: 'timed-out' });
+    expect(tab.page.now() - calledAt).toBe(1000);
+  }),
+);
+
+test(
+  'a call whose receipt is deleted stays unknown, although its tab is outdated by then',
   inTabs(
     async (tabs) => {
-      const host = await openWith(tabs, RULES);
-      const guest = await visitWith(tabs, await host.cluster.invite({ actions: ['add'] }), RULES);
-      expect(await guest.run('add', 'n')).toBe(1);
+      await openWith(tabs, RULES);
+      const { tab, run } = await openWith(tabs, RULES);
+      await run('add', 'n');
+      tab.stallPorts(20_000, (_, message) => 'changes' in Object(message));
+      await tabs.sleep(2000);
+      const error = run('add', 'n').catch((thrown: unknown) => thrown);
+      await tabs.sleep(10_000);
+      const newer = await openWith(tabs, { ...RULES, version: 2 });
+      expect([await error, await newer.valueOf('n')]).toMatchObject([
+        { outcome: 'unknown', code: 'session-expired' },
+        2,
+      ]);
     },
-    { limits: { receiptAgeMs: 4000 }, networkMs: [700, 700] },
+    { limits: { receiptAgeMs: 8000 } },
   ),
+);
+
+test(
+  'a timer goes before a later call, although the executor’s mirror gets it late',
+  inTabs(async (tabs) => {
+    const plan = (tx: Tx) => tx.schedule('t', { action: 'add', args: ['n'], at: tx.now + 6000 });
+    const rules = { version: 1, actions: { add, plan } };
+    const executor = await openWith(tabs, rules);
+    const { run } = await openWith(tabs, rules);
+    await run('add', 'other');
+    executor.tab.stallPorts(10_000, (_, message) => 'changes' in Object(message));
+    await run('plan');
+    await tabs.sleep(7000);
+    expect(await run('add', 'n')).toBe(2);
+  }),
 );

@@ -107,3 +107,29 @@ it(
     expect(() => live({ key: '' })).toThrow('key: expected');
   }),
 );
+
+it.each([
+  ['seat/', 'seat/'],
+  ['seat/', 'seat/1'],
+  ['other', 'seat/'],
+])('after a view of %s, one of %s lacks the keys that were deleted in between', (first, prefix) =>
+  inTabs(async (tabs) => {
+    const { tab, cluster, live } = await openWith(tabs, { version: 1, actions: { add } });
+    await cluster.put('seat/1', 'taken');
+    const earlier = live({ prefix: first });
+    await tabs.until(() => earlier.getSnapshot().loaded);
+    // The node sends no further message until the page has taken this one.
+    tab.stallPorts(1000, (_, message) => 'changes' in Object(message));
+    const brief = [live({ prefix: 'unused' }), live({ prefix: 'seat/' })];
+    await tabs.sleep(100);
+    void cluster.put('seat/2', 'taken');
+    await tabs.sleep(100);
+    for (const each of [earlier, ...brief]) each.close();
+    await tabs.sleep(100);
+    void cluster.delete({ prefix: 'seat/' });
+    await tabs.sleep(100);
+    const view = live({ prefix });
+    await tabs.sleep(2000);
+    expect(view.getSnapshot()).toMatchObject({ loaded: true, entries: [] });
+  })(),
+);

@@ -8,6 +8,7 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import { LongWaits } from '../../status/long-waits.ts';
+import { WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
 import type { Platform } from '../../supervisor/platform.ts';
 import type {
   Entry,
@@ -26,7 +27,7 @@ import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 import { Watch, type Unpack } from './watch.ts';
 
 /** A node that has responded to a write has applied it. A view lags behind only if that node has ended or hung since. */
-export const SHOWN_WITHIN_MS = 5000;
+const SHOWN_WITHIN_MS = 5000;
 
 export interface ReadDeps<V> {
   readonly codec: Codec<V>;
@@ -80,8 +81,10 @@ export abstract class ReadableData<V> {
     }));
   }
 
-  /** Resolves once the views of these keys or prefixes have reached the revision, or after `withinMs`. */
-  async untilShown(keys: readonly string[], revision: number, withinMs = SHOWN_WITHIN_MS): Promise<void> {
+  /** Resolves once the views of these keys or prefixes have reached the revision, and at the latest soon after their call's deadline. */
+  async untilShown(keys: readonly string[], revision: number, deadline = Infinity): Promise<void> {
+    const leftMs = Math.max(0, deadline + WORKER_GRACE_MS - this.deps.platform.clock.now());
+    const withinMs = Math.min(leftMs, SHOWN_WITHIN_MS);
     await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, revision, withinMs) ?? []));
   }
 

@@ -1,4 +1,4 @@
-import type { ItemView } from '../../../node/contract/item-view.ts';
+import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
 import type { Entry, Snapshot } from '../../api/types.ts';
 import type { ReadableData } from './readable-data.ts';
@@ -41,6 +41,14 @@ export class ViewEntries<V> {
       entries: Object.freeze(this.#entries.elements.slice()),
       error: this.#undecodable.elements[0]?.error ?? null,
     };
+  }
+
+  replace(items: readonly ItemView[]): Pick<Snapshot<V>, 'entries' | 'error'> {
+    const all = [...this.#entries.elements, ...this.#undecodable.elements, ...items];
+    return this.update(
+      byKey(items),
+      all.map(({ key }) => key),
+    );
   }
 
   #entryOf(item: ItemView): Entry<V> {

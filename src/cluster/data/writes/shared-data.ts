@@ -6,7 +6,7 @@ import type { Failure, WriteResult } from '../../../base/results.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { Log } from '../../status/logger.ts';
 import type { Platform } from '../../supervisor/platform.ts';
-import { WORKER_GRACE_MS, type OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../topics/topics.ts';
 import type {
   CallOptions,
@@ -22,7 +22,7 @@ import { check, checkOptions, consistencyOf, timeoutOf } from '../calls/call-opt
 import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
 import { instructionsOf, instructionsOfChange } from './instructions.ts';
 import { ClusterLocks } from '../locks/locks.ts';
-import { ReadableData, SHOWN_WITHIN_MS, type ReadDeps } from '../reads/readable-data.ts';
+import { ReadableData, type ReadDeps } from '../reads/readable-data.ts';
 import type { Writable } from '../../api/schemas.ts';
 import type { Watch } from '../reads/watch.ts';
 
@@ -158,11 +158,10 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     deadline: number,
   ): Promise<void> {
     if (index === undefined) return;
-    const leftMs = Math.max(0, deadline + WORKER_GRACE_MS - this.deps.platform.clock.now());
     await this.untilShown(
       instructions.map(({ key }) => key),
       index,
-      Math.min(leftMs, SHOWN_WITHIN_MS),
+      deadline,
     );
   }
 

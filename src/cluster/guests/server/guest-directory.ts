@@ -26,6 +26,7 @@ export class GuestDirectory {
   readonly #budget: Budget;
   /** The last list that had guests, with the pages that it went to. Null: the others know that this member serves none. */
   #announced: { readonly text: string; readonly at: number } | null = null;
+  #hasAnnounced = false;
 
   constructor(
     private readonly clock: Clock,
@@ -35,6 +36,10 @@ export class GuestDirectory {
   ) {
     this.#budget = new Budget(clock, LISTS.perSecond, LISTS.burst);
     topics.on(TOPIC, (grants: Grant[], page) => this.#onList(grants, page));
+    // The last list may have been lost with the former path.
+    topics.greetingListeners.add((page) => {
+      if (this.#hasAnnounced) topics.send(page, TOPIC, ownGrants());
+    });
   }
 
   /** The guests of all members that this tab reaches, by their invitation. Each list is in the order of their ids. */
@@ -71,6 +76,7 @@ export class GuestDirectory {
     if (this.#isKnown(text)) return 'done';
     if (!this.#budget.take()) return 'postponed';
     this.#announced = text === null ? null : { text, at: this.clock.now() };
+    this.#hasAnnounced = true;
     this.topics.broadcast(TOPIC, grants);
     return 'done';
   }

@@ -37,6 +37,8 @@ export class SimBrowser implements Device {
   readonly blocked = new Set<SimBrowser>();
   /** Each message between this browser and another one takes this much longer. */
   extraDelayMs = 0;
+  /** Each message on one of this browser's links takes this much longer still. */
+  readonly linkDelaysMs = new Map<SimBrowser | 'server', number>();
   /** Messages between this browser and another one are kept until this virtual time, and then all arrive. */
   stalledUntil = 0;
   /** ICE takes this much longer to find a path for this browser. */

@@ -22,7 +22,7 @@ class SimPort extends Transferred {
 
   constructor(
     thread: Thread,
-    private readonly delayMs: (sender: Thread) => number,
+    private readonly delayMs: (sender: Thread, message: unknown) => number,
   ) {
     super(thread);
   }
@@ -46,7 +46,7 @@ class SimPort extends Transferred {
     if (this.#isClosed || !this.thread.isAlive || !peer.thread.isAlive) return;
     for (const each of transferred) if (each instanceof Transferred) each.thread = peer.thread;
     peer.#inbox.push(data);
-    peer.#deliverIn(this.delayMs(this.thread));
+    peer.#deliverIn(this.delayMs(this.thread, data));
   }
 
   close(): void {
@@ -69,7 +69,7 @@ class SimPort extends Transferred {
 export function createChannel(
   first: Thread,
   second: Thread,
-  delayMs: (sender: Thread) => number,
+  delayMs: (sender: Thread, message: unknown) => number,
 ): MessageChannel {
   const port1 = new SimPort(first, delayMs);
   const port2 = new SimPort(second, delayMs);

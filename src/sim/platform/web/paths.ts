@@ -52,13 +52,15 @@ export class Paths {
     const { time, delayMs } = this;
     if (one === other) return time.now + time.draw(delayMs[0] > LOCAL_MS[1] ? LOCAL_MS : delayMs);
     const leavesAt = Math.max(time.now, one.stalledUntil, other.stalledUntil);
-    return leavesAt + Math.max(one.extraDelayMs, other.extraDelayMs) + time.draw(delayMs);
+    const linkMs = one.linkDelaysMs.get(other) ?? other.linkDelaysMs.get(one) ?? 0;
+    return leavesAt + Math.max(one.extraDelayMs, other.extraDelayMs) + linkMs + time.draw(delayMs);
   }
 
   /** The same between a browser and the server. That is half of the way to another browser. */
-  arrivalAtServer({ stalledUntil, extraDelayMs }: SimBrowser): number {
+  arrivalAtServer({ stalledUntil, extraDelayMs, linkDelaysMs }: SimBrowser): number {
     const { time } = this;
-    return Math.max(time.now, stalledUntil) + extraDelayMs / 2 + time.draw(this.delayMs);
+    const linkMs = linkDelaysMs.get('server') ?? 0;
+    return Math.max(time.now, stalledUntil) + extraDelayMs / 2 + linkMs + time.draw(this.delayMs);
   }
 
   #isBlocked(...ends: SimBrowser[]): boolean {

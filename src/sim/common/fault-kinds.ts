@@ -1,0 +1,115 @@
+/** The kinds of faults in all runs. */
+export const FAULT_KINDS = [
+  'isolate',
+  'busy-leader',
+  'split',
+  'bridge',
+  'ring',
+  'one-way',
+  'loss',
+  'delay',
+  'duplicate',
+  'reorder',
+  'hold',
+  'proxy',
+  'crash',
+  'flicker',
+  'pause',
+  'doze',
+  'late-question',
+  'disk-slow',
+  'disk-error',
+  'wipe',
+  'remove',
+  'replace',
+  'transfer',
+  'campaign',
+  'snapshot',
+] as const;
+/** The kinds of faults in runs with registers. `move-registers` moves them to members other than the voters. */
+export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
+/** The fault with which many runs end: a voter returns with a newer term than its leader has. */
+export const LAST_FAULT_KIND = 'late-return';
+/** The kinds of faults in runs of whole tabs. */
+export const TAB_FAULT_KINDS = [
+  'offline',
+  'link-reset',
+  'slow-ports',
+  'worker-crash',
+  'worker-hang',
+  'storage-closed',
+  'storage-cleared',
+  'storage-full',
+  'sleep',
+  'reload',
+  'reopen',
+  'restored',
+  'close-tab',
+  'close-for-good',
+  'close-while-joint',
+  'close-all',
+  'freeze',
+  'arrive',
+  'leave',
+  'bad-goodbyes',
+] as const;
+/** The faults that make whole tabs switch between direct links and circuits through the signaling server. */
+export const PATH_FAULT_KINDS = [
+  'direct-blocked',
+  'direct-broken',
+  'direct-lost',
+  'circuit-closed',
+  'server-down',
+  'direct-late',
+  'server-restart',
+  'sockets-cut',
+] as const;
+/** The faults that concern actions and the cluster's time, in runs of whole tabs. */
+export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
+/** The faults that change the order of events, in runs of whole tabs. */
+export const TIMING_FAULT_KINDS = [
+  'burst',
+  'overtaken',
+  'ports-stalled',
+  'watches-stalled',
+  'page-blocked',
+  'slow-link',
+  'socket-cut',
+  'leader-closes',
+] as const;
+/** The faults that only runs with guests have. */
+export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
+export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
+export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as const;
+export type ScheduledFaultKind =
+  | (typeof GUEST_FAULT_KINDS)[number]
+  | (typeof APP_FAULT_KINDS)[number]
+  | (typeof PATH_FAULT_KINDS)[number]
+  | (typeof TIMING_FAULT_KINDS)[number]
+  | (typeof TAB_FAULT_KINDS)[number]
+  | (typeof FAULT_KINDS)[number]
+  | (typeof REGISTER_FAULT_KINDS)[number]
+  | typeof LAST_FAULT_KIND;
+
+/** The moments at which a fault may aim: in all runs of whole tabs, in those with actions, and in those with guests. */
+export const TAB_TRANSITIONS = ['path-switch', 'time-request', 'start', 'departure'] as const;
+export const ACTION_TRANSITIONS = [
+  ...TAB_TRANSITIONS,
+  'takeover',
+  'action-call',
+  'action-commit',
+  'sweep',
+] as const;
+export const GUEST_TRANSITIONS = [...ACTION_TRANSITIONS, 'admission'] as const;
+export type TabTransition = (typeof GUEST_TRANSITIONS)[number];
+
+/** One fault: its start, its duration and its target. The world maps the number `pick` to members. */
+export interface ScheduledFault {
+  readonly kind: ScheduledFaultKind;
+  readonly atMs: number;
+  readonly forMs: number;
+  readonly pick: number;
+  readonly strength: number;
+  /** Present: the fault waits from `atMs` on for this transition, and strikes the tab that makes it. */
+  readonly aim?: TabTransition;
+}
