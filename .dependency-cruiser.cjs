@@ -39,7 +39,8 @@ const LAYERS = {
   'src/core': 'common kv raft abd session',
   'src/node': 'replica space contract platform operations copies network',
   'src/runtime': 'round-trips driver session calls departures',
-  'src/sim': 'common disk nodes invariants platform workload coordination world scenarios mutants steered',
+  'src/sim':
+    'common disk nodes invariants platform workload actions coordination world scenarios mutants steered',
   'src/sim/platform': 'device web',
   'src/sim/scenarios': 'tabs days copies guests waits',
   'src/storage': 'common indexeddb wal',

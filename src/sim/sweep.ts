@@ -5,18 +5,17 @@ import { algorithmOfMutant, MUTANTS } from './mutants/catalog.ts';
 import type { Mutant } from './common/mutant.ts';
 import { run } from './run.ts';
 import {
+  ACTION_TRANSITIONS,
   APP_FAULT_KINDS,
-  drawFaults,
-  isScripted,
+  TIMING_FAULT_KINDS,
   FAULT_KINDS,
   LAST_FAULT_KIND,
   PATH_FAULT_KINDS,
   REGISTER_FAULT_KINDS,
-  type SimAlgorithm,
   type ScheduledFault,
   TAB_FAULT_KINDS,
-  type TabAlgorithm,
-} from './common/schedule.ts';
+} from './common/fault-kinds.ts';
+import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
 
@@ -87,6 +86,8 @@ const MUST_HAPPEN_IN_TABS = [
   ...TAB_FAULT_KINDS,
   ...PATH_FAULT_KINDS,
   ...APP_FAULT_KINDS,
+  ...TIMING_FAULT_KINDS,
+  ...ACTION_TRANSITIONS.map((transition) => `fault in ${transition}`),
   'circuit opened',
   'circuit replaced',
   'lock granted',
@@ -103,6 +104,10 @@ const MUST_HAPPEN_IN_TABS = [
   'action outdated',
   'action predicted',
   'actions batched',
+  'action read numbers',
+  'error overloaded',
+  'reports checked',
+  'timer failed',
   'timer fired',
   'timer replaced',
   'timer cancelled',

@@ -1,96 +1,21 @@
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
-
-/** The kinds of faults in all runs. */
-export const FAULT_KINDS = [
-  'isolate',
-  'busy-leader',
-  'split',
-  'bridge',
-  'ring',
-  'one-way',
-  'loss',
-  'delay',
-  'duplicate',
-  'reorder',
-  'hold',
-  'proxy',
-  'crash',
-  'flicker',
-  'pause',
-  'doze',
-  'late-question',
-  'disk-slow',
-  'disk-error',
-  'wipe',
-  'remove',
-  'replace',
-  'transfer',
-  'campaign',
-  'snapshot',
-] as const;
-/** The kinds of faults in runs with registers. `move-registers` moves them to members other than the voters. */
-export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
-/** The fault with which many runs end: a voter returns with a newer term than its leader has. */
-export const LAST_FAULT_KIND = 'late-return';
-/** The kinds of faults in runs of whole tabs. */
-export const TAB_FAULT_KINDS = [
-  'offline',
-  'link-reset',
-  'slow-ports',
-  'worker-crash',
-  'worker-hang',
-  'storage-closed',
-  'storage-cleared',
-  'storage-full',
-  'sleep',
-  'reload',
-  'reopen',
-  'restored',
-  'close-tab',
-  'close-for-good',
-  'close-while-joint',
-  'close-all',
-  'freeze',
-  'arrive',
-  'leave',
-  'bad-goodbyes',
-] as const;
-/** The faults that make whole tabs switch between direct links and circuits through the signaling server. */
-export const PATH_FAULT_KINDS = [
-  'direct-blocked',
-  'direct-broken',
-  'direct-lost',
-  'circuit-closed',
-  'server-down',
-  'direct-late',
-  'server-restart',
-  'sockets-cut',
-] as const;
-/** The faults that concern actions and the cluster's time, in runs of whole tabs. */
-export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
-/** The faults that only runs with guests have. */
-export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
-export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
-export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as const;
-export type ScheduledFaultKind =
-  | (typeof GUEST_FAULT_KINDS)[number]
-  | (typeof APP_FAULT_KINDS)[number]
-  | (typeof PATH_FAULT_KINDS)[number]
-  | (typeof TAB_FAULT_KINDS)[number]
-  | (typeof FAULT_KINDS)[number]
-  | (typeof REGISTER_FAULT_KINDS)[number]
-  | typeof LAST_FAULT_KIND;
-
-/** One fault: its start, its duration and its target. The world maps the number `pick` to members. */
-export interface ScheduledFault {
-  readonly kind: ScheduledFaultKind;
-  readonly atMs: number;
-  readonly forMs: number;
-  readonly pick: number;
-  readonly strength: number;
-}
+import { drawAimedFaults } from './aimed-faults.ts';
+import {
+  ACTION_TRANSITIONS,
+  APP_FAULT_KINDS,
+  FAULT_KINDS,
+  GUEST_FAULT_KINDS,
+  GUEST_TRANSITIONS,
+  LAST_FAULT_KIND,
+  PATH_FAULT_KINDS,
+  TAB_FAULT_KINDS,
+  TAB_TRANSITIONS,
+  TIMING_FAULT_KINDS,
+  type ScheduledFault,
+  type ScheduledFaultKind,
+} from './fault-kinds.ts';
 
 /**
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
@@ -193,15 +118,8 @@ export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFaul
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
   if (isScripted(algorithm)) return [];
-  if (algorithm === 'guests')
-    return [
-      ...drawFaults(seed, 'tabs').filter(({ kind }) => kind !== 'deploy'),
-      ...drawGuestFaults(seed),
-    ].sort((a, b) => a.atMs - b.atMs);
-  if (algorithm === 'tabs')
-    return [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)].sort(
-      (a, b) => a.atMs - b.atMs,
-    );
+  if (algorithm === 'tabs' || algorithm === 'guests')
+    return drawFaultsOfTabs(seed, random, algorithm === 'guests').sort((a, b) => a.atMs - b.atMs);
   const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
   if (algorithm === 'abd') {
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
@@ -210,12 +128,23 @@ export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFaul
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** A lease runs out only under a long fault that no other one cuts short. */
-function drawLastingFaults(random: Random): ScheduledFault[] {
+function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): ScheduledFault[] {
+  const transitions = hasGuests ? GUEST_TRANSITIONS : hasActions(seed) ? ACTION_TRANSITIONS : TAB_TRANSITIONS;
+  const faults = [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)];
+  if (!isCalm(seed) && !hasLastingFaults(seed))
+    faults.push(...drawAimedFaults(seed, transitions, TABS_BUSY_MS));
+  return hasGuests ? [...faults.filter(({ kind }) => kind !== 'deploy'), ...drawGuestFaults(seed)] : faults;
+}
+
+/** A lease or a receipt runs out only under a long fault that no other one cuts short. */
+function drawLastingFaults(seed: number, random: Random): ScheduledFault[] {
   return [0, 1].map((turn) => ({
-    kind: drawOne(random, ['offline', 'worker-hang', 'sleep'] as const) ?? 'sleep',
+    kind:
+      hasActions(seed) && nextFraction(random) < 0.6
+        ? 'watches-stalled'
+        : (drawOne(random, ['offline', 'worker-hang', 'sleep'] as const) ?? 'sleep'),
     atMs: turn * 19_000 + nextInteger(random, 2000, 4000),
-    forMs: nextInteger(random, 9000, 16_000),
+    forMs: nextInteger(random, 11_000, 16_000),
     pick: nextInteger(random, 500, 1000),
     strength: 1,
   }));
@@ -223,11 +152,11 @@ function drawLastingFaults(random: Random): ScheduledFault[] {
 
 /** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
 function drawTabFaults(seed: number, random: Random): ScheduledFault[] {
-  if (hasLastingFaults(seed)) return drawLastingFaults(random);
-  const kinds = TAB_FAULT_KINDS.filter(() => nextFraction(random) < 0.25);
+  if (hasLastingFaults(seed)) return drawLastingFaults(seed, random);
+  const kinds = [...TAB_FAULT_KINDS, ...TIMING_FAULT_KINDS].filter(() => nextFraction(random) < 0.25);
   // In these runs, a browser has several tabs.
   if (seed % 6 === 1 || seed % 6 === 3) kinds.push('close-for-good', 'close-for-good');
-  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 2, 12) }, () => ({
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 8) }, () => ({
     kind: drawOne(random, kinds) ?? 'reload',
     atMs: nextInteger(random, 1000, TABS_BUSY_MS),
     forMs: nextFraction(random) < 0.6 ? nextInteger(random, 1, 3000) : nextInteger(random, 5000, 18_000),
@@ -283,7 +212,7 @@ function drawGuestFaults(seed: number): ScheduledFault[] {
 }
 
 function hasLastingFaults(seed: number): boolean {
-  return seed % 8 === 4;
+  return seed % 8 === 4 || (hasActions(seed) && seed % 8 === 0);
 }
 
 function isCalm(seed: number): boolean {

@@ -1,6 +1,7 @@
 import type { Violation } from './invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
-import type { SimAlgorithm, ScheduledFault } from '../common/schedule.ts';
+import type { ScheduledFault } from '../common/fault-kinds.ts';
+import type { SimAlgorithm } from '../common/schedule.ts';
 import type { SimTraces } from '../common/traces.ts';
 
 export interface SeedOptions {

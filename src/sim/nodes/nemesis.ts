@@ -10,7 +10,7 @@ import type { CrashOutcome } from '../disk/disk.ts';
 import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';
 import type { Scheduler } from '../common/scheduler.ts';
-import type { ScheduledFault, ScheduledFaultKind } from '../common/schedule.ts';
+import type { ScheduledFault, ScheduledFaultKind } from '../common/fault-kinds.ts';
 
 /** The parts of the world that the nemesis may change. */
 export interface NemesisDeps {

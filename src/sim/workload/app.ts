@@ -1,4 +1,4 @@
-import { ClusterError, type Shared } from '../../cluster/index.ts';
+import { ClusterError, type ErrorCode, type Shared } from '../../cluster/index.ts';
 import { nextFraction } from '../../core/common/random.ts';
 import type { Thread } from '../platform/device/thread.ts';
 import type { DurationRange } from '../platform/device/virtual-time.ts';
@@ -22,10 +22,15 @@ const CODES = [
 const GRACE_MS = 3000;
 const DEFAULT_TIMEOUT_MS = 5000;
 
+/** For each code: whether that error has a cause, in a call that began at this time. */
+export type ErrorCauses = Partial<Record<ErrorCode, (calledAt: number, error: ClusterError) => boolean>>;
+
 /** One opening of the cluster, with what its clients share. It checks that their calls settle as documented. */
 export class App<C = Shared> {
   isClosed = false;
   readonly allowedCodes = [...CODES];
+  /** An error with one of these codes needs its own cause. Any fault excuses the others. */
+  causes: ErrorCauses = {};
   /** Whether this error may end a waiting lock request or a watch. */
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Changes the length of each pause of `repeat`. */
@@ -57,6 +62,11 @@ export class App<C = Shared> {
     return this.page.sleep(this.referee.time.draw(span));
   }
 
+  /** Mostly empty. Sometimes it is so long that its message needs several parts, and fills the window of its path. */
+  ballast(): string {
+    return this.chance(0.02) ? ' '.repeat(40_000) : '';
+  }
+
   uniqueName(): string {
     this.#names += 1;
     return `${this.name}.${this.#names}`;
@@ -71,15 +81,32 @@ export class App<C = Shared> {
     }
   }
 
-  /** Resolves with the value of a call, or with its error. */
-  async call<T>(what: string, call: Promise<T>, timeoutMs = DEFAULT_TIMEOUT_MS): Promise<T | ClusterError> {
+  /** Like `repeat`, but a fault may also ask for a call at any moment. */
+  keepCalling(pauseMs: DurationRange, act: () => unknown): void {
+    const { nextCalls } = this.referee;
+    const call = (): void =>
+      void this.page.after(0, () => void (this.isOpen && this.referee.isBusy && act()));
+    nextCalls.add(call);
+    void this.repeat(pauseMs, act).then(() => nextCalls.delete(call));
+  }
+
+  /** Resolves with the value of a call, or with its error. `causes` replace the common ones. */
+  async call<T>(
+    what: string,
+    call: Promise<T>,
+    timeoutMs = DEFAULT_TIMEOUT_MS,
+    causes: ErrorCauses = {},
+  ): Promise<T | ClusterError> {
     const { referee } = this;
     const label = `${this.name}: ${what}`;
     const calledAt = referee.time.now;
     referee.note('call', label);
-    const cancel = this.page.after(timeoutMs + GRACE_MS, () =>
-      referee.check(false, 'settles', `${label} is overdue`),
-    );
+    const onOverdue = (): void => {
+      // A blocked page cannot end its calls.
+      if (referee.hasStruck('page-blocked', referee.time.now)) cancel = this.page.after(GRACE_MS, onOverdue);
+      else referee.check(false, 'settles', `${label} is overdue`);
+    };
+    let cancel = this.page.after(timeoutMs + GRACE_MS, onOverdue);
     try {
       const value = await call;
       referee.note('answer', label);
@@ -87,7 +114,10 @@ export class App<C = Shared> {
     } catch (error) {
       const isExcused = !referee.isCalmSince(calledAt) || timeoutMs < DEFAULT_TIMEOUT_MS;
       const documented = this.documented(label, error);
-      referee.check(isExcused, 'works', `${label}: ${documented.message}`);
+      const hasCause = { ...this.causes, ...causes }[documented.code];
+      const detail = `${label}: ${documented.message}`;
+      if (hasCause === undefined) referee.check(isExcused, 'works', detail);
+      else referee.check(hasCause(calledAt, documented), 'caused', detail);
       return documented;
     } finally {
       cancel();

@@ -1,5 +1,6 @@
 import { ClusterError, type Cluster, type Entry } from '../../cluster/index.ts';
 import type { App } from './app.ts';
+import { PresenceClient } from './presence-client.ts';
 
 const PURSES = 'purse/';
 const PURSE_COUNT = 4;
@@ -29,9 +30,10 @@ export class BankClient {
   ) {
     const { cluster, referee } = app;
     this.#purses = cluster.live({ prefix: PURSES });
-    this.#purses.subscribe(({ entries, revision }) =>
-      referee.check(sumOf(entries) === 0, 'sum', `${app.name} sees ${sumOf(entries)} at ${revision}`),
-    );
+    this.#purses.subscribe(({ entries, revision }) => {
+      referee.check(sumOf(entries) === 0, 'sum', `${app.name} sees ${sumOf(entries)} at ${revision}`);
+      referee.checkEntries(app.name, entries);
+    });
     cluster
       .live({ prefix: PAIR })
       .subscribe(({ entries: { length }, revision }) =>
@@ -43,8 +45,10 @@ export class BankClient {
       () => this.#togglePair(),
       () => this.#export(),
     ];
-    void app.repeat([1, 4000], () => acts[app.chance(0.5) ? 0 : referee.time.draw([1, 3])]?.());
-    void this.#bePresent();
+    app.keepCalling([1, 4000], () => acts[app.chance(0.5) ? 0 : referee.time.draw([1, 3])]?.());
+    const onError = (error: unknown): void => void app.documented(`${app.name}: presence`, error);
+    const people = new PresenceClient(app, PEOPLE, () => app.uniqueName(), onError);
+    referee.finalChecks.push(() => people.check('presence'));
   }
 
   async #transfer(): Promise<void> {
@@ -70,10 +74,10 @@ export class BankClient {
     const view = cluster.live({ key: COUNTER });
     const calledAt = referee.time.now;
     tally.possible += 1;
-    const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), {
-      timeoutMs: TIMEOUT_MS,
-    });
-    const result = await app.call('update', update, TIMEOUT_MS);
+    // A short deadline passes during the read, the commit, or the wait after a conflict.
+    const timeoutMs = app.chance(0.25) ? referee.time.draw([1, 400]) : TIMEOUT_MS;
+    const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), { timeoutMs });
+    const result = await app.call('update', update, timeoutMs);
     const shown = Number(view.getSnapshot().entries[0]?.value ?? 0);
     view.close();
     if (result instanceof ClusterError) {
@@ -113,19 +117,5 @@ export class BankClient {
         app.referee.check(isRight, 'sum', `a backup of ${app.name} is wrong`),
       );
     });
-  }
-
-  async #bePresent(): Promise<void> {
-    const { app } = this;
-    const { referee } = app;
-    const people = app.cluster.presence(PEOPLE);
-    referee.finalChecks.push(() => {
-      const { length } = [...referee.oracle.latest.values].filter(
-        ([key, value]) => key.startsWith(PEOPLE) && value === app.name,
-      );
-      referee.check(length === Number(app.isOpen), 'presence', `${app.name} has ${length}`);
-    });
-    await app.pause([0, 8000]);
-    if (app.isOpen) await people.set(app.name);
   }
 }

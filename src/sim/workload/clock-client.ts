@@ -1,23 +1,39 @@
 import type { Cluster } from '../../cluster/index.ts';
+import { CLOCK_TOPIC, type TopicMessage } from '../../cluster/platform.ts';
 import { partsOf } from './tab-parts.ts';
 import type { App } from './app.ts';
+import type { TrueTime } from './true-time.ts';
 
 /** The time between the two readings that tell whether a clock runs at half speed. */
 const READING_MS = 1000;
+/** The manual allows a tab to be behind for a second after a sleep. It may notice the sleep only at its next reading. */
+const WAKING_MS = 1100;
 
 /** Reads the cluster's time while the app is open. A message may correct it, so it is also read around each one. */
-export async function readClock(app: App<Cluster>): Promise<void> {
-  const { topics } = partsOf(app.cluster);
-  const receive = topics.receive.bind(topics);
-  let last = 0;
+export async function readClock(app: App<Pick<Cluster, 'now'>>, trueTime: TrueTime): Promise<void> {
+  const { cluster, referee, page, name } = app;
+  const last = { now: 0, sleptMs: referee.time.now - page.now(), wokeAt: page.now() };
+  // A guest's first time comes with its welcome, and is late by that message's way.
+  let awaitsResponse = cluster.now() === 0;
   const read = (): void => {
-    const now = app.cluster.now();
-    app.referee.check(now >= last, 'monotonic', `the time of ${app.name} went from ${last} to ${now}`);
-    last = now;
+    const now = cluster.now();
+    const sleptMs = referee.time.now - page.now();
+    if (sleptMs > last.sleptMs + 1) last.wokeAt = page.now();
+    referee.check(now >= last.now, 'monotonic', `the time of ${name} went from ${last.now} to ${now}`);
+    trueTime.check(name, now, awaitsResponse || page.now() < last.wokeAt + WAKING_MS);
+    Object.assign(last, { now, sleptMs });
   };
-  topics.receive = (page, message) => {
+  const { topics } = partsOf(cluster);
+  const receive = topics.receive.bind(topics);
+  topics.receive = (...given) => {
+    // A guest's messages name no sender.
+    const { topic, body } = given.at(-1) as TopicMessage;
+    const [askedAt, , time] = topic === CLOCK_TOPIC ? (body as number[]) : [];
+    const isResponse = askedAt !== undefined && time !== undefined;
+    if (isResponse) trueTime.onResponse(page.now() - askedAt);
     read();
-    receive(page, message);
+    receive(...given);
+    if (isResponse) awaitsResponse = false;
     read();
   };
   while (app.isOpen) {
@@ -35,7 +51,7 @@ export function timeOfLeader(apps: readonly App<Cluster>[]): number {
 
 /** A tab agrees with the leader, or it has been ahead and runs at half speed. */
 export async function checkClock(
-  app: App<Cluster>,
+  app: App<Pick<Cluster, 'now'>>,
   apps: readonly App<Cluster>[],
   toleranceMs: number,
 ): Promise<void> {

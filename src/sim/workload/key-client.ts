@@ -43,7 +43,10 @@ export class KeyClient {
           : cluster.entries({ prefix }, options);
       return this.#read(
         prefix,
-        read.then((entries) => describeKeys(entries.map((entry) => [entry.key, entry.value]))),
+        read.then((entries) => {
+          referee.checkEntries(app.name, entries);
+          return describeKeys(entries.map((entry) => [entry.key, entry.value]));
+        }),
         timeoutMs,
       );
     }

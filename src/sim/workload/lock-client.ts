@@ -76,11 +76,20 @@ export class LockClient {
       referee.check(result === label, 'settles', `${label} resolved with ${result}`);
     } catch (error) {
       const [lock] = runs;
-      if (lock === undefined) this.#checkRejection(label, options, error);
+      const isOverloaded =
+        error instanceof ClusterError &&
+        error.code === 'overloaded' &&
+        app.causes.overloaded?.(calledAt, error) === true;
+      if (isOverloaded) app.documented(label, error);
+      else if (lock === undefined) this.#checkRejection(label, options, error);
       else referee.check(error === lock?.signal.reason, 'errors', `${label}: ${String(error)}`);
       if (lock) referee.note('lock lost', label);
       const isExpected = lock ? name === STOLEN : options.signal?.aborted === true;
-      referee.check(isExpected || !referee.isCalmSince(calledAt), 'works', `${label}: ${String(error)}`);
+      referee.check(
+        isExpected || isOverloaded || !referee.isCalmSince(calledAt),
+        'works',
+        `${label}: ${String(error)}`,
+      );
     }
     this.#pending.delete(label);
   }
@@ -137,7 +146,7 @@ export class LockClient {
     counts.push(this.#count(name));
     await Promise.allSettled(requests);
     const found = (await Promise.all([...counts, this.#count(name)])).join();
-    if (!referee.isCalmSince(calledAt)) return;
+    if (!referee.isCalmSince(calledAt) || referee.limits.pendingRequests !== undefined) return;
     referee.note('lock order checked');
     referee.check(found === '0,1,2,1,0', 'order', `the queue of ${name} had ${found} requests`);
   }

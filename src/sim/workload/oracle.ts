@@ -1,3 +1,4 @@
+import type { Entry } from '../../cluster/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Item } from '../../core/kv/item.ts';
 import { createState, type Replica } from '../../node/replica/replica.ts';
@@ -10,18 +11,22 @@ export interface Version {
   readonly requests: ReadonlyMap<string, number>;
 }
 
+type NumberedValue = Pick<Item, 'value' | 'created' | 'modified' | 'version'>;
+
 /** What the committed log has done. It applies each entry to a machine of its own, when the first node applies it. */
 export class Oracle {
   readonly changes: StoredChange[] = [];
   latest: Version = { revision: 0, values: new Map(), requests: new Map() };
   readonly versions = [this.latest];
   /** The latest keys. Their revisions and versions are computed here, and not taken from a state machine. */
-  readonly items = new Map<string, Pick<Item, 'value' | 'created' | 'modified' | 'version'>>();
+  readonly items = new Map<string, NumberedValue>();
   /** The entry from which on the cluster has revisions. */
   revisionsFrom = Infinity;
   onChange: (change: StoredChange) => void = () => undefined;
   /** Called after each entry, with all its changes. */
   onEntry: (changes: readonly StoredChange[]) => void = () => undefined;
+  /** All that `items` has had, by revision and key. */
+  readonly #formerItems = new Map<string, NumberedValue>();
   readonly #state = createState();
 
   follow({ machine }: Replica): void {
@@ -45,6 +50,18 @@ export class Oracle {
   between(prefix: string, from: number, to = Infinity): StoredChange[] {
     const start = this.changes.findLastIndex(({ revision }) => revision < from) + 1;
     return this.changes.slice(start).filter(({ key, revision }) => revision <= to && key.startsWith(prefix));
+  }
+
+  hasHad({ key, value, revision, createdRevision, version }: Entry<string>): boolean {
+    // A cluster without revisions gives its entries no numbers.
+    if (revision === 0 && (this.changes[0]?.revision ?? Infinity) < this.revisionsFrom) return true;
+    const item = this.#formerItems.get(`${revision} ${key}`);
+    return item?.value === value && item.created === createdRevision && item.version === version;
+  }
+
+  #setItem(key: string, item: NumberedValue): void {
+    this.items.set(key, item);
+    this.#formerItems.set(`${item.modified} ${key}`, item);
   }
 
   #record(revision: number, apply: () => unknown): void {
@@ -71,7 +88,7 @@ export class Oracle {
     const { revision, key, value } = change;
     const { created = revision, version = 0 } = this.items.get(key) ?? {};
     if (value === null) this.items.delete(key);
-    else this.items.set(key, { value, created, modified: revision, version: version + 1 });
+    else this.#setItem(key, { value, created, modified: revision, version: version + 1 });
     this.changes.push(change);
     this.onChange(change);
   }
@@ -80,7 +97,7 @@ export class Oracle {
   #startRevisions(revision: number): void {
     this.revisionsFrom = revision;
     for (const [key, { value }] of this.items)
-      this.items.set(key, { value, created: revision, modified: revision, version: 1 });
+      this.#setItem(key, { value, created: revision, modified: revision, version: 1 });
   }
 }
 

@@ -1,9 +1,13 @@
+import type { Entry } from '../../cluster/index.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import { TraceHash } from '../../trace/events/hash.ts';
 import type { Violation } from '../invariants/invariants.ts';
+import type { ScheduledFaultKind, TabTransition } from '../common/fault-kinds.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { RunResult } from '../invariants/result.ts';
+import type { DrawnLimits } from './drawn-limits.ts';
 import { Oracle } from './oracle.ts';
+import type { Thread } from '../platform/device/thread.ts';
 import type { VirtualTime } from '../platform/device/virtual-time.ts';
 
 /** The guarantees of docs/guarantees.md, docs/library-reference.md and docs/actions.md. */
@@ -15,6 +19,7 @@ export const INVARIANTS = {
   freed: 'no lock is left held by nobody',
   order: 'calls take effect in call order',
   outcome: 'the outcome of a write is true',
+  numbers: 'an entry has the numbers that the log gives it',
   watch: 'a watch gets every change once, in order',
   mirror: 'a mirror ends equal to the state',
   ephemeral: 'an ephemeral key lives as long as its tab',
@@ -28,9 +33,13 @@ export const INVARIANTS = {
   firesOnce: 'only a timer that is set fires',
   notEarly: 'a timer never fires early',
   fires: 'a timer that is due fires',
+  deadline: 'a timer goes before the calls that come after it',
+  timerError: 'each open tab learns once of a timer that fails',
   predicted: 'a view shows each action once, and keeps it',
   monotonic: 'the time never runs backwards',
   agrees: 'the tabs agree on the time',
+  trueTime: 'the time passes as it does outside',
+  channel: 'each tab hears each other one',
   starves: 'an update does not starve',
   oneRun: 'a member runs in one worker at a time',
   majority: 'a committed entry is stored by a majority',
@@ -61,12 +70,16 @@ export const INVARIANTS = {
   removed: 'a removed guest stays out',
   expired: 'an invitation ends when it expires',
   served: 'an invited guest is served',
+  listed: 'the list of invitations and guests is true',
+  swept: 'a revoked invitation leaves no keys',
+  oneLink: 'a name has one link',
   successor: 'a live successor gets the guests',
   problems: 'hosts and guests are told the problems of their room',
   prompt: 'a call is prompt',
   explained: 'a wait has a reason',
   settles: 'every call settles',
   errors: 'errors are documented',
+  caused: 'an error has its cause',
   uncaught: 'no error is unhandled',
   works: 'calls succeed without faults',
 } as const;
@@ -86,6 +99,14 @@ export class Referee {
   isBusy = true;
   /** Checks that run once the cluster is idle at the end. */
   readonly finalChecks: (() => void)[] = [];
+  /** The limits that the seed has lowered. */
+  limits: DrawnLimits = {};
+  /** Each makes the next call of one client. */
+  readonly nextCalls = new Set<() => void>();
+  /** Called when a page begins a transition. */
+  onTransition: (transition: TabTransition, page: Thread) => void = () => undefined;
+  /** When the last fault of each kind has ended, or will end. */
+  readonly #faultEnds = new Map<ScheduledFaultKind, number>();
   #calmAt = 0;
   readonly #restarting = new Set<string>();
 
@@ -103,6 +124,12 @@ export class Referee {
 
   check(holds: boolean, invariant: Invariant, detail: string): void {
     if (!holds) this.violation ??= { invariant: INVARIANTS[invariant], detail };
+  }
+
+  /** Each entry must be one that the log has had. */
+  checkEntries(who: string, entries: readonly Entry<string>[]): void {
+    for (const entry of entries)
+      if (!this.oracle.hasHad(entry)) this.check(false, 'numbers', `${who} sees ${JSON.stringify(entry)}`);
   }
 
   /** The node's disk is never restored or copied. */
@@ -153,7 +180,19 @@ export class Referee {
     };
   }
 
-  onFault(forMs: number): void {
+  /** All clients call now, without waiting for their turn. */
+  callEverywhere(): void {
+    if (this.isBusy) for (const call of [...this.nextCalls]) call();
+  }
+
+  /** Whether a fault of this kind can have had an effect since this time. */
+  hasStruck(kind: ScheduledFaultKind, sinceMs = 0): boolean {
+    return (this.#faultEnds.get(kind) ?? -Infinity) + AFTERMATH_MS > sinceMs;
+  }
+
+  onFault(forMs: number, kind?: ScheduledFaultKind): void {
+    if (kind !== undefined)
+      this.#faultEnds.set(kind, Math.max(this.#faultEnds.get(kind) ?? 0, this.time.now + forMs));
     this.#calmAt = Math.max(this.#calmAt, this.time.now + forMs + AFTERMATH_MS);
   }
 

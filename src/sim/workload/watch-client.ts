@@ -108,7 +108,8 @@ export class WatchClient {
   #onMissed(isFromThePast = false): void {
     const { referee, name } = this.app;
     referee.note('watch missed', name);
-    const isExcused = this.hasBulk && (isFromThePast || !referee.isCalmSince(this.#startedAt));
+    const isHistoryShort = this.hasBulk || referee.limits.historyChanges !== undefined;
+    const isExcused = isHistoryShort && (isFromThePast || !referee.isCalmSince(this.#startedAt));
     referee.check(isExcused, 'watch', `${name} kept up, and missed changes`);
   }
 

@@ -4,7 +4,8 @@ import { parseArgs } from 'node:util';
 import { algorithmOfMutant, findMutant, MUTANTS } from '../../sim/mutants/catalog.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
 import { run } from '../../sim/run.ts';
-import { ALGORITHMS, isOfTabs, type SimAlgorithm, type ScheduledFault } from '../../sim/common/schedule.ts';
+import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
+import { ALGORITHMS, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
 import {
   algorithmOf,
   MIN_SEEDS_FOR_FULL_COVERAGE,

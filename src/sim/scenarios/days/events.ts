@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../cluster/index.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
-import type { Judge } from './judge.ts';
+import { isStuck, type Judge } from './judge.ts';
 import type { DayPerson, DayRoom, Visit } from './room.ts';
 
 /** The ways in which a person leaves. A cut call is one whose page ends while it is in flight. */
@@ -138,16 +138,29 @@ export class Events {
     await judge.await(promise);
   }
 
+  /** All but one person go without a word. The leader is among them, and may go on in its term when they return. */
+  async loseMajority(): Promise<void> {
+    const { room } = this;
+    const leader = room.visits.find(({ cluster }) => cluster.status.role === 'leader')?.person;
+    const last = room.pick(room.present.filter((person) => person !== leader));
+    const others = room.present.filter((person) => person !== last);
+    this.judge.table.onDeparture(false);
+    for (const person of others) await this.go(person, room.chance(0.8) ? 'lid' : 'killed');
+    // A write of the last person could still reach the leader when that wakes up.
+    await room.until(() => room.visits.every(isStuck), 5 * room.timeoutMs);
+    await this.judge.await(null);
+  }
+
   async go(person: DayPerson, way: Way, mustResolve = false): Promise<void> {
     this.count(way, person.name);
     if (way === 'lid') person.browser.sleep();
-    else await Promise.all(person.visits.map((visit) => this.#endTab(visit, way, mustResolve)));
+    else await Promise.all(person.visits.map((visit) => this.endTab(visit, way, mustResolve)));
     if (!way.endsWith('leave')) return;
     for (const tab of person.closedTabs) this.judge.shown.forget(tab);
     for (const [member, owner] of this.room.owners) if (owner === person) this.#leavers.add(member);
   }
 
-  async #endTab(visit: Visit, way: Way, mustResolve: boolean): Promise<void> {
+  async endTab(visit: Visit, way: Way, mustResolve = false): Promise<void> {
     const { room } = this;
     await room.sleep(way === 'killed' ? 0 : room.draw([0, room.pick([15, 100])]));
     if (way.endsWith('close') || way.endsWith('leave')) {

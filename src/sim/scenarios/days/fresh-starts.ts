@@ -1,41 +1,73 @@
 import { ClusterError, type StartAnewOptions } from '../../../cluster/index.ts';
 import { takeBootstrapState } from '../../../node/replica/bootstrap-state.ts';
 import { createState, type Replica } from '../../../node/replica/replica.ts';
+import type { Thread } from '../../platform/device/thread.ts';
 import type { Events } from './events.ts';
 import { isReady, isStuck, type Judge } from './judge.ts';
 import { APP, type DayPerson, type DayRoom, type Visit } from './room.ts';
 import { keysOf } from './shown.ts';
 
-export const FRESH_START_KINDS = ['founded', 'joined', 'cut start', 'forced', 'ignored', 'fork'] as const;
+const INTERRUPTIONS = ['write', 'worker crash', 'sleep', 'offline'] as const;
+const AWAY_MS = [500, 4000, 20_000];
+
+export const FRESH_START_KINDS = [
+  ...INTERRUPTIONS.map((kind) => `${kind} in start`),
+  'founded',
+  'joined',
+  'cut start',
+  'forced',
+  'ignored',
+  'fork',
+] as const;
 
 const STEPS = 6;
+/** One person starts anew. Then others return, and want to join. */
+const USUAL_COURSE = ['start', 'return', 'start'] as const;
+const ANY_STEP = ['start', 'start', 'start', 'return', 'go'] as const;
 const START_MS = 90_000;
 
 /** The last day of a room that has no quorum: tabs start anew, while others come and go. */
 export class FreshStarts {
   /** Maps each successor's invitation to that of its predecessor. */
   readonly #predecessors = new Map<string, string>();
+  readonly #awaitedStarts = new Map<Thread, () => void>();
   #hasPlayed = false;
 
   constructor(
     private readonly room: DayRoom,
     private readonly judge: Judge,
     private readonly events: Events,
-  ) {}
+  ) {
+    room.network.taps.onTransition = (transition, page) => {
+      if (transition === 'start') this.#awaitedStarts.get(page)?.();
+    };
+  }
 
   async play(): Promise<void> {
-    const { room, events } = this;
+    const { room } = this;
     this.#hasPlayed = true;
+    // A cluster without new writes may still join its successor.
+    const firstWrites = room.pick([0, 2, 2, STEPS]);
     for (let step = 0; step < STEPS; step += 1) {
-      const callers = room.visits.filter((visit) => isStuck(visit) || visit.cluster.status.isForked);
-      if (callers.length > 0 && (step === 0 || room.chance(0.6)))
-        await Promise.all(room.some(callers, room.pick([1, 1, 2])).map((visit) => this.#start(visit)));
-      else if (room.absent.length > 0 && (room.present.length === 0 || room.chance(0.6)))
-        await events.openTabs(room.some(room.absent, 1));
-      else await events.go(room.pick(room.present), room.pick(['window', 'killed', 'close'] as const));
+      const usual = USUAL_COURSE[step];
+      await this.#take(usual !== undefined && room.chance(0.9) ? usual : room.pick(ANY_STEP));
       await room.sleep(3000 + 2 * room.timeoutMs);
-      await Promise.all(room.visits.filter(isReady).map((visit) => room.write(visit)));
+      if (step >= firstWrites)
+        await Promise.all(room.visits.filter(isReady).map((visit) => room.write(visit)));
     }
+  }
+
+  /** A step that nobody can take gives way to the next kind. */
+  async #take(step: (typeof ANY_STEP)[number]): Promise<void> {
+    const { room, events } = this;
+    const callers = room.visits.filter((visit) => isStuck(visit) || visit.cluster.status.isForked);
+    // The tabs that can write to the old cluster have the most to lose.
+    const old = callers.filter((visit) => isReady(visit) && visit.cluster.invitation === room.invitation);
+    const chosen = room.some(old.length > 0 && room.chance(0.8) ? old : callers, room.pick([1, 1, 2]));
+    if (step === 'start' && chosen.length > 0) await Promise.all(chosen.map((visit) => this.#start(visit)));
+    else if (room.absent.length > 0 && (step !== 'go' || room.present.length === 0))
+      await events.openTabs(room.chance(0.5) ? room.absent : room.some(room.absent, 1));
+    else await events.go(room.pick(room.present), room.pick(['window', 'killed', 'close'] as const));
   }
 
   async #start(visit: Visit, options?: StartAnewOptions): Promise<void> {
@@ -43,20 +75,23 @@ export class FreshStarts {
     const { name, cluster } = visit;
     const { invitation } = cluster;
     const own = await room.settle(cluster.entries({}, { consistency: 'local' }), START_MS);
-    const isCut = options === undefined && room.chance(0.25);
+    const isCut = options === undefined && room.chance(0.15);
     // Most of the steps of a fresh start lie within a few round trips.
     const cutMs = room.draw([0, room.pick([100, 800 + 10 * room.roundTripMs, 6000])]);
     if (options?.successor === 'force') this.#forfeit(visit);
+    const interruption = options === undefined && !isCut ? this.#interrupt(visit, cutMs) : null;
     const result = await room.settle(
       cluster.startAnew(options),
       isCut ? cutMs : START_MS + this.judge.limitMs,
     );
+    await interruption;
     room.referee.check(isCut || result !== null, 'settles', `startAnew of ${name} is overdue`);
     if (cluster.invitation !== invitation) this.judge.shown.forget(visit.tab);
     if (result === null) {
       events.count('cut start', name);
       this.judge.shown.forget(visit.tab);
-      room.close(visit, room.chance(0.5));
+      if (room.chance(0.4)) await events.endTab(visit, 'close');
+      else room.close(visit, room.chance(0.5));
     } else if (result instanceof ClusterError) {
       room.referee.check(cluster.invitation === invitation, 'lastCopy', `${name} has failed, but has moved`);
       await this.judge.shown.check(visit);
@@ -66,6 +101,43 @@ export class FreshStarts {
         options?.successor === 'force' || own === null || own instanceof ClusterError ? [] : own.value;
       await this.#checkMove(visit, invitation, keysOf(kept));
     }
+  }
+
+  /** Something happens to the tab while it starts anew. */
+  async #interrupt(visit: Visit, afterMs: number): Promise<void> {
+    const { room } = this;
+    const { browser } = visit.person;
+    const kind = isReady(visit) && room.chance(0.6) ? 'write' : room.pick([...INTERRUPTIONS, null, null]);
+    if (kind === null) return;
+    await (room.chance(0.7) ? this.#midway(visit) : room.sleep(afterMs));
+    this.events.count(`${kind} in start`, visit.name);
+    switch (kind) {
+      case 'write':
+        await room.write(visit);
+        return;
+      case 'worker crash':
+        visit.tab.worker?.crash();
+        // A call is lost with the worker until the page has noticed the crash.
+        await room.until(() => visit.cluster.status.phase === 'starting', 1000);
+        return;
+      case 'sleep':
+        browser.sleep();
+        await room.sleep(room.pick(AWAY_MS));
+        browser.wake();
+        return;
+      case 'offline':
+        browser.isOffline = true;
+        await room.sleep(room.pick(AWAY_MS));
+        browser.isOffline = false;
+    }
+  }
+
+  /** Resolves soon after the tab has checked its copy, and starts a member of the new cluster. */
+  async #midway({ tab }: Visit): Promise<void> {
+    const { room } = this;
+    const started = new Promise<void>((resolve) => this.#awaitedStarts.set(tab.page, resolve));
+    await Promise.race([started, room.sleep(2 * room.timeoutMs)]);
+    await room.sleep(room.draw([0, 100 + 4 * room.roundTripMs]));
   }
 
   async #tryAgain(visit: Visit, { code }: ClusterError): Promise<void> {

@@ -2,6 +2,7 @@ import { ElectionTimer } from '../../../cluster/status/election-timer.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
 import { FreshStart } from '../../../cluster/app/start-anew.ts';
 import { Announcements } from '../../../cluster/member/announcements.ts';
+import { AppHandle } from '../../../cluster/member/app-handle.ts';
 import { StandIns } from '../../../cluster/member/stand-ins.ts';
 import { Supervisor } from '../../../cluster/supervisor/supervisor.ts';
 import { votersOf } from '../../../cluster/supervisor/votes.ts';
@@ -75,6 +76,14 @@ const BUGS: readonly TabMutant[] = [
     name: 'joins-older-successor',
     bug: 'a tab joins a successor that lacks its writes',
     patchTabs: patch(FreshStart.prototype, 'checkCopy', () => () => Promise.resolve()),
+  },
+  {
+    name: 'drops-writes-of-fetch',
+    bug: 'a tab joins a successor without the writes that it has made while it fetched that one',
+    patchTabs: patch(AppHandle.prototype, 'stopNode', (stopNode) => async () => ({
+      ...(await stopNode()),
+      lastIndex: 0,
+    })),
   },
   {
     name: 'revisions-start-over',

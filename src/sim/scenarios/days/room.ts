@@ -1,4 +1,5 @@
 import { ClusterError, type Cluster, type Quorum } from '../../../cluster/index.ts';
+import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import {
   createRandom,
   drawOne,
@@ -12,6 +13,7 @@ import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
+import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
 import { Referee } from '../../workload/referee.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
@@ -73,8 +75,8 @@ export class DayRoom {
     const diskMs: DurationRange = [1, this.draw([2, 30])];
     const votes = new Map<string, VoteChecks>();
     this.network = new TabNetwork({
-      // Any constant serves. With this one, the rare mutants show on the seeds that their test tries first.
-      seed: seed ^ 1,
+      seed,
+      ...drawLimits(seed, APP_DEFAULTS, this.#limits(trustsDisks)),
       diskMs,
       networkMs: [Math.round(0.4 * this.roundTripMs), this.roundTripMs / 2],
       onReplica: (replica, worker, clusterId) => {
@@ -87,6 +89,16 @@ export class DayRoom {
     this.referee = new Referee(this.network.time, narrate);
     for (const name of PEOPLE.slice(0, size)) this.addPerson(name);
     this.referee.note('room', `${size} people, ${JSON.stringify(this.policy)}, ${this.roundTripMs} ms`);
+    this.referee.note('limits', JSON.stringify(this.network.options.limits));
+  }
+
+  #limits(trustsDisks: boolean): (keyof DrawnLimits)[] {
+    // A copy whose history has forgotten its last write may report a needless fork.
+    if (!trustsDisks) return ['sessionTtlMs'];
+    // On a slow network, a member that joins would count as absent.
+    return this.roundTripMs > 200
+      ? ['historyChanges']
+      : ['historyChanges', 'sessionTtlMs', 'removeLearnerMs'];
   }
 
   addPerson(name: string): DayPerson {
@@ -202,12 +214,11 @@ export class DayRoom {
     this.#count += 1;
     const key = `${name}/${this.#count}`;
     const timeoutMs = 2 * this.timeoutMs;
-    const { invitation } = cluster;
     this.referee.note('call', key);
     const result = await this.settle(cluster.put(key, 'x', { timeoutMs }), timeoutMs + 3000);
     if (result === null || result instanceof ClusterError) return null;
     this.referee.note('answer', key);
-    this.acknowledged.set(key, { invitation, revision: result.value.revision });
+    this.acknowledged.set(key, { invitation: cluster.invitation, revision: result.value.revision });
     return result.value.revision;
   }
 

@@ -26,7 +26,8 @@ export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Pr
   const { referee } = room;
   const judge = new Judge(room);
   const events = new Events(room, judge);
-  await referee.play(() => playDays(room, judge, events), mutant, LIMIT_MS);
+  const play = seed % 2 === 1 && room.people.length > 1 ? playOutage : playDays;
+  await referee.play(() => play(room, judge, events), mutant, LIMIT_MS);
   return referee.resultOf({
     seed,
     elections: Math.max(1, ...room.replicas.map(({ raft }) => raft.term)) - 1,
@@ -35,12 +36,31 @@ export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Pr
   });
 }
 
+async function found(room: DayRoom, judge: Judge): Promise<void> {
+  const founder = room.pick(room.people.slice(0, 1));
+  await room.open(founder, room.network.openTab(founder.browser));
+  await judge.await('table');
+}
+
+/** The room loses its majority on its first day. Few runs would get to `startAnew()` otherwise. */
+async function playOutage(room: DayRoom, judge: Judge, events: Events): Promise<void> {
+  const freshStarts = new FreshStarts(room, judge, events);
+  // In a small room, the old cluster soon has its majority again, and so forks.
+  room.people.splice(room.pick([2, 2, 2, 3, 4]));
+  await found(room, judge);
+  // A copy of this state takes several chunks.
+  const then = [1, 2, 3, 4].map((number) => ({ put: `bulk/${number}`, value: 'x'.repeat(60_000) }));
+  if (room.chance(0.15)) await room.pick(room.visits).cluster.transact({ then });
+  await events.arrive(room.chance(0.3) ? room.people : room.absent);
+  await events.loseMajority();
+  await freshStarts.play();
+  await freshStarts.checkCopies();
+}
+
 async function playDays(room: DayRoom, judge: Judge, events: Events): Promise<void> {
   const { people } = room;
   const freshStarts = new FreshStarts(room, judge, events);
-  const founder = room.pick(people.slice(0, 1));
-  await room.open(founder, room.network.openTab(founder.browser));
-  await judge.await('table');
+  await found(room, judge);
   await events.arrive(people.filter(() => room.chance(0.9)));
   for (let day = 1; day < DAYS; day += 1) {
     await playDay(room, judge, events);

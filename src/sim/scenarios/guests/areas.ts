@@ -15,9 +15,15 @@ export const NEIGHBOURS = ['pub', 'pub.', 'pub0', 'team', 'team0', 'lobby/deep/1
 export const OWN = 'own/';
 
 /** Nobody may read `vault/`, or run `purge`. */
+export const ALL_RIGHTS: Rights = {
+  read: ['pub/', 'team/'],
+  actions: ['vote', 'award'],
+  channels: CHANNELS,
+  presence: PRESENCES,
+};
 export const RIGHTS: readonly Rights[] = [
   { read: ['pub/'], readOwn: [OWN], actions: ['vote'], channels: ['chat'], presence: ['lobby'] },
-  { read: ['pub/', 'team/'], actions: ['vote', 'award'], channels: CHANNELS, presence: PRESENCES },
+  ALL_RIGHTS,
   { read: ['pub/'], actions: [], channels: [], presence: [] },
   { read: ['team/'], readOwn: [OWN], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
 ];

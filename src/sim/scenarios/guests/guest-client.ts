@@ -3,8 +3,11 @@ import type { Guest } from '../../../cluster/guest.ts';
 import { ClusterError, type Channel, type Entry, type LiveView, type Range } from '../../../cluster/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { TABS_BUSY_MS } from '../../common/schedule.ts';
-import type { App } from '../../workload/app.ts';
+import type { App, ErrorCauses } from '../../workload/app.ts';
+import { readClock } from '../../workload/clock-client.ts';
+import { causesOfAction, commonCauses } from '../../workload/error-causes.ts';
 import { describeKeys } from '../../workload/oracle.ts';
+import { PresenceClient } from '../../workload/presence-client.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
 import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
@@ -20,12 +23,17 @@ const WIDE_RANGES: readonly Range[] = [
   { from: 'a', to: 'team0' },
 ];
 
+/** A few such results fill the quota of many seeds. */
+const LONG_RESULT_CHARS = 500;
+
 /** The calls of one opening of a guest, and their checks. */
 export class GuestClient {
   /** The channels on which a member was heard. */
   readonly heard = new Set<string>();
   readonly #run;
   readonly #views: { readonly prefix: string; readonly view: LiveView<string> }[] = [];
+  readonly #presences: PresenceClient[] = [];
+  #pendingActions = 0;
 
   constructor(
     readonly app: App<Guest>,
@@ -39,6 +47,8 @@ export class GuestClient {
     const actions = withActions(guest, { version, actions: effects.actions, timeoutMs: ACTION_TIMEOUT_MS });
     this.#run = actions.run;
     app.allowedCodes.push('forbidden');
+    app.causes = commonCauses(app);
+    void readClock(app, scenario.trueTime);
     app.isFinal = ({ code }) => code === 'forbidden' && this.#mayHaveEnded;
     for (const prefix of this.#tried(
       KEY_AREAS.map((area) => `${area}/`),
@@ -60,23 +70,16 @@ export class GuestClient {
       if (guest.status.phase === 'revoked') return;
       for (const { name, send } of channels) send(markOf({ area: name, number: 0, owner: stay.name }));
     });
-    void app.repeat([1, 1500], () => void this.read());
+    app.keepCalling([1, 1500], () => void this.read());
     if (stay.pass.expiresAt !== null) void this.#actAt(stay.pass.expiresAt);
-    void app.repeat([1, 1500], () => {
+    // The receipt of a quiet guest is deleted between its calls.
+    app.keepCalling([1, app.chance(0.3) ? 25_000 : 1500], () => {
       for (let left = referee.time.draw([1, 3]); left > 0; left -= 1) void this.act();
     });
   }
 
   get #mayHaveEnded(): boolean {
     return this.scenario.invitations.endingsOf(this.stay).length > 0;
-  }
-
-  /** Starts an action and a read, if the page runs. */
-  callNow(): void {
-    const { app } = this;
-    app.page.run(() => {
-      if (app.isOpen && app.referee.isBusy) void Promise.all([this.act(), this.read()]);
-    });
   }
 
   /** A read must return the keys of a state between its start and its end. */
@@ -115,6 +118,7 @@ export class GuestClient {
     const entries = await this.#call(what, reading, isAllowed);
     if (entries instanceof ClusterError) return;
     app.referee.check(isAllowed, 'readRights', `${stay.name} may ${what}`);
+    app.referee.checkEntries(stay.name, entries);
     const found = describeKeys(entries.map(({ key, value }) => [key, value]));
     const fits = oracle.versions
       .slice(first)
@@ -122,15 +126,25 @@ export class GuestClient {
     app.referee.check(fits, 'guestReads', `${stay.name}: ${what} gave "${found}"`);
   }
 
-  async act(): Promise<void> {
+  async act(hasLongResult = this.app.chance(0.3)): Promise<void> {
     const { app, stay } = this;
     const { effects } = this.scenario;
     const { actions } = stay.pass.rights;
     const name = drawOne(app.referee.time.random, this.#tried(ACTIONS, actions));
     if (name === undefined) return;
     const deed = effects.begin(stay, app.uniqueName());
-    const running = this.#run(name, deed.id);
-    const end = await this.#call(`${name} ${deed.id}`, running, actions.includes(name), ACTION_TIMEOUT_MS);
+    const causes = this.#causesOfAction();
+    app.referee.onTransition('action-call', app.page);
+    this.#pendingActions += 1;
+    const running = this.#run(name, deed.id, hasLongResult ? LONG_RESULT_CHARS : 0, app.ballast());
+    const end = await this.#call(
+      `${name} ${deed.id}`,
+      running,
+      actions.includes(name),
+      ACTION_TIMEOUT_MS,
+      causes,
+    );
+    this.#pendingActions -= 1;
     effects.end(deed, end instanceof ClusterError ? end : { result: end });
     app.referee.note(`guest action ${end instanceof ClusterError ? end.outcome : 'done'}`);
   }
@@ -148,12 +162,7 @@ export class GuestClient {
       referee.note('guest view checked');
       referee.check(shown === stored, 'served', `${name} shows "${shown}", not "${stored}"`);
     }
-    for (const area of this.stay.pass.rights.presence) {
-      const own = [...values].filter(
-        ([key, value]) => key.startsWith(`${area}/`) && marksIn(value)[0]?.owner === name,
-      );
-      referee.check(own.length === 1, 'served', `${name} is ${own.length} times in ${area}`);
-    }
+    for (const presence of this.#presences) presence.check('served');
     for (const channel of this.stay.pass.rights.channels)
       referee.check(this.heard.has(channel), 'served', `${name} hears nothing on ${channel}`);
   }
@@ -166,22 +175,36 @@ export class GuestClient {
     if (app.isOpen && app.referee.isBusy) await this.act();
   }
 
+  #causesOfAction(): ErrorCauses {
+    const { app, scenario } = this;
+    const causes = causesOfAction(app, this.#pendingActions);
+    const mayHaveBeenFull = (calledAt: number): boolean =>
+      scenario.effects.quota.mayHaveBeenFull(app.cluster.status.invitation?.id ?? '', calledAt);
+    return {
+      ...causes,
+      overloaded: (calledAt, error) => causes.overloaded(calledAt, error) || mayHaveBeenFull(calledAt),
+    };
+  }
+
   #tried<T>(all: readonly T[], allowed: readonly unknown[]): T[] {
     return all.filter((each) => this.isCurious || allowed.includes(each));
   }
 
   #join(name: string): void {
     const { app, stay, scenario } = this;
-    const presence = app.cluster.presence(name);
     const isAllowed = stay.pass.rights.presence.includes(name);
-    if (isAllowed) this.#views.push({ prefix: `${name}/`, view: presence });
-    const set = (): void =>
-      void presence.set(scenario.invitations.beginWrite(name, stay.name)).catch((error: unknown) => {
-        if (app.documented(`${stay.name}: join ${name}`, error).code === 'forbidden')
-          this.#onForbidden(name, isAllowed);
-      });
-    set();
-    void app.repeat([1000, 10_000], set);
+    const onError = (error: unknown): void => {
+      if (app.documented(`${stay.name}: join ${name}`, error).code === 'forbidden')
+        this.#onForbidden(name, isAllowed);
+    };
+    const nextValue = (): string => scenario.invitations.beginWrite(name, stay.name);
+    if (!isAllowed) {
+      app.cluster.presence(name).set(nextValue()).catch(onError);
+      return;
+    }
+    const presence = new PresenceClient(app, name, nextValue, onError);
+    presence.set();
+    this.#presences.push(presence);
   }
 
   #listen(name: string): Channel<string> {
@@ -201,13 +224,14 @@ export class GuestClient {
     call: Promise<T>,
     isAllowed: boolean,
     timeoutMs?: number,
+    causes?: ErrorCauses,
   ): Promise<T | ClusterError> {
     const refusable = call.catch((error: unknown) => {
       if (!(error instanceof ClusterError) || error.code !== 'forbidden') throw error;
       this.#onForbidden(what, isAllowed);
       return error;
     });
-    return this.app.call(what, refusable, timeoutMs);
+    return this.app.call(what, refusable, timeoutMs, causes);
   }
 
   #onForbidden(what: string, isAllowed: boolean): void {

@@ -1,9 +1,11 @@
 import type { ActionScope } from '../../../actions/index.ts';
+import { parseGuestLink } from '../../../cluster/platform.ts';
 import type { StoredChange } from '../../../core/kv/history.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';
 import { markOf, marksIn, OWN, PRESENCES, type ActionName } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
+import { QuotaModel } from './quota-model.ts';
 
 /** Each action counts itself here. Some guests may read the key, and so they predict. */
 export const COUNT = 'pub/count';
@@ -27,15 +29,17 @@ export interface GuestCall {
   end?: { readonly result: string } | { readonly outcome: string };
 }
 
-type Act = (tx: ActionScope<string>, id: string) => Promise<string>;
+/** Spaces make the result at least `chars` long. */
+type Act = (tx: ActionScope<string>, id: string, chars?: number, ballast?: string) => Promise<string>;
 
 /** The actions of a run. It checks what guests have caused in the log. */
 export class GuestEffects {
   readonly actions = { vote: this.#act('vote'), award: this.#act('award'), purge: this.#act('purge') };
+  readonly quota: QuotaModel;
   readonly #effects = new Map<string, GuestCall>();
   /** The position of the last call of each stay that has taken effect. */
   readonly #last = new Map<Stay, number>();
-  /** The labels of the invitations that the log has deleted. Their `revoke` may resolve at any time from then on. */
+  /** The tokens of the invitations that the log has deleted. Their `revoke` may resolve at any time from then on. */
   readonly #deleted = new Set<string>();
   #count = 0;
 
@@ -43,7 +47,11 @@ export class GuestEffects {
     private readonly referee: Referee,
     private readonly invitations: InvitationModel,
   ) {
-    referee.oracle.onChange = (change) => this.#onChange(change);
+    this.quota = new QuotaModel(referee);
+    referee.oracle.onChange = (change) => {
+      this.quota.onChange(change);
+      this.#onChange(change);
+    };
     referee.finalChecks.push(() => {
       for (const { id, end, effect } of this.#effects.values())
         if (end !== undefined && 'outcome' in end && end.outcome === 'failed')
@@ -63,11 +71,15 @@ export class GuestEffects {
     if (!('result' in end)) return;
     const { id, effect } = deed;
     const detail = `${id} gave ${end.result}, and the log has ${JSON.stringify(effect)}`;
-    this.referee.check(effect !== undefined && end.result === resultOf(effect), 'guestOnce', detail);
+    this.referee.check(
+      effect !== undefined && end.result.trimEnd() === resultOf(effect),
+      'guestOnce',
+      detail,
+    );
   }
 
   #act(action: ActionName): Act {
-    return async (tx, id) => {
+    return async (tx, id, chars = 0) => {
       const count = Number((await tx.get(COUNT))?.value ?? 0) + 1;
       const { caller, now, invitation } = tx;
       const effect: Effect = { id, action, count, caller, now, label: invitation?.label ?? null };
@@ -75,14 +87,16 @@ export class GuestEffects {
       if (tx.isPrediction) return resultOf(effect);
       tx.put(EFFECTS + String(count), JSON.stringify(effect));
       tx.put(OWN + caller, this.invitations.beginWrite('own', caller));
-      return resultOf(effect);
+      const result = resultOf(effect).padEnd(chars);
+      if (invitation !== null) this.quota.onRun(invitation.id, result);
+      return result;
     };
   }
 
   #onChange({ key, value, previous }: StoredChange): void {
     if (value === null) {
-      const [, label] = /"label":"([\w.]+)"/.exec(previous ?? '') ?? [];
-      if (key.startsWith(RESERVED) && label !== undefined) this.#deleted.add(label);
+      const [, token] = /"token":"([\w-]+)"/.exec(previous ?? '') ?? [];
+      if (key.startsWith(RESERVED) && token !== undefined) this.#deleted.add(token);
       return;
     }
     if (key.startsWith(EFFECTS)) this.#onEffect(JSON.parse(value) as Effect);
@@ -121,7 +135,11 @@ export class GuestEffects {
     const isOwn = caller === stay.id && label === stay.pass.label;
     referee.check(isOwn, 'guestId', `${id} has run as ${caller} with ${label}`);
     referee.check(now <= (expiresAt ?? now), 'expired', `${id} has run ${now - (expiresAt ?? 0)} ms late`);
-    referee.check(!this.#deleted.has(stay.pass.label), 'revoked', `${id} follows its revocation in the log`);
+    referee.check(
+      !this.#deleted.has(parseGuestLink(stay.pass.link).token),
+      'revoked',
+      `${id} follows its revocation in the log`,
+    );
     for (const { invariant, lastWrite } of invitations.endingsOf(stay))
       if (invariant !== 'expired')
         referee.check(lastWrite === null, invariant, `${id} has taken effect after its guest's end`);

@@ -1,4 +1,5 @@
 import type { Referee } from '../../workload/referee.ts';
+import type { TrueTime } from '../../workload/true-time.ts';
 import type { GuestEffects } from './guest-effects.ts';
 import type { InvitationModel } from './invitation-model.ts';
 import type { Wiretap } from './wiretap.ts';
@@ -12,6 +13,7 @@ export interface GuestScenario {
   readonly invitations: InvitationModel;
   readonly effects: GuestEffects;
   readonly wiretap: Wiretap;
+  readonly trueTime: TrueTime;
   /** The members' invitation. */
   invitation: string;
   /** The version of the actions. */

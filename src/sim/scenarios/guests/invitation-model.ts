@@ -11,7 +11,6 @@ interface Ending {
 
 export interface Pass {
   readonly link: string;
-  /** It is unique in the run. */
   readonly label: string;
   readonly rights: Rights;
   readonly expiresAt: number | null;
@@ -43,6 +42,18 @@ export class InvitationModel {
 
   constructor(private readonly referee: Referee) {}
 
+  /** `invite` has returned this link. With a name, it may have done so before. */
+  add(invitation: Omit<Pass, 'endings'>): Pass {
+    const known = this.passes.find(({ link }) => link === invitation.link);
+    if (known !== undefined) return known;
+    const pass = { ...invitation, endings: new Map() };
+    // No check knows the exact time of the member that serves a guest.
+    if (pass.expiresAt !== null) this.beginEnding(pass, EXPIRED);
+    this.passes.push(pass);
+    this.secrets.add(pass.link.slice(-20));
+    return pass;
+  }
+
   /** The value of a write that begins now. */
   beginWrite(area: string, owner: string): string {
     return markOf({ area, number: (this.#writes += 1), owner });
@@ -68,7 +79,7 @@ export class InvitationModel {
 
   /** `browser` changes when its storage is cleared. */
   checkId(stay: Stay, id: string, browser: string): void {
-    const place = `${browser} ${stay.pass.label}`;
+    const place = `${browser} ${stay.pass.link}`;
     const owner = this.#owners.get(id) ?? browser;
     const former = this.#ids.get(place) ?? id;
     this.#owners.set(id, owner);

@@ -5,16 +5,32 @@ import { MemberPerson } from '../tabs/member.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { disturbPageMessages } from '../tabs/user.ts';
 import type { App } from '../../workload/app.ts';
-import { CHANNELS, KEY_AREAS, keyIn, markOf, marksIn, NEIGHBOURS, PRESENCES, RIGHTS } from './areas.ts';
+import { readClock } from '../../workload/clock-client.ts';
+import { causesOfAction } from '../../workload/error-causes.ts';
+import {
+  ALL_RIGHTS,
+  CHANNELS,
+  KEY_AREAS,
+  keyIn,
+  markOf,
+  marksIn,
+  NEIGHBOURS,
+  PRESENCES,
+  RIGHTS,
+} from './areas.ts';
 import { EXPIRED, REVOKED, type Pass } from './invitation-model.ts';
+import { ListClient } from './list-client.ts';
 import { ACTION_TIMEOUT_MS, OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
 /** The clocks of two members that hear each other differ by less than this. */
 const CLOCK_ERROR_MS = 1000;
 const LIFETIME_MS = [4000, 20_000] as const;
+const ROOM = 'room';
 
 /** A member. It writes to all areas, and makes and revokes invitations. */
 export class InvitingMember extends MemberPerson {
+  /** The client of the latest opening. */
+  lists: ListClient | null = null;
   #channels: Channel<string>[] = [];
 
   constructor(
@@ -35,13 +51,8 @@ export class InvitingMember extends MemberPerson {
     scenario.invitation = cluster.invitation;
     scenario.invitations.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
     disturbPageMessages(app, () => scenario.messageDelays());
-    const { version, effects } = scenario;
-    const { run } = withActions(cluster, {
-      version,
-      actions: effects.actions,
-      timeoutMs: ACTION_TIMEOUT_MS,
-      deadlineMs: 600_000,
-    });
+    // A member without actions passes the calls of its guests on to all others.
+    if (this.name !== 'B' || app.chance(0.5)) this.#act(app);
     this.#channels = CHANNELS.map((channel) => this.#listen(cluster, channel));
     const presences = PRESENCES.map((area) => ({ area, presence: cluster.presence(area) }));
     const setPresences = (): void => {
@@ -52,10 +63,21 @@ export class InvitingMember extends MemberPerson {
     };
     setPresences();
     void app.repeat([2000, 12_000], setPresences);
-    void app.repeat([1, 1500], () => void this.#write(app));
+    app.keepCalling([1, 1500], () => void this.#write(app));
     void app.repeat([1, 3000], () => this.broadcast());
-    void app.repeat([1, 8000], () => app.call('purge', run('purge', app.uniqueName()), ACTION_TIMEOUT_MS));
     void app.repeat([2000, 12_000], () => this.#manage(app));
+    app.keepCalling([1, 20_000], () => this.#shareRoom(app));
+    void readClock(app, scenario.trueTime);
+    this.lists = new ListClient(app, scenario.invitations);
+  }
+
+  #act(app: App<Cluster>): void {
+    const { version, effects } = this.scenario;
+    const options = { version, actions: effects.actions, timeoutMs: ACTION_TIMEOUT_MS, deadlineMs: 600_000 };
+    const { run } = withActions(app.cluster, options);
+    void app.repeat([1, 8000], () =>
+      app.call('purge', run('purge', app.uniqueName()), ACTION_TIMEOUT_MS, causesOfAction(app, 0)),
+    );
   }
 
   broadcast(): void {
@@ -64,7 +86,6 @@ export class InvitingMember extends MemberPerson {
   }
 
   async invite(app: App<Cluster>, rights: Rights): Promise<void> {
-    const { invitations } = this.scenario;
     const label = app.uniqueName();
     const expiresAt = app.chance(0.3) ? app.cluster.now() + this.referee.time.draw(LIFETIME_MS) : null;
     const options = { ...rights, label, expiresAt: expiresAt ?? undefined };
@@ -76,11 +97,20 @@ export class InvitingMember extends MemberPerson {
     });
     const link = await app.call(`invite ${label}`, inviting);
     if (typeof link !== 'string') return;
-    const pass = { link, label, rights, expiresAt, endings: new Map() };
-    // No check knows the exact time of the member that serves a guest.
-    if (expiresAt !== null) invitations.beginEnding(pass, EXPIRED);
-    invitations.passes.push(pass);
-    invitations.secrets.add(link.slice(-20));
+    this.scenario.invitations.add({ link, label, rights, expiresAt });
+  }
+
+  /** Asks for the room's one link by its name. Sometimes the member takes that link back, and asks again. */
+  async #shareRoom(app: App<Cluster>): Promise<void> {
+    const link = await app.call(
+      'invite by name',
+      app.cluster.invite({ ...ALL_RIGHTS, name: ROOM, label: ROOM }),
+    );
+    if (typeof link !== 'string') return;
+    const pass = this.scenario.invitations.add({ link, label: ROOM, rights: ALL_RIGHTS, expiresAt: null });
+    if (!this.referee.isBusy || app.chance(0.75)) return;
+    await this.revoke(app, pass, REVOKED);
+    await this.#shareRoom(app);
   }
 
   /** `whom`: `REVOKED`, or the id of a guest. */
@@ -99,7 +129,8 @@ export class InvitingMember extends MemberPerson {
   noteExpiries(): void {
     const { invitations } = this.scenario;
     const cluster = this.app?.cluster;
-    if (cluster?.status.phase !== 'ready') return;
+    // After a change of its date, one member may be hours ahead of the others.
+    if (cluster?.status.phase !== 'ready' || this.referee.hasStruck('date-set')) return;
     for (const pass of invitations.passes)
       if (cluster.now() > (pass.expiresAt ?? Infinity) + CLOCK_ERROR_MS)
         invitations.beginEnding(pass, EXPIRED)();

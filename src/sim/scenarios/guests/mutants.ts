@@ -1,9 +1,15 @@
 import type { Rights } from '../../../cluster/index.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
-import { invitationKeyOf, INVITATIONS_PREFIX } from '../../../cluster/guests/protocol/grants.ts';
+import {
+  invitationKeyOf,
+  INVITATIONS_PREFIX,
+  NAMES_PREFIX,
+} from '../../../cluster/guests/protocol/grants.ts';
 import { Confirmer } from '../../../cluster/guests/server/session/confirmer.ts';
 import { CallRouter } from '../../../cluster/guests/server/call-router.ts';
 import { ChannelHandler } from '../../../cluster/guests/server/session/channel-handler.ts';
+import { GuestDirectory } from '../../../cluster/guests/server/guest-directory.ts';
+import { LeftoverCollector } from '../../../cluster/guests/server/leftovers.ts';
 import { GuestServer } from '../../../cluster/guests/server/guest-server.ts';
 import { GuestSession, type GuestConnection } from '../../../cluster/guests/server/session/guest-session.ts';
 import type { StreamOwner } from '../../../cluster/guests/protocol/message-stream.ts';
@@ -15,6 +21,7 @@ import { LiveSuccessors } from '../../../cluster/successors/live-successors.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
+import { RECEIPT_MUTANTS } from './action-mutants.ts';
 
 /** The permit also allows what this accepts. */
 function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): TabMutant['patchTabs'] {
@@ -217,6 +224,30 @@ const BUGS: readonly TabMutant[] = [
     bug: 'the status does not mention outdated actions',
     patchTabs: patch(ActionsReport.prototype, 'setHealth', () => () => undefined),
   },
+  {
+    name: 'sweep-takes-new-name',
+    bug: 'the sweep after a revocation deletes a name that a new invitation has taken meanwhile',
+    patchTabs: patch(SharedData.prototype, 'commit', (commit) => (instructions, ...rest) => {
+      const isSweep = instructions.some((each) => each.op === 'SET' && each.val === null);
+      const kept = instructions.filter(
+        ({ op, key }) => !isSweep || op === 'SET' || !key.startsWith(NAMES_PREFIX),
+      );
+      return commit(kept, ...rest);
+    }),
+  },
+  {
+    name: 'never-sweeps',
+    bug: 'the names and receipts of revoked invitations stay',
+    patchTabs: patch(LeftoverCollector.prototype, 'review', () => () => undefined),
+  },
+  {
+    name: 'guests-not-announced',
+    bug: 'a member lists only the guests that it serves itself',
+    patchTabs: patch(GuestDirectory.prototype, 'announce', () => () => 'done'),
+  },
 ];
 
-export const GUEST_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'guests' as const }));
+export const GUEST_MUTANTS = [...BUGS, ...RECEIPT_MUTANTS].map((bug) => ({
+  ...bug,
+  runs: 'guests' as const,
+}));

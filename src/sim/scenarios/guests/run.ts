@@ -2,29 +2,34 @@ import type { Cluster } from '../../../cluster/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
-  drawFaults,
   GUEST_FAULT_KINDS,
+  GUEST_TRANSITIONS,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
   type CUT_FAULT_KINDS,
   type ScheduledFault,
-} from '../../common/schedule.ts';
+} from '../../common/fault-kinds.ts';
+import { drawFaults } from '../../common/schedule.ts';
 import { INJECT_ON_APPS } from '../tabs/app-faults.ts';
 import { INJECT, type Inject, type FaultTargets } from '../tabs/nemesis.ts';
 import { INJECT_ON_PATHS } from '../tabs/path-faults.ts';
 import type { Person } from '../tabs/person.ts';
+import { INJECT_ON_TIMING } from '../tabs/timing-faults.ts';
+import type { Thread } from '../../platform/device/thread.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';
 import type { App } from '../../workload/app.ts';
-import { Referee } from '../../workload/referee.ts';
+import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
+import { TrueTime } from '../../workload/true-time.ts';
 import { RIGHTS } from './areas.ts';
 import { GuestEffects } from './guest-effects.ts';
 import { EXPIRED, InvitationModel } from './invitation-model.ts';
 import type { GuestClient } from './guest-client.ts';
 import { InvitingMember } from './inviting-member.ts';
 import { Intruder } from './intruder.ts';
-import { meetingsOf } from './meetings.ts';
+import { checkLeftovers } from './leftovers.ts';
+import { INJECT_IN_CALLS } from './meetings.ts';
 import type { GuestScenario } from './guest-scenario.ts';
 import { TroubledRoom, TROUBLES } from './troubled-room.ts';
 import { Visitor } from './visitor.ts';
@@ -33,12 +38,17 @@ import { Wiretap } from './wiretap.ts';
 const HOSTS = 'ABCDEFG';
 const VISITORS = 'pqrstuvw';
 const FIRST_VISITORS = 4;
+const LIST_AGE_MS = 36_000;
 
 export const MUST_HAPPEN_WITH_GUESTS = [
   ...TAB_FAULT_KINDS,
   ...PATH_FAULT_KINDS,
   ...GUEST_FAULT_KINDS,
+  ...GUEST_TRANSITIONS.map((transition) => `fault in ${transition}`),
   ...TROUBLES,
+  'error overloaded',
+  'error session-expired',
+  'guest list checked',
   'invitation revoked',
   'invitation expired',
   'intruder refused',
@@ -79,7 +89,7 @@ class GuestRun {
       },
     });
     const referee = new Referee(this.#network.time, narrate);
-    this.runner = new ScenarioRunner(referee, () => this.hosts);
+    this.runner = new ScenarioRunner(referee, this.#network, () => this.hosts);
     const invitations = new InvitationModel(referee);
     const wiretap = new Wiretap(referee, invitations);
     const effects = new GuestEffects(referee, invitations);
@@ -91,6 +101,7 @@ class GuestRun {
       invitations,
       wiretap,
       effects,
+      trueTime: new TrueTime(referee),
       invitation: '',
       version: 1,
       messageDelays: () => [0],
@@ -98,6 +109,7 @@ class GuestRun {
     // In some runs, the first browser has a second member.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
       this.#addHost(at < this.#voters ? undefined : this.#hosts[0]?.tab.browser);
+    this.scenario.trueTime.epochMs = this.#hosts[0]?.tab.browser.epochMs ?? 0;
   }
 
   get hosts(): InvitingMember[] {
@@ -122,9 +134,10 @@ class GuestRun {
         at === 2 ? (this.options.seed % 2 === 0 ? this.#hosts : this.#visitors)[0]?.tab.browser : undefined,
       );
     void new Intruder(this.#network.openTab(), this.scenario).run();
-    await this.runner.runFaults(this.#schedule, (fault) => this.#inject(fault));
+    await this.runner.runFaults(this.#schedule, (fault, page) => this.#inject(fault, page));
     await this.#recover();
     if (referee.violation === null) await this.#probe();
+    checkLeftovers(referee);
     for (const check of referee.finalChecks) check();
     // Half of the runs end with a room that has a problem.
     const { seed } = this.options;
@@ -163,9 +176,15 @@ class GuestRun {
         'served',
         `${app.name} ends as ${app.cluster.status.phase}`,
       );
-    await referee.time.run(Promise.all(invited.flatMap((client) => [client.read(), client.act()])));
+    await referee.time.run(Promise.all(invited.flatMap((client) => [client.read(), client.act(true)])));
     await this.runner.advance(2000);
     for (const client of invited) client.checkViews();
+    // A member forgets the last guest of another one only after a while, if that message is lost on an open path.
+    const sinceMs = referee.time.now - LIST_AGE_MS + AFTERMATH_MS;
+    if (referee.hasStruck('bad-messages', sinceMs) || referee.hasStruck('takeover-in-resend', sinceMs))
+      await this.runner.advance(LIST_AGE_MS - AFTERMATH_MS);
+    const connected = clients.flatMap(({ app, stay }) => (app.cluster.status.phase === 'ready' ? stay : []));
+    await referee.time.run(Promise.all(this.hosts.flatMap(({ lists }) => lists?.check(connected) ?? [])));
     for (const { endings } of invitations.passes)
       if (typeof endings.get(EXPIRED)?.lastWrite === 'number') referee.note('invitation expired');
   }
@@ -202,16 +221,20 @@ class GuestRun {
     visitor.reload(0);
   }
 
-  #inject(fault: ScheduledFault): void {
+  #inject(fault: ScheduledFault, page?: Thread): void {
     const { kind, pick } = fault;
     const stage = this.#stageOf(fault);
-    const person = stage.users[Math.floor(pick / 3) % stage.users.length];
+    const person =
+      page === undefined
+        ? stage.users[Math.floor(pick / 3) % stage.users.length]
+        : [...this.hosts, ...this.#present].find(({ tab }) => tab.page === page);
     const injects: Partial<Record<ScheduledFault['kind'], Inject>> = {
       ...INJECT,
       ...INJECT_ON_PATHS,
       ...INJECT_ON_APPS,
+      ...INJECT_ON_TIMING,
       ...this.#cuts,
-      ...meetingsOf(this.hosts, this.#clients),
+      ...INJECT_IN_CALLS,
     };
     const inject = injects[kind];
     if (person === undefined || inject === undefined) return;
@@ -225,7 +248,8 @@ class GuestRun {
     const isAlone = ({ tab }: Person): boolean =>
       !this.#hosts.some((host) => host.tab.browser === tab.browser);
     if (kind === 'storage-cleared') return { ...stage, users: this.#present.filter(isAlone), arrive };
-    if (pick % 3 === 0 && kind !== 'member-cut') return { ...stage, users: this.#present, arrive };
+    const needsMember = ['member-cut', 'leader-closes', 'takeover-in-resend'].includes(kind);
+    if (pick % 3 === 0 && !needsMember) return { ...stage, users: this.#present, arrive };
     return {
       ...stage,
       users: this.hosts,

@@ -39,7 +39,7 @@ export class TroubledRoom {
     private readonly trouble: Trouble,
     seed: number,
   ) {
-    this.#network = new TabNetwork(drawNetwork(seed, 3, false));
+    this.#network = new TabNetwork(drawNetwork(seed, 3, false, []));
     this.#laptop = this.#network.openTab();
     this.#phone = this.#network.openTab();
   }

@@ -2,6 +2,9 @@ import { ActionCaller } from '../../../actions/caller/caller.ts';
 import type { ActionContext } from '../../../actions/common/context.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
 import { TIMERS_PREFIX } from '../../../actions/common/stored-state.ts';
+import { BatchNumbers } from '../../../actions/executor/batch-numbers.ts';
+import { CallSchedule } from '../../../actions/executor/schedule.ts';
+import { TimerFailureReporter } from '../../../actions/executor/timer-failures.ts';
 import { Claims } from '../../../cluster/data/calls/claims.ts';
 import { ReadSet } from '../../../cluster/data/transactions/read-set.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
@@ -73,6 +76,26 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
     name: 'clock-steps-back',
     bug: 'the time follows each correction at once',
     patchTabs: patch(SharedClock.prototype, 'now', (_, clock) => () => Math.floor(clock.estimate())),
+  },
+  {
+    name: 'clock-of-own-date',
+    bug: 'a reloaded tab starts the time from the date of its device',
+    patchTabs: patch(SharedClock.prototype, 'set', (set) => () => set(0)),
+  },
+  {
+    name: 'numbers-before-commit',
+    bug: 'an action reads the version of a write that has no commit yet',
+    patchTabs: patch(BatchNumbers.prototype, 'onNumber', () => () => undefined),
+  },
+  {
+    name: 'calls-before-timers',
+    bug: 'a timer waits for all calls, also for those that came after its time',
+    patchTabs: patch(CallSchedule.prototype, 'next', (next) => (_, skipped) => next(null, skipped)),
+  },
+  {
+    name: 'timer-fails-in-silence',
+    bug: 'no tab reports a timer whose action has thrown',
+    patchTabs: patch(TimerFailureReporter.prototype, 'review', () => () => undefined),
   },
   {
     name: 'claims-ignored',

@@ -1,4 +1,4 @@
-import type { APP_FAULT_KINDS } from '../../common/schedule.ts';
+import type { APP_FAULT_KINDS } from '../../common/fault-kinds.ts';
 import type { Inject } from './nemesis.ts';
 
 const MAX_DELAY_MS = 2000;

@@ -1,6 +1,8 @@
 import { ClusterError, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
 import { App } from '../../workload/app.ts';
+import { commonCauses } from '../../workload/error-causes.ts';
 import { partsOf } from '../../workload/tab-parts.ts';
+import { reportTransitions } from '../../workload/transitions.ts';
 import { Person } from './person.ts';
 
 /** A person who opens the cluster as a member. */
@@ -20,6 +22,8 @@ export abstract class MemberPerson extends Person<Cluster> {
     if (cluster === null || !page.isAlive) return;
     this.app = new App(name, page, cluster, referee);
     this.app.ownTimeoutMs = () => partsOf(cluster).data.ownTimeoutMs;
+    this.app.causes = commonCauses(this.app);
+    reportTransitions(this.app);
     cluster.addEventListener('change', () => {
       const { phase, role } = cluster.status;
       referee.note(`phase ${phase}`, `${name} ${role}`);

@@ -1,5 +1,5 @@
 import { configurationInForce } from '../../../core/raft/state.ts';
-import type { ScheduledFault, TAB_FAULT_KINDS } from '../../common/schedule.ts';
+import type { ScheduledFault, TAB_FAULT_KINDS } from '../../common/fault-kinds.ts';
 import type { Person } from './person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import type { TabNetwork } from '../../platform/network.ts';

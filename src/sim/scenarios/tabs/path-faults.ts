@@ -1,4 +1,4 @@
-import type { ScheduledFault, PATH_FAULT_KINDS } from '../../common/schedule.ts';
+import type { ScheduledFault, PATH_FAULT_KINDS } from '../../common/fault-kinds.ts';
 import type { Inject, FaultTargets } from './nemesis.ts';
 import type { Person } from './person.ts';
 

@@ -17,7 +17,7 @@ export abstract class Person<C extends Closable = Closable> {
   constructor(
     readonly name: string,
     readonly tab: SimTab,
-    protected readonly referee: Referee,
+    readonly referee: Referee,
   ) {}
 
   abstract open(): Promise<void>;
@@ -48,6 +48,7 @@ export abstract class Person<C extends Closable = Closable> {
     if (app === null) return;
     this.app = null;
     app.isClosed = true;
+    this.referee.onTransition('departure', app.page);
     await app.call(how, app.cluster[how]?.() ?? app.cluster.close(), 20_000);
     await app.page.sleep(afterMs);
     await this.open();

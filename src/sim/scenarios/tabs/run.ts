@@ -1,27 +1,30 @@
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
   APP_FAULT_KINDS,
-  drawFaults,
-  hasActions,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
+  TIMING_FAULT_KINDS,
   type ScheduledFault,
-} from '../../common/schedule.ts';
+} from '../../common/fault-kinds.ts';
+import { drawFaults, hasActions } from '../../common/schedule.ts';
 import { INJECT_ON_APPS } from './app-faults.ts';
 import { INJECT, type FaultTargets } from './nemesis.ts';
 import { INJECT_ON_PATHS } from './path-faults.ts';
+import { INJECT_ON_TIMING } from './timing-faults.ts';
+import type { Thread } from '../../platform/device/thread.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { checkClock, timeOfLeader } from '../../workload/clock-client.ts';
 import { updateHotKey } from '../../workload/hot-key.ts';
-import { Ledger } from '../../workload/ledger.ts';
+import { Ledger } from '../../actions/ledger.ts';
 import { Referee } from '../../workload/referee.ts';
 import { Tokens } from '../../workload/tokens.ts';
+import { TrueTime } from '../../workload/true-time.ts';
 import { drawNetwork, MEMBER_NAMES, ScenarioRunner } from './scenario-runner.ts';
 import { User, type Gathering } from './user.ts';
 import { VoteChecks } from './vote-checks.ts';
 
-/** A timer fires and commits within this time. */
+/** A timer fires and commits within this time, and a channel's value arrives. */
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
 const LOCAL_MS = 20;
@@ -54,16 +57,19 @@ class TabRun implements FaultTargets {
     this.#voters = nodes ?? 3;
     this.#schedule = options.faults ?? drawFaults(seed, 'tabs');
     const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');
-    this.#keepsVoters = quorum === 'fixed' && !isOneBrowser && !mayLeave && this.#voters >= 3;
+    const drawn = drawNetwork(seed, this.#voters, hasBulk);
+    // In a full cluster, a browser may be left without a member.
+    const isSpread = !isOneBrowser && drawn.limits?.maxMembers === undefined;
+    this.#keepsVoters = quorum === 'fixed' && isSpread && !mayLeave && this.#voters >= 3;
     this.network = new TabNetwork({
-      ...drawNetwork(seed, this.#voters, hasBulk),
+      ...drawn,
       onReplica: (replica, worker) => {
         this.referee.oracle.follow(replica);
         this.#votes.follow(replica, worker);
       },
     });
     this.referee = new Referee(this.network.time, narrate);
-    this.runner = new ScenarioRunner(this.referee, () => this.users);
+    this.runner = new ScenarioRunner(this.referee, this.network, () => this.users);
     this.#votes = new VoteChecks(this.referee);
     this.network.taps.onPath = (path, former) => {
       if (path === 'server') this.referee.note('circuit opened');
@@ -72,6 +78,7 @@ class TabRun implements FaultTargets {
     this.gathering = {
       referee: this.referee,
       tokens: new Tokens(),
+      trueTime: new TrueTime(this.referee),
       tally: { certain: 0, possible: 0 },
       hasBulk,
       hasActions: hasActions(seed),
@@ -84,6 +91,7 @@ class TabRun implements FaultTargets {
     // In some runs, the first browser has a second tab, or all tabs.
     for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
       this.#add(at < this.#voters && !isOneBrowser ? undefined : this.#everybody[0]?.tab.browser);
+    this.gathering.trueTime.epochMs = this.#everybody[0]?.tab.browser.epochMs ?? 0;
   }
 
   get users(): User[] {
@@ -110,12 +118,12 @@ class TabRun implements FaultTargets {
     await runner.form(this.#voters);
     const formedAt = Math.max(...this.users.map(({ tab }) => tab.worker?.replica?.raft.log.lastIndex ?? 0));
     if (this.#keepsVoters) this.#votes.floor = { index: formedAt, voters: this.#voters };
-    await runner.runFaults(this.#schedule, (fault) => this.#inject(fault));
+    await runner.runFaults(this.#schedule, (fault, page) => this.#inject(fault, page));
     const isCurrent = ({ actions }: User): boolean =>
       actions === null || actions.version === this.gathering.version;
     // Timers need a tab with the highest version.
     await runner.recover(this.users.some(isCurrent) ? undefined : this.users[0]);
-    if (this.gathering.hasActions && referee.violation === null) await this.#probe();
+    if (referee.violation === null) await this.#probe();
     for (const check of referee.finalChecks) check();
     this.#checkCopies();
     const { requests } = referee.oracle.latest;
@@ -129,42 +137,52 @@ class TabRun implements FaultTargets {
     const now = timeOfLeader(apps);
     for (const { id, at } of gathering.ledger.timers.values())
       referee.check(at > now - OVERDUE_MS, 'fires', `the timer of ${id} is ${now - at} ms late`);
+    const reports = users.flatMap((user) =>
+      user.app === null ? [] : user.reports.check(user.app, apps, gathering.ledger.timers.size),
+    );
+    await referee.time.run(Promise.all(reports));
     // Half of the longest round trip: a circuit has twice the delay of a direct link.
     const toleranceMs = Math.max(2 * network.options.networkMs[1], LOCAL_MS) + 1;
+    const channels = users.flatMap(({ channel }) => channel ?? []);
     const work = [
+      ...channels.map((channel) => channel.probe(channels, OVERDUE_MS)),
       ...apps.map((app) => checkClock(app, apps, toleranceMs)),
       ...users.flatMap(({ actions }) => actions?.count() ?? []),
     ];
     const writer = apps.at(0);
     const updater = apps.at(-1);
-    if (writer !== undefined && updater !== undefined) work.push(updateHotKey(writer, updater));
+    if (gathering.hasActions && writer !== undefined && updater !== undefined)
+      work.push(updateHotKey(writer, updater));
     await referee.time.run(Promise.all(work));
   }
 
   /** Each browser has had an open tab for long enough to delete the copies that it does not need. */
   #checkCopies(): void {
+    const observing = this.users.filter(({ app }) => app?.cluster.status.role === 'observer');
+    const observers = new Set<unknown>(observing.map(({ tab }) => tab.worker?.replica?.raft.id));
     for (const { name, tab, app } of this.users) {
       const members = app?.cluster.status.members.map(({ id }) => id) ?? [];
-      const left = tab.browser.storage.members.filter((id) => !members.includes(id));
+      const left = tab.browser.storage.members.filter((id) => !members.includes(id) && !observers.has(id));
       this.referee.check(left.length === 0, 'copies', `the browser of ${name} has ${left.join(', ')}`);
     }
   }
 
-  #inject(fault: ScheduledFault): void {
+  #inject(fault: ScheduledFault, page?: Thread): void {
     const { referee, users } = this;
-    const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS, ...APP_FAULT_KINDS].find(
+    const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS, ...APP_FAULT_KINDS, ...TIMING_FAULT_KINDS].find(
       (known) => known === fault.kind,
     );
     const leader = users.find(({ app }) => app?.cluster.status.role === 'leader');
     const holder = users.find(({ app }) => app !== null && app.heldLocks > 0);
     // Half of the faults hit a tab that holds a lock. It keeps the lock for longer than the fault lasts.
-    const chosen =
+    const drawn =
       (fault.pick >= 500 ? holder : undefined) ?? users[fault.pick % (users.length + 1)] ?? leader;
+    const chosen = page === undefined ? drawn : users.find(({ tab }) => tab.page === page);
     // Only one voter may lose its data, or the cluster would lose its quorum permanently.
     const user = kind !== 'storage-cleared' ? chosen : this.#keepsVoters ? this.#everybody[1] : undefined;
     if (kind === undefined || user === undefined) return;
     if (user === holder && user.app !== null) user.app.busyUntil = referee.time.now + fault.forMs + 1500;
-    const inject = { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS }[kind];
+    const inject = { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS, ...INJECT_ON_TIMING }[kind];
     this.runner.strike(fault, user, () => inject(user, fault, this));
   }
 }

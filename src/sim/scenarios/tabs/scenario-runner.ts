@@ -1,9 +1,12 @@
 import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
-import { TABS_BUSY_MS, type ScheduledFault } from '../../common/schedule.ts';
+import type { ScheduledFault } from '../../common/fault-kinds.ts';
+import { TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { RunResult } from '../../invariants/result.ts';
-import type { SimNetworkOptions } from '../../platform/network.ts';
+import type { SimNetworkOptions, TabNetwork } from '../../platform/network.ts';
+import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
 import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
+import { FaultAims, type ChooseVictim } from './fault-aims.ts';
 import type { MemberPerson } from './member.ts';
 import type { Person } from './person.ts';
 
@@ -17,12 +20,17 @@ const AFTER_FAULTS_MS = 2000;
 export class ScenarioRunner {
   /** How often each kind has struck. */
   readonly #faults = new Map<string, number>();
+  #lastEndMs = 0;
 
   constructor(
     private readonly referee: Referee,
+    private readonly network: TabNetwork,
     /** The members that have not quit. */
     private readonly members: () => readonly MemberPerson[],
-  ) {}
+  ) {
+    referee.limits = network.options.limits ?? {};
+    referee.note('limits', JSON.stringify(referee.limits));
+  }
 
   async form(voters: number): Promise<void> {
     for (const member of this.members()) await this.referee.time.run(member.open());
@@ -34,13 +42,14 @@ export class ScenarioRunner {
   }
 
   /** Lets the clients work until all faults have ended. `inject` chooses whom a fault hits, and calls `strike`. */
-  async runFaults(
-    schedule: readonly ScheduledFault[],
-    inject: (fault: ScheduledFault) => void,
-  ): Promise<void> {
-    for (const fault of schedule) this.referee.time.after(fault.atMs, () => inject(fault));
-    const ends = schedule.map(({ atMs, forMs }) => atMs + forMs + AFTER_FAULTS_MS);
-    await this.advance(Math.max(TABS_BUSY_MS, ...ends));
+  async runFaults(schedule: readonly ScheduledFault[], inject: ChooseVictim): Promise<void> {
+    const aims = new FaultAims(this.referee, this.network, inject);
+    for (const fault of schedule)
+      this.referee.time.after(fault.atMs, () => (fault.aim === undefined ? inject(fault) : aims.add(fault)));
+    const lastStart = Math.max(TABS_BUSY_MS, ...schedule.map(({ atMs }) => atMs));
+    await this.advance(lastStart);
+    await this.advance(RECOVERY_MS, () => aims.isIdle);
+    await this.advance(Math.max(0, this.#lastEndMs + AFTER_FAULTS_MS - this.referee.time.now));
     this.referee.isBusy = false;
   }
 
@@ -49,7 +58,8 @@ export class ScenarioRunner {
     const { referee } = this;
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${victim.name} for ${forMs} ms`);
-    referee.onFault(forMs);
+    referee.onFault(forMs, kind);
+    this.#lastEndMs = Math.max(this.#lastEndMs, referee.time.now + forMs);
     const end = begin();
     if (end !== null) referee.time.after(forMs, end);
   }
@@ -88,19 +98,26 @@ export class ScenarioRunner {
   }
 }
 
-export function drawNetwork(seed: number, voters: number, hasBulk: boolean): SimNetworkOptions {
+/** `limits`: as for `drawLimits`. */
+export function drawNetwork(
+  seed: number,
+  voters: number,
+  hasBulk: boolean,
+  limits?: readonly (keyof DrawnLimits)[],
+): SimNetworkOptions {
   const random = createRandom(seed ^ 0x7ab5);
   const snapshots = {
     snapshotEntries: nextInteger(random, 60, 300),
     retainedEntries: nextInteger(random, 10, 40),
   };
+  const config = {
+    ...APP_DEFAULTS,
+    servers: Array.from(MEMBER_NAMES.slice(0, voters), (name) => ({ name })),
+    limits: { ...APP_DEFAULTS.limits, ...(!hasBulk && snapshots) },
+  };
   return {
     seed,
-    config: {
-      ...APP_DEFAULTS,
-      servers: Array.from(MEMBER_NAMES.slice(0, voters), (name) => ({ name })),
-      limits: { ...APP_DEFAULTS.limits, ...(!hasBulk && snapshots) },
-    },
+    ...drawLimits(seed, config, limits),
     portMs: [0, nextFraction(random) < 0.5 ? 2 : 30],
     networkMs: [1, nextInteger(random, 2, 60)],
     diskMs: [1, nextInteger(random, 2, 30)],

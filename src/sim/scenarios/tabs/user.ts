@@ -1,14 +1,17 @@
-import { ActionClient, type Deploy } from '../../workload/action-client.ts';
+import { ActionClient, type Deploy } from '../../actions/action-client.ts';
 import { partsOf } from '../../workload/tab-parts.ts';
 import { readClock } from '../../workload/clock-client.ts';
 import type { App } from '../../workload/app.ts';
 import { BankClient, type Tally } from '../../workload/bank-client.ts';
+import { ChannelClient } from '../../workload/channel-client.ts';
+import type { TrueTime } from '../../workload/true-time.ts';
 import { KeyClient, KEYS, stayPresent, writeBulk } from '../../workload/key-client.ts';
 import { LockClient } from '../../workload/lock-client.ts';
 import type { Tokens } from '../../workload/tokens.ts';
 import { MemberPerson } from './member.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { Referee } from '../../workload/referee.ts';
+import { ReportClient } from '../../workload/report-client.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
 import type { Cluster, Quorum } from '../../../cluster/index.ts';
 
@@ -16,6 +19,7 @@ import type { Cluster, Quorum } from '../../../cluster/index.ts';
 export interface Gathering extends Deploy {
   readonly referee: Referee;
   readonly tokens: Tokens;
+  readonly trueTime: TrueTime;
   readonly tally: Tally;
   readonly hasBulk: boolean;
   readonly hasActions: boolean;
@@ -27,8 +31,10 @@ export interface Gathering extends Deploy {
 
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
 export class User extends MemberPerson {
-  /** The actions of the latest opening. */
+  /** These clients are those of the latest opening. */
   actions: ActionClient | null = null;
+  reports = new ReportClient();
+  channel: ChannelClient | null = null;
 
   constructor(
     name: string,
@@ -40,7 +46,9 @@ export class User extends MemberPerson {
 
   open(): Promise<void> {
     const { invitation, quorum } = this.gathering;
-    return this.openApp({ app: 'sim', signaling: '/signaling', invitation, quorum }, (app) =>
+    this.reports = new ReportClient();
+    const { logger } = this.reports;
+    return this.openApp({ app: 'sim', signaling: '/signaling', invitation, quorum, logger }, (app) =>
       this.#start(app),
     );
   }
@@ -53,10 +61,11 @@ export class User extends MemberPerson {
     if (gathering.hasActions) {
       disturbPageMessages(app, () => gathering.messageDelays());
       this.actions = new ActionClient(app, gathering);
-      void readClock(app);
     }
+    void readClock(app, gathering.trueTime);
+    this.channel = new ChannelClient(app);
     const keys = new KeyClient(app);
-    void app.repeat([1, 2500], () => keys.burst());
+    app.keepCalling([1, 2500], () => keys.burst());
     const locks = new LockClient(app, tokens);
     void app.repeat([1000, 12_000], () => locks.probeOrder());
     new BankClient(app, gathering.tally);

@@ -10,6 +10,8 @@ import type { CallerRole } from './limits.ts';
 import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
 
 const GUESTS = 2;
+/** No call may fail or take longer because of these. */
+const LIMITS = ['historyChanges', 'staleReceipts', 'predictedScopes', 'commandBatchBytes'] as const;
 
 export interface WaitingPerson {
   readonly name: string;
@@ -33,7 +35,7 @@ export class WaitRoom {
     const voters = nodes ?? 3;
     this.#random = createRandom(seed ^ 0x3a17);
     this.network = new TabNetwork({
-      ...drawNetwork(seed, voters, false),
+      ...drawNetwork(seed, voters, false, LIMITS),
       onReplica: (replica) => {
         this.replicas.push(replica);
         this.referee.trustDisk(replica);

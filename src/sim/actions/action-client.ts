@@ -2,14 +2,26 @@ import { withActions, type ActionScope } from '../../actions/index.ts';
 import { SEAM, type MemberSeam } from '../../cluster/addon.ts';
 import { ClusterError, type Cluster } from '../../cluster/index.ts';
 import { drawOne } from '../../core/common/random.ts';
-import type { App } from './app.ts';
+import type { App } from '../workload/app.ts';
+import { causesOfAction } from '../workload/error-causes.ts';
 import type { Ledger, Run } from './ledger.ts';
-import { COUNTER, decide, NOTES, readIn, SEATS, type RuleCall } from './rules.ts';
+import {
+  COUNTER,
+  decide,
+  FAILING_TIMER,
+  NOTES,
+  readIn,
+  REJECTED,
+  RULED,
+  SEATS,
+  type RuleCall,
+} from './rules.ts';
+import { TimerErrors } from './timer-errors.ts';
+import { browseViews } from './view-client.ts';
 
 const TIMEOUT_MS = 15_000;
 /** With this timeout, many calls end as `unknown` while an executor still has them. */
 const SHORT_TIMEOUT_MS = 1200;
-const REJECTED = 'rejected';
 
 /** What the tabs of one app share. */
 export interface Deploy {
@@ -39,6 +51,7 @@ export class ActionClient {
   readonly #calls: Call[] = [];
   readonly #pages = new Set<string>();
   readonly #timeoutMs: number;
+  readonly #timerErrors: TimerErrors;
   readonly #actions;
 
   constructor(
@@ -55,19 +68,30 @@ export class ActionClient {
     seam.onStatus(notePage);
     this.version = deploy.version;
     this.#timeoutMs = app.chance(0.2) ? SHORT_TIMEOUT_MS : TIMEOUT_MS;
+    this.#timerErrors = new TimerErrors(app, deploy.ledger);
     this.#actions = withActions(cluster, {
       version: this.version,
       timeoutMs: this.#timeoutMs,
       // A frozen page must not fail an action: its timer would be deleted without firing.
       deadlineMs: 600_000,
-      actions: { act: (tx: ActionScope<string>, deed: RuleCall) => this.#execute(tx, deed) },
-      onTimerError: (error) => referee.check(false, 'fires', `a timer has failed: ${error.message}`),
+      actions: {
+        act: (tx: ActionScope<string>, deed: RuleCall, _ballast?: string) => this.#execute(tx, deed),
+      },
+      onTimerError: (error) => this.#timerErrors.onError(error),
     });
     this.#watchNotes();
+    void browseViews(app, this.#actions, () => (app.chance(0.5) ? SEATS : RULED));
     referee.finalChecks.push(() => this.#checkCalls());
-    void app.repeat([1, 3000], () => {
+    // A receipt grows old only in a tab that is quiet, or awaits its calls.
+    const awaits = app.chance(0.6);
+    app.keepCalling([1, app.chance(0.2) ? 25_000 : 3000], () => {
+      if (awaits && this.#pendingActions > 0) return;
       for (let left = referee.time.draw([1, 4]); left > 0; left -= 1) void this.#callAny();
     });
+  }
+
+  get #pendingActions(): number {
+    return this.#calls.filter(({ isAction, end }) => isAction && end === null).length;
   }
 
   get #notes(): string {
@@ -100,10 +124,16 @@ export class ActionClient {
       { id, kind: 'count' },
       { id, kind: app.chance(0.5) ? 'count' : 'audit' },
       { id, kind: 'transfer', from, to: (from + time.draw([1, 2])) % 3, amount: time.draw([1, 4]) },
+      app.chance(0.6) ? { id, kind: 'save' } : { id, kind: 'fill', cells: time.draw([2, 24]) },
       { id, kind: 'sit' },
       { id, kind: 'stand', reverse: app.chance(0.5) },
       { id, kind: 'note', list: this.#notes },
-      { id, kind: 'arm', timer: `t${from}`, delayMs: app.chance(0.2) ? null : time.draw([0, 6000]) },
+      {
+        id,
+        kind: 'arm',
+        timer: app.chance(0.2) ? FAILING_TIMER : `t${from}`,
+        delayMs: app.chance(0.2) ? null : time.draw([0, 6000]),
+      },
     ];
     return drawOne(time.random, deeds) ?? { id, kind: 'count' };
   }
@@ -132,11 +162,12 @@ export class ActionClient {
     if (deed.kind === 'arm') {
       const { id, timer, delayMs } = deed;
       if (delayMs === null) tx.cancel(timer);
-      else tx.schedule(timer, { action: 'act', args: [{ id, kind: 'ring' }], at: tx.now + delayMs });
+      else tx.schedule(timer, { action: 'act', args: [{ id, kind: 'ring', timer }], at: tx.now + delayMs });
     }
     // A timer must be due by both clocks that an action can read.
     const now = deed.kind === 'ring' ? Math.min(tx.now, this.app.cluster.now()) : tx.now;
-    return this.#perform(tx, deed, { pages: this.#pages, version: this.version, now }, tx.isPrediction);
+    const executor = { pages: this.#pages, version: this.version, now, arrivedAt: tx.arrivedAt };
+    return this.#perform(tx, deed, executor, tx.isPrediction);
   }
 
   async #perform(
@@ -146,13 +177,18 @@ export class ActionClient {
     isPrediction = false,
   ): Promise<string> {
     const { app } = this;
-    const { result, writes, isRejected } = decide(deed, await readIn(tx, deed));
+    const entries = await readIn(tx, deed);
+    const { result, writes, isRejected } = decide(
+      deed,
+      entries.map(({ key, value }) => [key, value]),
+    );
+    const numbered = deed.kind === 'save' ? entries.map((entry) => ({ ...entry })) : [];
     // Other writes and faults come between the reads and the commit.
     if (!isPrediction && app.chance(0.1)) await app.pause([1, 200]);
     for (const [key, value] of Object.entries(writes))
       if (value === null) tx.delete(key);
       else tx.put(key, value);
-    if (!isPrediction) tx.put(this.deploy.ledger.add({ deed, result, executor }), 'yes');
+    if (!isPrediction) tx.put(this.deploy.ledger.add({ deed, result, numbered, executor }), 'yes');
     if (isRejected) throw Object.assign(new Error(result), { code: REJECTED });
     return result;
   }
@@ -161,15 +197,18 @@ export class ActionClient {
     const { app, deploy } = this;
     const call: Call = { deed, isAction, from: deploy.ledger.position, to: Infinity, end: null };
     const timeoutMs = isAction ? this.#timeoutMs : TIMEOUT_MS;
+    const pending = this.#pendingActions;
     this.#calls.push(call);
+    if (isAction) app.referee.onTransition('action-call', app.page);
     const running = isAction
-      ? this.#actions.run('act', deed)
+      ? this.#actions.run('act', deed, app.ballast())
       : app.cluster.runTransaction((tx) => this.#perform(tx, deed, null), { timeoutMs });
     const ending = running.then(
       (result) => ({ result, isRejected: false }),
       (error: unknown) => {
         const { code, message } = error as { code?: string; message: string };
         if (code === REJECTED) return { result: message, isRejected: true };
+        if (code === 'invalid' && this.#mayBeTooLarge(deed)) return error as ClusterError;
         if (code !== 'outdated' || this.version === deploy.version) throw error;
         app.referee.note('action outdated');
         return error as ClusterError;
@@ -179,9 +218,16 @@ export class ActionClient {
       `${isAction ? 'action' : 'transaction'} ${deed.kind} ${deed.id}`,
       ending,
       timeoutMs,
+      isAction ? causesOfAction(app, pending) : {},
     );
     call.to = deploy.ledger.position;
     if (isAction) app.referee.note(`action ${describe(call.end)}`);
+  }
+
+  /** Each cell takes a condition and a write. The receipt and the journal take a few more instructions. */
+  #mayBeTooLarge(deed: RuleCall): boolean {
+    const { commitInstructions = Infinity } = this.app.referee.limits;
+    return deed.kind === 'fill' && 2 * deed.cells + 8 > commitInstructions;
   }
 
   /** Gives each call its earliest possible position. If that order fails, every order does. */
@@ -223,7 +269,8 @@ export class ActionClient {
     const view = this.#actions.live({ key: this.#notes });
     const dropped = new Set<string>();
     let before: string[] = [];
-    view.subscribe(({ entries: [entry], pending }) => {
+    view.subscribe(({ entries: [entry], pending, loaded }) => {
+      if (loaded) this.#timerErrors.onLoaded();
       const shown = entry?.value.trimEnd().split(' ') ?? [];
       if (pending) referee.note('action predicted');
       referee.check(new Set(shown).size === shown.length, 'predicted', `${app.name} sees ${shown.join()}`);

@@ -1,4 +1,5 @@
 import type { ActionScope } from '../../actions/index.ts';
+import type { Entry } from '../../cluster/index.ts';
 
 /** The rules of the workload's app. Actions and transactions run them on the cluster, and the ledger on its model. */
 
@@ -7,19 +8,28 @@ export const COUNTER = `${RULED}counter`;
 export const SEATS = `${RULED}seat/`;
 export const NOTES = `${RULED}notes/`;
 const ACCOUNTS = `${RULED}account/`;
+const CELLS = `${RULED}cell/`;
 const RINGS = `${RULED}rings`;
+/** The action of this timer throws. */
+export const FAILING_TIMER = 'failing';
+/** The code of the error with which a rule rejects a call. */
+export const REJECTED = 'rejected';
 const SEAT_COUNT = 2;
 const OPENING_BALANCE = 3;
 
 /** One call of a rule. */
 export type RuleCall = { readonly id: string } & (
   | { readonly kind: 'count' | 'audit' | 'sit' }
+  /** Counts, and also looks at the counter's revisions and version. */
+  | { readonly kind: 'save' }
+  /** Reads so many keys one after the other, and writes them all. */
+  | { readonly kind: 'fill'; readonly cells: number }
   | { readonly kind: 'transfer'; readonly from: number; readonly to: number; readonly amount: number }
   | { readonly kind: 'stand'; readonly reverse: boolean }
   | { readonly kind: 'note'; readonly list: string }
   /** Sets or replaces a timer, or cancels it if there is no delay. The timer calls `ring` with the id of this deed. */
   | { readonly kind: 'arm'; readonly timer: string; readonly delayMs: number | null }
-  | { readonly kind: 'ring' }
+  | { readonly kind: 'ring'; readonly timer: string }
 );
 
 interface KeysRead {
@@ -41,9 +51,12 @@ export interface RuleDecision {
 export function readsOf(deed: RuleCall): readonly string[] | KeysRead {
   switch (deed.kind) {
     case 'count':
+    case 'save':
       return [COUNTER];
     case 'transfer':
       return [`${ACCOUNTS}${deed.from}`, `${ACCOUNTS}${deed.to}`];
+    case 'fill':
+      return cellsOf(deed);
     case 'audit':
       return { prefix: ACCOUNTS };
     case 'sit':
@@ -69,6 +82,7 @@ export function decide(deed: RuleCall, found: Found): RuleDecision {
   const rejection = { result, writes: {}, isRejected: true } as const;
   switch (deed.kind) {
     case 'count':
+    case 'save':
       return { result, writes: plus(COUNTER, 1) };
     case 'transfer': {
       const writes = {
@@ -83,21 +97,30 @@ export function decide(deed: RuleCall, found: Found): RuleDecision {
       return found[0] === undefined ? rejection : { result, writes: { [found[0][0]]: null } };
     case 'note':
       return { result, writes: { [deed.list]: `${values.get(deed.list) ?? ''}${deed.id} ` } };
+    case 'fill':
+      return { result, writes: Object.fromEntries(cellsOf(deed).map((key) => [key, deed.id])) };
     case 'ring':
-      return { result, writes: plus(RINGS, 1) };
+      return deed.timer === FAILING_TIMER
+        ? { ...rejection, result: deed.id }
+        : { result, writes: plus(RINGS, 1) };
     case 'audit':
     case 'arm':
       return { result, writes: {} };
   }
 }
 
+function cellsOf({ cells }: { readonly cells: number }): string[] {
+  return Array.from({ length: cells }, (_, at) => `${CELLS}${at}`);
+}
+
 export async function readIn(
   tx: Pick<ActionScope<string>, 'get' | 'entries'>,
   deed: RuleCall,
-): Promise<Found> {
+): Promise<Entry<string>[]> {
   const reads = readsOf(deed);
-  const entries = await ('prefix' in reads
-    ? tx.entries(reads)
-    : Promise.all(reads.map((key) => tx.get(key))));
-  return entries.flatMap((entry) => (entry === null ? [] : [[entry.key, entry.value] as const]));
+  if ('prefix' in reads) return tx.entries(reads);
+  const entries: (Entry<string> | null)[] = [];
+  if (deed.kind === 'fill') for (const key of reads) entries.push(await tx.get(key));
+  else entries.push(...(await Promise.all(reads.map((key) => tx.get(key)))));
+  return entries.filter((entry) => entry !== null);
 }

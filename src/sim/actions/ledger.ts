@@ -1,15 +1,20 @@
-import { EXECUTOR_KEY } from '../../cluster/addon.ts';
+import { BACKED_UP_PREFIX, EXECUTOR_KEY, TRANSIENT_PREFIX } from '../../cluster/addon.ts';
+import type { Entry } from '../../cluster/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
-import type { Referee } from './referee.ts';
-import { decide, readsOf, RULED, type RuleDecision, type RuleCall } from './rules.ts';
+import type { Referee } from '../workload/referee.ts';
+import { decide, FAILING_TIMER, readsOf, RULED, type RuleDecision, type RuleCall } from './rules.ts';
 
 /** Each run also writes a key with this prefix and its number. So the log shows which runs count. */
 const JOURNAL = 'ran/';
+const TIMERS = `${BACKED_UP_PREFIX}timers/`;
+const FAILURES = `${TRANSIENT_PREFIX}failures`;
 
 /** One run of a rule. Of the runs of one deed, at most one may be committed. */
 export interface Run {
   readonly deed: RuleCall;
   readonly result: string;
+  /** The entries whose numbers the run has read. */
+  readonly numbered: readonly Entry<string>[];
   /** Null: a transaction has run the rule, and not an action. */
   readonly executor: {
     /** The ids that the page has had. */
@@ -17,6 +22,7 @@ export interface Run {
     readonly version: number;
     /** The cluster's time when the run began. */
     readonly now: number;
+    readonly arrivedAt: number;
   } | null;
 }
 
@@ -32,6 +38,10 @@ export class Ledger {
   readonly effects = new Map<string, { readonly position: number; readonly result: string }>();
   /** The timers that are set: the id of the deed that has set each, and its time. */
   readonly timers = new Map<string, { readonly id: string; readonly at: number }>();
+  /** The deeds whose timers have thrown. */
+  readonly failedTimers: string[] = [];
+  /** The revision of the last write of each key, at the current position. */
+  readonly #revisions = new Map<string, number>();
   /** The keys of the rules at each position. */
   readonly #states: State[] = [new Map()];
   readonly #runs: Run[] = [];
@@ -73,11 +83,47 @@ export class Ledger {
       .map(({ key }) => Number(key.slice(JOURNAL.length)))
       .sort((a, b) => a - b)
       .flatMap((number) => this.#runs[number] ?? []);
-    for (const run of runs) this.#replay(run);
+    // A timer that fails leaves no run, so its place among the runs of its entry is not known.
+    const hasFailure = changes.some(({ key }) => key === FAILURES);
+    for (const run of runs) {
+      if (!hasFailure) this.#checkArrival(run);
+      this.#checkNumbers(run);
+      this.#replay(run);
+    }
+    if (hasFailure) this.#forgetFailedTimers();
     if (runs.length > 1) referee.note('actions batched');
     if (runs.length === 0 && written.length > 0) this.#step(written.map(({ key, value }) => [key, value]));
     if (runs.length > 0) this.#compare(written);
     this.#executorRecord = changes.find(({ key }) => key === EXECUTOR_KEY)?.value ?? this.#executorRecord;
+  }
+
+  /** A timer goes before the calls that arrive after its time, and before the later timers. */
+  #checkArrival({ deed, executor }: Run): void {
+    if (executor === null) return;
+    for (const { id, at } of this.timers.values())
+      this.referee.check(
+        executor.arrivedAt <= at,
+        'deadline',
+        `${deed.id} came ${executor.arrivedAt - at} ms after the timer of ${id}, and runs first`,
+      );
+  }
+
+  #checkNumbers({ deed, numbered }: Run): void {
+    this.referee.checkEntries(deed.id, numbered);
+    for (const { key, revision } of numbered) {
+      const last = this.#revisions.get(key);
+      this.referee.note('action read numbers');
+      this.referee.check(revision === last, 'numbers', `${deed.id} sees revision ${revision}, not ${last}`);
+    }
+  }
+
+  #forgetFailedTimers(): void {
+    const { values } = this.referee.oracle.latest;
+    for (const [name, { id }] of this.timers) {
+      if (values.has(TIMERS + name)) continue;
+      this.timers.delete(name);
+      if (name === FAILING_TIMER) this.failedTimers.push(id);
+    }
   }
 
   #replay({ deed, result, executor }: Run): void {
@@ -121,6 +167,7 @@ export class Ledger {
     for (const [key, value] of writes)
       if (value === null) state.delete(key);
       else state.set(key, value);
+    for (const [key] of writes) this.#revisions.set(key, this.referee.oracle.latest.revision);
     this.#states.push(state);
   }
 

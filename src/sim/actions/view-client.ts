@@ -1,0 +1,36 @@
+import type { Actions } from '../../actions/index.ts';
+import type { App } from '../workload/app.ts';
+
+/** Opens one view of the actions after another. Apart from its predictions, each snapshot must be a state of the log. */
+export async function browseViews(
+  app: App<unknown>,
+  actions: Pick<Actions<never, string>, 'live'>,
+  drawPrefix: () => string,
+): Promise<void> {
+  const { referee, name } = app;
+  await app.repeat([1, 4000], async () => {
+    const prefix = drawPrefix();
+    const view = actions.live({ prefix });
+    const compare = (revision: number): void => {
+      const { entries } = view.getSnapshot();
+      const shown = entries.map(({ key, value }) => `${key}=${value}`);
+      const stored = [...referee.oracle.at(revision).values].filter(([key]) => key.startsWith(prefix));
+      const expected = stored.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => `${key}=${value}`);
+      referee.check(
+        shown.join() === expected.join(),
+        'mirror',
+        `${name} shows "${shown.join()}" at ${revision}, not "${expected.join()}"`,
+      );
+    };
+    view.subscribe(({ loaded, entries, pending, revision, error }) => {
+      referee.checkEntries(
+        name,
+        entries.filter((entry) => entry.pending !== true),
+      );
+      if (loaded && !pending && error === null) compare(revision);
+    });
+    await app.pause([1, 12_000]);
+    if (referee.isBusy) view.close();
+    else referee.finalChecks.push(() => app.isOpen && view.getSnapshot().error === null && compare(Infinity));
+  });
+}

@@ -1,0 +1,62 @@
+/** Faults that wait for a transition, and strike the tab that is in the middle of it. A random time would seldom meet one. */
+
+import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/common/random.ts';
+import type { ScheduledFault, ScheduledFaultKind, TabTransition } from './fault-kinds.ts';
+
+interface Aim {
+  /** One of these faults comes first, and brings the transition about. */
+  readonly causes: readonly ScheduledFaultKind[];
+  /** Half of the aimed faults have this kind, which takes away what the transition depends on. */
+  readonly sharpest: ScheduledFaultKind;
+}
+
+const AIMS: Readonly<Record<TabTransition, Aim>> = {
+  'path-switch': { causes: ['link-reset'], sharpest: 'socket-cut' },
+  'time-request': { causes: ['sleep', 'leader-closes'], sharpest: 'sleep' },
+  start: { causes: ['worker-crash', 'reload', 'arrive'], sharpest: 'reopen' },
+  departure: { causes: ['reopen', 'leave'], sharpest: 'worker-crash' },
+  takeover: { causes: ['leader-closes'], sharpest: 'overtaken' },
+  'action-call': { causes: ['burst'], sharpest: 'sleep' },
+  'action-commit': { causes: ['burst'], sharpest: 'overtaken' },
+  sweep: { causes: ['burst'], sharpest: 'overtaken' },
+  admission: { causes: ['leader-closes'], sharpest: 'overtaken' },
+};
+
+const KINDS: readonly ScheduledFaultKind[] = [
+  'sleep',
+  'offline',
+  'link-reset',
+  'worker-crash',
+  'reload',
+  'close-tab',
+  'page-blocked',
+  'ports-stalled',
+  'watches-stalled',
+  'overtaken',
+];
+
+/** Each aimed fault comes with its cause. All begin before `untilMs`. */
+export function drawAimedFaults(
+  seed: number,
+  transitions: readonly TabTransition[],
+  untilMs: number,
+): ScheduledFault[] {
+  const random = createRandom(seed ^ 0xa1ed);
+  const draw = (kinds: readonly ScheduledFaultKind[], atMs: number, isLong: boolean): ScheduledFault => ({
+    kind: drawOne(random, kinds) ?? 'sleep',
+    atMs,
+    forMs: isLong ? nextInteger(random, 12_000, 16_000) : nextInteger(random, 300, 2500),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  });
+  return transitions
+    .filter(() => nextFraction(random) < 0.5)
+    .flatMap((aim) => {
+      const { causes, sharpest } = AIMS[aim];
+      // A long fault outlasts the short durations of a seed.
+      const isLong = nextFraction(random) < 0.2;
+      const atMs = nextInteger(random, 1000, isLong ? untilMs / 2 : untilMs);
+      const kinds = nextFraction(random) < 0.5 ? [sharpest] : KINDS;
+      return [{ ...draw(kinds, atMs, isLong), aim }, draw(causes, atMs, false)];
+    });
+}

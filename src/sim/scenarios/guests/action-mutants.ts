@@ -1,0 +1,28 @@
+import { ActionCaller } from '../../../actions/caller/caller.ts';
+import { ReceiptQuota } from '../../../actions/executor/receipt-quota.ts';
+import { both, patch, type TabMutant } from '../tabs/patch.ts';
+
+function stampAnew(send: () => void, { pending, recentRevision }: ActionCaller): () => void {
+  return () => {
+    for (const call of pending.values())
+      if (call.since !== null) call.since = recentRevision.value ?? call.since;
+    send();
+  };
+}
+
+/** Bugs in the receipts of guests. An app meets them only after hours or megabytes. */
+export const RECEIPT_MUTANTS: readonly TabMutant[] = [
+  {
+    name: 'quota-only-grows',
+    bug: 'the executor never counts the stored results of an invitation again',
+    patchTabs: patch(ReceiptQuota.prototype, 'forget', () => () => undefined),
+  },
+  {
+    name: 'resend-is-new-call',
+    bug: 'a call that is sent again gets a newer revision, so the deletion of its receipt raises no doubt',
+    patchTabs: both(
+      patch(ActionCaller.prototype, 'ask', stampAnew),
+      patch(ActionCaller.prototype, 'resend', stampAnew),
+    ),
+  },
+];

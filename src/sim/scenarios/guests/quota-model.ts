@@ -1,0 +1,53 @@
+import { invitationOfOpening, RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
+import type { StoredChange } from '../../../core/kv/history.ts';
+import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
+
+/** The executor counts the stored results each second, and adds those of its runs since. */
+const RECOUNT_MS = 1500;
+/** What a receipt takes besides a result. */
+const OVERHEAD_CHARS = 180;
+
+interface Amount {
+  readonly invitation: string;
+  readonly atMs: number;
+  readonly chars: number;
+}
+
+/** Knows when the results of an invitation's guests may have reached their quota. Only then may a call be `overloaded`. */
+export class QuotaModel {
+  readonly #storedChars = new Map<string, number>();
+  /** What was stored until each time. */
+  readonly #formerly: Amount[] = [];
+  readonly #runs: Amount[] = [];
+  readonly #fullAt = new Map<string, number>();
+
+  constructor(private readonly referee: Referee) {}
+
+  onChange({ key, value, previous }: StoredChange): void {
+    const invitation = key.startsWith(RECEIPTS_PREFIX) ? invitationOfOpening(key) : null;
+    if (invitation === null) return;
+    const charsOf = (text: string | null): number => (text === null ? 0 : key.length + text.length);
+    const chars = this.#storedChars.get(invitation) ?? 0;
+    this.#formerly.push({ invitation, atMs: this.referee.time.now, chars });
+    this.#storedChars.set(invitation, chars + charsOf(value) - charsOf(previous));
+  }
+
+  /** An executor has run a guest's call. */
+  onRun(invitation: string, result: string): void {
+    const { time, limits } = this.referee;
+    this.#runs.push({ invitation, atMs: time.now, chars: result.length + OVERHEAD_CHARS });
+    // Under faults, the executor's copy may be old.
+    const sinceMs = time.now - (this.referee.isCalmSince(time.now) ? RECOUNT_MS : AFTERMATH_MS);
+    const recent = (amounts: readonly Amount[]): number[] =>
+      amounts
+        .filter((each) => each.invitation === invitation && each.atMs >= sinceMs)
+        .map(({ chars }) => chars);
+    const stored = Math.max(this.#storedChars.get(invitation) ?? 0, ...recent(this.#formerly));
+    const counted = recent(this.#runs).reduce((sum, chars) => sum + chars, stored);
+    if (counted > (limits.receiptQuotaChars ?? Infinity)) this.#fullAt.set(invitation, time.now);
+  }
+
+  mayHaveBeenFull(invitation: string, sinceMs: number): boolean {
+    return (this.#fullAt.get(invitation) ?? -Infinity) >= sinceMs;
+  }
+}

@@ -1,0 +1,57 @@
+import type { ScheduledFault, TabTransition } from '../../common/fault-kinds.ts';
+import type { Thread } from '../../platform/device/thread.ts';
+import type { TabNetwork } from '../../platform/network.ts';
+import type { Referee } from '../../workload/referee.ts';
+
+/** A fault whose transition has not come within this time does not strike. */
+const PATIENCE_MS = 5000;
+/** A transition lasts for about so many delays of the network. */
+const TRANSITION_DELAYS = 6;
+
+/** `page`: the fault aims at the tab with this page. */
+export type ChooseVictim = (fault: ScheduledFault, page?: Thread) => void;
+
+/** Holds each aimed fault back until its transition begins. */
+export class FaultAims {
+  readonly #waiting = new Set<ScheduledFault>();
+  #delayed = 0;
+
+  constructor(
+    private readonly referee: Referee,
+    private readonly network: TabNetwork,
+    private readonly inject: ChooseVictim,
+  ) {
+    referee.onTransition = (transition, page) => this.#onTransition(transition, page);
+    network.taps.onTransition = referee.onTransition;
+  }
+
+  get isIdle(): boolean {
+    return this.#waiting.size + this.#delayed === 0;
+  }
+
+  add(fault: ScheduledFault): void {
+    this.#waiting.add(fault);
+    this.referee.time.after(PATIENCE_MS, () => this.#waiting.delete(fault));
+  }
+
+  #onTransition(transition: TabTransition, page: Thread): void {
+    for (const fault of this.#waiting) {
+      if (fault.aim !== transition) continue;
+      this.#waiting.delete(fault);
+      this.referee.note(`fault in ${transition}`);
+      // Only this fault must catch the message that the running task is about to send.
+      if (fault.kind === 'overtaken') this.inject(fault, page);
+      else this.#strikeSoon(fault, page);
+    }
+  }
+
+  /** Most faults come in the first moments, before any response. */
+  #strikeSoon(fault: ScheduledFault, page: Thread): void {
+    const { time, options } = this.network;
+    this.#delayed += 1;
+    time.after(Math.floor(TRANSITION_DELAYS * options.networkMs[1] * fault.strength ** 4), () => {
+      this.#delayed -= 1;
+      this.inject(fault, page);
+    });
+  }
+}

@@ -1,0 +1,38 @@
+import type { Channel, Cluster } from '../../cluster/index.ts';
+import type { App } from './app.ts';
+
+/** Several such values fill the window of a path. */
+const LONG_CHARS = 3000;
+
+/** Sends values on a channel. They take the paths between pages, which nothing in the log depends on. */
+export class ChannelClient {
+  readonly #channel: Channel<string>;
+  readonly #heard = new Set<string>();
+
+  constructor(private readonly app: App<Cluster>) {
+    const { cluster, referee, name } = app;
+    this.#channel = cluster.channel<string>('chat');
+    this.#channel.subscribe(({ value }) => {
+      const id = value.trimEnd();
+      // That fault repeats messages above the layer that promises this.
+      const isExcused = referee.hasStruck('bad-messages');
+      referee.check(!this.#heard.has(id) || isExcused, 'channel', `${name} hears ${id} twice`);
+      this.#heard.add(id);
+    });
+    app.keepCalling([1, 8000], () => {
+      if (cluster.status.phase === 'stopped') return;
+      for (let left = referee.time.draw([1, 4]); left > 0; left -= 1)
+        this.#channel.send(app.uniqueName().padEnd(app.chance(0.5) ? LONG_CHARS : 0));
+    });
+  }
+
+  /** The faults have healed, so each of the others must get a value in time. */
+  async probe(all: readonly ChannelClient[], withinMs: number): Promise<void> {
+    const { app } = this;
+    const id = app.uniqueName();
+    this.#channel.send(id);
+    await app.page.sleep(withinMs);
+    for (const other of all)
+      app.referee.check(other.#heard.has(id) === (other !== this), 'channel', `${id} at ${other.app.name}`);
+  }
+}

@@ -1,0 +1,58 @@
+import type { Guest } from '../../cluster/guest.ts';
+import type { Cluster, Presence } from '../../cluster/index.ts';
+import type { App } from './app.ts';
+import { describeKeys } from './oracle.ts';
+import type { Invariant } from './referee.ts';
+
+/** Sets, clears, closes and reopens a presence of a member or a guest, without awaiting anything. */
+export class PresenceClient {
+  /** Null: it is closed. */
+  #presence: Presence<string> | null = null;
+  #value: string | null = null;
+  readonly #formerValues = new Set<string>();
+
+  constructor(
+    private readonly app: App<Cluster | Guest>,
+    private readonly name: string,
+    /** Each value is unique in the run. */
+    private readonly nextValue: () => string,
+    private readonly onError: (error: unknown) => void,
+  ) {
+    app.keepCalling([500, 10_000], () => {
+      for (let left = app.referee.time.draw([1, 3]); left > 0; left -= 1) this.#change();
+    });
+  }
+
+  set(value: string | null = this.nextValue()): void {
+    this.#presence ??= this.app.cluster.presence(this.name);
+    this.#value = value;
+    if (value !== null) this.#formerValues.add(value);
+    this.#presence.set(value).catch(this.onError);
+  }
+
+  /** The cluster is idle. The state must have the last value of an open tab, and the view all entries. */
+  check(invariant: Invariant): void {
+    const { referee, isOpen, name } = this.app;
+    const isEntry = (key: string): boolean => key.slice(0, key.lastIndexOf('/')) === this.name;
+    const stored = [...referee.oracle.latest.values].filter(([key]) => isEntry(key));
+    const own = stored.flatMap(([, value]) => (this.#formerValues.has(value) ? value : [])).join();
+    const expected = isOpen ? (this.#value ?? '') : '';
+    referee.check(own === expected, invariant, `${name} is in ${this.name} as "${own}", not "${expected}"`);
+    if (this.#presence === null || !isOpen) return;
+    const shown = describeKeys(this.#presence.getSnapshot().entries.map(({ key, value }) => [key, value]));
+    referee.check(shown === describeKeys(stored), invariant, `${name} shows "${shown}" in ${this.name}`);
+  }
+
+  #change(): void {
+    const { app } = this;
+    // `presence` throws then.
+    if (['stopped', 'revoked'].includes(app.cluster.status.phase)) return;
+    if (app.chance(0.7)) this.set();
+    else if (app.chance(0.4)) this.set(null);
+    else {
+      this.#presence?.close();
+      this.#presence = null;
+      this.#value = null;
+    }
+  }
+}
