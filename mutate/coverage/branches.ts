@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { convert, type Options } from 'ast-v8-to-istanbul';
 import { build } from 'esbuild';
-import { normalizePath, parseAstAsync } from 'vite';
+import { normalizePath, parseSync } from 'vite';
 
 /** One arm of an `if`, a `?:` or a `switch`, an operand of `&&`, `||` or `??`, or a default value. */
 export interface Branch {
@@ -43,7 +43,12 @@ export async function measureBranches(
     // A loader that rewrites the bundle would move all ranges.
     if (coverage?.functions[0]?.ranges[0]?.endOffset !== code.length)
       throw new Error('V8 has not run the bundle as it was written.');
-    const files = await convert({ code, sourceMap, coverage, ast: parseAstAsync(code) });
+    const files = await convert({
+      code,
+      sourceMap,
+      coverage,
+      ast: parseSync(file, code, { preserveParens: false }).program,
+    });
     return Object.values(files).flatMap((each) => branchesOf(root, each));
   } finally {
     session.disconnect();

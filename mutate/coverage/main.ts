@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { normalizePath } from 'vite';
 import type * as Simulator from '../../src/sim/sweep.ts';
 import { exitStatusOf, integerOf, UsageError } from '../../src/tools/cli/usage.ts';
-import { SEED_RANGES, type SeedRange } from '../../tests/sim/support/seed-ranges.ts';
+import { SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
 
 const ROOT = join(import.meta.dirname, '../..');

@@ -84,8 +84,11 @@ export class App<C = Shared> {
   /** Like `repeat`, but a fault may also ask for a call at any moment. */
   keepCalling(pauseMs: DurationRange, act: () => unknown): void {
     const { nextCalls } = this.referee;
-    const call = (): void =>
-      void this.page.after(0, () => void (this.isOpen && this.referee.isBusy && act()));
+    const call = (): void => {
+      this.page.after(0, () => {
+        if (this.isOpen && this.referee.isBusy) act();
+      });
+    };
     nextCalls.add(call);
     void this.repeat(pauseMs, act).then(() => nextCalls.delete(call));
   }

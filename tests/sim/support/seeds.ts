@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { run } from '../../../src/sim/run.ts';
 import { algorithmOf } from '../../../src/sim/sweep.ts';
-import type { SeedRange } from './seed-ranges.ts';
+import type { SeedRange } from '../../../mutate/coverage/seed-ranges.ts';
 
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
 export function describeSeeds(ranges: readonly SeedRange[]): void {

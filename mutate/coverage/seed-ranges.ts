@@ -1,4 +1,4 @@
-import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
+import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 
 export interface SeedRange {
   readonly algorithm: SimAlgorithm | 'both';
