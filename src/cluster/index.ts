@@ -89,4 +89,4 @@ export type { LogEvent, LogFields, Logger, LogLevel } from './status/logger.ts';
 export type { AskForIceServers } from './net/ice-servers.ts';
 export type { ClusterOptions, CreateOptions } from './api/options.ts';
 export type { Outage } from './status/outage.ts';
-export type { ClusterStatus, Phase } from './status/status.ts';
+export type { ClusterMember, ClusterStatus, Phase } from './status/status.ts';

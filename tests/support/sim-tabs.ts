@@ -14,6 +14,11 @@ export function votersIn({ cluster }: OpenTab): string {
   return cluster.status.members.flatMap(({ name, kind }) => (kind === 'voter' ? name : [])).join('');
 }
 
+/** The names of the keepers, as this tab sees them. */
+export function keepersIn({ cluster }: OpenTab): string {
+  return cluster.status.members.flatMap(({ name, isKeeper }) => (isKeeper ? name : [])).join('');
+}
+
 /** Whole tabs on the simulated platform. */
 export class SimTabs extends TabNetwork {
   invitation = '';
@@ -29,22 +34,26 @@ export class SimTabs extends TabNetwork {
   }
 
   /** Opens the test's cluster, by default on a new device. */
-  async open(tab = this.openTab()): Promise<OpenTab> {
+  async open(tab = this.openTab(), keeper = false): Promise<OpenTab> {
     const cluster = await tab.openCluster({
       app: 'test',
       signaling: '/signaling',
       invitation: this.invitation,
       ...this.policy,
+      ...(keeper && { keeper }),
     });
     this.invitation = cluster.invitation;
     return { tab, cluster };
   }
 
-  /** Opens one tab for each letter, and lets the votes settle. Equal letters are tabs of one browser. */
+  /** Opens one tab for each letter, and lets the votes settle. Equal letters are tabs of one browser, and K to N are keepers. */
   async gather<L extends string>(letters: L): Promise<TabsOf<L>> {
     const all: OpenTab[] = [];
     for (const letter of letters) {
-      const opened = await this.open(this.openTab(all[letters.indexOf(letter)]?.tab.browser));
+      const opened = await this.open(
+        this.openTab(all[letters.indexOf(letter)]?.tab.browser),
+        /[K-N]/.test(letter),
+      );
       await this.until(() => opened.cluster.status.phase === 'ready');
       await this.sleep(1000);
       all.push(opened);

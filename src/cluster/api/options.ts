@@ -50,6 +50,11 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
   readonly voters?: 3 | 5 | undefined;
   /**
+   * True: this browser stays open, and is a keeper until it calls `leave`. While a room has keepers, only they vote. So
+   * one keeper can write alone, and no tab can write without it.
+   */
+  readonly keeper?: boolean | undefined;
+  /**
    * Gets elections, membership, connections and retries: `console`, an object like it, or a function that takes each
    * event. Absent: only warnings go to the console.
    */
@@ -75,13 +80,25 @@ export interface ParsedOptions<V> {
   readonly worker: WorkerSource | null;
   readonly codec: Codec<V>;
   readonly voting: VotingPolicy;
+  readonly keeper?: boolean;
   readonly storage?: 'indexeddb' | 'opfs';
   readonly schemas?: Schemas;
   readonly from?: Blob;
   readonly log?: Log;
 }
 
-const COMMON = ['iceServers', 'relay', 'worker', 'codec', 'schemas', 'quorum', 'voters', 'logger', 'storage'];
+const COMMON = [
+  'iceServers',
+  'relay',
+  'worker',
+  'codec',
+  'schemas',
+  'quorum',
+  'voters',
+  'logger',
+  'storage',
+  'keeper',
+];
 /** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
 const NAMES = {
   openCluster: ['app', 'signaling', 'invitation', ...COMMON],
@@ -105,7 +122,7 @@ export function parseOptions<V>(
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
   const given = options as Partial<Record<string, unknown>>;
   const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
-  const { codec, quorum, voters, schemas, from, logger } = given;
+  const { codec, quorum, voters, keeper, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // A null may be a file input without a file. An empty cluster in its place would be mistaken for a restored one.
   if (from !== undefined && !isFile)
@@ -115,10 +132,11 @@ export function parseOptions<V>(
     signalingUrl: parseSignaling(signaling, base),
     secret: call === 'openGuest' ? null : parseInvitation(invitation),
     iceServers: parseIceServers(iceServers),
-    ...(relay !== undefined && relay !== null && { relay: parseRelay(relay) }),
+    ...(relay !== undefined && relay !== null && { relay: parseBoolean('relay', relay) }),
     worker: parseWorker(worker),
     codec: parseCodec(codec) as Codec<V>,
     voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
+    ...(keeper !== undefined && keeper !== null && { keeper: parseBoolean('keeper', keeper) }),
     ...(storage !== undefined && storage !== null && { storage: parseStorage(storage) }),
     ...(schemas !== undefined && { schemas: parseSchemas(schemas) }),
     ...(from !== undefined && { from: from as Blob }),
@@ -170,9 +188,9 @@ function parseIceServers(servers: unknown): RTCIceServer[] | AskForIceServers | 
   return typeof servers === 'function' ? (servers as AskForIceServers) : readIceServers(servers);
 }
 
-function parseRelay(relay: unknown): boolean {
-  if (typeof relay === 'boolean') return relay;
-  throw new TypeError(`relay: expected true or false, received ${shown(relay)}`);
+function parseBoolean(name: string, value: unknown): boolean {
+  if (typeof value === 'boolean') return value;
+  throw new TypeError(`${name}: expected true or false, received ${shown(value)}`);
 }
 
 function parseWorker(worker: unknown): WorkerSource | null {

@@ -32,6 +32,8 @@ import { MemberTab, type TabSetup } from '../member/cluster-tab.ts';
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly app: string;
   readonly network: PageNetworkOptions;
+  /** As in `ClusterOptions`. */
+  readonly keeper?: boolean;
   /** Absent: this tab serves no guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
   /** Gets the notices unless there is a `log`. */
@@ -125,12 +127,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   async #start(): Promise<this> {
-    const { network, onNotice } = this.#setup;
+    const { network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
     this.#setup.onCreated?.(this, this.#tab);
     try {
       await this.#tab.start({
-        createHandle: (options) => new AppHandle({ ...options, network }),
+        createHandle: (options) => new AppHandle({ ...options, network }, keeper),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
         trouble: () => this.#buildStatus(true).message,
         onChange: () => this.#onChange(),

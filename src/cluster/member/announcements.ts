@@ -11,6 +11,7 @@ interface AnnouncementsDeps {
   readonly mesh: PageMesh;
   readonly clusterId: string;
   readonly member: string;
+  readonly isKeeper: boolean;
   readonly lastVoters: LastVoters;
   /** Whether the page's node has another history, or is a copy of this member. */
   isApart(page: string): boolean;
@@ -162,11 +163,11 @@ export class Announcements {
 
   #presence(): MessageOf<'presence'> | null {
     if (this.#siblings === null) return null;
-    const { platform, member } = this.deps;
+    const { platform, member, isKeeper } = this.deps;
     const ageMs = Math.round(platform.clock.now() - this.#openedAt);
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
-    const presence = { wish: this.wish, ageMs, stored, closed };
+    const presence = { wish: this.wish, ageMs, stored, closed, ...(isKeeper && { isKeeper }) };
     const lastVoters = this.deps.lastVoters.after(this.#log);
     return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }

@@ -50,7 +50,10 @@ export class AppHandle extends NodeHandle {
   /** Each function checks the condition of one `until`. */
   readonly #waiting = new Set<() => void>();
 
-  constructor(options: HandleOptions<NodeConfig>) {
+  constructor(
+    options: HandleOptions<NodeConfig>,
+    private readonly isKeeper = false,
+  ) {
     super(options);
     this.lineage = new Lineage(options.platform, options.keys.clusterId);
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
@@ -284,6 +287,7 @@ export class AppHandle extends NodeHandle {
         mesh,
         clusterId: keys.clusterId,
         member,
+        isKeeper: this.isKeeper,
         lastVoters: this.lastVoters,
         isApart: (page) => this.isApart(page),
         hint: (hint) => this.command(hint),

@@ -9,9 +9,16 @@ export interface Outage {
    * elections have brought no leader. `leader-unreachable`: other tabs have a leader, which this tab does not reach.
    * `cut-off`: this tab reaches no other browser, though voters may
    * be open there. `others-left`: too many voters have left. `needs-reload`: this page cannot start the workers for the
-   * closed tabs of its browser.
+   * closed tabs of its browser. `keeper-away`: this tab reaches too few of the room's keepers.
    */
-  readonly cause: 'election' | 'stalled' | 'leader-unreachable' | 'cut-off' | 'others-left' | 'needs-reload';
+  readonly cause:
+    | 'election'
+    | 'stalled'
+    | 'leader-unreachable'
+    | 'cut-off'
+    | 'others-left'
+    | 'needs-reload'
+    | 'keeper-away';
   /** The names of voters that this tab does not reach. */
   readonly missing: readonly string[];
   /** How many of them must come back. Any of them will do. */
@@ -55,7 +62,11 @@ export function outageOf(status: NodeStatus, around: Surroundings): Outage {
   if (isElectionOverdue && hearsOfLeader) return outage('leader-unreachable');
   if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
-  return outage(missing.some(mayBeOpen) && othersOf(status).length === 0 ? 'cut-off' : 'others-left');
+  const isCutOff = missing.some(mayBeOpen) && othersOf(status).length === 0;
+  // The server still lists a keeper that hangs or has lost power. So only a tab without the server suspects its own network.
+  if (missing.length > 0 && missing.every(({ isKeeper }) => isKeeper))
+    return outage(isCutOff && signaling.state === 'lost' ? 'cut-off' : 'keeper-away');
+  return outage(isCutOff ? 'cut-off' : 'others-left');
 }
 
 /**
@@ -111,13 +122,16 @@ const CAUSES = {
 } as const;
 
 export function describeOutage({ cause, missing, needed }: Outage): string {
-  if (cause !== 'others-left') return CAUSES[cause];
+  if (cause !== 'others-left' && cause !== 'keeper-away') return CAUSES[cause];
   const [who, them] =
     missing.length === 1 ? [`Tab ${missing.join()} has`, 'it'] : [`Tabs ${inWords(missing)} have`, 'they'];
   const back =
     needed < missing.length
       ? `${needed} of them ${needed === 1 ? 'is' : 'are'}`
       : `${them} ${them === 'it' ? 'is' : 'are'}`;
+  const keepers = missing.length === 1 ? `keeper ${missing.join()}` : `keepers ${inWords(missing)}`;
+  if (cause === 'keeper-away')
+    return `This tab cannot reach the room’s ${keepers}. Nothing can be changed until ${back} back.`;
   return `${who} left. Nothing can be changed until ${back} back, or this tab starts anew.`;
 }
 

@@ -20,6 +20,11 @@ import { describeArrival, phaseOf, type MemberPhase } from '../supervisor/phase.
  */
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
 
+export interface ClusterMember extends MemberView {
+  /** Its browser is a keeper. It stays one while it is closed. */
+  readonly isKeeper: boolean;
+}
+
 export interface ClusterStatus {
   /** `ready`: the tab can write. docs/troubleshooting.md explains the other phases. */
   readonly phase: Phase;
@@ -44,7 +49,7 @@ export interface ClusterStatus {
   /** The leader's name. */
   readonly leader: string | null;
   /** All members, also those whose tabs are closed. Guests are not among them. */
-  readonly members: readonly MemberView[];
+  readonly members: readonly ClusterMember[];
   /** The connection to the signaling server. `none`: the cluster was opened without one. */
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
   /** How many tabs have failed to connect for ten seconds, even through the signaling server. */
@@ -123,10 +128,14 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
 }
 
 /** While a vote moves, the cluster still needs the old voters. Without a quorum, the outage follows the newest log. */
-function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly MemberView[] {
+function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly ClusterMember[] {
   const former = voting?.formerVoters ?? [];
-  if (!hasQuorum || former.length === 0) return members;
-  return members.map((member) => ({ ...member, kind: former.includes(member.id) ? 'voter' : 'learner' }));
+  const all = members.map((member) => ({
+    ...member,
+    isKeeper: voting?.keepers?.includes(member.id) === true,
+  }));
+  if (!hasQuorum || former.length === 0) return all;
+  return all.map((member) => ({ ...member, kind: former.includes(member.id) ? 'voter' : 'learner' }));
 }
 
 const NO_CONNECTION =
@@ -170,7 +179,7 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
       if (arrival !== null) return `${arrival}.`;
       if (typeof status?.joinRefusal === 'string') return `This tab cannot join yet. ${status.joinRefusal}`;
       if (unconnected !== null) return unconnected;
-      if (isLinked) return 'This tab waits until the others add it. Most of them must be open for that.';
+      if (isLinked) return whyNotAdded(sources);
       return withReason('This tab looks for another tab of its cluster. At least one must be open.', lost);
     case 'no-quorum':
       return outage && withReason(describeOutage(outage), lost ?? unconnected);
@@ -188,6 +197,12 @@ function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSo
         (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
       );
   }
+}
+
+function whyNotAdded(sources: StatusSources): string {
+  const outage = sources.status && outageOf(sources.status, sources);
+  if (outage?.cause === 'keeper-away') return describeOutage(outage);
+  return 'This tab waits until the others add it. Most of them must be open for that.';
 }
 
 function spaceMessage({ room = 'ample', fullMembers }: NodeStatus): string | null {

@@ -9,7 +9,11 @@ export const COPY_CHUNK_BYTES = 192 * 1024;
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const Members = v.pipe(v.array(Id), v.maxLength(MAX_PAGES));
-const Voter = v.object({ id: Id, name: v.pipe(v.string(), v.maxLength(64)) });
+const Voter = v.object({
+  id: Id,
+  name: v.pipe(v.string(), v.maxLength(64)),
+  isKeeper: v.optional(v.boolean()),
+});
 const Ballot = v.pipe(
   v.array(v.pipe(v.array(Voter), v.maxLength(MAX_PAGES), v.readonly())),
   v.maxLength(4),
@@ -33,6 +37,7 @@ const DepartureSchema = v.variant('type', [
       ageMs: Count,
       stored: Members,
       closed: Members,
+      isKeeper: v.optional(v.boolean()),
     }),
     log: v.nullish(v.object({ ...LOG_END, ballot: Ballot }), null),
     lastVoters: v.optional(MemberLog),

@@ -11,6 +11,8 @@ export const GUEST_KEYS_KEY = `${GUESTS}door`;
 
 /** The marks of the last leaders (`src/node/copies/marks.ts`). */
 export const MARKS = `${TRANSIENT}marks/`;
+/** The members in the browsers of keepers (`src/runtime/departures/keepers.ts`). */
+export const KEEPERS_KEY = `${TRANSIENT}keepers`;
 /** Each tab writes this key by itself when it brings a higher version of the actions. */
 export const ACTIONS_VERSION_KEY = `${RESERVED}actions/version`;
 

@@ -205,6 +205,9 @@ export const RULES = {
   /** §8: the entry with which a leader starts its term. Raft itself needs only a no-op. */
   firstEntry: (): Payload => ({ kind: 'noop' }),
 
+  /** For how long a learner may be silent before the leader removes it. */
+  allowedAbsenceTicks: (usualTicks: number): number => usualTicks,
+
   /** The length of a command before a node has compressed it. Raft itself compresses nothing. */
   uncompressedLength: (command: Uint8Array): number => command.length,
 

@@ -20,9 +20,11 @@ export function dueChanges(
   const { configuration } = configurationInForce(raft);
   const learners = configuration.members.filter(({ kind }) => kind === 'learner');
   const moves = raft.options.driverPlacesVotes ? [] : dueMoves(raft, leadership, learners, at);
-  if (moves.length > 0) return moves;
+  const { removeLearnerTicks } = raft.options;
+  if (moves.length > 0 || removeLearnerTicks === null) return moves;
+  const allowedTicks = raft.rules.allowedAbsenceTicks(removeLearnerTicks);
   return learners
-    .filter(({ id }) => isLongAway(raft, leadership, id, at))
+    .filter(({ id }) => silentTicks(leadership, id, at) > allowedTicks)
     .map(({ id }) => ({ kind: 'remove', id }));
 }
 
@@ -119,11 +121,6 @@ function lostVoter(
   const { replaceVoterTicks } = raft.options;
   if (replaceVoterTicks === null) return null;
   return voters(configuration).find((id) => silentTicks(leadership, id, at) > replaceVoterTicks) ?? null;
-}
-
-function isLongAway({ options }: Raft, leadership: Leadership, id: MemberId, at: number): boolean {
-  const { removeLearnerTicks } = options;
-  return removeLearnerTicks !== null && silentTicks(leadership, id, at) > removeLearnerTicks;
 }
 
 // ── What people ask for ─────────────────────────────────────────────────────────────────────────

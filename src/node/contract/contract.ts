@@ -161,11 +161,13 @@ export interface CopiesStatus {
   readonly sources: readonly string[];
 }
 
-export type Voter = Pick<MemberView, 'id' | 'name'>;
+export type Voter = Pick<MemberView, 'id' | 'name'> & { readonly isKeeper?: boolean | undefined };
 
 /** The state of the votes. A page needs it to stand in for closed tabs and to explain an outage. */
 export interface VotingStatus {
   readonly policy: VotingPolicy;
+  /** The members in the browsers of keepers. Absent: there are none. */
+  readonly keepers?: readonly string[];
   /** The sets of voters that each need a majority. There are two while the configuration is joint. */
   readonly electorates: readonly (readonly string[])[];
   /** The configuration is committed, and not joint. */

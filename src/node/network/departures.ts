@@ -5,6 +5,7 @@ import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../
 import type { VotingPolicy } from '../../core/session/voting.ts';
 import { EndedLeases } from '../../runtime/departures/ended-leases.ts';
 import { HandOver, type LeaveResult } from '../../runtime/departures/hand-over.ts';
+import { Keepers } from '../../runtime/departures/keepers.ts';
 import { Roster } from '../../runtime/departures/roster.ts';
 import { VotePlacer } from '../../runtime/departures/vote-placer.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
@@ -34,6 +35,7 @@ interface DeparturesDeps {
 export class Departures {
   /** Grows with each change of `status` that the page must act on at once. */
   version = 0;
+  readonly keepers: Keepers;
   readonly #roster: Roster;
   readonly #placer: VotePlacer;
   readonly #handOver: HandOver;
@@ -46,7 +48,9 @@ export class Departures {
     const { clock } = platform;
     const request: Request = (...given) => core.driver.request(...given);
     this.#roster = new Roster(core.raft.id, clock);
-    const parts = { ...core, clock, pinger, request, roster: this.#roster, policy: () => this.#policy };
+    const common = { ...core, clock, pinger, request, roster: this.#roster };
+    this.keepers = new Keepers(common);
+    const parts = { ...common, keepers: this.keepers, policy: () => this.#policy };
     this.#placer = new VotePlacer(parts);
     this.#handOver = new HandOver(parts, this.#placer);
     this.#leases = new EndedLeases(parts);
@@ -96,6 +100,7 @@ export class Departures {
       if (this.#siblings.list?.closed.length !== 0) this.#siblings.refresh();
     }
     this.#placer.onTurn();
+    this.keepers.claimVotes();
     this.#leases.onTurn();
   }
 
@@ -115,14 +120,16 @@ export class Departures {
     const isSettled = index <= raft.commitIndex && configuration.outgoing === null;
     const committed = configurationUpTo(raft, raft.commitIndex).configuration;
     const roundTripMs = writeRoundTripMs(raft, this.deps.pinger);
+    const keepers = this.keepers.list();
     return {
       policy: this.#policy,
+      ...(keepers.length > 0 && { keepers }),
       electorates: electorates(configuration),
       isSettled,
       ...(!isSettled && { formerVoters: electorates(committed).at(-1) ?? [] }),
       lastTerm: raft.log.lastTerm,
       idleIndex: driver.idleIndex,
-      ballot: ballotOf(raft),
+      ballot: ballotOf(raft, keepers),
       electionTimeoutMs: raft.election.timeoutRange[0] * raft.options.tickMs,
       roundTripMs: roundTripMs - (roundTripMs % ROUND_TRIP_STEP_MS),
       origin: originOf(raft),
@@ -152,13 +159,17 @@ function originOf({ snapshot }: Raft): VotingStatus['origin'] {
 }
 
 /** A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one. */
-function ballotOf(raft: Raft): VotingStatus['ballot'] {
+function ballotOf(raft: Raft, keepers: readonly MemberId[]): VotingStatus['ballot'] {
   const known = new Set([configurationInForce(raft)]);
   const committed = configurationUpTo(raft, raft.commitIndex);
   if (ownKind(raft) !== 'voter' && committed.index > 0) known.add(committed);
   return [...known].flatMap(({ configuration }) =>
     electorates(configuration).map((ids) =>
-      ids.map((id) => ({ id, name: findMember(configuration, id)?.name ?? '' })),
+      ids.map((id) => ({
+        id,
+        name: findMember(configuration, id)?.name ?? '',
+        ...(keepers.includes(id) && { isKeeper: true }),
+      })),
     ),
   );
 }

@@ -137,6 +137,7 @@ export class NetworkedReplica<S = never> {
       ...(extension?.registers && { registers: extension.registers }),
       rules: (raft) => ({
         ...(config.voting !== undefined && { firstEntry: () => firstEntryOf(raft(), run) }),
+        allowedAbsenceTicks: (usual) => this.#departures?.keepers.allowedAbsenceTicks(usual) ?? usual,
         ...extension?.rules?.(raft),
       }),
       observe: (raft) =>

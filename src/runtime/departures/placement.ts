@@ -28,6 +28,8 @@ export interface PlacedMember {
   readonly placesVotes: boolean;
   /** False: it has disconnected and returned several times recently. It gets a vote only in place of another voter. */
   readonly isSteady: boolean;
+  /** Its browser is a keeper (docs/decisions/0078). */
+  readonly isKeeper: boolean;
 }
 
 /** The voters that the cluster should have. `members` are in the order of preference. */
@@ -35,6 +37,18 @@ export function wantedVoters(
   members: readonly PlacedMember[],
   policy: VotingPolicy,
 ): readonly PlacedMember[] {
+  const keepers = votersAmong(eligibleKeepers(members), { ...policy, quorum: 'fixed' });
+  return keepers.some(({ wish }) => wish !== 'leave') ? keepers : votersAmong(members, policy);
+}
+
+/** A keeper keeps its vote while it is away. But it takes the votes of other browsers only while it is open. */
+function eligibleKeepers(members: readonly PlacedMember[]): PlacedMember[] {
+  const keepers = members.filter(({ isKeeper }) => isKeeper);
+  const haveAllVotes = members.every(({ isVoter, isKeeper }) => isKeeper || !isVoter);
+  return haveAllVotes ? keepers : keepers.filter(isStaying);
+}
+
+function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   const candidates = candidatesOf(members);
   const spread = onePerBrowser(candidates);
@@ -75,11 +89,11 @@ function inOneBrowser(
   const isHolderHere = candidates.some(({ browser }) => browser === holder);
   const isLeft = voters.some(({ wish }) => wish === 'leave');
   const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isLeft;
-  const keeper = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
-  const own = inBrowser(candidates, keeper);
+  const deciding = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
+  const own = inBrowser(candidates, deciding);
   if (isLeft && !own.some(responses)) return lastVoter(members, voters);
   if (own.length === 0) return voters;
-  const guest = candidates.filter(({ browser }) => browser !== keeper).slice(0, 1);
+  const guest = candidates.filter(({ browser }) => browser !== deciding).slice(0, 1);
   const count = voterCount(own.length + guest.length, policy);
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - guest.length), ...guest];
 }
@@ -94,9 +108,7 @@ function lastVoter(
 ): readonly PlacedMember[] {
   const present = voters.filter(responses);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
-  const isAwaited = members.some(
-    ({ wish, presence }) => wish === 'stay' && (presence === 'here' || presence === 'quiet'),
-  );
+  const isAwaited = members.some(isStaying);
   return last === undefined || (last.wish === 'yield' && isAwaited) ? voters : [last];
 }
 
@@ -116,6 +128,10 @@ function inBrowser(members: readonly PlacedMember[], wanted: string | undefined)
 
 function responses({ presence }: PlacedMember): boolean {
   return presence === 'here';
+}
+
+function isStaying({ wish, presence }: PlacedMember): boolean {
+  return wish === 'stay' && (presence === 'here' || presence === 'quiet');
 }
 
 function isFit(member: PlacedMember): boolean {

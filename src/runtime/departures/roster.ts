@@ -11,6 +11,8 @@ export interface TabPresence {
   readonly stored: readonly string[];
   /** The stored members that no tab runs. */
   readonly closed: readonly string[];
+  /** The tab has the option `keeper`. */
+  readonly isKeeper?: boolean | undefined;
 }
 
 interface Known {
@@ -114,6 +116,12 @@ export class Roster {
   /** The member's departure intent. Null: its tab has announced none, or runs an earlier release. */
   intentOf(member: string): DepartureIntent | null {
     return this.#known.get(member)?.presence?.wish ?? null;
+  }
+
+  /** Whether the member's tab has the option `keeper`, and stays. */
+  asksToKeep(member: string): boolean {
+    const presence = this.#known.get(member)?.presence;
+    return presence?.isKeeper === true && presence.wish === 'stay';
   }
 
   /** Another tab has just begun to leave for good. */

@@ -11,6 +11,7 @@ import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
 import type { Request } from '../session/session.ts';
+import type { Keepers } from './keepers.ts';
 import type { Roster } from './roster.ts';
 
 /** A voter that has been silent for this long gives its vote to a learner. */
@@ -36,6 +37,7 @@ export interface PlacerDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly roster: Roster;
+  readonly keepers: Pick<Keepers, 'list' | 'store'>;
   readonly pinger: Pick<Pinger, 'isReachable' | 'ping' | 'silentMs' | 'roundTripMs'>;
   readonly request: Request;
   policy(): VotingPolicy;
@@ -62,6 +64,7 @@ export class VotePlacer {
     // Before its first commit, a leader may not have applied the policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
     if (!hasCommitted || settledVoters(raft) === null || raft.transfer !== null) return;
+    this.deps.keepers.store();
     const step = this.plan(leadership);
     this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
     if (step === null) return;
@@ -92,9 +95,10 @@ export class VotePlacer {
   /** The members in the order of preference. Without `leadership`, each reachable member counts as caught up. */
   members(leadership: Leadership | null): PlacedMember[] {
     const { raft, roster, pinger } = this.deps;
+    const keepers = this.deps.keepers.list();
     const isSlow = ({ id }: PlacedMember): number => Number((pinger.roundTripMs(id) ?? 0) > SLOW_MS);
     return configurationInForce(raft)
-      .configuration.members.map((member) => this.#placed(member, leadership))
+      .configuration.members.map((member) => this.#placed(member, leadership, keepers))
       .sort(
         (a, b) =>
           Number(b.isSteady) - Number(a.isSteady) ||
@@ -103,7 +107,7 @@ export class VotePlacer {
       );
   }
 
-  #placed({ id, kind }: Member, leadership: Leadership | null): PlacedMember {
+  #placed({ id, kind }: Member, leadership: Leadership | null, keepers: readonly MemberId[]): PlacedMember {
     const { raft, roster } = this.deps;
     const presence = this.#presenceOf(id, leadership);
     const isCurrent = placesVotes(raft, id);
@@ -121,6 +125,7 @@ export class VotePlacer {
       isCaughtUp: isKnown && hasLog,
       placesVotes: isCurrent,
       isSteady: roster.isSteady(id),
+      isKeeper: keepers.includes(id),
     };
   }
 

@@ -12,6 +12,7 @@ const TRAITS: Record<string, Partial<PlacedMember>> = {
   leave: { wish: 'leave' },
   behind: { isCaughtUp: false },
   flaky: { isSteady: false },
+  keeper: { isKeeper: true },
   old: { placesVotes: false },
 };
 
@@ -29,6 +30,7 @@ function membersOf(text: string): PlacedMember[] {
       isCaughtUp: true,
       placesVotes: true,
       isSteady: true,
+      isKeeper: false,
     });
   });
 }
@@ -62,6 +64,18 @@ describe('the votes', () => {
     // No tab stays.
     ['fixed', 'A:leave B:leave:leader C:leave', 'b'],
     ['fixed', 'A:leave:leader B:leave C:yield', 'c'],
+    // Keepers take the votes, but only while they are open.
+    ['fixed', 'A B C k:keeper', 'k'],
+    ['fixed', 'A B C k:keeper:behind', 'a b c'],
+    ['fixed', 'A B K:keeper:yield', 'a b k'],
+    ['fixed', 'A B K:keeper:gone l:keeper', 'l'],
+    // Among keepers, the quorum is fixed.
+    ['dynamic', 'K:keeper:yield l:keeper a b', 'k'],
+    ['dynamic', 'K:keeper L:keeper M:keeper:gone a', 'k l m'],
+    ['fixed', 'K1:keeper:yield k2:keeper a b', 'k2'],
+    // A keeper leaves.
+    ['fixed', 'K:keeper:leave:leader a l:keeper', 'l'],
+    ['fixed', 'K:keeper:leave:leader a b c l:keeper:gone', 'a b c'],
   ] as const)('of a %s quorum of %s go to %s', (quorum, members, expected) => {
     expect(wantedOf(membersOf(members), quorum).map(({ id }) => id)).toEqual(expected.split(' '));
   });

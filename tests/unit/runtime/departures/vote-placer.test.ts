@@ -16,6 +16,7 @@ async function eagerPlacer(tabs: SimTabs) {
     clock,
     raft,
     roster: new Roster(raft.id, clock),
+    keepers: { list: () => [], store: () => undefined },
     pinger: {
       isReachable: () => true,
       ping: () => Promise.resolve(0),

@@ -1,0 +1,113 @@
+import { RANGE_VERSION } from '../../core/common/cluster-version.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { encodeTransaction } from '../../core/kv/instruction.ts';
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import { KEEPERS_KEY } from '../../core/kv/reserved.ts';
+import { versionInForce } from '../../core/raft/cluster-versions.ts';
+import { allMembers, voters } from '../../core/raft/configuration.ts';
+import type { ConfigurationChange } from '../../core/raft/message.ts';
+import { configurationInForce, type Raft } from '../../core/raft/state.ts';
+import { encodeEnvelope } from '../../core/session/envelope.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Request } from '../session/session.ts';
+import type { Roster } from './roster.ts';
+
+/** In a room with keepers, a learner may be away this many times as long: 30 days instead of an hour. */
+const ABSENCE_FACTOR = 30 * 24;
+/** A keeper waits this many election timeouts for the leader to move the votes. */
+const PATIENCE_TIMEOUTS = 3;
+const REQUEST_TIMEOUT_MS = 2000;
+const RETRY_MS = 1000;
+
+interface KeepersDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly values: Pick<KeyValueMachine, 'get'>;
+  readonly roster: Roster;
+  readonly request: Request;
+}
+
+/** Knows which members are in the browsers of keepers, and stores that in a reserved key (docs/decisions/0078). */
+export class Keepers {
+  #isStoring = false;
+  /** Since when this keeper has followed a leader that lets other browsers vote. Null: it does not. */
+  #ignoredSince: number | null = null;
+
+  constructor(private readonly deps: KeepersDeps) {}
+
+  /** The ids of the marked members, with spaces between them. Null: there are none. */
+  get #stored(): string | null {
+    return this.deps.values.get(KEEPERS_KEY);
+  }
+
+  /**
+   * A browser is a keeper if one of its members is marked, or asks for that. When the browser leaves, its closed copies lose
+   * their marks at once. The leaving tabs keep theirs until they are removed, because `leave` may fail.
+   */
+  list(): MemberId[] {
+    const { raft, roster } = this.deps;
+    const members = allMembers(configurationInForce(raft).configuration).map(({ id }) => id);
+    const browsersWith = (holds: (id: MemberId) => boolean): Set<string> =>
+      new Set(members.filter(holds).map((id) => roster.browserOf(id)));
+    const marked = this.#stored?.split(' ') ?? [];
+    const keeping = browsersWith((id) => marked.includes(id) || roster.asksToKeep(id));
+    if (keeping.size === 0) return [];
+    const isLeaving = (id: MemberId): boolean => roster.intentOf(id) === 'leave';
+    const leaving = browsersWith(isLeaving);
+    const staying = browsersWith((id) => roster.intentOf(id) === 'stay' && roster.closedForMs(id) === null);
+    return members.filter((id) => {
+      const browser = roster.browserOf(id);
+      return keeping.has(browser) && (isLeaving(id) || staying.has(browser) || !leaving.has(browser));
+    });
+  }
+
+  /** People have no vote beside a keeper. If they were removed as early as other learners, each visit would download everything. */
+  allowedAbsenceTicks(usualTicks: number): number {
+    return this.#stored === null ? usualTicks : ABSENCE_FACTOR * usualTicks;
+  }
+
+  /** The leader calls this before it moves a vote. Earlier cluster versions would show the key to apps. */
+  store(): void {
+    const { raft, clock, request } = this.deps;
+    const val = this.list().join(' ') || null;
+    if (this.#isStoring || val === this.#stored || versionInForce(raft) < RANGE_VERSION) return;
+    this.#isStoring = true;
+    // The request may reach a later leader, whose marks it must not overwrite.
+    const transaction = encodeTransaction([
+      { op: 'ASSERT', key: KEEPERS_KEY, val: this.#stored },
+      { op: 'SET', key: KEEPERS_KEY, val },
+    ]);
+    const command = encodeEnvelope({ kind: 'plain', command: transaction });
+    request({ kind: 'command', command, repeatable: true }, REQUEST_TIMEOUT_MS, ({ outcome }) => {
+      clock.after(outcome === 'ok' ? 0 : RETRY_MS, () => (this.#isStoring = false));
+    });
+  }
+
+  /**
+   * A leader of 0.4.0 knows no keepers, and would undo a mere promotion. So a keeper asks it for the only vote. The keeper
+   * then leads, and places the votes itself.
+   */
+  claimVotes(): void {
+    const { raft, clock, request } = this.deps;
+    if (!this.#isIgnored()) {
+      this.#ignoredSince = null;
+      return;
+    }
+    this.#ignoredSince ??= clock.now();
+    const patienceMs = PATIENCE_TIMEOUTS * raft.election.timeoutRange[0] * raft.options.tickMs;
+    if (clock.now() - this.#ignoredSince < patienceMs) return;
+    this.#ignoredSince = null;
+    const changes = configurationInForce(raft)
+      .configuration.members.filter(({ id, kind }) => (kind === 'voter') !== (id === raft.id))
+      .map(({ id }): ConfigurationChange => ({ kind: id === raft.id ? 'promote' : 'demote', id }));
+    request({ kind: 'change', changes }, REQUEST_TIMEOUT_MS, () => undefined);
+  }
+
+  #isIgnored(): boolean {
+    const { raft, roster } = this.deps;
+    if (!roster.asksToKeep(raft.id) || raft.leader === null || raft.leader === raft.id) return false;
+    const keepers = this.list();
+    const { configuration } = configurationInForce(raft);
+    return keepers.includes(raft.id) && voters(configuration).some((id) => !keepers.includes(id));
+  }
+}
