@@ -35,12 +35,13 @@ export class GuestRuntime implements ActionContext {
       { key: RECEIPTS_PREFIX + seam.opening, also: FIXED_SCOPES },
       { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: (error) => this.#end(error) },
     );
-    seam.onWelcome(() => this.#onWelcome());
+    seam.onWelcome((isOtherOrigin) => this.#onWelcome(isOtherOrigin));
     seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse) => this.caller.onResponse(response));
   }
 
   /** The guest knows its rights now. Its former member may have lost requests. */
-  #onWelcome(): void {
+  #onWelcome(isOtherOrigin: boolean): void {
+    if (isOtherOrigin) this.caller.onRestore();
     this.views.updateScopes();
     this.caller.recentRevision.renew();
     this.caller.resend();

@@ -11,8 +11,8 @@ export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start(parts),
   statusKey: (status) => [statusKeyOf(status), status.resent, status.hasGuestKeys],
   backups: {
-    write: ({ operations }, app, capture, { inShortTasks }) =>
-      writeBackup(operations.takeCapture(capture), app, inShortTasks),
+    write: ({ operations }, { app, capture, withInvitations }, { inShortTasks }) =>
+      writeBackup(operations.takeCapture(capture), app, inShortTasks, withInvitations),
     read: readBackup,
   },
 };

@@ -7,6 +7,7 @@ import { BackupError } from './operations/backup.ts';
 import { claimMember, memberLock, type MemberClaim } from './platform/claim.ts';
 import type {
   Backup,
+  BackupRequest,
   ClaimOptions,
   NodeApi,
   NodeNotice,
@@ -70,8 +71,8 @@ export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C ex
   statusKey(status: S, isPageVisible: boolean): unknown;
   /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
   readonly backups?: {
-    write(node: N, app: string, capture: string, platform: WorkerPlatform): Promise<Blob>;
-    read(backup: Backup, config: C): Promise<BootstrapState>;
+    write(node: N, request: BackupRequest, platform: WorkerPlatform): Promise<Blob>;
+    read(backup: Backup, config: C, createId: () => string): Promise<BootstrapState>;
   };
   /** Deletes other data that this kind of node has stored for a member. */
   wipe?(identity: StoredIdentity): Promise<void>;
@@ -119,7 +120,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       dropOtherSide: async () => this.node.copyCalls?.dropOtherSide(),
       adoptCopy: async (...given) => this.node.copyCalls?.adoptCopy(...given),
       checksumOf,
-      backup: (app, capture) => this.#backups.write(this.node, app, capture, this.platform),
+      backup: (request) => this.#backups.write(this.node, request, this.platform),
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
       untilWanted: () => this.#untilWanted(),
       stop: () => this.#stop(),
@@ -198,7 +199,10 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   }: StartOptions<C>): Promise<StorageKind> {
     const claim = await this.#claiming;
     // A bad backup must leave nothing behind, so it is read before the storage is created.
-    const initialState = given !== null && 'file' in given ? await this.#backups.read(given, config) : given;
+    const initialState =
+      given !== null && 'file' in given
+        ? await this.#backups.read(given, config, () => this.platform.createId())
+        : given;
     const ports = this.#ports;
     const identity = this.#identity;
     if (ports === null || identity === null || claim === null || this.#node !== null)

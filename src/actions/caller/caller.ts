@@ -24,6 +24,7 @@ const MAX_EXECUTORS = 4;
 const OUTDATED = 'This page runs an older version of the app. Reload it.';
 const IN_DOUBT =
   'This tab was away for so long that the cluster has forgotten whether the action was executed.';
+const RESTORED = 'The room was restored from a backup, which does not say whether the action was executed.';
 const EXECUTOR_LOST = 'The tab that executed the action has stopped responding.';
 
 /** Updates the views. Resolves once they show the change. */
@@ -107,6 +108,13 @@ export class ActionCaller {
   resend(): void {
     this.#sentUpTo = 0;
     this.#sendIfPending();
+  }
+
+  /** A backup may have the effect of a call, and has no receipt. So a call that was sent must not be sent again. */
+  onRestore(): void {
+    const lastSent = this.#lastNumberWhere(({ since }) => since !== null);
+    this.fail('session-expired', RESTORED, lastSent);
+    this.recentRevision.forget();
   }
 
   onResponse({ error, last }: ExecutorResponse): void {

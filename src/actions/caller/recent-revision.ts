@@ -33,6 +33,11 @@ export class RecentRevision {
     void this.#ask();
   }
 
+  /** The revision belongs to another cluster. */
+  forget(): void {
+    this.#confirmed = null;
+  }
+
   async #ask(): Promise<void> {
     const { seam, mirror } = this.context;
     const askedOn = seam.clock.deviceNow();

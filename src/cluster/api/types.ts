@@ -89,6 +89,11 @@ export interface ReadOptions extends CallOptions {
   readonly consistency?: Consistency;
 }
 
+export interface ExportOptions extends ReadOptions {
+  /** True: the guests' links work in the restored cluster too. The backup is then a password. Default: false. */
+  readonly invitations?: boolean | undefined;
+}
+
 export interface PutOptions extends CallOptions {
   /** The key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off. */
   readonly ephemeral?: boolean;
@@ -407,8 +412,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * actions takes effect. False: there was no such invitation.
    */
   revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
-  /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys and invitations. It is not encrypted. */
-  export(options?: ReadOptions): Promise<Blob>;
+  /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys. It is not encrypted. */
+  export(options?: ExportOptions): Promise<Blob>;
   /**
    * Resolves once this tab can write. It has no timeout. Rejects if the cluster is closed or stopped first, or with the signal's reason.
    */

@@ -95,10 +95,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
-    this.#successorAnnouncer = new SuccessorAnnouncer(setup, (twin) => {
-      tab.supervisor.run?.survivors?.gossip.setForked(true, twin);
-      this.#onChange();
-    });
+    this.#successorAnnouncer = new SuccessorAnnouncer(setup, (twin) => this.#onFork(twin));
+    this.guestServer.onFork = () => this.#onFork(null);
     this.#pageLife = new PageLife({
       clock: setup.platform.clock,
       supervisor: tab.supervisor,
@@ -297,6 +295,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#report);
     this.guestServer.setProblems(this.#problemsForGuests(next));
     this.#setStatus(next);
+  }
+
+  /** `twin` is the secret of the other side. Null: this tab does not know it. */
+  #onFork(twin: string | null): void {
+    this.#tab.supervisor.run?.survivors?.gossip.setForked(true, twin);
+    this.#onChange();
   }
 
   #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {

@@ -144,10 +144,12 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
-  async export(options: T.ReadOptions = {}): Promise<Blob> {
+  async export(options: T.ExportOptions = {}): Promise<Blob> {
     const { data, supervisor } = this.#deps;
-    const problem = checkNames(options, ['consistency', 'timeoutMs']);
+    const problem = checkNames(options, ['consistency', 'timeoutMs', 'invitations']);
     if (problem !== null) throw invalid(problem);
+    const { invitations = false } = options;
+    if (typeof invitations !== 'boolean') throw invalid('invitations: expected true or false');
     const call = { method: 'capture', consistency: consistencyOf(options) } as const;
     const captured = await data.calls.call(
       call,
@@ -155,7 +157,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
       call.consistency === 'local' ? 'first' : 'last',
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
-    const file = (await supervisor.run?.backup(this.#app, captured.value)) ?? null;
+    const request = { app: this.#app, capture: captured.value, withInvitations: invitations };
+    const file = (await supervisor.run?.backup(request)) ?? null;
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;
   }

@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { BackupRequest, NodeStatus } from '../../node/contract/contract.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
 import { Lineage, type Base } from '../successors/lineage.ts';
@@ -147,8 +147,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /** Writes the file for a result of the operation `capture`. Null: the worker has ended. */
-  backup(app: string, capture: string): Promise<Blob | null> {
-    const file = this.node.backup(app, capture).catch(nullIfGone);
+  backup(request: BackupRequest): Promise<Blob | null> {
+    const file = this.node.backup(request).catch(nullIfGone);
     this.#backups = Promise.allSettled([this.#backups, file]).then(() => undefined);
     return file;
   }

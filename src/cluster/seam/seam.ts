@@ -138,6 +138,9 @@ export interface GuestSeam extends CommonSeam {
   refusal(want: KeyScope | { readonly action: string }): ClusterError | null;
   /** The guest's member reports that all open members are too old to execute. */
   lacksExecutor(): boolean;
-  /** The listener is called whenever another member starts to serve this guest. */
-  onWelcome(listener: () => void): void;
+  /**
+   * The listener is called whenever another member starts to serve this guest. `isOtherOrigin`: a restore lies between
+   * the two members' clusters, so they share neither receipts nor revisions.
+   */
+  onWelcome(listener: (isOtherOrigin: boolean) => void): void;
 }

@@ -2,6 +2,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { Clock } from '../../base/clock.ts';
 import { checkKey, checkValue } from '../../base/text-checks.ts';
 import { Budget } from '../../base/budget.ts';
+import { MAX_NAME_BYTES } from '../../node/contract/invitation-terms.ts';
 import { invalid } from '../api/cluster-error.ts';
 import { toJson } from '../api/to-json.ts';
 import { notifyAll } from '../../base/notify.ts';
@@ -15,7 +16,6 @@ import {
 import type { PeerTopics } from './topics.ts';
 import type { Channel, ChannelMessage } from '../api/types.ts';
 
-export const MAX_NAME_BYTES = 128;
 export const MAX_VALUE_BYTES = 4096;
 /** A tab may send this many messages a second, and as many at once. A message counts once for each `UNIT_CHARS`. */
 export const RATE = 100;

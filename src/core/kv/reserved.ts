@@ -1,13 +1,18 @@
 /** The keys with this prefix belong to the library. It starts with a Unicode noncharacter, which normal text lacks. */
 export const RESERVED = '\ufffftabraft/';
 
-/** The reserved keys that have a meaning only in their own cluster. A backup omits them. */
+/** The reserved keys that have a meaning only in their own cluster. A backup omits them, but may have the invitations. */
 export const TRANSIENT = `${RESERVED}transient/`;
 
 /** The keys of invitations (`src/cluster/guests/protocol/grants.ts`). */
 export const GUESTS = `${TRANSIENT}guests/`;
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
+export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
+/** Under this prefix and a name is the id of the last invitation with that name. It may be deleted by now. */
+export const NAMES_PREFIX = `${GUESTS}names/`;
+/** A random id that a cluster gets when it is restored with invitations. Its successors keep it, and no backup has it. */
+export const ORIGIN_KEY = `${GUESTS}origin`;
 
 /** The marks of the last leaders (`src/node/copies/marks.ts`). */
 export const MARKS = `${TRANSIENT}marks/`;

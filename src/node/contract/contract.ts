@@ -39,6 +39,13 @@ export interface ClaimOptions {
   readonly storage: StorageKind;
 }
 
+export interface BackupRequest {
+  readonly app: string;
+  /** The result of the call `capture`. */
+  readonly capture: string;
+  readonly withInvitations: boolean;
+}
+
 /** A file to restore, which must be a backup of this app. */
 export interface Backup {
   readonly file: Blob;
@@ -429,7 +436,7 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   /** The checksum of the keys in a state, without the ephemeral ones. */
   checksumOf(state: BootstrapState): number;
   /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
-  backup(app: string, capture: string): Promise<Blob>;
+  backup(request: BackupRequest): Promise<Blob>;
   /**
    * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
    * result.

@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
-import { RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
+import { GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
@@ -10,6 +10,7 @@ import { encodingOf } from '../../text/decode.ts';
 import { LineSplitter } from '../../text/lines.ts';
 import type { BootstrapState } from '../replica/bootstrap-state.ts';
 import type { Backup } from '../contract/contract.ts';
+import { checkInvitations, checksumOfInvitations } from './backup-invitations.ts';
 import type { Capture } from './node-operations.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 
@@ -17,6 +18,8 @@ import type { WorkerPlatform } from '../platform/platform.ts';
 
 const FORMAT = 'tabraft-backup';
 const VERSION = 1;
+/** Earlier releases reject this version. They would serve its guests without looking for the original cluster. */
+const VERSION_WITH_INVITATIONS = 2;
 /** Files are written and read in chunks of about this size. */
 const CHUNK_SIZE = 1024 * 1024;
 /** The library's own keys have a prefix in front of the app's text, such as a timer's id. It is shorter than this. */
@@ -35,13 +38,19 @@ export async function writeBackup(
   { revision, view }: Capture,
   app: string,
   inShortTasks: WorkerPlatform['inShortTasks'],
+  withInvitations = false,
 ): Promise<Blob> {
   const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
   const chunks: Blob[] = [];
-  let text = lineOf({ format: FORMAT, version: VERSION, app, revision });
+  const invitations: { key: string; value: string; revision: number }[] = [];
+  const version = withInvitations ? VERSION_WITH_INVITATIONS : VERSION;
+  let text = lineOf({ format: FORMAT, version, app, revision });
   let keys = 0;
   await inShortTasks(view.items(), ([key, read]) => {
-    const { value, owner } = read();
+    const item = read();
+    const { value, owner } = item;
+    if (withInvitations && key.startsWith(GUESTS) && key !== ORIGIN_KEY)
+      invitations.push({ key, value, revision: item.revision });
     if (owner !== 0 || key.startsWith(TRANSIENT)) return;
     keys += 1;
     text += lineOf({ key, value });
@@ -49,47 +58,109 @@ export async function writeBackup(
     chunks.push(new Blob([text]));
     text = '';
   });
-  return new Blob([...chunks, text, lineOf({ end: true, keys })], { type: 'application/x-ndjson' });
+  invitations.sort((one, other) => one.revision - other.revision);
+  const oldestFirst = new Map(invitations.map(({ key, value }) => [key, value]));
+  for (const [key, value] of oldestFirst) text += lineOf({ key, value });
+  const checksum = withInvitations ? checksumOfInvitations(oldestFirst) : undefined;
+  text += lineOf({ end: true, keys: keys + oldestFirst.size, checksum });
+  return new Blob([...chunks, text], { type: 'application/x-ndjson' });
 }
 
-/** Throws a `BackupError`. All keys get revision 1. */
+/** Throws a `BackupError`. All keys of the app get revision 1. */
 export async function readBackup(
   { file, app }: Backup,
-  { limits, voting }: NodeConfig,
+  config: NodeConfig,
+  createId: () => string,
 ): Promise<BootstrapState> {
-  const values = new KeyValueMachine();
-  const machine = new SessionMachine(values);
-  machine.upgrade(CLUSTER_VERSION, 1);
-  machine.voting = voting ?? null;
-  const at = { clusterVersion: CLUSTER_VERSION, revision: 1, hasSession: () => false };
-  let stage: 'header' | 'keys' | 'end' = 'header';
-  const problemOf = (record: Partial<Record<string, unknown>>): string | null => {
-    const { format, version, key, value, end, keys } = record;
-    if (stage === 'end') return 'there is more after the last line';
-    if (stage === 'header') {
-      stage = 'keys';
-      if (format !== FORMAT) return 'it is no backup of tabraft';
-      if (version !== VERSION)
-        return `it has version ${String(version)}, and this release reads version ${VERSION}`;
-      return record['app'] === app ? null : `it is a backup of the app "${String(record['app'])}"`;
+  const reader = new BackupReader(app, config);
+  await readRecords(file, (record) => reader.take(record));
+  return reader.finish(createId);
+}
+
+type BackupRecord = Partial<Record<string, unknown>>;
+
+/** Builds a state from the records of a backup. */
+class BackupReader {
+  readonly #values = new KeyValueMachine();
+  readonly #machine = new SessionMachine(this.#values);
+  /** The keys under `GUESTS`. They are stored last. */
+  readonly #invitations = new Map<string, string>();
+  #invitationChars = 0;
+  #hasInvitations = false;
+  #stage: 'header' | 'keys' | 'end' = 'header';
+
+  constructor(
+    private readonly app: string,
+    private readonly config: NodeConfig,
+  ) {
+    this.#machine.upgrade(CLUSTER_VERSION, 1);
+    this.#machine.voting = config.voting ?? null;
+  }
+
+  /** Returns the record's problem. Null: it has none. */
+  take(record: BackupRecord): string | null {
+    if (this.#stage === 'end') return 'there is more after the last line';
+    if (this.#stage === 'header') return this.#takeHeader(record);
+    return record['end'] === true ? this.#takeEnd(record) : this.#takeKey(record);
+  }
+
+  finish(createId: () => string): BootstrapState {
+    if (this.#stage !== 'end') throw rejection(this.#stage === 'header' ? 'it is empty' : TRUNCATED);
+    let index = 1;
+    if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, createId(), index);
+    // The list of invitations is in the order of their revisions.
+    for (const [key, value] of this.#invitations) {
+      index += 1;
+      this.#set(key, value, index);
     }
-    if (end === true) {
-      stage = 'end';
-      return keys === values.size ? null : `it should have ${String(keys)} keys, and has ${values.size}`;
-    }
+    return { index, term: 1, timeMs: 0, data: this.#machine.snapshot(), registers: [] };
+  }
+
+  #takeHeader({ format, version, app }: BackupRecord): string | null {
+    this.#stage = 'keys';
+    this.#hasInvitations = version === VERSION_WITH_INVITATIONS;
+    if (format !== FORMAT) return 'it is no backup of tabraft';
+    if (version !== VERSION && !this.#hasInvitations)
+      return `it has version ${String(version)}, and this release reads versions ${VERSION} and ${VERSION_WITH_INVITATIONS}`;
+    return app === this.app ? null : `it is a backup of the app "${String(app)}"`;
+  }
+
+  #takeKey({ key, value }: BackupRecord): string | null {
+    const { limits } = this.config;
     const isReserved = typeof key === 'string' && key.startsWith(RESERVED);
     const problem =
       checkKey(key, limits.keyBytes + (isReserved ? RESERVED_PREFIX_BYTES : 0)) ??
       (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a text');
-    if (problem !== null) return problem;
-    if (values.get(key as string) !== null) return `the key "${key as string}" comes twice`;
-    values.apply(encodeTransaction([{ op: 'SET', key: key as string, val: value as string }]), at);
-    return values.bytes > MAX_RESTORED_BYTES ? 'it is larger than a cluster may be' : null;
-  };
-  await readRecords(file, problemOf);
-  if ((stage as string) !== 'end')
-    throw rejection((stage as string) === 'header' ? 'it is empty' : TRUNCATED);
-  return { index: 1, term: 1, timeMs: 0, data: machine.snapshot(), registers: [] };
+    return problem ?? this.#add(key as string, value as string);
+  }
+
+  #add(key: string, value: string): string | null {
+    if (this.#values.get(key) !== null || this.#invitations.has(key)) return `the key "${key}" comes twice`;
+    if (key.startsWith(GUESTS)) {
+      if (!this.#hasInvitations) return `a backup of version ${VERSION} cannot have invitations`;
+      this.#invitations.set(key, value);
+      this.#invitationChars += key.length + value.length;
+    } else {
+      this.#set(key, value, 1);
+    }
+    const bytes = this.#values.bytes + this.#invitationChars;
+    return bytes > MAX_RESTORED_BYTES ? 'it is larger than a cluster may be' : null;
+  }
+
+  #takeEnd({ keys, checksum }: BackupRecord): string | null {
+    this.#stage = 'end';
+    const count = this.#values.size + this.#invitations.size;
+    if (keys !== count) return `it should have ${String(keys)} keys, and has ${count}`;
+    const problem = this.#hasInvitations ? checkInvitations(this.#invitations, checksum) : null;
+    // The problem is not in this line, so the message names none.
+    if (problem !== null) throw rejection(`its invitations are damaged: ${problem}`);
+    return null;
+  }
+
+  #set(key: string, val: string, revision: number): void {
+    const at = { clusterVersion: CLUSTER_VERSION, revision, hasSession: () => false };
+    this.#values.apply(encodeTransaction([{ op: 'SET', key, val }]), at);
+  }
 }
 
 const TRUNCATED = 'it is truncated';

@@ -49,6 +49,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   #ending: GuestEnding | null = null;
   /** As the last member has reported them. */
   #problems: readonly RoomProblem[] = [];
+  /** Null: no member has welcomed the guest yet. */
+  #lastWelcome: Welcome | null = null;
   /** As `tabOf` names it. */
   readonly #tab: string;
   readonly #clock: DeviceClock;
@@ -58,7 +60,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #sharedClock: SharedClock;
   readonly #channels: Channels;
   readonly #presences = new Map<string, GuestPresence<V>>();
-  readonly #welcomeListeners = new Set<() => void>();
+  readonly #welcomeListeners = new Set<(isOtherOrigin: boolean) => void>();
   readonly #stopListening: () => void;
 
   constructor(setup: GuestSetup<V>) {
@@ -186,7 +188,12 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Resolves once the new member has written the guest's presences. */
-  #onWelcome({ terms, grantsOwnKeys, history, time, problems = [] }: Welcome): Promise<unknown> {
+  #onWelcome(welcome: Welcome): Promise<unknown> {
+    const { terms, grantsOwnKeys, history, origin, time, problems = [] } = welcome;
+    const last = this.#lastWelcome ?? welcome;
+    // A member of 0.4.0 names no origin, even in a restored cluster.
+    const isOtherOrigin = history !== last.history && origin !== last.origin;
+    this.#lastWelcome = welcome;
     this.#problems = problems;
     this.#terms ??= completeTerms(terms);
     // This is late by the message's way. The response to `ask` corrects it.
@@ -195,7 +202,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
     this.#data.onWelcome(new Permit(rights, this.#tab), history);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
-    for (const listener of this.#welcomeListeners) listener();
+    for (const listener of this.#welcomeListeners) listener(isOtherOrigin);
     this.#onChange();
     return Promise.allSettled(writes);
   }

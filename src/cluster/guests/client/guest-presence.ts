@@ -6,7 +6,7 @@ import { EntryWriter } from '../../data/presence/entry-writer.ts';
 import { createLiveView } from '../../data/reads/live.ts';
 import type { Write } from '../../data/transactions/layer.ts';
 import { instructionsOfChange } from '../../data/writes/instructions.ts';
-import { MAX_NAME_BYTES } from '../../topics/channels.ts';
+import { MAX_NAME_BYTES } from '../../../node/contract/invitation-terms.ts';
 import { MAX_PRESENCE_BYTES, PRESENCE_INTERVAL_MS } from '../protocol/messages.ts';
 import type { GuestData } from './guest-data.ts';
 

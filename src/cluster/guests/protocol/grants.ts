@@ -4,14 +4,10 @@
  */
 
 import type { Instruction } from '../../../core/kv/instruction.ts';
-import { GUESTS } from '../../../core/kv/reserved.ts';
+import { INVITATIONS_PREFIX } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import { invitationOfOpening } from '../../seam/action-protocol.ts';
-
-export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
-/** Under this prefix and a name is the id of the last invitation with that name. It may be deleted by now. */
-export const NAMES_PREFIX = `${GUESTS}names/`;
 
 /** A guest's claim to the rights of an invitation. */
 export interface Grant {

@@ -84,6 +84,8 @@ export interface Welcome {
   readonly grantsOwnKeys?: true;
   /** Revisions of different histories cannot be compared. It changes when the cluster is started anew. */
   readonly history: string;
+  /** The value of `ORIGIN_KEY`. Absent: the cluster was not restored, or the member is of 0.4.0 or older. */
+  readonly origin?: string | undefined;
   /** The cluster's time. */
   readonly time: number;
   /** Absent: the member is of 0.4.0 or older, and reports none. */
@@ -140,3 +142,19 @@ export interface TopicDelivery {
 export type DataMessage = ResultResponse | FailedResponse | WatchUpdate;
 
 export type MemberMessage = Welcome | Refused | DataMessage | TopicDelivery;
+
+// ── Between members of clusters that accept the same links (docs/decisions/0079) ─────────────────────────────
+
+/** A voter of a restored cluster sends this in place of a `Hello`. It has no version, so a member of 0.4.0 refuses it. */
+export interface OriginQuestion {
+  readonly type: 'origin';
+  readonly origin: string;
+  /** Shows that the sender is no guest. */
+  readonly proof: string;
+}
+
+/** A member of another origin answers only if it has a quorum. */
+export interface OriginAnswer {
+  readonly type: 'origin';
+  readonly isSame: boolean;
+}

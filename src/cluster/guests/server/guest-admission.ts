@@ -7,12 +7,14 @@ import {
   GUEST_PROTOCOL,
   MAX_REQUEST_CHARS,
   type Hello,
+  type OriginAnswer,
+  type OriginQuestion,
   type RoomProblem,
   type Welcome,
 } from '../protocol/messages.ts';
 import { GuestSession, hangUp, type AdmittedGuest, type DismissalReason } from './session/guest-session.ts';
 import { readTerms } from './session/read-terms.ts';
-import { hasVersion, parseHello, parseRequest } from './session/requests.ts';
+import { hasVersion, isOriginQuestion, parseHello, parseRequest } from './session/requests.ts';
 import type { ServingMember } from './session/serving-member.ts';
 
 /** The most tabs of guests that one member serves, and the most of one guest. */
@@ -29,6 +31,9 @@ const OUTPUT = { perSecond: 1024 * 1024, burst: 4 * 1024 * 1024 };
 interface AdmissionDeps {
   digest(text: string): Promise<string>;
   clusterId(): string;
+  origin(): string | undefined;
+  /** Rejects if the question has no valid proof, or if it needs a quorum that is missing. */
+  answer(question: OriginQuestion): Promise<OriginAnswer>;
   canServe(): boolean;
   problems(): readonly RoomProblem[];
   belongsToSuccessor(grant: Grant): boolean;
@@ -124,6 +129,14 @@ export class GuestAdmission<V> {
   }
 
   #onHello(stranger: Stranger<V>, message: unknown): void {
+    if (isOriginQuestion(message)) {
+      // The other member hangs up once it has the answer.
+      this.deps.answer(message).then(
+        (answer) => stranger.stream.send(answer),
+        () => this.#turnAway(stranger),
+      );
+      return;
+    }
     if (!hasVersion(message, GUEST_PROTOCOL)) {
       this.#turnAway(stranger, 'version');
       return;
@@ -194,6 +207,7 @@ export class GuestAdmission<V> {
       terms: guest.terms,
       grantsOwnKeys: true,
       history,
+      origin: deps.origin(),
       time,
       problems: deps.problems(),
     } satisfies Welcome);

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { GUEST_KEYS_KEY, GUESTS } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS, ORIGIN_KEY } from '../../../core/kv/reserved.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
 import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
@@ -19,16 +19,22 @@ import { electionTimeoutOf } from '../../supervisor/votes.ts';
 import type { Channels } from '../../topics/channels.ts';
 import type { SharedClock } from '../../topics/shared-clock.ts';
 import type { Topics } from '../../topics/topics.ts';
-import type { GuestKeys, GuestNetwork, WireListener } from '../network/network.ts';
+import type { GuestKeys, GuestNetwork, GuestNetworkOptions, WireListener } from '../network/network.ts';
 import { invitationKeyOf, keysOfGrant, termsOf, type Grant } from '../protocol/grants.ts';
 import { TICK_MS } from '../protocol/message-stream.ts';
-import { PROBLEMS_TOPIC, type RoomProblem } from '../protocol/messages.ts';
+import {
+  PROBLEMS_TOPIC,
+  type OriginAnswer,
+  type OriginQuestion,
+  type RoomProblem,
+} from '../protocol/messages.ts';
 import { CallRouter } from './call-router.ts';
 import { ExpiryIndex } from './expiry-index.ts';
 import { GuestAdmission } from './guest-admission.ts';
 import { GuestDirectory } from './guest-directory.ts';
 import { invitationsIn } from './invitation-list.ts';
 import { LeftoverCollector } from './leftovers.ts';
+import { OriginProbe, proofOf } from './origin-probe.ts';
 import { Confirmer } from './session/confirmer.ts';
 import type { GuestSession } from './session/guest-session.ts';
 import type { ServingMember } from './session/serving-member.ts';
@@ -45,6 +51,8 @@ export interface GuestServerSetup {
 const NO_QUORUM_TIMEOUTS = 4;
 /** The worker's alarm may come this much early by the page's clock. */
 const ALARM_TOLERANCE_MS = TICK_MS / 10;
+/** A voter repeats each finding of its probe. Gossip tells only of changes, which a member that opens later would miss. */
+const OTHER_ORIGIN_TOPIC = 'other-origin';
 
 interface Listening {
   /** All sessions belong to this node, because the copy of the next one may be older. */
@@ -65,12 +73,16 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly calls: CallRouter<V>;
   /** Each mirror has its own. */
   expiries = new ExpiryIndex();
+  /** Called while a cluster of another origin accepts the same links, and both have a quorum. */
+  onFork: () => void = () => undefined;
   readonly #admission: GuestAdmission<V>;
   readonly #leftovers: LeftoverCollector<V>;
   readonly #clock: Clock;
   /** The guest keys and the invitations. Null: the cluster has none, or is closed. */
   #mirror: Mirror | null = null;
   #listening: Listening | null = null;
+  /** Null: this tab is no voter of a restored cluster with a quorum. */
+  #probe: OriginProbe | null = null;
   /** Null: no alarm is set, because no guest is connected. */
   #nextTickAt: number | null = null;
   #ticksWithoutQuorum = 0;
@@ -94,6 +106,8 @@ export class GuestServer<V> implements ServingMember<V> {
     this.#admission = new GuestAdmission(this, {
       digest: (text) => this.network.digest(text),
       clusterId: () => tab.supervisor.keys.clusterId,
+      origin: () => this.#origin,
+      answer: (question) => this.#answer(question),
       canServe: () => this.#hasQuorum && sharedClock.isSet,
       problems: () => this.#problems,
       belongsToSuccessor: (grant) => this.#belongsToSuccessor(grant),
@@ -109,6 +123,7 @@ export class GuestServer<V> implements ServingMember<V> {
     channels.onPacket = (packet) => {
       for (const session of this.#admission.sessions.values()) session.channels.toGuest(packet);
     };
+    topics.on(OTHER_ORIGIN_TOPIC, () => this.onFork());
     tab.listeners.add(() => this.#review());
   }
 
@@ -165,6 +180,19 @@ export class GuestServer<V> implements ServingMember<V> {
     return [...this.#admission.sessions.values()];
   }
 
+  get #origin(): string | undefined {
+    return this.items.get(ORIGIN_KEY)?.value;
+  }
+
+  /** Null: this tab does not listen. */
+  get #keys(): GuestKeys | null {
+    return this.#listening?.listener ? (JSON.parse(this.#listening.keys) as GuestKeys) : null;
+  }
+
+  get #networkOptions(): GuestNetworkOptions {
+    return { ...this.setup.network, app: this.setup.app };
+  }
+
   get #hasQuorum(): boolean {
     return this.tab.supervisor.run?.status?.hasQuorum === true;
   }
@@ -186,6 +214,43 @@ export class GuestServer<V> implements ServingMember<V> {
       this.#stopListening();
       this.#listening = { node, keys, listener: this.#listen(JSON.parse(keys) as GuestKeys) };
     }
+    if (this.#hasQuorum && ['leader', 'follower'].includes(run.status.role))
+      this.#probe ??= this.#startProbe();
+    else this.#stopProbe();
+  }
+
+  #startProbe(): OriginProbe | null {
+    const origin = this.#origin;
+    const keys = this.#keys;
+    if (origin === undefined || keys === null) return null;
+    return new OriginProbe({
+      clock: this.#clock,
+      origin,
+      proof: proofOf(this.network, keys),
+      search: (onChange) => this.network.search(keys.address, this.#networkOptions, onChange),
+      onFork: () => {
+        this.topics.broadcast(OTHER_ORIGIN_TOPIC, null);
+        this.onFork();
+      },
+    });
+  }
+
+  #stopProbe(): void {
+    this.#probe?.close();
+    this.#probe = null;
+  }
+
+  async #answer({ origin, proof }: OriginQuestion): Promise<OriginAnswer> {
+    const { data } = this;
+    const keys = this.#keys;
+    if (keys === null || proof !== (await proofOf(this.network, keys)))
+      throw new Error('The proof is wrong.');
+    if (origin === this.#origin) return { type: 'origin', isSame: true };
+    if (!this.#hasQuorum) throw new Error('This cluster serves no guests now.');
+    // The status still shows a quorum just after its loss. A linearizable read does not.
+    await data.withOwnTimeout((timeoutMs) => data.items([ORIGIN_KEY], { timeoutMs }, 'apart'));
+    this.onFork();
+    return { type: 'origin', isSame: false };
   }
 
   #openMirror(): Mirror {
@@ -205,8 +270,7 @@ export class GuestServer<V> implements ServingMember<V> {
     const warn = (error: unknown): void =>
       this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
     try {
-      const options = { ...this.setup.network, app: this.setup.app };
-      return this.network.listen(keys, options, (wire) => this.#admission.onWire(wire), warn);
+      return this.network.listen(keys, this.#networkOptions, (wire) => this.#admission.onWire(wire), warn);
     } catch (error) {
       warn(error);
       return null;
@@ -217,6 +281,7 @@ export class GuestServer<V> implements ServingMember<V> {
     if (this.#listening === null) return;
     this.#listening.listener?.close();
     this.#listening = null;
+    this.#stopProbe();
     this.#admission.dismissAll();
     this.#nextTickAt = null;
   }

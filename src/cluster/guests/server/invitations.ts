@@ -1,7 +1,7 @@
 import { checkValue } from '../../../base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, invalid } from '../../api/cluster-error.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
@@ -17,7 +17,6 @@ import {
   hasExpired,
   invitationIn,
   invitationKeyOf,
-  NAMES_PREFIX,
   removalKeyOf,
   type StoredInvitation,
 } from '../protocol/grants.ts';

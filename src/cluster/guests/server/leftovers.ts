@@ -1,18 +1,12 @@
 import { sleep } from '../../../base/clock.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
+import { NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import type { Mirror } from '../../data/reads/mirror.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
 import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
-import {
-  grantOfTab,
-  invitationIn,
-  invitationKeyOf,
-  isInvitation,
-  NAMES_PREFIX,
-  removalKeyOf,
-} from '../protocol/grants.ts';
+import { grantOfTab, invitationIn, invitationKeyOf, isInvitation, removalKeyOf } from '../protocol/grants.ts';
 
 /** A search reads all receipts. The pause after it grows with them, so that a series of revocations shares its searches. */
 const PAUSE_PER_RECEIPT_MS = 1;

@@ -1,10 +1,7 @@
 import type { Rights } from '../../../cluster/index.ts';
 import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
-import {
-  invitationKeyOf,
-  INVITATIONS_PREFIX,
-  NAMES_PREFIX,
-} from '../../../cluster/guests/protocol/grants.ts';
+import { invitationKeyOf } from '../../../cluster/guests/protocol/grants.ts';
+import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { Confirmer } from '../../../cluster/guests/server/session/confirmer.ts';
 import { CallRouter } from '../../../cluster/guests/server/call-router.ts';
 import { ChannelHandler } from '../../../cluster/guests/server/session/channel-handler.ts';

@@ -138,7 +138,7 @@ describe('a backup', () => {
     ['it is truncated, or no JSON', `[${LINES.join()}`],
     ['it is no backup of tabraft', 'name,seat\nAda,1\n'],
     ['it is neither UTF-8 nor UTF-16', new Uint8Array([0x89, 0x50, 0x4e, 0x47, 0xff, 0])],
-    ['it has version 2, and this release reads version 1', TEXT.replace('"version":1', '"version":2')],
+    ['it has version 3, and this release reads versions 1 and 2', TEXT.replace('"version":1', '"version":3')],
     ['it is a backup of the app "other"', TEXT.replace('"test"', '"other"')],
     ['line 4: it should have 3 keys, and has 2', LINES.toSpliced(1, 1).join('\n')],
     ['line 3: it is no JSON', LINES.with(2, '{"key"').join('\n')],

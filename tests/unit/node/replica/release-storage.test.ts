@@ -225,6 +225,8 @@ it.each([
         );
 
   const values = new KeyValueMachine();
-  new SessionMachine(values).restore((await readBackup({ file, app: 'seats' }, APP_DEFAULTS)).data);
+  new SessionMachine(values).restore(
+    (await readBackup({ file, app: 'seats' }, APP_DEFAULTS, () => expect.unreachable())).data,
+  );
   expect(Object.fromEntries(values.entries())).toEqual(written);
 });

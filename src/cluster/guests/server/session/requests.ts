@@ -6,7 +6,12 @@
 import * as v from 'valibot';
 import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
 import { decodePacket } from '../../../topics/channel-packet.ts';
-import { MAX_FURTHER_SCOPES, type GuestRequest, type Hello } from '../../protocol/messages.ts';
+import {
+  MAX_FURTHER_SCOPES,
+  type GuestRequest,
+  type Hello,
+  type OriginQuestion,
+} from '../../protocol/messages.ts';
 
 const Id = v.pipe(v.string(), v.regex(/^[\w-]{16,32}$/));
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -50,6 +55,8 @@ const Calls = v.object({
 
 const HelloSchema = v.object({ type: v.literal('hello'), version: Count, token: Id, secret: Id, tab: Id });
 
+const OriginSchema = v.object({ type: v.literal('origin'), origin: Id, proof: Id });
+
 const RequestSchema = v.variant('type', [
   v.object({ type: v.literal('read'), id: Count, of: v.union([v.string(), Range]), isLocal: v.boolean() }),
   v.object({
@@ -87,4 +94,8 @@ export function parseHello(message: unknown): Hello {
 /** For each message after the `hello`. The type of its result ties the schema to what a guest's code sends. */
 export function parseRequest(message: unknown): ParsedRequest & GuestRequest {
   return v.parse(RequestSchema, message);
+}
+
+export function isOriginQuestion(message: unknown): message is OriginQuestion {
+  return v.is(OriginSchema, message);
 }
