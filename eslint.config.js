@@ -92,7 +92,7 @@ export default tseslint.config(
     files: [
       'signaling/**/*.ts',
       'src/tools/cli/**/*.ts',
-      '{bench,mutate}/main.ts',
+      '{bench,mutate,mutate/coverage}/main.ts',
       'scripts/screenshots.ts',
       'scripts/**/*.mjs',
     ],

@@ -81,7 +81,7 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   'lock-queues-twice': 11,
   'held-after-switch': 9,
   'credit-never-returns': 113,
-  'relay-only-at-first': 201,
+  'relay-only-at-first': 642,
   'given-up-lock-stays': 87,
   'watch-skips-snapshot': 5,
   'watch-forgets-history': 5,
