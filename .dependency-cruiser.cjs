@@ -45,7 +45,7 @@ const LAYERS = {
   'src/sim/scenarios': 'tabs days copies guests waits',
   'src/storage': 'common indexeddb wal',
   'src/testing': 'contract history page conductor playwright simulated',
-  'src/tools': 'drive cli',
+  'src/tools': 'drive keep cli',
   'src/tools/cli': 'home',
   'src/trace': 'events log merging recording story',
 };
@@ -132,7 +132,7 @@ module.exports = {
     {
       name: 'one-seam',
       comment:
-        'Code on top of the library uses its public entries and its three seams. Only mutants reach inside.',
+        'Code on top of the library uses its public entries and its four seams. Only mutants reach inside.',
       severity: 'error',
       from: {
         path: '^(src|bench|mutate|scripts)/',
@@ -140,7 +140,7 @@ module.exports = {
       },
       to: {
         path: '^src/cluster/',
-        pathNot: '^src/cluster/(index|guest|link-target|addon|platform|lab)\\.ts$',
+        pathNot: '^src/cluster/(index|guest|link-target|addon|platform|lab|keep)\\.ts$',
       },
     },
     seam(
@@ -149,6 +149,7 @@ module.exports = {
       'The simulator and the test kits also know the keys of actions.',
     ),
     seam('platform', '^src/(sim|testing)/', 'Only they replace the browser.'),
+    seam('keep', '^src/tools/keep/', 'Only the command makes a keeper of a page that has not asked for it.'),
     seam('lab', '^src/lab/', 'It has internals that no app may rely on.'),
     ...Object.entries(LAYERS).flatMap(([folder, children]) => layered(folder, children.split(' '))),
     {

@@ -15,8 +15,11 @@ export async function buildProduct(root: string, outDir: string): Promise<void> 
   await build({ root, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
 }
 
-/** `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `newcomer`: an app that only joins and writes. */
-export type BenchPage = 'baseline' | 'app' | 'newcomer' | 'newcomer without hints';
+/**
+ * `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `newcomer`: an app that only joins and writes.
+ * `kept`: an app for `tabraft keep`.
+ */
+export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer without hints';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {

@@ -20,6 +20,7 @@ import { guests } from './guests.ts';
 import { idle } from './idle.ts';
 import { jank } from './jank.ts';
 import { join } from './join.ts';
+import { keeper } from './keeper.ts';
 import { keys } from './keys.ts';
 import { lock } from './lock.ts';
 import { members } from './members.ts';
@@ -87,4 +88,5 @@ export const BENCHMARKS: readonly Benchmark[] = [
   writePauses,
   state,
   backup,
+  keeper,
 ];

@@ -117,7 +117,7 @@ test.describe('the tools of the installed tarball', () => {
   }
 
   test('each help names the commands as the user types them', async ({ profile }) => {
-    for (const tool of ['check', 'sim', 'client', 'monitor', 'replay']) {
+    for (const tool of ['check', 'sim', 'client', 'monitor', 'replay', 'keep']) {
       const { status, out } = await tabraft(profile, `${tool} --help`);
       expect([status, out]).toEqual([0, expect.stringMatching(`^Usage: npx tabraft ${tool} `)]);
       expect(out).not.toMatch(/npm (run|start)/);

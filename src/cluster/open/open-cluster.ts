@@ -8,6 +8,7 @@ import { guestNetworkOf } from '../guests/network/guest-network.ts';
 import { openNetwork, tell, warn } from './open-network.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/options.ts';
 import type { Platform } from '../supervisor/platform.ts';
+import { keeperHook, type RoomOpening } from './keeper-hook.ts';
 import { testHook } from './test-hook.ts';
 import type { Cluster } from '../api/types.ts';
 import { browserPlatform } from '../browser/platform.ts';
@@ -27,7 +28,16 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : guestNetworkOf(browserWeb),
     onNotice: tell,
   };
-  return AppCluster.open(hook?.adjust(setup, options) ?? setup);
+  const start = (chosen: AppSetup<V>): Promise<Cluster<V>> =>
+    AppCluster.open(hook?.adjust(chosen, options) ?? chosen);
+  const opening: RoomOpening<V> = {
+    secret: parsed.secret,
+    asAsked: () => start(setup),
+    asKeeper: () => start({ ...setup, keeper: true }),
+    restore: (from) =>
+      start({ ...setup, from, secret: platform.createSecret(), bootstrap: true, guestNetwork: undefined }),
+  };
+  return keeperHook()?.open(opening) ?? opening.asAsked();
 }
 
 /** Throws if no cluster can be opened, or if the options are invalid. */

@@ -86,6 +86,8 @@ export interface GuestsDiagnosis {
 }
 
 const TIMEOUT_MS = 1000;
+/** `tabraft keep` recognises this gap, also in the pages of other releases. */
+export const SILENT_NODE = 'The node did not answer. Its figures are from its last report, if any.';
 
 /** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */
 export async function diagnose(
@@ -100,7 +102,7 @@ export async function diagnose(
   const status = statusOf();
   const report = run?.status ?? null;
   const gaps: string[] = [];
-  if (isFresh !== true) gaps.push('The node did not answer. Its figures are from its last report, if any.');
+  if (isFresh !== true) gaps.push(SILENT_NODE);
   if (site?.quota === undefined) gaps.push('The browser did not report its storage.');
   const diagnosis: Diagnosis = {
     ...status,

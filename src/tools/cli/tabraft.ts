@@ -41,6 +41,11 @@ const TOOLS: readonly Tool[] = [
     about: "run a node's recorded inputs again, and compare the effects",
     run: () => import('./replay.ts'),
   },
+  {
+    name: 'keep',
+    about: "keep an app's rooms open, and back them up; needs Playwright and a Chromium",
+    run: () => import('./keep.ts'),
+  },
 ];
 
 const command = installedCommand(process.env);

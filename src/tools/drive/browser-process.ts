@@ -11,7 +11,7 @@ const POLL_MS = 50;
 const SHOWN_OUTPUT_LENGTH = 2000;
 
 /** Chromium's last words where Linux allows it no user namespace, as in Docker and under Ubuntu's AppArmor rules. */
-const SANDBOX_FAILURE =
+export const SANDBOX_FAILURE =
   /No usable sandbox|SUID sandbox helper|Failed to move to new namespace|sandbox\/linux\//;
 
 export interface BrowserProcess {

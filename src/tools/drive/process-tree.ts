@@ -11,11 +11,27 @@ export function killTree(child: ChildProcess, signal: NodeJS.Signals): boolean {
   const { pid, exitCode, signalCode } = child;
   if (pid === undefined || exitCode !== null || signalCode !== null) return false;
   if (process.platform === 'win32') {
-    spawnSync('taskkill', ['/pid', String(pid), '/T', '/F'], { stdio: 'ignore' });
+    killTreeOf(pid);
     // A policy may forbid taskkill. The child itself must still end, because callers wait for that.
     child.kill();
   } else {
     process.kill(-pid, signal);
   }
   return true;
+}
+
+/** Kills a process that another program has spawned, and its descendants. It may have ended already. */
+export function killTreeOf(pid: number): void {
+  if (process.platform === 'win32') {
+    spawnSync('taskkill', ['/pid', String(pid), '/T', '/F'], { stdio: 'ignore' });
+    return;
+  }
+  // A process that a wrapper script has started leads no group.
+  for (const target of [-pid, pid]) {
+    try {
+      process.kill(target, 'SIGKILL');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    }
+  }
 }

@@ -107,14 +107,14 @@ describe('the installed command', () => {
   test('its help lists the subcommands', async () => {
     const { out } = await tabraft('--help');
     const names = [...out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
-    expect(names).toEqual(['check', 'sim', 'client', 'monitor', 'replay']);
+    expect(names).toEqual(['check', 'sim', 'client', 'monitor', 'replay', 'keep']);
   });
 
   test('an unknown subcommand ends it with exit code 2', async () => {
     expect(await tabraft('simulate')).toEqual({
       status: 2,
       out: '',
-      err: 'Unknown subcommand "simulate": expected one of check, sim, client, monitor, replay\nSee npx tabraft --help\n',
+      err: 'Unknown subcommand "simulate": expected one of check, sim, client, monitor, replay, keep\nSee npx tabraft --help\n',
     });
   });
 

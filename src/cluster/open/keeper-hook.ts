@@ -1,0 +1,26 @@
+import type { Cluster } from '../api/types.ts';
+
+/**
+ * Where `tabraft keep` attaches to the library (docs/decisions/0080). Only a script of this page can set the hook. Raise
+ * the number when the command can no longer serve the pages of an earlier release.
+ */
+export const KEEPER_HOOK = 'tabraft/keeper-hook/1';
+
+/** The ways to carry out one call of `openCluster` or `createCluster`. Each uses the app's options. */
+export interface RoomOpening<V> {
+  /** The secret of the app's `invitation`. Null: the call names no room. */
+  readonly secret: string | null;
+  asAsked(): Promise<Cluster<V>>;
+  asKeeper(): Promise<Cluster<V>>;
+  /** Founds another room from a backup. This opening serves no guests, so it acknowledges no write of theirs. */
+  restore(from: Blob): Promise<Cluster<V>>;
+}
+
+export interface KeeperHook {
+  /** Returns the cluster that the app gets. */
+  open<V>(opening: RoomOpening<V>): Promise<Cluster<V>>;
+}
+
+export function keeperHook(): KeeperHook | undefined {
+  return Reflect.get(globalThis, Symbol.for(KEEPER_HOOK)) as KeeperHook | undefined;
+}

@@ -1,0 +1,131 @@
+import type { Cluster, Diagnosis } from '../../cluster/index.ts';
+import type { KeeperHook, RoomOpening } from '../../cluster/keep.ts';
+
+export interface AgentOrders {
+  /** The name of the hook's symbol. */
+  readonly hook: string;
+  readonly origin: string;
+  readonly secret: string;
+  /** `restore`: the app's call stays pending, and only lends its options. */
+  readonly purpose: 'keep' | 'restore';
+}
+
+/** How far the page has come with its room. `opening`: the app has asked for it. */
+export type PageSight =
+  | { readonly kind: 'no-room' | 'other-room' | 'opening' }
+  | { readonly kind: 'failed'; readonly reason: string }
+  | { readonly kind: 'open'; readonly diagnosis: Diagnosis };
+
+export interface PageAgent {
+  /** Waits until the room has changed since the last look, but at most `waitMs`. */
+  look(waitMs: number): Promise<PageSight>;
+  /** Throws if the page has not opened the room. */
+  room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
+  /** Returns the new room's invitation. */
+  restore(backup: Blob): Promise<string>;
+}
+
+declare global {
+  var tabraftKeeper: PageAgent;
+}
+
+/**
+ * Runs in each frame before the app's scripts. Playwright sends its source text, so it uses nothing from outside. Its inner
+ * functions are methods, because a compiler may wrap other named functions in a helper.
+ */
+export function installAgent({ hook, origin, secret, purpose }: AgentOrders, scope = globalThis): void {
+  let sight: PageSight = { kind: 'no-room' };
+  let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
+  let lent: RoomOpening<unknown> | null = null;
+  let knowsHook = false;
+  let hasChanged = false;
+  let wake: (() => void) | null = null;
+
+  const page = {
+    onChange(): void {
+      hasChanged = true;
+      wake?.();
+    },
+    set(next: PageSight): void {
+      sight = next;
+      page.onChange();
+    },
+    /** The page must not join as an ordinary member, because it might take a vote and then close. */
+    refuse(reason: string): Error {
+      page.set({ kind: 'failed', reason });
+      return new Error(reason);
+    },
+    /** An app may open its room twice, and close either. */
+    current(): (typeof rooms)[number] | undefined {
+      rooms = rooms.filter(({ status }) => status.phase !== 'closed');
+      return rooms[0];
+    },
+  };
+
+  const keeperHook: KeeperHook = {
+    async open(opening) {
+      knowsHook = true;
+      if (scope.location.origin !== origin)
+        throw page.refuse(
+          `The link leads to another site. Put the final address into the file: ${scope.location.origin}`,
+        );
+      if (opening.secret !== secret) {
+        if (sight.kind === 'no-room') page.set({ kind: 'other-room' });
+        return opening.asAsked();
+      }
+      if (scope.top !== scope.self) throw page.refuse('A keeper does not open its room in a frame.');
+      page.set({ kind: 'opening' });
+      if (purpose === 'restore') {
+        lent = opening as RoomOpening<unknown>;
+        return new Promise(() => undefined);
+      }
+      try {
+        const room = await opening.asKeeper();
+        rooms.push(room);
+        room.addEventListener('change', () => page.onChange());
+        // This shows again if the app closes the room.
+        page.set({ kind: 'no-room' });
+        return room;
+      } catch (error) {
+        throw page.refuse((error as Error).message);
+      }
+    },
+  };
+  Reflect.set(scope, Symbol.for(hook), keeperHook);
+
+  // A member of each older release opens this channel before it joins.
+  scope.BroadcastChannel = new Proxy(scope.BroadcastChannel, {
+    construct(target, args: [string], newTarget) {
+      if (!knowsHook && /^tabraft\/.*\/pages$/.test(args[0]))
+        throw page.refuse('The app is built with an older tabraft. Deploy it with 0.5.0 or newer.');
+      return Reflect.construct(target, args, newTarget) as BroadcastChannel;
+    },
+  });
+
+  if (!scope.isSecureContext) page.refuse('The page needs HTTPS, unless it is on localhost.');
+
+  scope.tabraftKeeper = {
+    async look(waitMs) {
+      if (!hasChanged)
+        await new Promise<void>((resolve) => {
+          wake = resolve;
+          setTimeout(resolve, waitMs);
+        });
+      hasChanged = false;
+      const room = page.current();
+      return room ? { kind: 'open', diagnosis: await room.diagnose() } : sight;
+    },
+    room() {
+      const room = page.current();
+      if (room === undefined) throw new Error('The page has closed the room.');
+      return room;
+    },
+    async restore(backup) {
+      if (lent === null) throw new Error('The page has not asked for the room.');
+      const room = await lent.restore(backup);
+      await room.ready();
+      await room.close();
+      return room.invitation;
+    },
+  };
+}

@@ -1,0 +1,23 @@
+import { open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+/** Writes a file that only this user can read. After a crash or a power cut, it has its old content or all of the new. */
+export async function writePrivateFile(file: string, text: string, part = `${file}.part`): Promise<void> {
+  await rm(part, { force: true });
+  try {
+    const handle = await open(part, 'wx', 0o600);
+    try {
+      await handle.writeFile(text);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+    await rename(part, file);
+  } finally {
+    await rm(part, { force: true });
+  }
+  // Windows cannot sync a folder.
+  if (process.platform === 'win32') return;
+  const folder = await open(dirname(file), 'r');
+  await folder.sync().finally(() => folder.close());
+}

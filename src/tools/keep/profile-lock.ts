@@ -1,0 +1,70 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { readdir, realpath, rm } from 'node:fs/promises';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+
+// A command holds its profile by listening on a local socket, which also answers the health check. The system closes the
+// socket when the process dies, so a lock is never stale.
+
+const IN_USE =
+  'The profile is in use by another tabraft keep. Stop that one first, or give this one its own --profile.';
+const ANSWER_TIMEOUT_MS = 10_000;
+const IS_WINDOWS = process.platform === 'win32';
+
+/** Each command listens before it looks for others. So of two that start together, at least one sees the other. */
+export async function lockProfile(folder: string, answer: () => string): Promise<Server> {
+  const own = IS_WINDOWS ? await pipeOf(folder) : join(folder, `keep-${randomBytes(4).toString('hex')}.sock`);
+  // A client may hang up before it has read the answer.
+  const server = createServer((socket) => socket.on('error', () => undefined).end(answer()));
+  try {
+    await once(server.listen(own), 'listening');
+    for (const other of await socketsOf(folder)) {
+      if (other === own) continue;
+      const socket = await reach(other);
+      socket?.destroy();
+      if (socket !== null) throw new Error(IN_USE);
+      await rm(other, { force: true });
+    }
+    return server;
+  } catch (error) {
+    server.close();
+    throw (error as NodeJS.ErrnoException).code === 'EADDRINUSE' ? new Error(IN_USE) : error;
+  }
+}
+
+/** Null: no command holds the profile. */
+export async function askHolder(folder: string): Promise<string | null> {
+  for (const path of await socketsOf(folder)) {
+    const socket = await reach(path);
+    if (socket === null) continue;
+    socket.setTimeout(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error('The keeper does not answer.')));
+    return text(socket);
+  }
+  return null;
+}
+
+async function socketsOf(folder: string): Promise<string[]> {
+  if (IS_WINDOWS) return [await pipeOf(folder)];
+  const names = await readdir(folder);
+  return names.filter((name) => /^keep-[\da-f]{8}\.sock$/.test(name)).map((name) => join(folder, name));
+}
+
+async function pipeOf(folder: string): Promise<string> {
+  const path = await realpath(folder);
+  return `\\\\.\\pipe\\tabraft-keep-${createHash('sha256').update(path).digest('hex')}`;
+}
+
+/** Null: no process listens there. */
+async function reach(path: string): Promise<Socket | null> {
+  const socket = connect(path);
+  try {
+    await once(socket, 'connect');
+    return socket;
+  } catch (error) {
+    if (['ECONNREFUSED', 'ECONNRESET', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      return null;
+    throw error;
+  }
+}

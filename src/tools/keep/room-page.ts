@@ -1,0 +1,159 @@
+import type { Page, Response } from 'playwright';
+import { KEEPER_HOOK } from '../../cluster/keep.ts';
+import { answerOf } from './deadline.ts';
+import { digestsOf, type CodeFile } from './deploys.ts';
+import type { RoomLink } from './links.ts';
+import { installAgent, type AgentOrders, type PageSight } from './page-agent.ts';
+import { causeOf } from './room-state.ts';
+
+/** The app's page with one room. Each call has a deadline. */
+export interface RoomPage {
+  /** The HTML, and the scripts of its own site that the page has loaded. */
+  readonly code: readonly CodeFile[];
+  /** The last uncaught error of the app. */
+  readonly lastError: string | null;
+  load(link: RoomLink, purpose: AgentOrders['purpose']): Promise<void>;
+  look(waitMs: number): Promise<PageSight>;
+  export(): Promise<string>;
+  /** Returns the new room's invitation. */
+  restore(backup: Buffer): Promise<string>;
+  leave(): Promise<void>;
+  /** It never rejects. */
+  close(): Promise<void>;
+}
+
+/** Exports, restores and the start of a node take time in proportion to the data. They get this many timeouts. */
+export const BULK_FACTOR = 10;
+const CHUNK_BYTES = 1 << 20;
+const GOODBYE_MS = 3000;
+const MAX_CODE_FILES = 500;
+
+export class ChromiumPage implements RoomPage {
+  code: CodeFile[] = [];
+  lastError: string | null = null;
+
+  /** `onStuck`: the browser has not closed the page. */
+  constructor(
+    private readonly page: Page,
+    private readonly timeoutMs: number,
+    private readonly onStuck: () => void,
+  ) {
+    page.on('pageerror', (error) => (this.lastError = causeOf(error)));
+  }
+
+  async load({ url, secret }: RoomLink, purpose: AgentOrders['purpose']): Promise<void> {
+    const { page } = this;
+    const { origin } = new URL(url);
+    // The body of a response is gone once the page has navigated.
+    page.on('response', (response) => void this.#record(response, origin).catch(() => undefined));
+    await this.#ask(this.#prepare({ hook: KEEPER_HOOK, origin, secret, purpose }));
+    const response = await page
+      .goto(url, { waitUntil: 'commit', timeout: this.timeoutMs })
+      .catch((error: unknown) => {
+        throw new Error(`The page cannot be loaded: ${causeOf(error)}`);
+      });
+    if (response?.ok() === false)
+      throw new Error(`The app’s server answers with status ${response.status()}.`);
+  }
+
+  async #prepare(orders: AgentOrders): Promise<void> {
+    await this.page.addInitScript(installAgent, orders);
+    const session = await this.page.context().newCDPSession(this.page);
+    // A cached script would hide a deploy.
+    await session.send('Network.clearBrowserCache');
+    // Chromium would otherwise evict the room when the disk gets full. The grant lasts as long as the session.
+    await session.send('Browser.grantPermissions', {
+      origin: orders.origin,
+      permissions: ['durableStorage'],
+    });
+  }
+
+  async #record(response: Response, origin: string): Promise<void> {
+    const url = response.url();
+    const kind = response.request().resourceType();
+    if (kind !== 'document' && kind !== 'script') return;
+    if (!response.ok() || !url.startsWith(`${origin}/`) || response.frame() !== this.page.mainFrame()) return;
+    if (kind === 'document') this.code = [];
+    const { code } = this;
+    const digests = digestsOf(kind, await response.body());
+    if (code.length < MAX_CODE_FILES && !code.some((file) => file.url === url))
+      code.push({ url, kind, digests });
+  }
+
+  async look(waitMs: number): Promise<PageSight> {
+    try {
+      return await this.#ask(
+        this.page.evaluate((ms) => tabraftKeeper.look(ms), waitMs),
+        waitMs + this.timeoutMs,
+      );
+    } catch (error) {
+      // The app may reload or redirect its page.
+      if (causeOf(error).includes('context was destroyed')) return { kind: 'no-room' };
+      throw error;
+    }
+  }
+
+  export(): Promise<string> {
+    return this.#ask(this.#export(), BULK_FACTOR * this.timeoutMs);
+  }
+
+  /** A backup travels in chunks, because the size of a message to or from the browser is limited. */
+  async #export(): Promise<string> {
+    const reader = await this.page.evaluateHandle(async (timeoutMs) => {
+      const backup = await tabraftKeeper.room().export({ invitations: true, timeoutMs });
+      return backup.stream().pipeThrough(new TextDecoderStream()).getReader();
+    }, this.timeoutMs);
+    try {
+      let text = '';
+      for (;;) {
+        const chunk = await reader.evaluate((stream) => stream.read());
+        if (chunk.done) return text;
+        text += chunk.value;
+      }
+    } finally {
+      await reader.dispose();
+    }
+  }
+
+  restore(backup: Buffer): Promise<string> {
+    return this.#ask(this.#restore(backup), BULK_FACTOR * this.timeoutMs);
+  }
+
+  async #restore(backup: Buffer): Promise<string> {
+    const chunks = await this.page.evaluateHandle((): BlobPart[] => []);
+    for (let at = 0; at < backup.length; at += CHUNK_BYTES)
+      await chunks.evaluate(
+        (all, base64) => all.push(Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))),
+        backup.toString('base64', at, at + CHUNK_BYTES),
+      );
+    return chunks.evaluate((all) => tabraftKeeper.restore(new Blob(all)));
+  }
+
+  leave(): Promise<void> {
+    return this.#ask(
+      this.page.evaluate(() => tabraftKeeper.room().leave()),
+      BULK_FACTOR * this.timeoutMs,
+    );
+  }
+
+  async close(): Promise<void> {
+    // A goodbye frees the tab's locks at once. A broken page cannot say it.
+    await this.#ask(
+      this.page.evaluate(() => tabraftKeeper.room().close()),
+      GOODBYE_MS,
+    ).catch(() => undefined);
+    await this.#ask(this.page.close()).catch(this.onStuck);
+  }
+
+  async #ask<T>(work: Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
+    try {
+      return await answerOf('page', timeoutMs, work);
+    } catch (error) {
+      if (/(?:Target|Page) crashed/.test(causeOf(error)))
+        throw new Error('The page has crashed.', { cause: error });
+      if (causeOf(error).includes('browser has been closed'))
+        throw new Error('The browser has ended, or closed the page.', { cause: error });
+      throw error;
+    }
+  }
+}

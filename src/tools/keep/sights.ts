@@ -1,0 +1,45 @@
+import type { Diagnosis } from '../../cluster/index.ts';
+import { SILENT_NODE } from '../../cluster/keep.ts';
+import { sleep, type Clock } from '../../base/clock.ts';
+import type { PageSight } from './page-agent.ts';
+import { BULK_FACTOR, type RoomPage } from './room-page.ts';
+
+/** A look at an idle page takes this long. */
+const IDLE_LOOK_MS = 5000;
+/** A busy room changes all the time, and each look costs CPU time. */
+const PAUSE_MS = 250;
+
+const OVERDUE = {
+  'no-room':
+    'The page opens no room. It must call openCluster of tabraft 0.5.0 or newer by itself, without a click or a login, and not in a frame.',
+  'other-room':
+    'The page opens another room than its link’s. It must pass the link to openCluster as `invitation`.',
+  opening: 'The page’s call of openCluster does not end.',
+  open: 'The room’s worker does not answer.',
+};
+
+/** Yields what a loaded page shows, after each change and every few seconds. Throws when the page is of no more use. */
+export async function* sightsOf(
+  page: RoomPage,
+  { clock, timeoutMs }: { readonly clock: Pick<Clock, 'now' | 'after'>; readonly timeoutMs: number },
+): AsyncGenerator<PageSight, never> {
+  let troubleSince: number | null = clock.now();
+  for (;;) {
+    const sight = await page.look(IDLE_LOOK_MS);
+    if (sight.kind === 'failed') throw new Error(sight.reason);
+    if (sight.kind === 'open' && isAlive(sight.diagnosis)) troubleSince = null;
+    else {
+      troubleSince ??= clock.now();
+      const limitMs = sight.kind === 'opening' ? BULK_FACTOR * timeoutMs : timeoutMs;
+      const appsError = page.lastError === null ? '' : ` The page’s last error: ${page.lastError}`;
+      if (clock.now() - troubleSince >= limitMs) throw new Error(OVERDUE[sight.kind] + appsError);
+    }
+    yield sight;
+    await sleep(clock, PAUSE_MS);
+  }
+}
+
+/** The library itself restarts a node in the phase `starting`. */
+function isAlive({ phase, gaps }: Diagnosis): boolean {
+  return phase === 'starting' || !gaps.includes(SILENT_NODE);
+}
