@@ -9,7 +9,7 @@ import { PLAIN, STRICT, typeErrorsOf } from './support/type-errors.ts';
 
 // The manual, as the package ships it.
 
-const PLAIN_PAGES = ['README.md', 'docs/signaling.md'];
+const PLAIN_PAGES = ['README.md', 'docs/recipes.md', 'docs/signaling.md'];
 const LAB_PAGE = 'docs/lab-api.md';
 /** tutorial.e2e.ts checks it step by step. */
 const TUTORIAL = 'docs/tutorial.md';
@@ -68,7 +68,7 @@ test('the code blocks for apps have the right types', async () => {
 });
 
 test('the code blocks in plain JavaScript call the package correctly', async () => {
-  const given = `declare const server: import('node:http').Server;
+  const given = `declare const server: import('node:http').Server, cluster: import('tabraft').Cluster;
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
     declare function show(what: unknown): void;`;

@@ -167,15 +167,15 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
   });
 
   await test.step('the calls for the console give the member’s link, and empty the list', async () => {
-    const [empty, membersLink] = (await codeBlocksOf('docs/tutorial.md')).filter(
-      ({ heading }) => heading === 'Next',
-    );
-    const coHost = await visit(
+    const blocks = await codeBlocksOf('docs/tutorial.md');
+    const membersLink = blocks.find(({ heading }) => heading.startsWith('7. '));
+    const empty = blocks.find(({ heading }) => heading === 'Next');
+    const member = await visit(
       await otherBrowser(),
       await deployedHost.evaluate<string>(membersLink?.code ?? ''),
     );
-    await expectList([coHost], ['Soup: Bob']);
+    await expectList([member], ['Soup: Bob']);
     await deployedHost.evaluate(`(async () => { ${empty?.code} })()`);
-    await expect(coHost.getByRole('listitem')).toHaveCount(0);
+    await expect(member.getByRole('listitem')).toHaveCount(0);
   });
 });

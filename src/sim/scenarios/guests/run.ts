@@ -139,9 +139,9 @@ class GuestRun {
     if (referee.violation === null) await this.#probe();
     checkLeftovers(referee);
     for (const check of referee.finalChecks) check();
-    // Half of the runs end with a room that has a problem.
+    // Three of four runs end with a room that has a problem.
     const { seed } = this.options;
-    const trouble = TROUBLES[seed % (2 * TROUBLES.length)];
+    const trouble = TROUBLES[seed % (TROUBLES.length + 1)];
     if (trouble !== undefined && referee.violation === null)
       await new TroubledRoom(referee, trouble, seed).play();
   }

@@ -7,7 +7,7 @@ import type { Referee } from '../../workload/referee.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
 import { OPTIONS } from './guest-scenario.ts';
 
-export const TROUBLES = ['room forked', 'room outdated'] as const;
+export const TROUBLES = ['room forked', 'room outdated', 'room restored'] as const;
 type Trouble = (typeof TROUBLES)[number];
 
 const GUESTS = 3;
@@ -23,8 +23,8 @@ interface RoomGuest {
 }
 
 /**
- * A laptop has the only vote. A phone has started anew, or has newer actions, and comes and goes. This room has a network
- * of its own, because the oracle of the other guests follows one history.
+ * A laptop has the only vote. A phone has started anew, or has newer actions, and comes and goes. Or one of the two has
+ * restored a backup. This room has a network of its own, because the oracle of the other guests follows one history.
  */
 export class TroubledRoom {
   readonly #network: TabNetwork;
@@ -33,6 +33,8 @@ export class TroubledRoom {
   readonly #clusters = new Map<SimTab, Cluster>();
   readonly #guests: RoomGuest[] = [];
   #invitation = '';
+  /** The laptop's restore leaves the phone without a quorum. The phone's restore forks the room. */
+  #restored: { readonly tab: SimTab; readonly invitation: string } | null = null;
 
   constructor(
     private readonly referee: Referee,
@@ -61,12 +63,21 @@ export class TroubledRoom {
       await phone.startAnew();
       await this.#open(this.#laptop);
     }
+    if (this.trouble === 'room restored') await this.#restore(await phone.export({ invitations: true }));
     await this.#check();
     for (let count = 0; count < EVENTS; count += 1) {
       await this.#disturb();
       await this.#addGuest(link);
       await this.#check();
     }
+  }
+
+  async #restore(from: Blob): Promise<void> {
+    const tab = this.#network.time.draw([0, 1]) === 0 ? this.#laptop : this.#phone;
+    this.#close(tab);
+    const cluster = await tab.createCluster({ ...OPTIONS, from });
+    this.#restored = { tab, invitation: cluster.invitation };
+    await this.#use(tab, cluster);
   }
 
   async #disturb(): Promise<void> {
@@ -95,9 +106,21 @@ export class TroubledRoom {
     const phone = this.#clusters.get(this.#phone);
     const isStalled = this.trouble === 'room outdated' && phone === undefined;
     const expectedError = isStalled ? 'older-tabs' : null;
-    const expectedCode = this.trouble === 'room forked' ? 'forked' : expectedError;
-    const message = this.#clusters.get(this.#laptop)?.status.message;
-    referee.check(message !== null, 'problems', `${this.trouble}: the laptop has no message`);
+    const isForked = this.trouble === 'room forked' || this.#restored?.tab === this.#phone;
+    const expectedCode = isForked ? 'forked' : expectedError;
+    const laptop = this.#clusters.get(this.#laptop);
+    const isToldRight = (laptop?.status.message === null) === this.#isReplaced;
+    referee.check(
+      isToldRight,
+      'problems',
+      `${this.trouble}: the laptop has the message ${laptop?.status.message}`,
+    );
+    for (const { status } of this.#clusters.values())
+      referee.check(
+        status.isForked === isForked,
+        'problems',
+        `${this.trouble}: isForked is ${status.isForked}`,
+      );
     for (const { guest, actions } of this.#guests) {
       const { code } = guest.status;
       referee.check(code === expectedCode, 'problems', `${this.trouble}: a guest has the code ${code}`);
@@ -107,17 +130,38 @@ export class TroubledRoom {
         (thrown: unknown) => (thrown as ClusterError).code,
       );
       referee.check(error === expectedError, 'problems', `${this.trouble}: a call has the error ${error}`);
-      referee.check((await phone?.get(key)) !== null, 'successor', 'the phone lacks the action of a guest');
+      await this.#checkEffect(key);
     }
   }
 
+  async #checkEffect(key: string): Promise<void> {
+    const { referee } = this;
+    const phone = this.#clusters.get(this.#phone);
+    if (this.#restored === null) {
+      referee.check((await phone?.get(key)) !== null, 'successor', 'the phone lacks the action of a guest');
+      return;
+    }
+    const rooms = [this.#clusters.get(this.#laptop), this.#isReplaced ? undefined : phone];
+    const entries = await Promise.all(rooms.map(async (room) => room?.get(key)));
+    const { length } = entries.filter(Boolean);
+    referee.check(length === 1, 'successor', `${length} rooms have the action of a guest`);
+  }
+
+  get #isReplaced(): boolean {
+    return this.#restored?.tab === this.#laptop;
+  }
+
   async #open(tab: SimTab): Promise<Cluster> {
-    const cluster = await tab.openCluster({ ...OPTIONS, invitation: this.#invitation });
+    const invitation = this.#restored?.tab === tab ? this.#restored.invitation : this.#invitation;
+    return this.#use(tab, await tab.openCluster({ ...OPTIONS, invitation }));
+  }
+
+  async #use(tab: SimTab, cluster: Cluster): Promise<Cluster> {
     const isOutdated = tab === this.#laptop && this.trouble === 'room outdated';
     withActions(cluster, { version: isOutdated ? 1 : 2, actions: ACTIONS });
     this.#invitation ||= cluster.invitation;
     this.#clusters.set(tab, cluster);
-    await cluster.ready();
+    if (tab === this.#laptop || !this.#isReplaced) await cluster.ready();
     return cluster;
   }
 
