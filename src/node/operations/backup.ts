@@ -42,15 +42,14 @@ export async function writeBackup(
 ): Promise<Blob> {
   const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
   const chunks: Blob[] = [];
-  const invitations: { key: string; value: string; revision: number }[] = [];
+  const invitations: { key: string; value: string; modified: number }[] = [];
   const version = withInvitations ? VERSION_WITH_INVITATIONS : VERSION;
   let text = lineOf({ format: FORMAT, version, app, revision });
   let keys = 0;
   await inShortTasks(view.items(), ([key, read]) => {
-    const item = read();
-    const { value, owner } = item;
+    const { value, owner, modified } = read();
     if (withInvitations && key.startsWith(GUESTS) && key !== ORIGIN_KEY)
-      invitations.push({ key, value, revision: item.revision });
+      invitations.push({ key, value, modified });
     if (owner !== 0 || key.startsWith(TRANSIENT)) return;
     keys += 1;
     text += lineOf({ key, value });
@@ -58,7 +57,7 @@ export async function writeBackup(
     chunks.push(new Blob([text]));
     text = '';
   });
-  invitations.sort((one, other) => one.revision - other.revision);
+  invitations.sort((one, other) => one.modified - other.modified);
   const oldestFirst = new Map(invitations.map(({ key, value }) => [key, value]));
   for (const [key, value] of oldestFirst) text += lineOf({ key, value });
   const checksum = withInvitations ? checksumOfInvitations(oldestFirst) : undefined;

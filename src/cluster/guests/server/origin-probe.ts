@@ -1,4 +1,4 @@
-import type { DeviceClock } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { GuestKeys, GuestNetwork, ListeningMember, MemberSearch } from '../network/network.ts';
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
 import type { OriginAnswer, OriginQuestion, Refused } from '../protocol/messages.ts';
@@ -12,7 +12,7 @@ export function proofOf(network: GuestNetwork, { secret }: GuestKeys): Promise<s
 }
 
 interface ProbeDeps {
-  readonly clock: DeviceClock;
+  readonly clock: Clock;
   readonly origin: string;
   readonly proof: Promise<string>;
   search(onChange: () => void): MemberSearch;
