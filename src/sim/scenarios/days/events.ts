@@ -121,14 +121,14 @@ export class Events {
     const ways = people.map(() => common ?? drawWay());
     const staying = room.present.filter((person) => !people.includes(person));
     const handsOver = (way: Way): boolean =>
-      way === 'leave' || (way === 'close' && room.policy.quorum === 'dynamic');
+      way === 'leave' || (way === 'close' && judge.table.quorum === 'dynamic');
     const isHandedOver = judge.isWriting && ways.every(handsOver);
     const promise = judge.table.canWrite(staying) ? 'table' : isHandedOver ? 'handOver' : null;
     const leavesTogether = judge.isWriting && ways.every((way) => way === 'leave');
     if (leavesTogether && staying.length === 0 && people.length > 1) this.count('everybody leaves');
     // A sole browser cannot hand over to absent ones.
     const mustResolve = leavesTogether && people.length + staying.length > 1;
-    if (judge.isWriting) judge.table.onDeparture(ways.some((way) => way.endsWith('leave')));
+    if (judge.isWriting) judge.table.onDeparture(people.filter((_, at) => ways[at]?.endsWith('leave')));
     const spreadMs = room.pick([0, 100, 3 * room.roundTripMs]);
     const go = async (person: DayPerson, at: number): Promise<void> => {
       await room.sleep(room.draw([0, spreadMs]));
@@ -144,7 +144,7 @@ export class Events {
     const leader = room.visits.find(({ cluster }) => cluster.status.role === 'leader')?.person;
     const last = room.pick(room.present.filter((person) => person !== leader));
     const others = room.present.filter((person) => person !== last);
-    this.judge.table.onDeparture(false);
+    this.judge.table.onDeparture([]);
     for (const person of others) await this.go(person, room.chance(0.8) ? 'lid' : 'killed');
     // A write of the last person could still reach the leader when that wakes up.
     await room.until(() => room.visits.every(isStuck), 5 * room.timeoutMs);

@@ -1,4 +1,5 @@
 import { configurationInForce } from '../../../core/raft/state.ts';
+import { KeeperChecks } from './keeper-checks.ts';
 import { ShownData } from './shown.ts';
 import { Table } from './table.ts';
 import type { Invariant } from '../../workload/referee.ts';
@@ -12,12 +13,14 @@ const IDLE_MS = 1200;
 export class Judge {
   readonly table: Table;
   readonly shown: ShownData;
+  readonly #keepers: KeeperChecks;
   /** The open tabs could write when they last tried. */
   isWriting = false;
 
   constructor(private readonly room: DayRoom) {
     this.table = new Table(room);
     this.shown = new ShownData(room);
+    this.#keepers = new KeeperChecks(room);
   }
 
   /** A cluster that can write does so within this time. */
@@ -34,6 +37,7 @@ export class Judge {
     this.isWriting = room.visits.length > 0 && (await this.#findsWriting(promise));
     if (room.visits.length > 0) room.referee.note(this.isWriting ? 'writing' : 'outage');
     if (this.isWriting) await this.#awaitPlacement();
+    else this.#keepers.checkOutages();
   }
 
   async #findsWriting(promise: Invariant | null): Promise<boolean> {
@@ -69,6 +73,7 @@ export class Judge {
     const isPlaced = await room.until(isStill, PROBATION_MS + this.limitMs, IDLE_MS + 2 * room.roundTripMs);
     room.referee.check(isPlaced, 'placement', table.misplacement() ?? 'the votes do not come to rest');
     table.onSettled();
+    this.#keepers.checkMarks();
     await this.shown.mark();
   }
 }

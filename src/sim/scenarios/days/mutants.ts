@@ -9,6 +9,7 @@ import { votersOf } from '../../../cluster/supervisor/votes.ts';
 import { WorkerMain } from '../../../node/worker-main.ts';
 import { CommitIndexWriter } from '../../../runtime/driver/commit-index-writer.ts';
 import { HandOver } from '../../../runtime/departures/hand-over.ts';
+import { Keepers } from '../../../runtime/departures/keepers.ts';
 import { VotePlacer } from '../../../runtime/departures/vote-placer.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
@@ -99,6 +100,33 @@ const BUGS: readonly TabMutant[] = [
     name: 'fork-not-told',
     bug: 'a cluster that has a quorum again forgets its successor',
     patchTabs: patch(Lineage.prototype, 'onQuorum', (_, lineage) => () => lineage.setSuccessor(null)),
+  },
+  {
+    name: 'keeper-not-stored',
+    bug: 'tabs know a keeper only from its own announcement',
+    patchTabs: patch(Keepers.prototype, 'store', () => NOTHING),
+  },
+  {
+    name: 'closed-keeper-loses-vote',
+    bug: 'a keeper that closes counts as an ordinary browser',
+    patchTabs: patch(
+      VotePlacer.prototype,
+      'members',
+      (members) => (leadership) =>
+        members(leadership).map((member) => ({
+          ...member,
+          isKeeper: member.isKeeper && member.wish === 'stay' && member.presence !== 'gone',
+        })),
+    ),
+  },
+  {
+    name: 'people-vote-beside-keeper',
+    bug: 'the leader places the votes without regard to keepers',
+    patchTabs: patch(
+      VotePlacer.prototype,
+      'members',
+      (members) => (leadership) => members(leadership).map((member) => ({ ...member, isKeeper: false })),
+    ),
   },
 ];
 

@@ -49,6 +49,8 @@ export class DayRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
   readonly people: DayPerson[] = [];
+  /** Their tabs have the option `keeper`. */
+  keepers: readonly DayPerson[] = [];
   readonly policy: { readonly quorum: Quorum; readonly voters: 3 | 5 };
   readonly roundTripMs: number;
   /** The shortest election timeout on this network. */
@@ -188,7 +190,8 @@ export class DayRoom {
   // ── Tabs ──────────────────────────────────────────────────────────────────────────────────────
 
   async open(person: DayPerson, tab: SimTab, invitation = this.invitation): Promise<Visit> {
-    const options = { app: APP, signaling: '/signaling', invitation, ...this.policy };
+    const keeper = this.keepers.includes(person);
+    const options = { app: APP, signaling: '/signaling', invitation, keeper, ...this.policy };
     const cluster = await tab.openCluster(options);
     this.invitation ||= cluster.invitation;
     this.#count += 1;

@@ -14,6 +14,7 @@ export const MUST_HAPPEN_IN_DAYS = [
   ...EVENT_KINDS,
   ...FRESH_START_KINDS,
   'outage',
+  'phase keeper-away',
   'shown checked',
   'phase stalled',
   'phase needs-reload',
@@ -24,6 +25,7 @@ export const MUST_HAPPEN_IN_DAYS = [
 export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
   const room = new DayRoom(seed, nodes, narrate);
   const { referee } = room;
+  if (hasKeepers(seed)) chooseKeepers(room);
   const judge = new Judge(room);
   const events = new Events(room, judge);
   const play = seed % 2 === 1 && room.people.length > 1 ? playOutage : playDays;
@@ -34,6 +36,16 @@ export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Pr
     committed: Math.max(0, ...[...room.acknowledged.values()].map(({ revision }) => revision % 2 ** 24)),
     faults: events.counts,
   });
+}
+
+function hasKeepers(seed: number): boolean {
+  return seed % 5 === 4;
+}
+
+/** Keepers come and go like the other people, so each fault hits them too. */
+function chooseKeepers(room: DayRoom): void {
+  room.keepers = room.some(room.people, room.pick([1, 1, 2, 3, 3, 4]));
+  room.referee.note('keepers', room.keepers.map(({ name }) => name).join(', '));
 }
 
 async function found(room: DayRoom, judge: Judge): Promise<void> {

@@ -1,6 +1,7 @@
+import type { Quorum } from '../../../cluster/index.ts';
 import type { DayPerson, DayRoom } from './room.ts';
 
-/** The table "Which tabs must be open" of docs/guarantees.md. It knows only what the tabs' statuses show. */
+/** The table "Which tabs must be open" of docs/guarantees.md, with its rule for keepers. It knows only what the tabs' statuses show. */
 export class Table {
   /** Any `needed` of these browsers can write. */
   #promise: { readonly among: readonly DayPerson[]; readonly needed: number } = { among: [], needed: 1 };
@@ -8,8 +9,23 @@ export class Table {
   #voting: readonly DayPerson[] = [];
   /** A browser has called `leave` since the votes last settled. */
   #hasLeaver = false;
+  /** Keepers had the votes when those last settled. */
+  #hadKeepers = false;
 
   constructor(private readonly room: DayRoom) {}
+
+  get quorum(): Quorum {
+    return this.#presentKeepers.length > 0 ? 'fixed' : this.room.policy.quorum;
+  }
+
+  get #presentKeepers(): DayPerson[] {
+    return this.room.present.filter((person) => this.room.keepers.includes(person));
+  }
+
+  /** The present browsers that may have a vote. */
+  get #eligible(): DayPerson[] {
+    return this.#presentKeepers.length > 0 ? this.#presentKeepers : this.room.present;
+  }
 
   canWrite(people: readonly DayPerson[]): boolean {
     const { among, needed } = this.#promise;
@@ -18,15 +34,23 @@ export class Table {
 
   /** Why the votes are not where the manual puts them. Null: they are. */
   misplacement(): string | null {
-    const { present, policy } = this.room;
+    const { policy, keepers } = this.room;
+    const present = this.#eligible;
+    const hasKeepers = this.#presentKeepers.length > 0;
     const owners = this.#ownersOfVotes();
     const voting = votingOf(owners);
     const shown = owners.map((owner) => owner?.name ?? 'nobody').join(', ');
+    const staysWithKeepers = this.#hadKeepers && !this.#hasLeaver;
+    if (
+      (hasKeepers || staysWithKeepers) &&
+      owners.some((owner) => owner !== undefined && !keepers.includes(owner))
+    )
+      return `only keepers should vote, but the votes are with ${shown}`;
     const fit = Math.min(policy.voters, present.length - 1 + (present.length % 2));
-    const isKept = policy.quorum === 'fixed' && !this.#hasLeaver;
+    const isKept = this.quorum === 'fixed' && !this.#hasLeaver && hasKeepers === this.#hadKeepers;
     const least = Math.max(fit, isKept ? this.#voting.length : 0);
     // A fixed quorum may grow while a browser's absence is not noticed yet.
-    const most = policy.quorum === 'fixed' ? policy.voters : fit;
+    const most = this.quorum === 'fixed' ? policy.voters : fit;
     if (voting.length < least || voting.length > most || owners.length % 2 === 0)
       return `${least} browsers should vote, but the votes are with ${shown}`;
     if (voting.length > 1 && new Set(owners).size < owners.length) return `a browser votes twice: ${shown}`;
@@ -41,17 +65,20 @@ export class Table {
   onSettled(): void {
     this.#voting = votingOf(this.#ownersOfVotes());
     this.#hasLeaver = false;
+    this.#hadKeepers = this.#presentKeepers.length > 0;
     this.#promise = { among: this.#voting, needed: Math.floor(this.#voting.length / 2) + 1 };
   }
 
   /**
-   * Browsers are about to leave. If votes can move meanwhile, only the present browsers together are certain to write.
+   * Browsers are about to go, and `leavers` call `leave`. If votes can move meanwhile, only the present browsers together are certain to write.
    */
-  onDeparture(isLeave: boolean): void {
-    const { present, policy } = this.room;
-    const hasSpare = this.#voting.length > 1 && present.some((person) => !this.#voting.includes(person));
+  onDeparture(leavers: readonly DayPerson[]): void {
+    const { present } = this.room;
+    const isLeave = leavers.some((person) => this.#eligible.includes(person));
+    const hasSpare =
+      this.#voting.length > 1 && this.#eligible.some((person) => !this.#voting.includes(person));
     this.#hasLeaver ||= isLeave;
-    if (isLeave || hasSpare || policy.quorum === 'dynamic')
+    if (isLeave || hasSpare || this.quorum === 'dynamic')
       this.#promise = { among: present, needed: present.length };
   }
 
