@@ -32,8 +32,6 @@ import { MemberTab, type TabSetup } from '../member/cluster-tab.ts';
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly app: string;
   readonly network: PageNetworkOptions;
-  /** As in `ClusterOptions`. */
-  readonly keeper?: boolean;
   /** Absent: this tab serves no guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
   /** Gets the notices unless there is a `log`. */

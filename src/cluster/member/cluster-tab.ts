@@ -32,6 +32,8 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly bootstrap?: boolean;
   /** The backup with which that cluster starts. */
   readonly from?: Blob | undefined;
+  /** As in `ClusterOptions`. */
+  readonly keeper?: boolean;
   /** Validates values by their keys. */
   readonly schemas?: Schemas;
   /** The app's logger. */

@@ -275,11 +275,14 @@ const EMPTY_HISTORY =
 const NO_CLUSTER =
   'The history is empty: no tab has opened a cluster. The app must use the same release of tabraft as the test.';
 
-/** Each browser can have a vote, and the number of voters is odd. */
+/** Each keeper can have a vote, or each browser if there is no keeper. The number of voters is odd. */
 function isFormed(own: OpeningStatus, all: readonly (OpeningStatus & { browser: object })[]): boolean {
   if (own.guest !== null) return own.isReady;
   const peers = all.filter(({ cluster }) => cluster === own.cluster);
-  const most = Math.min(own.maxVoters, new Set(peers.map(({ browser }) => browser)).size);
+  const keepers = peers.filter(({ isKeeper }) => isKeeper);
+  if (keepers.length > 0 && !own.onlyKeepersVote) return false;
+  const eligible = own.onlyKeepersVote ? keepers : peers;
+  const most = Math.min(own.maxVoters, new Set(eligible.map(({ browser }) => browser)).size);
   const hearsAll = peers.every(({ member }) => member !== null && !own.unreachable.includes(member));
   return own.isReady && hearsAll && own.voters >= most - ((most + 1) % 2);
 }

@@ -111,6 +111,9 @@ export interface OpeningStatus {
   /** The number of voters. 0: it is changing. */
   readonly voters: number;
   readonly maxVoters: number;
+  /** This tab is a keeper, or is about to become one. */
+  readonly isKeeper: boolean;
+  readonly onlyKeepersVote: boolean;
   /** The ids of the members that this tab does not hear. */
   readonly unreachable: readonly string[];
 }

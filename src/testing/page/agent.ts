@@ -20,7 +20,7 @@ export type OpenedTab<V> = Parameters<NonNullable<AppSetup<V>['onCreated']>>[1];
 
 interface Opening {
   readonly cluster: Pick<Cluster, 'status' | 'invitation'>;
-  readonly tab: Pick<OpenedTab<unknown>, 'supervisor'>;
+  readonly tab: Pick<OpenedTab<unknown>, 'supervisor'> & { readonly setup: { readonly keeper?: boolean } };
   readonly data: Pick<OpenedTab<unknown>['data'], 'items'>;
   readonly faults: PageFaults;
 }
@@ -150,7 +150,7 @@ export class PageAgent implements AgentCalls {
   }
 }
 
-function statusOf({ cluster: { status, invitation }, tab: { supervisor } }: Opening): OpeningStatus {
+function statusOf({ cluster: { status, invitation }, tab: { supervisor, setup } }: Opening): OpeningStatus {
   const { term = 0, voting } = supervisor.run?.status ?? {};
   return {
     cluster: supervisor.keys.clusterId,
@@ -162,6 +162,9 @@ function statusOf({ cluster: { status, invitation }, tab: { supervisor } }: Open
     message: status.message,
     voters: voting?.isSettled === true ? (voting.electorates[0]?.length ?? 0) : 0,
     maxVoters: voting?.policy.voters ?? 1,
+    isKeeper:
+      setup.keeper === true || status.members.some(({ name, isKeeper }) => isKeeper && name === status.name),
+    onlyKeepersVote: status.members.every(({ kind, isKeeper }) => isKeeper || kind === 'learner'),
     unreachable: status.members.flatMap(({ id, reachable }) => (reachable ? [] : id)),
   };
 }

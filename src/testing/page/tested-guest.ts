@@ -39,6 +39,8 @@ export class TestedGuest {
       message,
       voters: 0,
       maxVoters: 0,
+      isKeeper: false,
+      onlyKeepersVote: false,
       unreachable: [],
     };
   }

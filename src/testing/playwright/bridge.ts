@@ -6,6 +6,8 @@ import type { AgentCalls, NodeControl, Registration, Report } from '../contract/
 export const BINDING = '__tabraftReport';
 /** The page's `AgentCalls`. */
 export const AGENT = '__tabraftAgent';
+/** True in the pages of `openKeeper`. */
+export const KEEPER = '__tabraftKeeper';
 /** The test serves the instrumented worker here, on whatever origin asks for it. */
 export const WORKER_PATH = '/__tabraft__/worker.js';
 
@@ -17,6 +19,7 @@ export type PageMessage = { readonly document: string } & (
 export interface Bridge {
   [BINDING](message: PageMessage): Promise<Registration>;
   [AGENT]?: AgentCalls;
+  [KEEPER]?: true;
 }
 
 /** A worker's message outside comlink. It uses comlink's port, so it arrives before the response to a later `flush`. */

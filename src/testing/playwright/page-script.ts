@@ -2,7 +2,15 @@ import { wrap } from 'comlink';
 import { TEST_HOOK, watchWorker, type NodeWorker, type TestHook } from '../../cluster/platform.ts';
 import type { AgentCalls, NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent } from '../page/agent.ts';
-import { AGENT, BINDING, WORKER_PATH, type Bridge, type WorkerCalls, type WorkerMessage } from './bridge.ts';
+import {
+  AGENT,
+  BINDING,
+  KEEPER,
+  WORKER_PATH,
+  type Bridge,
+  type WorkerCalls,
+  type WorkerMessage,
+} from './bridge.ts';
 import { ReportOutbox } from './outbox.ts';
 
 // Runs in each frame before the app's scripts.
@@ -57,6 +65,7 @@ const hook: TestHook = {
     const setup = agent.withFaults(given);
     return {
       ...setup,
+      ...(bridge[KEEPER] && { keeper: true }),
       platform: { ...setup.platform, startWorker, createChannel: () => outbox.createChannel() },
       onCreated: (cluster, tab) => agent.attach(cluster, tab),
     };

@@ -1,7 +1,7 @@
 import type { Browser, BrowserContext, Page } from '@playwright/test';
 import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
 import { TestSession } from '../conductor/session.ts';
-import { BINDING, WORKER_PATH, type PageMessage } from './bridge.ts';
+import { BINDING, KEEPER, WORKER_PATH, type PageMessage } from './bridge.ts';
 import { digestOf } from './digest.ts';
 import { PageTab } from './page-tab.ts';
 import type { PageOptions, Tabraft } from './types.ts';
@@ -61,9 +61,12 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
   }
 
   async openPerson(url: string, options?: PageOptions): Promise<Page> {
-    const context = await this.browser.newContext();
-    this.#people.push(context);
-    await this.attach(context);
+    return this.#open(await this.#addPerson(), url, options);
+  }
+
+  async openKeeper(url: string, options?: PageOptions): Promise<Page> {
+    const context = await this.#addPerson();
+    await context.addInitScript(`globalThis.${KEEPER} = true;`);
     return this.#open(context, url, options);
   }
 
@@ -123,6 +126,13 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
 
   async close(): Promise<void> {
     await Promise.all(this.#people.map((context) => context.close()));
+  }
+
+  async #addPerson(): Promise<BrowserContext> {
+    const context = await this.browser.newContext();
+    this.#people.push(context);
+    await this.attach(context);
+    return context;
   }
 
   async #open(context: BrowserContext, url: string, options: PageOptions = {}): Promise<Page> {

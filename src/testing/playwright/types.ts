@@ -10,6 +10,8 @@ export interface PageOptions {
 export interface Tabraft extends Faults<Page> {
   /** Opens the address in a new browser context, which shares no storage with others. */
   openPerson(url: string, options?: PageOptions): Promise<Page>;
+  /** Works like `openPerson`, and makes that browser a keeper of each cluster that the app opens there. */
+  openKeeper(url: string, options?: PageOptions): Promise<Page>;
   /** Opens another tab of the same person, by default at the same address. */
   openTab(beside: Page, url?: string, options?: PageOptions): Promise<Page>;
   /**
