@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { runnerImport } from 'vite';
 import { describe, expect, it } from 'vitest';
 import { APP_DEFAULTS } from '../../../../src/config/node-config.ts';
 import {
@@ -72,9 +73,8 @@ describe('the invitations in a backup', () => {
 
   it.skipIf(!hasReleases())('make release 0.4.0 reject the file', { timeout: 60_000 }, () =>
     withSources('0.4.0', async (folder) => {
-      const old = (await import(join(folder, 'src/node/operations/backup.ts'))) as {
-        readBackup: typeof readBackup;
-      };
+      const path = join(folder, 'src/node/operations/backup.ts');
+      const { module: old } = await runnerImport<{ readBackup: typeof readBackup }>(path, { root: folder });
       await expect(read(recordsOf(VALID), old.readBackup)).rejects.toThrow(
         'it has version 2, and this release reads version 1',
       );
