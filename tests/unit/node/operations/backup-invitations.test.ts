@@ -43,6 +43,11 @@ describe('the invitations in a backup', () => {
     expect((await read(recordsOf({}))).data).toEqual((await read(recordsOf({}, 1))).data);
   });
 
+  it('have a checksum that later releases must compute alike', () => {
+    const items = new Map(['a', 'b', 'c', 'd', 'é'].map((key) => [key, '1']));
+    expect(checksumOfInvitations(items)).toBe(2_006_052_947);
+  });
+
   it.each([
     ['the guests’ key is invalid', { [GUEST_KEYS_KEY]: '{' }],
     ['the guests’ key is invalid', { [GUEST_KEYS_KEY]: JSON.stringify({ ...KEYS, secret: [KEYS.secret] }) }],

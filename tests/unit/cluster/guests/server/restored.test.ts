@@ -80,6 +80,7 @@ describe('a room that is restored with its invitations', () => {
       expect(await tabs.time.holdFor(backup.text())).not.toContain(
         host.cluster.invitation.slice('#c='.length),
       );
+      expect(backup.type).toBe('application/x-ndjson');
       const { revision } = await host.cluster.put('n', 1);
       for (const options of [undefined, { invitations: false }]) {
         const text = await tabs.time.holdFor((await host.cluster.export(options)).text());
