@@ -190,3 +190,14 @@ it(
     );
   }),
 );
+
+it(
+  'newcomers that know no voter blame no keeper',
+  inTabs(async (tabs) => {
+    const [founder] = await tabs.gather('a');
+    await founder.cluster.close();
+    const newcomers = [await tabs.open(), await tabs.open()];
+    await tabs.sleep(4000);
+    for (const { cluster } of newcomers) expect(cluster.status.message).toContain('until the others add it');
+  }),
+);
