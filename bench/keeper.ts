@@ -29,7 +29,7 @@ export const keeper: Benchmark = {
   name: 'keeper',
   about: 'what `tabraft keep` takes for idle rooms, and while guests come and go for 30 minutes',
   isLong: true,
-  note: `Idle memory is the proportional set size of all processes of the keeper's browser. The benchmark runs no other browser then, which would share
+  note: `Idle memory is the proportional set size of all processes of the keeper's browser, which is \`chromium-headless-shell\` if the system has it. The benchmark runs no other browser then, which would share
 its code. A new guest comes every ${GUEST_EVERY_MS / 1000} s, runs an action and goes. Those rows compare the anonymous memory in the last third of the time with that in the second.
 No garbage collection is forced. The command runs from its sources, so its memory includes the compiler's.`,
   run: async (context) => {

@@ -2,6 +2,7 @@ import { existsSync, statfsSync } from 'node:fs';
 import { chmod, mkdir, readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { endWithNpmShell } from '../../../scripts/npm-shell.mjs';
+import { findHeadlessShell } from '../../../scripts/system-browsers.mjs';
 import { systemClock } from '../../base/clock.ts';
 import { loadPlaywright } from '../drive/playwright.ts';
 import { RoomBackups } from '../keep/backups.ts';
@@ -47,7 +48,7 @@ async function checkHealth(profile: string, json: boolean): Promise<number> {
 async function run(options: KeepOptions): Promise<void> {
   const { profile, task } = options;
   const links = await loadLinks(options);
-  const browser = await findBrowser(options);
+  const browser = await findBrowser(options, links);
   // The browser inherits the mask, so its files are private too.
   process.umask(0o077);
   await mkdir(profile, { recursive: true }).catch(failOf('--profile'));
@@ -117,15 +118,20 @@ async function loadLinks({ links: file, json }: KeepOptions): Promise<RoomLink[]
   return links;
 }
 
-async function findBrowser({ profile, timeoutMs }: KeepOptions): Promise<KeptBrowser> {
+async function findBrowser(
+  { profile, timeoutMs }: KeepOptions,
+  links: readonly RoomLink[],
+): Promise<KeptBrowser> {
   // With these, Playwright would print links and backups.
   delete process.env['DEBUG'];
   delete process.env['PWDEBUG'];
   const { chromium } = loadPlaywright();
-  const executablePath = resolve(await HOME.browser());
+  // The headless shell is the same Chromium without its windows, and needs a third less memory.
+  const executablePath = resolve(findHeadlessShell() ?? (await HOME.browser()));
   const hasSandbox = process.getuid?.() !== 0;
   if (!hasSandbox) console.error('Chromium runs without its sandbox, because this user is root.');
-  return new KeptBrowser({ chromium, executablePath, profile, hasSandbox, timeoutMs });
+  const origins = new Set(links.map(({ url }) => new URL(url).origin));
+  return new KeptBrowser({ chromium, executablePath, profile, origins, hasSandbox, timeoutMs });
 }
 
 function depsOf(link: RoomLink, browser: KeptBrowser, options: KeepOptions): KeptRoomDeps {

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrowserContext, BrowserType } from 'playwright';
+import type { BrowserContext, BrowserType, CDPSession } from 'playwright';
 import { BROWSER_ARGS } from '../../../scripts/system-browsers.mjs';
 import { SANDBOX_FAILURE } from '../drive/browser-process.ts';
 import { killTreeOf } from '../drive/process-tree.ts';
@@ -14,6 +14,8 @@ export interface KeptBrowserSetup {
   readonly executablePath: string;
   /** An absolute path. The caller holds its lock. */
   readonly profile: string;
+  /** The sites whose data the browser must keep. */
+  readonly origins: ReadonlySet<string>;
   readonly hasSandbox: boolean;
   readonly timeoutMs: number;
 }
@@ -82,15 +84,17 @@ export class KeptBrowser {
       reducedMotion: 'reduce',
     });
     try {
-      const pid = await answerOf('browser', START_TIMEOUT_MS, pidOf(context));
+      const pid = await answerOf(
+        'browser',
+        START_TIMEOUT_MS,
+        prepare(context, this.setup.origins).then(pidOf),
+      );
       await writeFile(pidFile, String(pid));
       let hasEnded = false;
       context.once('close', () => {
         hasEnded = true;
         this.#running = null;
       });
-      // The first, empty tab has a process of its own.
-      await answerOf('browser', START_TIMEOUT_MS, Promise.all(context.pages().map((page) => page.close())));
       const kill = (): void => {
         if (!hasEnded) killTreeOf(pid);
       };
@@ -102,10 +106,20 @@ export class KeptBrowser {
   }
 }
 
-async function pidOf(context: BrowserContext): Promise<number> {
+async function prepare(context: BrowserContext, origins: ReadonlySet<string>): Promise<CDPSession> {
   const session = await context.browser()?.newBrowserCDPSession();
-  const processes = await session?.send('SystemInfo.getProcessInfo');
-  const main = processes?.processInfo.find(({ type }) => type === 'browser');
+  if (session === undefined) throw new Error('Playwright gives no access to it.');
+  // Chromium would otherwise evict the rooms when the disk gets full. A grant lasts as long as its session.
+  for (const origin of origins)
+    await session.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
+  // The first, empty tab has a process of its own.
+  for (const page of context.pages()) await page.close();
+  return session;
+}
+
+async function pidOf(session: CDPSession): Promise<number> {
+  const processes = await session.send('SystemInfo.getProcessInfo');
+  const main = processes.processInfo.find(({ type }) => type === 'browser');
   if (main === undefined) throw new Error('It does not name its process.');
   return main.id;
 }

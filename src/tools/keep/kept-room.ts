@@ -1,16 +1,13 @@
-import { sleep, type Clock } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import type { RoomBackups } from './backups.ts';
 import type { DeployWatch } from './deploys.ts';
 import type { RoomLink } from './links.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
-import { sightsOf } from './sights.ts';
+import { sightsOf, type PageTiming } from './sights.ts';
 
-export interface KeptRoomDeps {
+export interface KeptRoomDeps extends PageTiming {
   readonly link: RoomLink;
-  readonly clock: Pick<Clock, 'now' | 'after'>;
-  readonly timeoutMs: number;
-  readonly deployEveryMs: number;
   readonly backups: Pick<RoomBackups, 'isDue' | 'add'>;
   readonly deploys: Pick<DeployWatch, 'hasNewCode'>;
   newPage(): Promise<RoomPage>;

@@ -16,7 +16,7 @@ export type PageSight =
   | { readonly kind: 'failed'; readonly reason: string }
   | { readonly kind: 'open'; readonly diagnosis: Diagnosis };
 
-export interface PageAgent {
+export interface KeeperAgent {
   /** Waits until the room has changed since the last look, but at most `waitMs`. */
   look(waitMs: number): Promise<PageSight>;
   /** Throws if the page has not opened the room. */
@@ -26,7 +26,7 @@ export interface PageAgent {
 }
 
 declare global {
-  var tabraftKeeper: PageAgent;
+  var tabraftKeeper: KeeperAgent;
 }
 
 /**

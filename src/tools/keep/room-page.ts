@@ -61,11 +61,6 @@ export class ChromiumPage implements RoomPage {
     const session = await this.page.context().newCDPSession(this.page);
     // A cached script would hide a deploy.
     await session.send('Network.clearBrowserCache');
-    // Chromium would otherwise evict the room when the disk gets full. The grant lasts as long as the session.
-    await session.send('Browser.grantPermissions', {
-      origin: orders.origin,
-      permissions: ['durableStorage'],
-    });
   }
 
   async #record(response: Response, origin: string): Promise<void> {

@@ -39,8 +39,8 @@ export function stateOf(diagnosis: Diagnosis): KeptState {
   if (signaling === 'none') return { state: 'offline', message: 'The app names no signaling server.' };
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
-  if (phase === 'joining' && name === null && message !== null)
-    return { state: phase, message: `${NO_COPY} ${message}` };
+  if (phase === 'joining' && name === null && message !== null && diagnosis.links.length === 0)
+    return { state: phase, message: NO_COPY };
   if (phase !== 'ready') return { state: phase, message };
   if (members.some((member) => (member.kind === 'voter' || member.name === name) && !member.isKeeper))
     return { state: 'no-votes', message: NO_VOTES };

@@ -4,7 +4,13 @@ import { sleep, type Clock } from '../../base/clock.ts';
 import type { PageSight } from './page-agent.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 
-/** A look at an idle page takes this long. */
+export interface PageTiming {
+  readonly clock: Pick<Clock, 'now' | 'after'>;
+  readonly timeoutMs: number;
+  readonly deployEveryMs: number;
+}
+
+/** A look at an idle page takes at most this long. */
 const IDLE_LOOK_MS = 5000;
 /** A busy room changes all the time, and each look costs CPU time. */
 const PAUSE_MS = 250;
@@ -21,11 +27,11 @@ const OVERDUE = {
 /** Yields what a loaded page shows, after each change and every few seconds. Throws when the page is of no more use. */
 export async function* sightsOf(
   page: RoomPage,
-  { clock, timeoutMs }: { readonly clock: Pick<Clock, 'now' | 'after'>; readonly timeoutMs: number },
+  { clock, timeoutMs, deployEveryMs }: PageTiming,
 ): AsyncGenerator<PageSight, never> {
   let troubleSince: number | null = clock.now();
   for (;;) {
-    const sight = await page.look(IDLE_LOOK_MS);
+    const sight = await page.look(Math.min(IDLE_LOOK_MS, deployEveryMs));
     if (sight.kind === 'failed') throw new Error(sight.reason);
     if (sight.kind === 'open' && isAlive(sight.diagnosis)) troubleSince = null;
     else {

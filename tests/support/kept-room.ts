@@ -1,0 +1,82 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { onTestFinished, vi } from 'vitest';
+import type { Diagnosis } from '../../src/cluster/index.ts';
+import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
+import { roomIdOf } from '../../src/tools/keep/links.ts';
+import type { PageSight } from '../../src/tools/keep/page-agent.ts';
+import type { RoomPage } from '../../src/tools/keep/room-page.ts';
+import { ManualClock } from './manual-clock.ts';
+
+export const SECRET = 'firstfirstfirstfirst_A';
+export const OTHER_SECRET = 'otherotherotherother_A';
+export const LINK = {
+  line: 1,
+  id: roomIdOf(SECRET),
+  url: `https://app.test/list?a=1#c=${SECRET}`,
+  secret: SECRET,
+};
+
+/** A folder that is removed after the test. Its name is short, for the sockets in it. */
+export function keepersFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'keep-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** The room of a healthy keeper, with changes. */
+export function openRoom(changes: object = {}): PageSight {
+  const members = [
+    { name: 'A', kind: 'learner', isKeeper: false },
+    { name: 'B', kind: 'voter', isKeeper: true },
+  ];
+  const status = {
+    phase: 'ready',
+    message: null,
+    signaling: 'connected',
+    isForked: false,
+    name: 'B',
+    members,
+  };
+  return {
+    kind: 'open',
+    diagnosis: { ...status, actions: null, gaps: [], links: [], ...changes } as unknown as Diagnosis,
+  };
+}
+
+/** Fakes of all that a kept room uses. */
+export function keptRoomRig() {
+  const clock = new ManualClock();
+  const lines: string[] = [];
+  const page = {
+    code: [],
+    lastError: null as string | null,
+    load: vi.fn<RoomPage['load']>().mockResolvedValue(),
+    look: vi.fn<RoomPage['look']>().mockResolvedValue(openRoom()),
+    export: vi.fn<RoomPage['export']>().mockResolvedValue('the backup'),
+    restore: vi.fn<RoomPage['restore']>().mockResolvedValue(`#c=${OTHER_SECRET}`),
+    leave: vi.fn<RoomPage['leave']>().mockResolvedValue(),
+    close: vi.fn<RoomPage['close']>().mockResolvedValue(),
+  };
+  const deps = {
+    link: LINK,
+    clock,
+    timeoutMs: 5000,
+    deployEveryMs: 10_000,
+    backups: { isDue: vi.fn().mockResolvedValue(false), add: vi.fn().mockResolvedValue(undefined) },
+    deploys: { hasNewCode: vi.fn().mockResolvedValue(false) },
+    newPage: () => Promise.resolve(page),
+    isDiskFull: vi.fn(() => false),
+    onChange: ({ state, message }) => void lines.push(message === null ? state : `${state}: ${message}`),
+  } satisfies KeptRoomDeps;
+  const pass = async (ms: number): Promise<void> => {
+    await setImmediate();
+    for (let left = ms; left > 0; left -= 250) {
+      clock.advance(250);
+      await setImmediate();
+    }
+  };
+  return { deps, page, lines, pass };
+}
