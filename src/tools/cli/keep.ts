@@ -57,10 +57,12 @@ async function run(options: KeepOptions): Promise<void> {
   const stopped = untilSignal();
   try {
     const rooms = links.map((link) => depsOf(link, browser, options));
-    if (task.kind === 'keep') return await keep(rooms, stopped);
-    // The task then fails with its page, unless it only has the file left to write.
-    void stopped.then(() => browser.close());
-    await runTask(task, rooms, options);
+    if (task.kind === 'keep') await keep(rooms, stopped);
+    else {
+      // The task then fails with its page, unless it only has the file left to write.
+      void stopped.then(() => browser.close());
+      await runTask(task, rooms, options);
+    }
   } finally {
     await browser.close();
     lock.close();

@@ -17,6 +17,9 @@ export type PageSight =
   | { readonly kind: 'open'; readonly diagnosis: Diagnosis };
 
 export interface KeeperAgent {
+  isHookCalled: boolean;
+  /** Returns the error for the app. The page must not join as an ordinary member, which might take a vote and then close. */
+  refuse(reason: string): Error;
   /** Waits until the room has changed since the last look, but at most `waitMs`. */
   look(waitMs: number): Promise<PageSight>;
   /** Throws if the page has not opened the room. */
@@ -37,7 +40,6 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
   let sight: PageSight = { kind: 'no-room' };
   let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
   let lent: RoomOpening<unknown> | null = null;
-  let knowsHook = false;
   let hasChanged = false;
   let wake: (() => void) | null = null;
 
@@ -50,11 +52,6 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       sight = next;
       page.onChange();
     },
-    /** The page must not join as an ordinary member, because it might take a vote and then close. */
-    refuse(reason: string): Error {
-      page.set({ kind: 'failed', reason });
-      return new Error(reason);
-    },
     /** An app may open its room twice, and close either. */
     current(): (typeof rooms)[number] | undefined {
       rooms = rooms.filter(({ status }) => status.phase !== 'closed');
@@ -64,16 +61,14 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
 
   const keeperHook: KeeperHook = {
     async open(opening) {
-      knowsHook = true;
+      agent.isHookCalled = true;
       if (scope.location.origin !== origin)
-        throw page.refuse(
-          `The link leads to another site. Put the final address into the file: ${scope.location.origin}`,
-        );
+        throw agent.refuse(`The link leads to another site. Use the final address: ${scope.location.origin}`);
       if (opening.secret !== secret) {
         if (sight.kind === 'no-room') page.set({ kind: 'other-room' });
         return opening.asAsked();
       }
-      if (scope.top !== scope.self) throw page.refuse('A keeper does not open its room in a frame.');
+      if (scope.top !== scope.self) throw agent.refuse('A keeper does not open its room in a frame.');
       page.set({ kind: 'opening' });
       if (purpose === 'restore') {
         lent = opening as RoomOpening<unknown>;
@@ -87,24 +82,18 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
         page.set({ kind: 'no-room' });
         return room;
       } catch (error) {
-        throw page.refuse((error as Error).message);
+        throw agent.refuse((error as Error).message);
       }
     },
   };
   Reflect.set(scope, Symbol.for(hook), keeperHook);
 
-  // A member of each older release opens this channel before it joins.
-  scope.BroadcastChannel = new Proxy(scope.BroadcastChannel, {
-    construct(target, args: [string], newTarget) {
-      if (!knowsHook && /^tabraft\/.*\/pages$/.test(args[0]))
-        throw page.refuse('The app is built with an older tabraft. Deploy it with 0.5.0 or newer.');
-      return Reflect.construct(target, args, newTarget) as BroadcastChannel;
+  const agent: KeeperAgent = {
+    isHookCalled: false,
+    refuse(reason) {
+      page.set({ kind: 'failed', reason });
+      return new Error(reason);
     },
-  });
-
-  if (!scope.isSecureContext) page.refuse('The page needs HTTPS, unless it is on localhost.');
-
-  scope.tabraftKeeper = {
     async look(waitMs) {
       if (!hasChanged)
         await new Promise<void>((resolve) => {
@@ -112,6 +101,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
           setTimeout(resolve, waitMs);
         });
       hasChanged = false;
+      if (!scope.isSecureContext) return { kind: 'failed', reason: 'The page needs HTTPS, or localhost.' };
       const room = page.current();
       return room ? { kind: 'open', diagnosis: await room.diagnose() } : sight;
     },
@@ -128,4 +118,18 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       return room.invitation;
     },
   };
+  scope.tabraftKeeper = agent;
+}
+
+/** Runs like `installAgent`. A member of each older release opens this channel before it joins, and calls no hook. */
+export function stopOlderLibrary(scope = globalThis): void {
+  scope.BroadcastChannel = new Proxy(scope.BroadcastChannel, {
+    construct(target, args: [string], newTarget) {
+      if (!scope.tabraftKeeper.isHookCalled && /^tabraft\/.*\/pages$/.test(args[0]))
+        throw scope.tabraftKeeper.refuse(
+          'The app is built with an older tabraft. Deploy it with 0.5.0 or newer.',
+        );
+      return Reflect.construct(target, args, newTarget) as BroadcastChannel;
+    },
+  });
 }

@@ -3,7 +3,7 @@ import { KEEPER_HOOK } from '../../cluster/keep.ts';
 import { answerOf } from './deadline.ts';
 import { digestsOf, type CodeFile } from './deploys.ts';
 import type { RoomLink } from './links.ts';
-import { installAgent, type AgentOrders, type PageSight } from './page-agent.ts';
+import { installAgent, stopOlderLibrary, type AgentOrders, type PageSight } from './page-agent.ts';
 import { causeOf } from './room-state.ts';
 
 /** The app's page with one room. Each call has a deadline. */
@@ -58,6 +58,7 @@ export class ChromiumPage implements RoomPage {
 
   async #prepare(orders: AgentOrders): Promise<void> {
     await this.page.addInitScript(installAgent, orders);
+    await this.page.addInitScript(stopOlderLibrary);
     const session = await this.page.context().newCDPSession(this.page);
     // A cached script would hide a deploy.
     await session.send('Network.clearBrowserCache');

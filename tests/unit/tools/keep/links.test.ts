@@ -40,7 +40,7 @@ test.each([
 ])('the line %s is refused: %s', async (line, cause) => {
   expect(await readLinks(fileWith(`${LINK.url}\n${line}\n${OTHER_URL}`))).toMatchObject([
     LINK,
-    { line: 2, problem: expect.stringContaining(cause) },
+    { line: 2, problem: expect.stringContaining(cause) as string },
     { line: 3, secret: OTHER_SECRET },
   ]);
 });

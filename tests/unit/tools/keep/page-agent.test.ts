@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { KEEPER_HOOK, type KeeperHook } from '../../../../src/cluster/keep.ts';
-import { installAgent } from '../../../../src/tools/keep/page-agent.ts';
+import { installAgent, stopOlderLibrary } from '../../../../src/tools/keep/page-agent.ts';
 import { OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 const origin = 'https://app.test';
@@ -46,12 +46,13 @@ test.each([
 ])('the room does not open in %s', async (cause, changes) => {
   const { agent, ways, open } = pageWith(changes);
   await expect(open(SECRET)).rejects.toThrow(cause);
-  expect(await agent.look(0)).toEqual({ kind: 'failed', reason: expect.stringContaining(cause) });
+  expect(await agent.look(0)).toEqual({ kind: 'failed', reason: expect.stringContaining(cause) as string });
   expect(ways.asKeeper).not.toHaveBeenCalled();
 });
 
 test('only a library that has not called the hook is stopped as an older one', async () => {
   const { scope, open } = pageWith();
+  stopOlderLibrary(scope);
   expect(new scope.BroadcastChannel('of the app')).toBeInstanceOf(EventTarget);
   expect(() => new scope.BroadcastChannel('tabraft/1/pages')).toThrow('older tabraft');
   await open(SECRET);
