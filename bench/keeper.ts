@@ -9,8 +9,9 @@ import { KeeperProcess } from './keeper-process.ts';
 import { proportionalBytesOf, reportedUnder, type ProcessUse } from './processes.ts';
 import { spreadOf } from './statistics.ts';
 
+/** V8 collects the garbage of a page’s start, about 8 MB, within its first minute. */
 const PLAN = { rooms: 10, settleMs: 60_000, idleMs: 60_000, guestsMs: 1_800_000 };
-const QUICK_PLAN = { rooms: 3, settleMs: 15_000, idleMs: 10_000, guestsMs: 15_000 };
+const QUICK_PLAN = { rooms: 3, settleMs: 45_000, idleMs: 10_000, guestsMs: 15_000 };
 const GUEST_EVERY_MS = 2000;
 
 interface Use {

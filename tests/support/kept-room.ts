@@ -5,7 +5,6 @@ import { setImmediate } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import type { Diagnosis } from '../../src/cluster/index.ts';
 import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
-import { roomIdOf } from '../../src/tools/keep/links.ts';
 import type { PageSight } from '../../src/tools/keep/page-agent.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -14,7 +13,7 @@ export const SECRET = 'firstfirstfirstfirst_A';
 export const OTHER_SECRET = 'otherotherotherother_A';
 export const LINK = {
   line: 1,
-  id: roomIdOf(SECRET),
+  id: 'b99b7f74',
   url: `https://app.test/list?a=1#c=${SECRET}`,
   secret: SECRET,
 };

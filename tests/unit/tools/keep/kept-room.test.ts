@@ -18,6 +18,7 @@ test.each<[object, RegExp]>([
   [{ members: [member('A', 'voter', true), member('B', 'learner', true)] }, /^ready$/],
   [{ members: [member('A', 'voter', true), member('B', 'learner', false)] }, /^no-votes/],
   [{ members: [member('A', 'voter', false), member('B', 'voter', true)] }, /^no-votes/],
+  [{ phase: 'starting', name: null, message: 'It opens.' }, /^starting: It opens.$/],
   [{ isForked: true }, /^forked/],
   [{ signaling: 'lost' }, /^offline.*cannot be reached/],
   [{ signaling: 'none' }, /^offline.*names no/],
@@ -83,6 +84,14 @@ test('retries slow down to one in 30 s, and are quick again once a page has last
   page.look.mockRejectedValueOnce(new Error('crashed'));
   await pass(750);
   expect(page.load).toHaveBeenCalledTimes(11);
+});
+
+test('no new page opens while the old one still holds the member', async () => {
+  const { page, pass } = start();
+  page.look.mockRejectedValueOnce(new Error('hangs'));
+  page.close.mockReturnValue(new Promise(() => undefined));
+  await pass(5000);
+  expect(page.load).toHaveBeenCalledOnce();
 });
 
 test('a new deploy replaces the page', async () => {
