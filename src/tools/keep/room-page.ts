@@ -58,7 +58,7 @@ export class ChromiumPage implements RoomPage {
 
   async #prepare(orders: AgentOrders): Promise<void> {
     await this.page.addInitScript(installAgent, orders);
-    await this.page.addInitScript(stopOlderLibrary);
+    await this.page.addInitScript<undefined>(stopOlderLibrary);
     const session = await this.page.context().newCDPSession(this.page);
     // A cached script would hide a deploy.
     await session.send('Network.clearBrowserCache');
