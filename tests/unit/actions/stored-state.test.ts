@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import {
   deletionOf,
   failuresIn,
+  receiptIn,
   timerIn,
   timeSetBy,
   versionIn,
@@ -47,4 +48,15 @@ test('a call keeps its form in a request', () => {
 
 test('version 0 is newer than a cluster in which nothing has executed', () => {
   expect(versionIn(undefined)).toBeLessThan(versionIn(itemOf('0')));
+});
+
+test('an item is parsed once, because the executor looks at each receipt each second', () => {
+  const item = {
+    key: 'k',
+    value: '{"last":1,"at":2,"outcomes":{}}',
+    revision: 1,
+    createdRevision: 1,
+    version: 1,
+  };
+  expect(receiptIn(item)).toBe(receiptIn(item));
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { withActions } from '../../../src/actions/index.ts';
+import { VERSION_KEY } from '../../../src/cluster/addon.ts';
 import { partsOf } from '../../../src/sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { FORBIDDEN, visitWith } from '../../support/sim-guests.ts';
@@ -223,4 +224,16 @@ it(
     },
     { networkMs: [600, 600] },
   ),
+);
+
+it(
+  'a takeover with the same version does not write that version, which a backup has',
+  inTabs(async (tabs) => {
+    const [a, b] = await threeWith(tabs, where);
+    a.tab.closeWithGoodbye();
+    await b.run('add', 'n');
+    expect(await partsOf(b.cluster).data.items([VERSION_KEY], {})).toMatchObject([
+      { value: '1', version: 1 },
+    ]);
+  }),
 );

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { PageLife } from '../../../../src/cluster/app/page-life.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const SUSPENDED_MS = 1000;
@@ -149,5 +150,18 @@ it(
     first.tab.suspend(SUSPENDED_MS);
     await tabs.sleep(2000);
     expect(hasWorker(first)).toBe(false);
+  }),
+);
+
+it(
+  'a paused page no longer polls for the end of its calls',
+  inTabs(async (tabs) => {
+    const { page } = tabs.openTab();
+    const life = new PageLife({ clock: page, supervisor: { run: null }, waits: { isIdle: false } } as never);
+    life.onEvent('suspending');
+    await tabs.sleep(SUSPENDED_MS);
+    const after = vi.spyOn(page, 'after');
+    await tabs.sleep(SUSPENDED_MS);
+    expect(after).not.toHaveBeenCalled();
   }),
 );

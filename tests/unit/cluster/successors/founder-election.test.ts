@@ -28,7 +28,7 @@ function lonelyTab() {
     await vi.waitFor(() => expect(send).toHaveBeenCalled());
     return send.mock.calls[0]?.[1].isAhead;
   };
-  return { election, time, isAheadOf };
+  return { election, run, time, isAheadOf };
 }
 
 test('a tab that has begun to found the successor is ahead of every other one, until it gives up', async () => {
@@ -38,4 +38,15 @@ test('a tab that has begun to found the successor is ahead of every other one, u
   expect([await isAheadOf('a'), await isAheadOf('z')]).toEqual([true, true]);
   election.giveUp();
   expect(await isAheadOf('z')).toBe(false);
+});
+
+test('a tab joins a successor of which it learns while it reads its own copy', async () => {
+  const { election, run, time } = lonelyTab();
+  const successor = { secret: 'other', base: null };
+  run.bootstrapState = () => {
+    Object.assign(run.lineage, { successor });
+    return Promise.resolve(null);
+  };
+  time.now = 5000;
+  expect(await election.agree(() => false, true)).toBe(successor);
 });

@@ -260,6 +260,20 @@ describe('a successor whose founder is gone', () => {
   );
 
   it(
+    'keeps a browser that release 0.2.0 has redirected, and that has got the data',
+    inTabs(async (tabs) => {
+      const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
+      await joiner.cluster.startAnew();
+      joiner.tab.closeWithGoodbye();
+      const catalog = joiner.tab.browser.openCatalog(joiner.tab.page, 'test');
+      for (const entry of await catalog.list()) Reflect.deleteProperty(entry, 'isWhole');
+      const { cluster } = await back(tabs, joiner, old);
+      await tabs.sleep(10_000);
+      expect(cluster.invitation).toBe(founder.cluster.invitation);
+    }),
+  );
+
+  it(
     'keeps a further tab of a browser that has joined it, although that tab has no copy yet',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);

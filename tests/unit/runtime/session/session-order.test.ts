@@ -180,3 +180,10 @@ describe('the commands of a node', () => {
     }
   });
 });
+
+it('a session knows the entry of its last response, so that a node that is behind keeps its lease', () => {
+  const rig = new Rig();
+  rig.put(3);
+  rig.flush();
+  expect(rig.session.respondedIndex).toBe(rig.entries);
+});

@@ -97,3 +97,12 @@ it('a cluster of release 0.2.0 has no conditions on ranges, and deletes reserved
   });
   expect(sizes).toEqual([0, 1]);
 });
+
+it('a key that is read twice gives the same item and one condition, although the copy changes', async () => {
+  let revision = 0;
+  const item = (key: string) =>
+    Promise.resolve({ key, value: 'x', revision: (revision += 1), createdRevision: 1, version: 1 });
+  const reads = new ReadSet({ item, range: () => Promise.resolve([]) });
+  expect(await reads.item('a')).toEqual(await reads.item('a'));
+  expect(reads.conditions).toEqual([{ op: 'ASSERT_REVISION', key: 'a', revision: 1 }]);
+});

@@ -131,3 +131,14 @@ it('`drained` resolves only once the last text has left', async () => {
   await new Promise((resolve) => setImmediate(resolve));
   expect([isDrained, stream.isClosed]).toEqual([true, false]);
 });
+
+it.each([8191, 8192, 8193, 16_384])(
+  'a message of %i characters arrives, wherever its last part ends',
+  (chars) => {
+    const [sender, receiver] = [open(), open()];
+    const message = 'x'.repeat(chars - 2);
+    sender.stream.send(message);
+    for (const text of sender.state.sent) receiver.wire.onText(text);
+    expect(receiver.state.received).toEqual([message]);
+  },
+);

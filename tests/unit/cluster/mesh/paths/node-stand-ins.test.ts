@@ -25,3 +25,8 @@ it('a stream calls its listeners in order, and those of `once` only once', () =>
     ['on', 'b'],
   ]);
 });
+
+it('a stream counts as ended, because simple-peer would otherwise call methods that it lacks', () => {
+  const { _readableState, _writableState } = new STAND_INS['readable-stream'].Duplex();
+  expect([_readableState.ended, _writableState.finished]).toEqual([true, true]);
+});
