@@ -12,7 +12,8 @@ export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number], Inject> = 
   },
   // The date moves by up to three hours, in either direction, and stays so.
   'date-set': ({ tab: { browser } }, { pick, strength }) => {
-    browser.epochMs += (pick % 2 === 0 ? 1 : -1) * Math.round(10 ** (2 + 5 * strength));
+    // A date that is set back during a sleep hides that sleep, which the guarantees of locks exclude.
+    browser.epochMs += (pick % 2 === 0 || browser.isAsleep ? 1 : -1) * Math.round(10 ** (2 + 5 * strength));
     return null;
   },
   // The other tabs keep the old version until they open the cluster again.
