@@ -1,6 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { connectedTo, expect, Tab, test, TestServer } from './support/fixtures.ts';
+import { expect, Tab, test, TestServer } from './support/fixtures.ts';
+
+/** A tab is connected over a fallback before it has created its WebRTC connection. */
+async function directPeersOf(tab: Tab): Promise<string[]> {
+  return (await tab.status()).peers.flatMap(({ page, link }) => (link?.path === 'direct' ? page : []));
+}
 
 test('a tab that connects again has the newest credentials of config.json', async ({ context, profile }) => {
   const file = join(profile, 'config.json');
@@ -30,7 +35,8 @@ test('a tab that connects again has the newest credentials of config.json', asyn
     await tab.ready();
     const other = await Tab.open(context, server.url);
     await other.ready();
-    await connectedTo(tab, 1);
+    await expect.poll(() => directPeersOf(tab)).toHaveLength(1);
+    const [former] = await directPeersOf(tab);
     expect(new Set(await usernamesIn(tab))).toEqual(new Set(['first']));
 
     await provide('second');
@@ -42,8 +48,8 @@ test('a tab that connects again has the newest credentials of config.json', asyn
     await other.page.close();
     await (await Tab.open(context, server.url)).ready();
     await expect
-      .poll(async () => (await tab.status()).peers.some(({ state }) => state === 'connected'))
-      .toBe(true);
+      .poll(async () => (await directPeersOf(tab)).filter((page) => page !== former))
+      .toHaveLength(1);
     expect(new Set(await usernamesIn(tab))).toEqual(new Set(['second']));
   } finally {
     await server.stop();

@@ -115,11 +115,14 @@ export function createState(createMachine?: CreateMachine, historyChanges?: numb
   return { values, machine: createMachine?.(values) ?? new SessionMachine(values) };
 }
 
+/** Only a storage that can stage chunks gets its snapshots in chunks. */
+function optionsOf({ options: { chunkBytes, ...others }, storage }: NodeParts): RaftOptions {
+  return storage.staging === undefined || chunkBytes === undefined ? others : { ...others, chunkBytes };
+}
+
 export function createReplica(parts: NodeParts): Replica {
   const { clock, random, maxPausedMessages, storage } = parts;
-  const { chunkBytes, ...others } = parts.options;
-  const options =
-    storage.staging === undefined || chunkBytes === undefined ? others : { ...others, chunkBytes };
+  const options = optionsOf(parts);
   const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
   const { values, machine } = parts.state ?? createState();
   const { appliedIndex, snapshotVersion } = parts.ahead ?? {

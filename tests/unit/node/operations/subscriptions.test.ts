@@ -47,7 +47,7 @@ it('a lock’s news reach the page while the node runs, and a release is confirm
   replica.driver.stoppedReason = 'stopped';
   notify(3);
   for (const id of [3, 3]) subscriptions.handle({ type: 'release', id });
-  for (const [done] of release.mock.calls) done?.();
+  for (const [done] of release.mock.calls) done();
   expect(events).toEqual([
     { type: 'granted', id: 3, token: 1 },
     { type: 'released', id: 3 },
