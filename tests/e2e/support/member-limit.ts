@@ -10,7 +10,7 @@ import { ROOT } from './fixtures.ts';
 export async function limitMembers(context: BrowserContext, members: number): Promise<void> {
   await context.route(/\/assets\/worker-.*\.js$/, async (route) => {
     const source = await readFile(join(ROOT, 'dist', new URL(route.request().url()).pathname), 'utf8');
-    const body = source.replace('.maxMembers??', `.maxMembers??${members}??`);
+    const body = source.replace('.maxMembers??', `.maxMembers*0+${members}??`);
     if (body === source) throw new Error('The worker no longer reads the option maxMembers in this form.');
     await route.fulfill({ contentType: 'text/javascript', body });
   });
