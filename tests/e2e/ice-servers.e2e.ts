@@ -1,11 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, Tab, test, TestServer } from './support/fixtures.ts';
-
-/** A tab is connected over a fallback before it has created its WebRTC connection. */
-async function directPeersOf(tab: Tab): Promise<string[]> {
-  return (await tab.status()).peers.flatMap(({ page, link }) => (link?.path === 'direct' ? page : []));
-}
+import { connectedTo, expect, Tab, test, TestServer } from './support/fixtures.ts';
 
 test('a tab that connects again has the newest credentials of config.json', async ({ context, profile }) => {
   const file = join(profile, 'config.json');
@@ -25,8 +20,11 @@ test('a tab that connects again has the newest credentials of config.json', asyn
       }
     };
   });
-  const usernamesIn = (tab: Tab) =>
-    tab.page.evaluate(() => (globalThis as unknown as { usernames: string[] }).usernames.splice(0));
+  const usernamesIn = async ({ page }: Tab) => {
+    // A tab is connected over a fallback before it has created its WebRTC connection.
+    await expect.poll(() => page.evaluate('usernames.length')).toBeGreaterThan(0);
+    return page.evaluate(() => (globalThis as unknown as { usernames: string[] }).usernames.splice(0));
+  };
 
   const server = new TestServer(file);
   await server.start();
@@ -35,8 +33,7 @@ test('a tab that connects again has the newest credentials of config.json', asyn
     await tab.ready();
     const other = await Tab.open(context, server.url);
     await other.ready();
-    await expect.poll(() => directPeersOf(tab)).toHaveLength(1);
-    const [former] = await directPeersOf(tab);
+    await connectedTo(tab, 1);
     expect(new Set(await usernamesIn(tab))).toEqual(new Set(['first']));
 
     await provide('second');
@@ -48,8 +45,8 @@ test('a tab that connects again has the newest credentials of config.json', asyn
     await other.page.close();
     await (await Tab.open(context, server.url)).ready();
     await expect
-      .poll(async () => (await directPeersOf(tab)).filter((page) => page !== former))
-      .toHaveLength(1);
+      .poll(async () => (await tab.status()).peers.some(({ state }) => state === 'connected'))
+      .toBe(true);
     expect(new Set(await usernamesIn(tab))).toEqual(new Set(['second']));
   } finally {
     await server.stop();

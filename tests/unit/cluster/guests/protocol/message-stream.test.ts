@@ -135,7 +135,8 @@ it('`drained` resolves only once the last text has left', async () => {
 it.each([8191, 8192, 8193, 16_384])(
   'a message of %i characters arrives, wherever its last part ends',
   (chars) => {
-    const [sender, receiver] = [open(), open()];
+    const sender = open();
+    const receiver = open();
     const message = 'x'.repeat(chars - 2);
     sender.stream.send(message);
     for (const text of sender.state.sent) receiver.wire.onText(text);
