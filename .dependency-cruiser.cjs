@@ -33,7 +33,7 @@ const LAYERS = {
   'src/check': 'history formats search store traces',
   'src/cluster': 'net mesh supervisor browser status api topics successors data member seam guests app open',
   'src/cluster/data': 'calls locks reads writes transactions presence',
-  'src/cluster/guests': 'network protocol client server',
+  'src/cluster/guests': 'network protocol cache client server',
   'src/cluster/guests/server': 'session',
   'src/cluster/mesh': 'messages paths remote topology',
   'src/core': 'common kv raft abd session',

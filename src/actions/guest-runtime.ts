@@ -49,6 +49,7 @@ export class GuestRuntime implements ActionContext {
 
   /** Resolves once the views show the change. */
   #onMirror(hasChanged: boolean): Promise<void> | undefined {
+    this.views.confirmation.review();
     if (!hasChanged) return undefined;
     const shown = this.views.refresh('mirror-changed');
     this.caller.review();
@@ -57,6 +58,7 @@ export class GuestRuntime implements ActionContext {
 
   #tick(): void {
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
+    this.views.confirmation.retry();
     this.caller.recentRevision.renew();
     if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', OLDER_MEMBERS);
     if (this.caller.pending.size > 0) this.caller.ask();

@@ -66,7 +66,7 @@ export class MemberRuntime implements MemberContext {
       this.#election.review();
     });
     this.mirror = seam.mirror(
-      { prefix: TRANSIENT_PREFIX, also: FIXED_SCOPES },
+      { prefix: TRANSIENT_PREFIX, also: FIXED_SCOPES, standing: 'early' },
       {
         onMessage: (hasChanged) => this.#onMirror(hasChanged),
         onEnd: (error) => this.#end(error),
@@ -108,6 +108,9 @@ export class MemberRuntime implements MemberContext {
 
   /** Resolves once the views show the change. A message without a change is the executor's alarm. */
   #onMirror(hasChanged: boolean): Promise<void> | undefined {
+    // An early copy may name the executor and the failed timers of another day. So only the views use it.
+    if (this.mirror.standing === 'early') return this.views.refresh('mirror-changed');
+    this.views.confirmation.review();
     const shown = hasChanged ? this.#onMirrorChange() : undefined;
     this.#executor.review();
     return shown;
@@ -138,6 +141,7 @@ export class MemberRuntime implements MemberContext {
     const election = this.#election;
     const isWaiting = this.#isWaitingForExecutor;
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
+    this.views.confirmation.retry();
     // Until a read has returned, this tab may not have measured how long a response takes.
     const mayJudge = this.cluster.status.hasQuorum && caller.recentRevision.value !== null;
     election.onTick(isWaiting && mayJudge);
@@ -152,7 +156,8 @@ export class MemberRuntime implements MemberContext {
   get #isWaitingForExecutor(): boolean {
     if (standingOf(this) === 'outdated') return false;
     const doGuestsWait = this.seam.clock.now() < this.#guestsWaitUntil;
-    const isTimerDue = (this.timers.inOrder[0]?.at ?? Infinity) <= timeOf(this);
+    const isTimerDue =
+      this.mirror.standing !== 'early' && (this.timers.inOrder[0]?.at ?? Infinity) <= timeOf(this);
     return this.caller.pending.size > 0 || doGuestsWait || isTimerDue;
   }
 

@@ -30,7 +30,7 @@ export {
   type KeyRange,
 } from '../core/kv/range.ts';
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
-export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
+export { byKey, isSameItem, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
 export { contains, covers, scopeId, type KeyScope } from '../node/contract/key-scope.ts';
 export type { Claim } from './data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/reads/mirror.ts';

@@ -1,5 +1,6 @@
 import {
   covers,
+  isSameItem,
   scopeId,
   type ClusterError,
   type ItemView,
@@ -11,6 +12,7 @@ import type { LiveScope } from '../../cluster/index.ts';
 import type { ActionContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
 import type { ActionSnapshot, ActionView } from '../common/types.ts';
+import { MirrorConfirmation } from './confirmation.ts';
 import type { PendingCall } from './pending-call.ts';
 import { Predictor } from './predictor.ts';
 
@@ -23,7 +25,7 @@ interface OpenView extends ViewParts {
   /** The items of the last snapshot. An item that has not changed stays the same object, and so does its entry. */
   readonly shown: Map<string, ShownItem>;
   /** The keys in which `shown` may differ from the mirror. */
-  stale: Set<string>;
+  dirty: Set<string>;
 }
 
 /**
@@ -31,6 +33,7 @@ interface OpenView extends ViewParts {
  * tab's receipt. So a prediction goes in the same snapshot in which the real writes come.
  */
 export class ActionViews {
+  readonly confirmation: MirrorConfirmation;
   readonly #open = new Set<OpenView>();
   readonly #predictor: Predictor;
   /** Grows when the mirror changes or a call ends. A prediction from an earlier generation is made again. */
@@ -48,6 +51,7 @@ export class ActionViews {
     private readonly fixedScopes: readonly KeyScope[],
   ) {
     this.#predictor = new Predictor(context, () => this.updateScopes());
+    this.confirmation = new MirrorConfirmation(context, () => void this.refresh('confirmed'));
   }
 
   open(scope: LiveScope): ActionView<unknown> {
@@ -55,19 +59,21 @@ export class ActionViews {
     if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
       throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
     const parts = seam.createView(scope);
-    const view: OpenView = { ...parts, shown: new Map(), stale: new Set(mirror.keysIn(parts.scope)) };
+    const view: OpenView = { ...parts, shown: new Map(), dirty: new Set(mirror.keysIn(parts.scope)) };
     view.publish({ pending: false, error: this.#error });
+    this.#showCached(view);
     this.#open.add(view);
     this.updateScopes();
+    this.confirmation.renew();
     const close = (): void => {
       if (this.#open.delete(view)) this.updateScopes();
     };
     return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close } as ActionView<unknown>;
   }
 
-  /** Resolves once the views are current. Only a new call leaves the earlier predictions valid. */
-  refresh(change: 'call-added' | 'calls-ended' | 'mirror-changed'): Promise<void> {
-    if (change !== 'call-added') this.#generation += 1;
+  /** Resolves once the views are current. Only a new call and a confirmation leave the earlier predictions valid. */
+  refresh(change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'confirmed'): Promise<void> {
+    if (change !== 'call-added' && change !== 'confirmed') this.#generation += 1;
     if (change === 'mirror-changed') this.#noteChangedKeys();
     this.#isDirty = true;
     this.#refreshing ??= Promise.resolve().then(() => this.#refreshUntilCurrent());
@@ -77,7 +83,7 @@ export class ActionViews {
   /** The mirror has ended. Null: the cluster was closed. */
   end(error: ClusterError | null): void {
     this.#error = error;
-    if (error !== null) for (const view of this.#open) view.publish({ error });
+    if (error !== null) for (const view of this.#open) view.fail(error);
   }
 
   /** Tells the mirror which scopes it needs. */
@@ -91,7 +97,7 @@ export class ActionViews {
         const error = seam.refusal(view.scope);
         if (error === null) continue;
         this.#open.delete(view);
-        view.publish({ error });
+        view.fail(error);
       }
       for (const [id, scope] of readScopes) if (seam.refusal(scope) !== null) readScopes.delete(id);
     }
@@ -102,7 +108,7 @@ export class ActionViews {
 
   #noteChangedKeys(): void {
     for (const view of this.#open)
-      for (const key of this.context.mirror.changed.keys()) if (covers(view.scope, key)) view.stale.add(key);
+      for (const key of this.context.mirror.changed.keys()) if (covers(view.scope, key)) view.dirty.add(key);
   }
 
   async #refreshUntilCurrent(): Promise<void> {
@@ -121,29 +127,52 @@ export class ActionViews {
     this.#refreshing = null;
   }
 
+  #showCached(view: OpenView): void {
+    const { seam } = this.context;
+    const cached = seam.kind === 'guest' && seam.failure() === null ? seam.cache?.load(view.scope) : null;
+    if (!cached) return;
+    for (const item of cached.items) {
+      view.shown.set(item.key, item);
+      view.dirty.add(item.key);
+    }
+    const { entries, error } = view.entries.update(view.shown, view.shown.keys());
+    view.publish({ stale: true, revision: cached.revision, entries, error: this.#error ?? error });
+  }
+
   #show(view: OpenView, predicted: ReadonlyMap<string, Write>): void {
-    const { mirror } = this.context;
-    const isLoaded = mirror.scopes.some((scope) => scopeId(scope) === scopeId(view.scope));
-    if (!isLoaded) return;
+    const { seam, mirror } = this.context;
+    const isMirrored = mirror.scopes.some((scope) => scopeId(scope) === scopeId(view.scope));
+    if (!isMirrored) return;
+    const last = view.getSnapshot() as ActionSnapshot<unknown>;
+    if (seam.kind === 'guest' && (!last.loaded || view.dirty.size > 0))
+      seam.cache?.save(view.scope, mirror.stateOf(view.scope));
     const predictedKeys = [...predicted.keys()].filter((key) => covers(view.scope, key));
     const pending = predictedKeys.length > 0;
     const changed: string[] = [];
-    for (const key of [...view.stale, ...predictedKeys]) {
+    for (const key of [...view.dirty, ...predictedKeys]) {
       const former = view.shown.get(key);
       const write = predicted.get(key);
       const item = write === undefined ? mirror.items.get(key) : predictedItem(write, former);
-      if (item === former) continue;
+      if (looksSame(item, former)) continue;
       changed.push(key);
       if (item === undefined) view.shown.delete(key);
       else view.shown.set(key, item);
     }
-    view.stale = new Set(predictedKeys);
+    view.dirty = new Set(predictedKeys);
 
-    const last = view.getSnapshot() as ActionSnapshot<unknown>;
-    if (last.loaded && last.pending === pending && changed.length === 0) return;
+    const loaded = mirror.standing !== 'early';
+    const wasConfirmed = last.loaded && !last.stale;
+    const stale = !wasConfirmed && !this.confirmation.isConfirmed;
+    if (last.loaded === loaded && last.stale === stale && last.pending === pending && changed.length === 0)
+      return;
     const { entries, error } = view.entries.update(view.shown, changed);
-    view.publish({ loaded: true, revision: mirror.revision, pending, entries, error: this.#error ?? error });
+    view.publish({ loaded, stale, revision: mirror.revision, pending, entries, error: this.#error ?? error });
   }
+}
+
+/** An item from the cache is another object than the mirror's. */
+function looksSame(one: ShownItem | undefined, other: ShownItem | undefined): boolean {
+  return one === undefined || other === undefined ? one === other : isSameItem(one, other);
 }
 
 function needsPrediction({ prediction }: PendingCall, generation: number): boolean {

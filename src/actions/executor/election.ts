@@ -46,7 +46,7 @@ export class ExecutorElection {
   review(): void {
     const { seam, cluster, mirror } = this.context;
     const page = seam.page();
-    const isMirrorLoaded = mirror.scopes.length > 0;
+    const isMirrorLoaded = mirror.standing !== 'early';
     if (page === null || !isMirrorLoaded || !cluster.status.hasQuorum || !this.#mayTakeOver) return;
     const reason = this.#reasonToTakeOver(page);
     if (reason !== null) void this.#takeOver(page, reason);

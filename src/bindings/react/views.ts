@@ -14,7 +14,9 @@ import { useRefusal } from './refusal.ts';
 
 export interface KeyState<V> {
   readonly loaded: boolean;
-  /** Undefined: the key does not exist, or is not loaded yet. */
+  /** The value comes from a copy that no majority has confirmed yet. It may be there before `loaded`. */
+  readonly stale: boolean;
+  /** Undefined: the key does not exist, or this tab has no copy of it yet. */
   readonly value: V | undefined;
   readonly error: Snapshot<V>['error'];
 }
@@ -35,7 +37,7 @@ interface View<T> {
   readonly close: () => void;
 }
 
-const LOADING: Snapshot<never> = { loaded: false, revision: 0, entries: [], error: null };
+const LOADING: Snapshot<never> = { loaded: false, stale: false, revision: 0, entries: [], error: null };
 const PREDICTING: ActionSnapshot<never> = { ...LOADING, pending: false };
 const NO_INVITATIONS: InvitationsSnapshot = { loaded: false, invitations: [], error: null };
 
@@ -60,8 +62,8 @@ export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
 }
 
 export function useKey<V = Json>(key: string): KeyState<V> {
-  const { loaded, entries, error } = useEntries<V>({ key });
-  return useMemo(() => ({ loaded, value: entries[0]?.value, error }), [loaded, entries, error]);
+  const { loaded, stale, entries, error } = useEntries<V>({ key });
+  return useMemo(() => ({ loaded, stale, value: entries[0]?.value, error }), [loaded, stale, entries, error]);
 }
 
 /** The invitations and their guests. Only a member has them. */
@@ -79,10 +81,10 @@ export function usePredictedEntries<V = Json>(scope: string | LiveScope): Action
 
 /** Like `useKey`, with the predicted writes of this tab's pending actions. */
 export function usePredictedKey<V = Json>(key: string): PredictedKeyState<V> {
-  const { loaded, entries, pending, error } = usePredictedEntries<V>({ key });
+  const { loaded, stale, entries, pending, error } = usePredictedEntries<V>({ key });
   return useMemo(
-    () => ({ loaded, value: entries[0]?.value, pending, error }),
-    [loaded, entries, pending, error],
+    () => ({ loaded, stale, value: entries[0]?.value, pending, error }),
+    [loaded, stale, entries, pending, error],
   );
 }
 

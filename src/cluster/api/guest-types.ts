@@ -42,7 +42,7 @@ export interface GuestStatus {
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
   /** The path to the member that serves this guest. Null: none does. */
   readonly path: PathKind | null;
-  /** What this guest may do. Null: no member has told it yet. */
+  /** What this guest may do. Null: no member has told it yet, and its cache does not know. */
   readonly invitation: InvitationTerms | null;
 }
 

@@ -55,6 +55,11 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    */
   readonly keeper?: boolean | undefined;
   /**
+   * True: a guest keeps the last entries of its views in this browser, and shows them at once after a reload. A member has a
+   * whole copy, and ignores this.
+   */
+  readonly cache?: boolean | undefined;
+  /**
    * Gets elections, membership, connections and retries: `console`, an object like it, or a function that takes each
    * event. Absent: only warnings go to the console.
    */
@@ -81,6 +86,7 @@ export interface ParsedOptions<V> {
   readonly codec: Codec<V>;
   readonly voting: VotingPolicy;
   readonly keeper?: boolean;
+  readonly cache?: boolean;
   readonly storage?: 'indexeddb' | 'opfs';
   readonly schemas?: Schemas;
   readonly from?: Blob;
@@ -98,6 +104,7 @@ const COMMON = [
   'logger',
   'storage',
   'keeper',
+  'cache',
 ];
 /** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
 const NAMES = {
@@ -122,7 +129,7 @@ export function parseOptions<V>(
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
   const given = options as Partial<Record<string, unknown>>;
   const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
-  const { codec, quorum, voters, keeper, schemas, from, logger } = given;
+  const { codec, quorum, voters, keeper, cache, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // A null may be a file input without a file. An empty cluster in its place would be mistaken for a restored one.
   if (from !== undefined && !isFile)
@@ -137,6 +144,7 @@ export function parseOptions<V>(
     codec: parseCodec(codec) as Codec<V>,
     voting: parseVoting(quorum ?? 'fixed', voters ?? 3),
     ...(keeper !== undefined && keeper !== null && { keeper: parseBoolean('keeper', keeper) }),
+    ...(cache !== undefined && cache !== null && { cache: parseBoolean('cache', cache) }),
     ...(storage !== undefined && storage !== null && { storage: parseStorage(storage) }),
     ...(schemas !== undefined && { schemas: parseSchemas(schemas) }),
     ...(from !== undefined && { from: from as Blob }),

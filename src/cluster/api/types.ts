@@ -206,6 +206,11 @@ export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
 export interface Snapshot<V> {
   /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
   readonly loaded: boolean;
+  /**
+   * The entries come from a copy that no majority has confirmed since the view opened. A view shows this tab's own copy even
+   * before it is `loaded`.
+   */
+  readonly stale: boolean;
   readonly revision: number;
   /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
   readonly entries: readonly Entry<V>[];
@@ -215,7 +220,7 @@ export interface Snapshot<V> {
 
 /** A store for React's `useSyncExternalStore`, Svelte and others. Its functions need no `this`. */
 export interface LiveView<V> {
-  /** Returns the same object until a key changes. */
+  /** Returns the same object until a key, `loaded`, `stale` or `error` changes. */
   readonly getSnapshot: () => Snapshot<V>;
   /** Calls the listener now and after each change. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (snapshot: Snapshot<V>) => void) => () => void;

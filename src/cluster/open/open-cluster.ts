@@ -17,7 +17,8 @@ import { browserPlatform } from '../browser/platform.ts';
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepare<V>(options, call);
-  const network = await openNetwork(parsed, hook?.simulated !== undefined);
+  const network = openNetwork(parsed, hook?.simulated !== undefined);
+  await network.iceServers.renew();
   const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
   const setup: AppSetup<V> = {
     ...parsed,

@@ -14,6 +14,7 @@ import { parseGuestLink } from '../api/guest-link.ts';
 import { checkX25519 } from '../guests/network/guest-keys.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
+import { CacheStore } from '../guests/cache/cache-store.ts';
 import { AppGuest } from '../guests/client/app-guest.ts';
 import { PAGE_LIMITS } from '../supervisor/page-limits.ts';
 
@@ -44,16 +45,22 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
   platform.browserStorage.setItem(secretKey, secret);
-  const [id, digest, paths] = await Promise.all([
-    network.digest(token),
-    network.digest(secret),
-    openNetwork(parsed, simulated !== undefined),
-  ]);
+  const paths = openNetwork(parsed, simulated !== undefined);
+  const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
+  const grant = { invitation: id, guest: guestIdOf(digest) };
+  const cacheStore = new CacheStore({
+    // A page's own copy of its hints would outlive an erasure by another tab.
+    storage: () => simulated?.platform.browserStorage ?? localStorage,
+    app: parsed.app,
+    grant,
+    warn: (text) => warn(parsed, text),
+  });
   const guest = new AppGuest<V>({
     ...parsed,
     config: APP_DEFAULTS,
     platform,
-    grant: { invitation: id, guest: guestIdOf(digest) },
+    grant,
+    cacheStore,
     token,
     secret,
     search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),

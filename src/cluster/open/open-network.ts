@@ -4,14 +4,11 @@ import { checkIceServers, IceServers } from '../net/ice-servers.ts';
 import type { ParsedOptions } from '../api/options.ts';
 import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
 
-/** Resolves once the STUN and TURN servers are known. */
-export async function openNetwork<V>(
-  parsed: ParsedOptions<V>,
-  isSimulated: boolean,
-): Promise<PageNetworkOptions> {
+/** Starts to ask for the STUN and TURN servers, and does not wait for them. */
+export function openNetwork<V>(parsed: ParsedOptions<V>, isSimulated: boolean): PageNetworkOptions {
   const { signalingUrl, relay } = parsed;
   const iceServers = openIceServers(isSimulated ? { ...parsed, iceServers: [] } : parsed);
-  await iceServers.renew();
+  void iceServers.renew();
   return { signalingUrl, iceServers, relay, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' };
 }
 

@@ -13,6 +13,7 @@ import type { ClusterError } from '../api/cluster-error.ts';
 import type { LiveScope, ReadOptions, Snapshot, TransactionResult } from '../api/types.ts';
 import type { Claim } from '../data/calls/claims.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
+import type { ViewCache } from '../data/reads/view-cache.ts';
 import type { ViewEntries } from '../data/reads/view-entries.ts';
 import type { ViewStore } from '../data/reads/view-store.ts';
 import type { Layer, Source, Write } from '../data/transactions/layer.ts';
@@ -27,7 +28,7 @@ import type { PageLimits } from '../supervisor/page-limits.ts';
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
 /** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
-export const SEAM_ADDITIONS = 1;
+export const SEAM_ADDITIONS = 2;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -132,6 +133,8 @@ export interface GuestSeam extends CommonSeam {
   readonly kind: 'guest';
   /** The member gives all of this tab's calls this opening. */
   readonly opening: string;
+  /** Null: the guest has none. */
+  readonly cache: ViewCache | null;
   /** Null: no member has told the guest its rights yet. */
   invitation(): CallerInvitation | null;
   /** Why the guest may not do this. Null: it may, or does not know its rights yet. */

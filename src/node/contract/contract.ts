@@ -337,6 +337,12 @@ export type OperationHandlers = {
 };
 
 /**
+ * How far a view can trust the node's copy (docs/decisions/0081). `early`: the node still waits for a majority, so a plain
+ * watch would have no message yet. `unconfirmed`: that wait is over, and no majority has responded. It never goes back.
+ */
+export type CopyStanding = 'early' | 'unconfirmed' | 'confirmed';
+
+/**
  * The keys that a watch covers: one key, or all that start with `prefix`. `from`: the revision of the first change that
  * it reports. Absent: it reports the state first.
  */
@@ -348,6 +354,8 @@ export type WatchScope = KeyScope & {
   readonly also?: readonly KeyScope[];
   /** The watch leaves out the keys that its reader may not see. */
   readonly filter?: KeyFilter;
+  /** The lowest standing that the reader takes. It gets a message when that rises. Absent: the reader does not ask. */
+  readonly standing?: CopyStanding;
 };
 
 /** A message from a watch to its page. The worker waits for a response before it sends the next one. */
@@ -362,6 +370,10 @@ export type WatchMessage =
     readonly mark?: number;
     /** The reader's earlier messages were from another history, so the revision may go back. */
     readonly isOtherHistory?: true;
+    /** Absent: the copy is confirmed, or the reader did not ask, or the node is of 0.4.0 or older. */
+    readonly standing?: CopyStanding;
+    /** `also` has the keys of all further scopes, and `changes` may lack theirs. */
+    readonly replacesAlso?: true;
     /** The further scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
     readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
   };

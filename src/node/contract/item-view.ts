@@ -18,6 +18,11 @@ export function itemView(key: string, item: Readonly<Item>, hasRevisions: boolea
   return { key, value, revision: modified, createdRevision: created, version };
 }
 
+/** Compares two items of one key. */
+export function isSameItem(one: ItemView, other: ItemView): boolean {
+  return one.revision === other.revision && one.version === other.version && one.value === other.value;
+}
+
 export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
   return new Map(items.map((item) => [item.key, item]));
 }

@@ -366,6 +366,7 @@ export class NetworkedReplica<S = never> {
       },
       onTurn: () => {
         this.#departures?.onTurn();
+        this.subscriptions.showEarlyCopy();
         this.parts.onChange();
       },
       onStop: (reason) => {

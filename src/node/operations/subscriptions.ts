@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { LockMessage, Release } from '../../runtime/calls/held-locks.ts';
-import type { NodeEvent, PageRequest } from '../contract/contract.ts';
+import type { CopyStanding, NodeEvent, PageRequest } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
-import { Watches, type MarkAt, type ResumedWatch } from './watches.ts';
+import { Watches, type MarkAt, type ServedWatch } from './watches.ts';
 
 /** How long the first state of a watch may wait for a majority to confirm it. */
 const WATCH_READ_MS = 1000;
@@ -10,12 +10,23 @@ const WATCH_RETRY_MS = 100;
 /** A watch that needs a majority gives each read up to this long, which suits the slowest network. */
 const CONFIRM_MS = 30_000;
 
+/** A watch that waits for its first read. */
+interface StartingWatch {
+  readonly request: PageRequest & { type: 'watch' };
+  /** Null: its reader gets no early messages yet. */
+  watch: ServedWatch | null;
+}
+
 /** Serves the requests of the page that have more than one response: locks and watches. */
 export class Subscriptions {
   /** Sends an event to the page. */
   post: (event: NodeEvent) => void = () => undefined;
   readonly watches: Watches;
   readonly #releases = new Map<number, Release>();
+  /** Their readers take an early copy, and this node has none yet. */
+  readonly #withoutCopy = new Set<StartingWatch>();
+  /** They share one read at a time, however long no majority responds. */
+  readonly #unconfirmed = new Set<ServedWatch>();
 
   constructor(
     private readonly replica: Replica,
@@ -54,7 +65,16 @@ export class Subscriptions {
     }
   }
 
+  /** Call this after each turn, which may have brought the node its copy. */
+  showEarlyCopy(): void {
+    const { values, driver } = this.replica;
+    if (this.#withoutCopy.size === 0 || driver.stoppedReason !== null) return;
+    if (!values.hasRevisions || this.isBehind()) return;
+    for (const starting of this.#withoutCopy) this.#serve(starting, 'early');
+  }
+
   close(): void {
+    this.#withoutCopy.clear();
     this.watches.close();
   }
 
@@ -64,36 +84,68 @@ export class Subscriptions {
     if (driver.stoppedReason === null && !raft.membership.isRemoved) this.post({ ...message, id });
   }
 
-  /** A reader that is ahead even after a linearizable read has seen another history (docs/decisions/0073). */
-  #confirm(watch: ResumedWatch): void {
-    const { driver } = this.replica;
-    if (driver.stoppedReason !== null) return;
-    if (!watch.isAhead) {
-      watch.tell();
-      return;
-    }
-    driver.request({ kind: 'read' }, CONFIRM_MS, ({ outcome }) => {
-      if (outcome === 'ok') watch.onConfirmed();
-      else this.clock.after(WATCH_RETRY_MS, () => this.#confirm(watch));
-    });
-  }
-
   /**
-   * A new watch starts with the newest state if a majority confirms it soon, and otherwise with this node's copy. A
-   * reader that has seen a state never gets an older one: it continues from its revision, or waits for the majority.
+   * A new watch starts with the newest state if a majority confirms it soon, and otherwise with this node's copy. A view gets
+   * that copy meanwhile. A reader that has seen a state never gets an older one: it continues from its revision, or waits
+   * for the majority.
    */
-  #watch(request: PageRequest & { type: 'watch' }, timeoutMs = WATCH_READ_MS): void {
-    const { scope, port, isResumed } = request;
-    const { calls, values, driver } = this.replica;
-    if (scope.from !== undefined && values.hasRevisions) {
+  #watch(request: StartingWatch['request']): void {
+    const { scope, port } = request;
+    const isEarly = scope.standing === 'early';
+    if (!isEarly && scope.from !== undefined && this.replica.values.hasRevisions) {
       this.#confirm(this.watches.add(scope, port));
       return;
     }
+    const starting: StartingWatch = { request, watch: null };
+    if (isEarly && !request.isResumed) this.#withoutCopy.add(starting);
+    this.#readFirst(starting, WATCH_READ_MS);
+    this.showEarlyCopy();
+  }
+
+  #readFirst(starting: StartingWatch, timeoutMs: number): void {
+    const { scope, isResumed } = starting.request;
+    const { calls, driver } = this.replica;
+    const isNew = !isResumed && (scope.from === undefined || scope.standing === 'early');
     calls.read(timeoutMs, (failure) => {
-      const takesCopy = !isResumed && scope.from === undefined && !this.isBehind();
       if (driver.stoppedReason !== null) return;
-      if (failure === null || (takesCopy && failure.code !== 'not-a-member')) this.watches.add(scope, port);
-      else this.clock.after(WATCH_RETRY_MS, () => this.#watch(request, Math.min(2 * timeoutMs, CONFIRM_MS)));
+      const takesCopy = isNew && !this.isBehind() && failure?.code !== 'not-a-member';
+      if (failure === null) this.#serve(starting, 'confirmed');
+      else if (takesCopy) this.#confirm(this.#serve(starting, 'unconfirmed'));
+      else
+        this.clock.after(WATCH_RETRY_MS, () =>
+          this.#readFirst(starting, Math.min(2 * timeoutMs, CONFIRM_MS)),
+        );
+    });
+  }
+
+  #serve(starting: StartingWatch, standing: CopyStanding): ServedWatch {
+    const { scope, port } = starting.request;
+    this.#withoutCopy.delete(starting);
+    if (starting.watch === null) starting.watch = this.watches.add(scope, port, standing);
+    else starting.watch.setStanding(standing);
+    return starting.watch;
+  }
+
+  /** A reader that is ahead even after a linearizable read has seen another history (docs/decisions/0073). */
+  #confirm(watch: ServedWatch): void {
+    const isReading = this.#unconfirmed.size > 0;
+    if (watch.needsConfirmation) this.#unconfirmed.add(watch);
+    if (!isReading) this.#readUntilConfirmed();
+  }
+
+  #readUntilConfirmed(): void {
+    const { driver } = this.replica;
+    if (driver.stoppedReason !== null) return;
+    for (const watch of this.#unconfirmed) {
+      watch.tell();
+      if (!watch.needsConfirmation) this.#unconfirmed.delete(watch);
+    }
+    // A read says nothing about a watch that began after it.
+    const watches = [...this.#unconfirmed];
+    if (watches.length === 0) return;
+    driver.request({ kind: 'read' }, CONFIRM_MS, ({ outcome }) => {
+      if (outcome === 'ok') for (const watch of watches) watch.setStanding('confirmed');
+      this.clock.after(WATCH_RETRY_MS, () => this.#readUntilConfirmed());
     });
   }
 }

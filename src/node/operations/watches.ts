@@ -2,7 +2,7 @@ import type { StoredChange } from '../../core/kv/history.ts';
 import type { KeyValueListener, KeyValueMachine } from '../../core/kv/machine.ts';
 import { rangeOfPrefix } from '../../core/kv/range.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
+import type { CopyStanding, WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
 import { hidesKeysUnder, passes, type KeyFilter } from '../contract/key-filter.ts';
 import { covers, scopeId, withoutOverlaps, type KeyScope } from '../contract/key-scope.ts';
@@ -27,7 +27,7 @@ const BEHIND_MS = 100;
 const sizeOf = ({ key, value, previous }: StoredChange): number =>
   64 + key.length + (value?.length ?? 0) + (previous?.length ?? 0);
 
-export type ResumedWatch = Pick<Watch, 'isAhead' | 'onConfirmed' | 'tell'>;
+export type ServedWatch = Pick<Watch, 'needsConfirmation' | 'setStanding' | 'tell'>;
 
 /** Sends changes to pages when this node applies them. Watches cause no traffic in the cluster. */
 export class Watches implements KeyValueListener {
@@ -39,12 +39,14 @@ export class Watches implements KeyValueListener {
     private readonly markAt: MarkAt = () => undefined,
   ) {}
 
-  add(scope: WatchScope, port: WatchPort): ResumedWatch {
+  /** `standing` is what the node has learnt since the reader asked. */
+  add(scope: WatchScope, port: WatchPort, standing?: CopyStanding): ServedWatch {
     const watch = new Watch(scope, port, this.values, this.clock, this.markAt, () =>
       this.#watches.delete(watch),
     );
     this.#watches.add(watch);
-    watch.tell();
+    if (standing === undefined) watch.tell();
+    else watch.setStanding(standing);
     return watch;
   }
 
@@ -92,6 +94,8 @@ class Watch {
   /** The reader's mark, until this node has reached its revision and compared it. */
   #mark: number | undefined;
   #isOtherHistory = false;
+  /** `confirmed` also stands for a reader that does not ask. */
+  #standing: CopyStanding;
 
   constructor(
     private scope: WatchScope,
@@ -102,6 +106,7 @@ class Watch {
     private readonly onEnd: () => void,
   ) {
     this.#mark = scope.mark;
+    this.#standing = scope.standing ?? 'confirmed';
     this.#also = scope.also ?? [];
     this.#added = scope.also ?? null;
     this.#catchUp(0);
@@ -152,18 +157,26 @@ class Watch {
   }
 
   /** The reader has seen a later revision than this node has. */
-  get isAhead(): boolean {
+  get #isAhead(): boolean {
     return this.#mark !== undefined && this.values.revision + 1 < (this.scope.from ?? 0);
   }
 
-  /** This node has applied all that was committed when the watch began. */
-  onConfirmed(): void {
-    if (this.isAhead) this.#startOver();
+  get needsConfirmation(): boolean {
+    return this.#isAhead || this.#standing !== 'confirmed';
+  }
+
+  /** `confirmed`: this node has applied all that was committed when the watch began. */
+  setStanding(standing: CopyStanding): void {
+    if (standing === 'confirmed' && this.#isAhead) this.#startOver();
+    if (this.#standing !== 'confirmed' && this.#standing !== standing) {
+      this.#standing = standing;
+      this.#isAsked = true;
+    }
     this.tell();
   }
 
   #compareHistory(): void {
-    if (this.#mark === undefined || this.isAhead) return;
+    if (this.#mark === undefined || this.#isAhead) return;
     if ((this.markAt((this.scope.from ?? 0) - 1) ?? this.#mark) !== this.#mark) this.#startOver();
     this.#mark = undefined;
   }
@@ -188,6 +201,7 @@ class Watch {
     const history = {
       ...(mark !== undefined && { mark }),
       ...(this.#isOtherHistory && { isOtherHistory: true }),
+      ...(this.#standing !== 'confirmed' && { standing: this.#standing }),
     };
     this.port.postMessage({ ...this.#message(this.#backlog), ...history });
     this.#isOtherHistory = false;
@@ -222,6 +236,7 @@ class Watch {
 
   close(): void {
     this.#mark = undefined;
+    this.#standing = 'confirmed';
     this.#isReady = false;
     this.#cancelAlarm?.();
     this.port.close();
@@ -237,6 +252,8 @@ class Watch {
     if (this.#added === null) return message;
     return {
       ...message,
+      // The reader may still have keys of a scope that it had dropped when this watch began.
+      ...(changes !== null && this.#told === null && { replacesAlso: true }),
       also: { scopes: this.#also, items: changes === null ? [] : this.#itemsOf(this.#added) },
     };
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ActionView } from '../../../src/actions/index.ts';
+import { withActions, type ActionView } from '../../../src/actions/index.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
 
@@ -20,7 +20,7 @@ const OPTIONS = { version: 1, actions };
 /** Each snapshot as one line. A star marks a pending entry, and a last star a pending snapshot. */
 async function framesOf(tabs: SimTabs, view: ActionView<unknown>): Promise<string[]> {
   const frames: string[] = [];
-  await tabs.until(() => view.getSnapshot().loaded);
+  await tabs.until(() => view.getSnapshot().loaded && !view.getSnapshot().stale);
   view.subscribe(({ entries, pending }) => {
     const shown = entries.map((entry) => `${String(entry.value)}${entry.pending ? '*' : ''}`);
     frames.push([...shown, ...(pending ? ['*'] : [])].join(' '));
@@ -132,4 +132,24 @@ it.each([
     await tabs.sleep(2000);
     expect(view.getSnapshot()).toMatchObject({ loaded: true, entries: [] });
   })(),
+);
+
+it(
+  'a view that opens again while the restarted node is behind lacks the keys that were deleted meanwhile',
+  inTabs(async (tabs) => {
+    const [host, { tab, cluster }] = await tabs.openThree();
+    const { live } = withActions(cluster, { version: 1, actions: {} });
+    const first = live({ prefix: 'k/' });
+    await tabs.sleep(1000);
+    await cluster.transact({ then: ['k/kept', 'k/deleted'].map((key) => ({ put: key, value: 'v' })) });
+    tab.browser.isOffline = true;
+    tab.worker?.crash();
+    first.close();
+    await host.cluster.delete('k/deleted');
+    await tabs.sleep(2000);
+    const second = live({ prefix: 'k/' });
+    tab.browser.isOffline = false;
+    await tabs.until(() => second.getSnapshot().loaded && !second.getSnapshot().stale);
+    expect(second.getSnapshot().entries.map(({ key }) => key)).toEqual(['k/kept']);
+  }),
 );

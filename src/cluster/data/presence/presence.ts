@@ -2,7 +2,7 @@ import { checkKey } from '../../../base/text-checks.ts';
 import { invalid } from '../../api/cluster-error.ts';
 import type { LiveView, Presence } from '../../api/types.ts';
 import { AbsentEntries, type QuorumState } from './absent-entries.ts';
-import { createLiveView } from '../reads/live.ts';
+import { createPresenceView } from '../reads/live.ts';
 import { OwnEntry } from './own-entry.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { createViewStore, LOADING } from '../reads/view-store.ts';
@@ -81,7 +81,7 @@ class HeldPresence<V> {
     private readonly onClosed: () => void,
   ) {
     const { clock } = deps.data.deps.platform;
-    this.stored = createLiveView(deps.data, { prefix: `${name}/` });
+    this.stored = createPresenceView(deps.data, name);
     this.#shown = createViewStore<V>(clock);
     this.#absent = new AbsentEntries(
       clock,
@@ -112,6 +112,7 @@ class HeldPresence<V> {
     const shown = this.#shown.getSnapshot();
     const isSame =
       shown.loaded === stored.loaded &&
+      shown.stale === stored.stale &&
       shown.revision === stored.revision &&
       shown.error === stored.error &&
       shown.entries.length === entries.length &&

@@ -1,28 +1,49 @@
 import { checkNames } from '../../../config/option-names.ts';
+import type { WatchScope } from '../../../node/contract/contract.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { invalid } from '../../api/cluster-error.ts';
 import type { LiveScope, LiveView } from '../../api/types.ts';
 import { Mirror } from './mirror.ts';
 import type { ReadableData } from './readable-data.ts';
+import type { ViewCache } from './view-cache.ts';
 import { ViewEntries } from './view-entries.ts';
 import { createViewStore } from './view-store.ts';
 
-export function createLiveView<V>(data: ReadableData<V>, scope: LiveScope): LiveView<V> {
-  const { publish, ...store } = createViewStore<V>(data.deps.platform.clock);
+/** A view that shows this tab's own copy until it has loaded. A guest's copy is its cache. */
+export function createLiveView<V>(
+  data: ReadableData<V>,
+  scope: LiveScope,
+  cache: ViewCache | null = null,
+): LiveView<V> {
+  return createView(data, { ...liveScopeOf(data, scope), standing: 'early' }, cache);
+}
+
+/** It shows nothing until it has loaded, because an old copy has the tabs of another day. */
+export function createPresenceView<V>(data: ReadableData<V>, name: string): LiveView<V> {
+  return createView(data, { prefix: `${name}/`, standing: 'unconfirmed' }, null);
+}
+
+function createView<V>(data: ReadableData<V>, scope: WatchScope, cache: ViewCache | null): LiveView<V> {
+  const { publish, fail, ...store } = createViewStore<V>(data.deps.platform.clock);
   const entries = new ViewEntries(data);
-  const mirror: Mirror = new Mirror(data, liveScopeOf(data, scope), {
+  const mirror: Mirror = new Mirror(data, scope, {
     onMessage: (hasChanged) => {
-      if (hasChanged)
-        publish({
-          loaded: true,
-          revision: mirror.revision,
-          ...entries.update(mirror.items, mirror.changed.keys()),
-        });
+      if (!hasChanged) return;
+      const loaded = mirror.standing !== 'early';
+      if (loaded) cache?.save(scope, mirror.stateOf(scope));
+      publish({
+        loaded,
+        stale: mirror.standing !== 'confirmed',
+        revision: mirror.revision,
+        ...entries.update(mirror.items, mirror.changed.keys()),
+      });
     },
     onEnd: (error) => {
-      if (error !== null) publish({ error });
+      if (error !== null) fail(error);
     },
   });
+  const cached = data.failure === null ? cache?.load(scope) : null;
+  if (cached) mirror.startWith(cached);
   return { ...store, close: () => void mirror.watch.return() };
 }
 

@@ -1,10 +1,11 @@
 import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
-import type { WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
-import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { CopyStanding, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
+import { isSameItem, type ItemView } from '../../../node/contract/item-view.ts';
 import { covers, scopeId, type KeyScope } from '../../../node/contract/key-scope.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
 import type { ReadableData } from './readable-data.ts';
 import { SortedList } from './sorted-list.ts';
+import type { CachedView } from './view-cache.ts';
 import type { Watch } from './watch.ts';
 
 type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & {
@@ -36,6 +37,8 @@ export class Mirror {
   /** The scopes whose keys are all here. It is empty before the first message. */
   scopes: readonly KeyScope[] = [];
   revision = 0;
+  /** It is also `early` before the first message. Only a scope with `standing` gets messages that are not `confirmed`. */
+  standing: CopyStanding = 'early';
   readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'watchAlso' | 'return'>;
   /** Null: nobody has read a range yet. */
   #sorted: SortedList<ItemView> | null = null;
@@ -65,8 +68,19 @@ export class Mirror {
   }
 
   keysIn(scope: KeyScope): string[] {
-    if ('key' in scope) return this.items.has(scope.key) ? [scope.key] : [];
-    return this.range(rangeOfPrefix(scope.prefix)).map(({ key }) => key);
+    return this.stateOf(scope).items.map(({ key }) => key);
+  }
+
+  stateOf(scope: KeyScope): CachedView {
+    const { revision } = this;
+    if ('prefix' in scope) return { revision, items: this.range(rangeOfPrefix(scope.prefix)) };
+    const item = this.items.get(scope.key);
+    return { revision, items: item === undefined ? [] : [item] };
+  }
+
+  /** Takes keys that the first message will replace. */
+  startWith({ revision, items }: CachedView): void {
+    void this.listener.onMessage(this.#apply({ type: 'state', revision, items, standing: 'early' }));
   }
 
   async #follow(watch: Watch<WatchMessage>): Promise<void> {
@@ -77,7 +91,7 @@ export class Mirror {
       if (data.failure !== null) throw data.failure;
       for await (const message of watch) {
         await listener.onMessage(this.#apply(message));
-        this.#shown = message.revision;
+        if (this.standing !== 'early') this.#shown = message.revision;
         for (const [release, revision] of this.#waiting) if (revision <= this.#shown) release();
       }
     } catch (thrown) {
@@ -111,11 +125,14 @@ export class Mirror {
     });
   };
 
-  /** Returns whether the keys or the scopes have changed. */
+  /** Returns whether the keys, the scopes or the standing have changed. */
   #apply(message: WatchMessage): boolean {
-    const { also } = message;
+    const { also, standing = 'confirmed' } = message;
+    const hasRisen = standing !== this.standing;
+    this.standing = standing;
     this.changed.clear();
-    this.revision = message.revision;
+    // A node that has restarted may be behind the keys that are here.
+    this.revision = message.type === 'state' ? message.revision : Math.max(this.revision, message.revision);
     if (message.type === 'state') {
       this.listener.table?.clear();
       for (const key of this.items.keys()) this.#delete(key);
@@ -127,11 +144,12 @@ export class Mirror {
         else this.#set({ key, value, revision, createdRevision, version: version + 1 });
       }
     }
+    if (message.replacesAlso) this.#deleteAllIn(also?.scopes ?? []);
     for (const item of also?.items ?? []) this.#set(item);
     if (also !== undefined) this.#setScopes([this.scope, ...also.scopes]);
     else if (this.scopes.length === 0) this.scopes = [this.scope];
     this.#sorted?.update(new Map([...this.changed.keys()].map((key) => [key, this.items.get(key)])));
-    return also !== undefined || message.type === 'state' || message.changes.length > 0;
+    return hasRisen || also !== undefined || message.type === 'state' || message.changes.length > 0;
   }
 
   /** Deletes the keys that no scope covers. The message itself may have brought some, from a scope that came and went. */
@@ -143,10 +161,14 @@ export class Mirror {
       if (!scopes.some((scope) => covers(scope, key))) this.#delete(key);
   }
 
+  #deleteAllIn(scopes: readonly KeyScope[]): void {
+    for (const key of this.items.keys()) if (scopes.some((scope) => covers(scope, key))) this.#delete(key);
+  }
+
   #set(item: ItemView): void {
     const place = this.#beginChange(item.key);
     const former = this.changed.get(item.key);
-    place.set(item.key, former !== undefined && isSame(former, item) ? former : item);
+    place.set(item.key, former !== undefined && isSameItem(former, item) ? former : item);
   }
 
   #delete(key: string): void {
@@ -160,8 +182,4 @@ export class Mirror {
     if (!this.changed.has(key)) this.changed.set(key, this.items.get(key));
     return this.items;
   }
-}
-
-function isSame(one: ItemView, other: ItemView): boolean {
-  return one.revision === other.revision && one.version === other.version && one.value === other.value;
 }

@@ -1,9 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import { notifyAll } from '../../../base/notify.ts';
+import type { ClusterError } from '../../api/cluster-error.ts';
 import type { LiveView, Snapshot } from '../../api/types.ts';
 
 export const LOADING: Snapshot<never> = Object.freeze({
   loaded: false,
+  stale: false,
   revision: 0,
   entries: Object.freeze([]),
   error: null,
@@ -12,6 +14,8 @@ export const LOADING: Snapshot<never> = Object.freeze({
 /** The snapshot of a view, and its listeners. */
 export interface ViewStore<V> extends Omit<LiveView<V>, 'close'> {
   readonly publish: (changes: Partial<Snapshot<V>>) => void;
+  /** Publishes why the view has ended. Entries from a guest's cache go with the guest's right. */
+  readonly fail: (error: ClusterError) => void;
 }
 
 interface SnapshotStore<T> {
@@ -21,7 +25,12 @@ interface SnapshotStore<T> {
 }
 
 export function createViewStore<V>(clock: Clock): ViewStore<V> {
-  return createStore<Snapshot<V>>(clock, LOADING);
+  const store = createStore<Snapshot<V>>(clock, LOADING);
+  const fail = (error: ClusterError): void => {
+    const losesEntries = error.code === 'forbidden' && !store.getSnapshot().loaded;
+    store.publish(losesEntries ? { ...LOADING, error } : { error });
+  };
+  return { ...store, fail };
 }
 
 export function createStore<T extends object>(clock: Clock, first: T): SnapshotStore<T> {

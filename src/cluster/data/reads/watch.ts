@@ -94,7 +94,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   #onMessage(message: WatchMessage): void {
     // Revision 0: the cluster has no history to resume from.
     if (message.revision > 0) this.scope = scopeAfter(this.scope, message);
-    this.#isResumed = true;
+    this.#isResumed = message.standing !== 'early';
     this.#hasPaused = true;
     this.#unread.push(this.unpack(message));
     this.#serve();

@@ -10,6 +10,8 @@ import { nextChange } from '../../status/next-change.ts';
 import type { Platform } from '../../supervisor/platform.ts';
 import { Channels } from '../../topics/channels.ts';
 import { SharedClock } from '../../topics/shared-clock.ts';
+import type { CacheStore } from '../cache/cache-store.ts';
+import { GuestCache } from '../cache/guest-cache.ts';
 import type { MemberSearch } from '../network/network.ts';
 import { completeTerms, tabOf, type Grant } from '../protocol/grants.ts';
 import {
@@ -33,6 +35,8 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
   readonly token: string;
   readonly secret: string;
+  readonly cache?: boolean;
+  readonly cacheStore: CacheStore;
   search(onChange: () => void): MemberSearch;
 }
 
@@ -55,6 +59,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #tab: string;
   readonly #clock: DeviceClock;
   readonly #data: GuestData<V>;
+  readonly #cache: GuestCache | null;
   readonly #dialer: Dialer;
   readonly #topics: GuestTopics;
   readonly #sharedClock: SharedClock;
@@ -71,6 +76,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.self = Object.freeze({ id: grant.guest });
     this.#tab = tabOf(grant, tab);
     this.#clock = clock;
+    this.#cache = setup.cache === true ? new GuestCache(setup.cacheStore, clock) : null;
     this.#data = new GuestData(setup, {
       send: (request) => this.#dialer.stream?.send(request),
       status: () => this.#status,
@@ -83,7 +89,11 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       search: (onChange) => setup.search(onChange),
       onWelcome: (welcome) => this.#onWelcome(welcome),
       onMessage: (message) => this.#onMessage(message),
-      onLockedOut: (how) => this.#end(how),
+      onLockedOut: (how) => {
+        // A page without the option also erases what an earlier one has kept.
+        setup.cacheStore.erase();
+        this.#end(how);
+      },
       onChange: () => this.#onChange(),
     });
     const topics = new GuestTopics(this.#tab, () => this.#dialer.stream);
@@ -102,6 +112,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this[TAB_PARTS] = { data: this.#data, topics, sharedClock: this.#sharedClock };
     this[SEAM] = this.#createSeam(setup);
     this.#stopListening = platform.onPageEvent((event) => {
+      this.#cache?.flush();
       if (event === 'departing') this.#dialer.hangUp();
     });
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
@@ -139,7 +150,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   live(scope: T.LiveScope): T.LiveView<V> {
-    return createLiveView(this.#data, scope);
+    return createLiveView(this.#data, scope, this.#cache);
   }
 
   presence(name: string): T.Presence<V> {
@@ -167,6 +178,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       ...createCommonSeam(this[TAB_PARTS], platform),
       kind: 'guest',
       opening: this.#tab,
+      cache: this.#cache,
       invitation: () => (this.#terms === null ? null : { id: this.#terms.id, label: this.#terms.label }),
       refusal: (want) => this.#data.permit?.refusal(want) ?? null,
       lacksExecutor: () => this.#dialer.stream !== null && this.#problems.includes('older-tabs'),
@@ -196,6 +208,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#lastWelcome = welcome;
     this.#problems = problems;
     this.#terms ??= completeTerms(terms);
+    this.#cache?.onWelcome(this.#terms, time);
     // This is late by the message's way. The response to `ask` corrects it.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
@@ -212,6 +225,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const isFirst = this.#ending === null;
     this.#ending = ending;
     if (isFirst) this.#dialer.close();
+    this.#cache?.flush();
     this.#stopListening();
     this.#sharedClock.close();
     this.#data.end(
@@ -227,7 +241,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       ending: this.#ending,
       isSlow: this.#data.waits.awaited !== null,
       problems: this.#problems,
-      invitation: this.#terms,
+      invitation: this.#terms ?? this.#cache?.terms ?? null,
     });
   }
 

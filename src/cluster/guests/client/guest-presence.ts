@@ -3,7 +3,7 @@ import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { LiveView, Presence } from '../../api/types.ts';
 import { check } from '../../data/calls/call-options.ts';
 import { EntryWriter } from '../../data/presence/entry-writer.ts';
-import { createLiveView } from '../../data/reads/live.ts';
+import { createPresenceView } from '../../data/reads/live.ts';
 import type { Write } from '../../data/transactions/layer.ts';
 import { instructionsOfChange } from '../../data/writes/instructions.ts';
 import { MAX_NAME_BYTES } from '../../../node/contract/invitation-terms.ts';
@@ -64,7 +64,7 @@ export class GuestPresence<V> {
   }
 
   #open(): Holding<V> {
-    const view = createLiveView(this.data, { prefix: `${this.name}/` });
+    const view = createPresenceView(this.data, this.name);
     const set = async (value: unknown): Promise<void> => {
       if (holding.holders <= 0) throw invalid('This presence was closed.');
       await this.#set(value as V | null);

@@ -38,7 +38,11 @@ export class WatchHandler<V> {
     if (!session.authorize(id, [scope, ...(also ?? [])])) return;
     const watch: GuestWatch = {
       id,
-      scope: { ...scope, ...(from !== undefined && { from, mark }), ...(also !== undefined && { also }) },
+      scope: {
+        ...scope,
+        ...(from === undefined ? { standing: 'unconfirmed' } : { from, mark }),
+        ...(also !== undefined && { also }),
+      },
       source: null,
       reader: { state: 'waiting' },
     };

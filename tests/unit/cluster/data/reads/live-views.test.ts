@@ -25,7 +25,7 @@ describe('a view', () => {
         const { revision } = await change();
         const shown = view.getSnapshot();
         const entries = await cluster.entries({ prefix: 'k/' });
-        expect(shown).toEqual({ loaded: true, revision, entries, error: null });
+        expect(shown).toEqual({ loaded: true, stale: false, revision, entries, error: null });
       }
     }),
   );
@@ -71,7 +71,7 @@ describe('a view', () => {
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const loading = cluster.live({ prefix: '' }).getSnapshot();
-      expect(loading).toEqual({ loaded: false, revision: 0, entries: [], error: null });
+      expect(loading).toEqual({ loaded: false, stale: false, revision: 0, entries: [], error: null });
       expect([loading, loading.entries].every(Object.isFrozen)).toBe(true);
       expect(() => cluster.live({ key: 'k', from: 1 } as never)).toThrow(/^live: .*"from"/);
     }),

@@ -15,8 +15,9 @@ describe('a live view', () => {
       subscribe((snapshot) => seen.push(snapshot));
       await tabs.until(() => getSnapshot().loaded);
       expect(seen).toMatchObject([
-        { loaded: false, entries: [] },
-        { loaded: true, entries: [] },
+        { loaded: false, stale: false, entries: [] },
+        { loaded: false, stale: true, entries: [] },
+        { loaded: true, stale: false, entries: [] },
       ]);
 
       await cluster.put('k/b', [1]);
@@ -24,7 +25,7 @@ describe('a live view', () => {
       expect([getSnapshot(), getSnapshot().entries, b, b?.value].every(Object.isFrozen)).toBe(true);
       await cluster.put('other', [0]);
       await cluster.delete('k/absent');
-      expect(seen).toHaveLength(3);
+      expect(seen).toHaveLength(4);
       tab.browser.storage.close();
       await tabs.sleep(2000);
       await cluster.put('k/a', [2]);

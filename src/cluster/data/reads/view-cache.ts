@@ -1,0 +1,15 @@
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+
+/** All keys of a view at one revision. */
+export interface CachedView {
+  readonly revision: number;
+  readonly items: readonly ItemView[];
+}
+
+/** Keeps the entries of views for a later page. */
+export interface ViewCache {
+  /** Null: it has no view of this scope. */
+  load(scope: KeyScope): CachedView | null;
+  save(scope: KeyScope, view: CachedView): void;
+}

@@ -1,0 +1,27 @@
+import { withActions } from '../../src/actions/index.ts';
+import type { Guest } from '../../src/cluster/guest.ts';
+import type { Cluster, LiveScope, LiveView, Snapshot } from '../../src/cluster/index.ts';
+
+type OpenView = <V>(client: Cluster<V> | Guest<V>, scope: LiveScope) => LiveView<unknown>;
+
+/** The two kinds of views, for `describe.each`. */
+export const VIEW_KINDS: [string, OpenView][] = [
+  ['a view', (client, scope) => (client as Cluster<unknown>).live(scope)],
+  [
+    'a view of actions',
+    (client, scope) => withActions(client as Cluster<unknown>, { version: 1, actions: {} }).live(scope),
+  ],
+];
+
+/** The flags that are set, the code of the error, and the values: "loaded stale salad soup". */
+export function frameOf({ loaded, stale, error, entries }: Snapshot<unknown>): string {
+  const words = [loaded && 'loaded', stale && 'stale', error?.code, ...entries.map(({ value }) => value)];
+  return words.filter(Boolean).join(' ');
+}
+
+/** Collects all snapshots from now on. */
+export function framesIn(view: LiveView<unknown>): string[] {
+  const frames: string[] = [];
+  view.subscribe((snapshot) => frames.push(frameOf(snapshot)));
+  return frames;
+}
