@@ -39,7 +39,7 @@ const HEAVY = [
   'tests/unit/storage/wal/log-files.test.ts',
   'tests/unit/testing/{auction,block-direct,slow-networks}.test.ts',
 ];
-/** These need only the CPU. CI runs them at the lowest priority, so they may have to wait for it. */
+/** These need only the CPU. CI runs them at a low priority, so they may have to wait for it. */
 const SWEEPS = [
   'tests/sim/{coordination-history,idle-states,page-claims,recordings,simulator,steered}.test.ts',
 ];
