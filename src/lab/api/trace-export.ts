@@ -67,16 +67,15 @@ export async function exportTraces(
   return exportTrace(texts, format, span, seen);
 }
 
-/**
- * Reads the events after number `first`, up to number `until` or to the end of the trace. A running node keeps
- * writing, so the end is reached when a page has no successor.
- */
+/** Reads the events after number `first`, up to number `until` or to the event that is the newest now. */
 async function pagesFrom(first: number, until: number, pageOf: PageOf): Promise<string> {
   const pages: string[] = [];
+  let end = until;
   for (let after: number | null = first; after !== null;) {
-    const { lines, next }: TracePage = await pageOf(after);
+    const { lines, next, newest }: TracePage = await pageOf(after);
     pages.push(lines);
-    after = next !== null && next >= until ? null : next;
+    end = Math.min(end, newest ?? end);
+    after = next !== null && next >= end ? null : next;
   }
   return pages.join('');
 }

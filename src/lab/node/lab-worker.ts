@@ -61,8 +61,10 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
   }
 
   tracePage(after: number): TracePage | null {
-    this.#tracer?.log.flush();
-    return this.#tracer?.log.page(after) ?? null;
+    if (this.#tracer === null) return null;
+    const { log, seq: newest } = this.#tracer;
+    log.flush();
+    return { ...log.page(after), newest };
   }
 
   /** Null: the node keeps no trace. Without its storage the node runs all the same. */

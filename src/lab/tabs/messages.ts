@@ -103,7 +103,11 @@ const AnswerSchema = v.nullable(
     v.object({ outcome: v.picklist(['failed', 'unknown']), reason: v.string(), code: v.string() }),
     v.object({ ok: v.literal(true), rttMs: v.number() }),
     v.object({ ok: v.literal(false), reason: v.string() }),
-    v.object({ lines: v.pipe(v.string(), v.maxLength(MAX_PAGE_LENGTH)), next: v.nullable(Version) }),
+    v.object({
+      lines: v.pipe(v.string(), v.maxLength(MAX_PAGE_LENGTH)),
+      next: v.nullable(Version),
+      newest: v.exactOptional(Version),
+    }),
   ]),
 );
 export type CallResponse = v.InferOutput<typeof AnswerSchema>;

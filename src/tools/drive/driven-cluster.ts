@@ -220,13 +220,16 @@ export class DrivenCluster implements ClusterPort {
 
   async #collectTrace({ name, page, isFrozen }: Tab): Promise<void> {
     if (name === null || page === null || isFrozen) return;
+    let end = Number.POSITIVE_INFINITY;
     for (;;) {
       const after = this.#traced.get(name) ?? 0;
+      if (after >= end) return;
       // A stopped node or a loading page has no answer. The next call asks again.
       const asked = page.evaluate((seq) => window.tabraft.trace.page(seq), after).catch(() => null);
       const response = await withTimeout(asked, RESPONSE_TIMEOUT_MS);
       const next = response?.next ?? null;
       if (response === null || next === null) return;
+      end = Math.min(end, response.newest ?? end);
       this.#traced.set(name, next);
       this.options.onTrace(name, response.lines);
     }

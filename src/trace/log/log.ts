@@ -25,6 +25,11 @@ const MAX_PAGE_LENGTH = 24_000;
 export interface TracePage {
   lines: string;
   next: number | null;
+  /**
+   * The number of the node's newest event. A running node may record faster than its reader asks, so a reader stops at
+   * the `newest` of its first page. A tab of 0.4.0 or earlier does not send it.
+   */
+  newest?: number;
 }
 
 export interface TraceLogDeps {

@@ -78,6 +78,21 @@ describe('a part of a trace', () => {
   });
 });
 
+it('an export ends although the nodes record faster than it reads', async () => {
+  const { deps } = setup(BEGIN);
+  const runningAhead = (name: string) => (after: number) => ({
+    ...nodeOf(name, [])(after),
+    newest: Math.max(after, RUN_LENGTH) + 3 * PAGE,
+  });
+  const trace = createTrace({
+    ...deps,
+    node: () => ({ tracePage: (after: number) => Promise.resolve(runningAhead('A')(after)) }) as never,
+    call: (_member, _method, [after]) =>
+      Promise.resolve({ kind: 'answered', answer: runningAhead('B')(after as number) }),
+  });
+  expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(2 * 3 * PAGE);
+});
+
 describe('a lone node whose device slept for an hour', () => {
   const HOUR_MS = 3_600_000;
   const details = [{ kind: 'campaign' }, { kind: 'gap', ms: HOUR_MS + 1000 }, { kind: 'campaign' }] as const;
