@@ -168,10 +168,13 @@ export async function connectedTo(tab: ScriptedTab, others: number): Promise<voi
     .toEqual(Array(others).fill('connected'));
 }
 
-/** Waits for direct links to so many tabs. On a slow machine, a fallback opens first. */
+/**
+ * Waits for direct links to so many tabs. A fallback opens first. An attempt that fails takes 15 seconds, and the next one
+ * starts 15 seconds later.
+ */
 export async function directTo(tab: ScriptedTab, others: number): Promise<void> {
   await expect
-    .poll(async () => (await tab.status()).peers.map(({ path }) => path))
+    .poll(async () => (await tab.status()).peers.map(({ path }) => path), { timeout: 90_000 })
     .toEqual(Array(others).fill('direct'));
 }
 
