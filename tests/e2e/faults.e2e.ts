@@ -298,12 +298,13 @@ test('a tab of another browser gets rules of more than a browser sends as one me
     for (let at = 0; at < rules; at += 1)
       await window.tabraft.faults.set({ id: `large-${at}`, kind: 'drop', from, to, probability: 0 });
   }, count);
-  const other = await Tab.open(await otherBrowser(), first.page.url());
+  const other = await Tab.openBehind(await otherBrowser(), first.page.url());
   await other.ready();
   await expect
     .poll(() => other.page.evaluate(async () => (await window.tabraft.faults.list()).length))
     .toBe(count);
-  expect(await other.put('key', 'written')).toMatchObject({ outcome: 'ok' });
+  // Each new path carries all rules again, and a relayed write waits behind them.
+  expect(await other.put('key', 'written', 60_000)).toMatchObject({ outcome: 'ok' });
   expect((await first.status()).counters).not.toHaveProperty('refused-size');
   await clear(first);
   await first.page.evaluate(() => window.tabraft.raft.removeMember('D'));
