@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { describeTraceEvent, Names } from '../../src/trace/events/describe.ts';
 import type { TraceEvent } from '../../src/trace/events/event.ts';
@@ -232,6 +232,21 @@ describe('the picture in words', () => {
     expect(scroller().matches(':focus')).toBe(true);
     await userEvent.keyboard('{End}');
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
+  });
+
+  test('scrolls to an event that is chosen while the first rows are measured', async () => {
+    const shown = { groups: log().groups, events: TRACE.slice(0, 500), cursor: Number.POSITIVE_INFINITY };
+    await page.viewport(390, 900);
+    app.remove();
+    for (const frames of [0, 1, 2]) {
+      const fresh = Object.assign(document.createElement('tabraft-event-log'), shown);
+      document.body.append(fresh);
+      onTestFinished(() => fresh.remove());
+      for (let frame = 0; frame < frames; frame += 1) await new Promise(requestAnimationFrame);
+      Object.assign(fresh, { leftOut: new Set(), chosen: TRACE[100] });
+      await expect.element(page.getByRole('option', { selected: true })).toBeInViewport();
+      fresh.remove();
+    }
   });
 
   test('what is chosen in the picture is marked in the text, with what came before and what may follow', async () => {

@@ -63,7 +63,7 @@ export class EventLog extends LitElement {
   #heldBefore: readonly TraceEvent[] | null = null;
   /** How many events have come since the list stands still. */
   #newer = 0;
-  /** The row to scroll to with the next update. */
+  /** The row to scroll to with each update, until it is in sight. */
   #wanted: TraceEvent | null = null;
   /** The first visible row when the filter changed. It stays in place, if it is still there. */
   #firstSeen: TraceEvent | null = null;
@@ -156,9 +156,19 @@ export class EventLog extends LitElement {
     this.#firstSeen = null;
     // Scroll at once. The virtualizer's own way takes some frames, in which it would fight a reader who scrolls up.
     if (this.held === null) this.scroller?.scrollTo({ top: this.scroller.scrollHeight });
-    else if (wanted !== null) virtualizer.scrollToIndex(placeOf(this.#rows, wanted));
+    else if (wanted !== null) this.#reveal(wanted);
     else if (firstSeen !== null)
       virtualizer.scrollToIndex(placeAt(this.#rows, firstSeen.time), { align: 'start' });
+  }
+
+  /** Until the next frame, the virtualizer corrects for measured rows from its old offset, which undoes a scroll. */
+  #reveal(wanted: TraceEvent): void {
+    const virtualizer = this.#virtual.getVirtualizer();
+    const place = placeOf(this.#rows, wanted);
+    if (place < 0) return;
+    virtualizer.scrollToIndex(place);
+    const { range } = virtualizer;
+    if (range === null || place < range.startIndex || place > range.endIndex) this.#wanted = wanted;
   }
 
   override render(): unknown {
