@@ -5,17 +5,87 @@ export interface BuiltFile {
   readonly fileName: string;
   readonly code?: string;
   readonly imports?: readonly string[];
+  readonly dynamicImports?: readonly string[];
+}
+
+/** An element that Vite adds to a page. */
+export interface HintTag {
+  tag: string;
+  attrs: Record<string, string>;
+  children?: string;
+  injectTo: 'head';
 }
 
 /** The options of the library's `new Worker` follow the file's name within this many characters. */
 const OPTIONS_CHARS = 120;
+/** Names the global in which `tabraft/guest` looks for an open socket. So only a guest's code contains this text. */
+const EARLY_SOCKET = 'tabraft/early-socket';
+/** The option `signaling`, if it is written as a path on the page's own server. */
+const SIGNALING_PATH = /\bsignaling: ?["'`](\.?(?:\/[\w.-]+)+)["'`]/;
 
-/** The files of the library's worker that a page's own scripts start. Those that it imports on demand do not count. */
-export function workersOf(entry: BuiltFile, bundle: BuiltFiles): string[] {
-  const loaded = new Set([entry]);
-  for (const { imports = [] } of loaded) for (const name of imports) loaded.add(bundle[name] ?? entry);
+/** The tags that let a page start early what its scripts will need (docs/decisions/0083). */
+export function hintsOf(
+  entry: BuiltFile,
+  bundle: BuiltFiles,
+  urlOfFile: (fileName: string) => string,
+): HintTag[] {
+  const loaded = withImports(entry, bundle);
+  const code = loaded.map((chunk) => chunk.code).join('\n');
+  if (!code.includes(EARLY_SOCKET)) {
+    // This fills the browser's cache, in which the worker then finds its script.
+    return workersOf(loaded, bundle).map((file) => ({
+      tag: 'link',
+      attrs: { rel: 'modulepreload', href: urlOfFile(file) },
+      injectTo: 'head',
+    }));
+  }
+  const children = scriptOf(memberFilesOf(loaded, bundle).map(urlOfFile), SIGNALING_PATH.exec(code)?.[1]);
+  // Any other inline script would wait for the page's style sheets or scripts.
+  return children === null
+    ? []
+    : [{ tag: 'script', attrs: { type: 'module', async: '' }, children, injectTo: 'head' }];
+}
+
+/** Only a script can see the link, and so the role. A wrong guess costs only time. Null: neither role needs a hint. */
+function scriptOf(memberUrls: readonly string[], signalingPath: string | undefined): string | null {
+  const lines: string[] = [];
+  if (signalingPath !== undefined)
+    lines.push(
+      `const url = new URL('${signalingPath}', document.baseURI).href.replace('http', 'ws');`,
+      `if (isGuest) globalThis[Symbol.for('${EARLY_SOCKET}')] = new WebSocket(url);`,
+    );
+  if (memberUrls.length > 0)
+    lines.push(
+      `const nonce = document.querySelector('meta[property=csp-nonce]')?.nonce ?? '';`,
+      `if (!isGuest) for (const href of ${JSON.stringify(memberUrls)})`,
+      `  document.head.append(Object.assign(document.createElement('link'), { rel: 'modulepreload', href, nonce }));`,
+    );
+  if (lines.length === 0) return null;
+  return [String.raw`const isGuest = /\bg=[\w-]{40}/.test(location.hash);`, ...lines].join('\n');
+}
+
+/** What only a member needs: the worker, and each `import()` of the page's scripts that brings the library. */
+function memberFilesOf(loaded: readonly BuiltFile[], bundle: BuiltFiles): string[] {
+  const chunks = loaded
+    .flatMap(({ dynamicImports = [] }) => dynamicImports)
+    .flatMap((name) => bundle[name] ?? [])
+    .map((chunk) => withImports(chunk, bundle).filter((each) => !loaded.includes(each)))
+    .filter((added) => workersOf(added, bundle).length > 0)
+    .flat();
+  return [...new Set(chunks.map(({ fileName }) => fileName)), ...workersOf([...loaded, ...chunks], bundle)];
+}
+
+/** The chunk, and all that load with it. */
+function withImports(chunk: BuiltFile, bundle: BuiltFiles): BuiltFile[] {
+  const loaded = new Set([chunk]);
+  for (const { imports = [] } of loaded) for (const name of imports) loaded.add(bundle[name] ?? chunk);
+  return [...loaded];
+}
+
+/** The files of the library's worker that these chunks start. */
+function workersOf(chunks: readonly BuiltFile[], bundle: BuiltFiles): string[] {
   return Object.keys(bundle).filter(
-    (name) => bundle[name]?.code === undefined && [...loaded].some((chunk) => startsWorker(chunk, name)),
+    (name) => bundle[name]?.code === undefined && chunks.some((chunk) => startsWorker(chunk, name)),
   );
 }
 

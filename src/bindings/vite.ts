@@ -3,14 +3,14 @@
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSignalingServer, type HttpServer, type SignalingOptions } from '../../signaling/index.ts';
-import { urlOf, workersOf, type BuiltFile, type BuiltFiles } from './vite-hints.ts';
+import { hintsOf, urlOf, type BuiltFile, type BuiltFiles, type HintTag } from './vite-hints.ts';
 
-export type { BuiltFile, BuiltFiles };
+export type { BuiltFile, BuiltFiles, HintTag };
 
 export interface PluginOptions {
   /** The options of the signaling server, which listens at `/signaling` by default, also beneath `base`. False: the app has its own. */
   readonly signaling?: Omit<SignalingOptions, 'server'> | false;
-  /** False: a built page does not load the worker together with its own script. A page that opens only guests needs no worker. */
+  /** False: a built page neither loads a member's files nor opens a guest's socket before its scripts run. */
   readonly hints?: boolean;
 }
 
@@ -49,17 +49,14 @@ export interface TabraftPlugin {
     readonly experimental?: object;
     readonly server?: { readonly fs: { readonly allow: string[] } };
   }): void;
-  transformIndexHtml(
-    html: string,
-    page: VitePage,
-  ): { tag: string; attrs: Record<string, string>; injectTo: 'head' }[];
+  transformIndexHtml(html: string, page: VitePage): HintTag[];
   configureServer(server: ViteServer): void;
   configurePreviewServer(server: ViteServer): void;
 }
 
 /**
  * Keeps the library beside its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. A built page
- * gets a hint that loads the worker early.
+ * gets hints that load a member's files, or open a guest's socket, early.
  */
 export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
   /** Null: there are no hints, or the app makes the URLs of its files itself. */
@@ -94,12 +91,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
     transformIndexHtml: (_html, { path, bundle, chunk }) => {
       const base = hintsBase;
       if (base === null || bundle === undefined || chunk === undefined) return [];
-      // This fills the browser's cache, in which the worker then finds its script.
-      return workersOf(chunk, bundle).map((file) => ({
-        tag: 'link',
-        attrs: { rel: 'modulepreload', href: urlOf(file, base, path) },
-        injectTo: 'head',
-      }));
+      return hintsOf(chunk, bundle, (file) => urlOf(file, base, path));
     },
     configureServer: (server) => attach(server, server.config.server),
     configurePreviewServer: (server) => attach(server, server.config.preview),

@@ -57,6 +57,11 @@ async function guestsLinkOf(page: Page): Promise<string> {
   return (await page.getByRole('link', { name: 'Link for guests' }).getAttribute('href')) ?? '';
 }
 
+async function scriptsOf(page: Page): Promise<string[]> {
+  const urls = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
+  return [...new Set(urls)].filter((url) => url.endsWith('.js'));
+}
+
 test.afterEach(endAll);
 
 test('the tutorial leads from an empty folder to an app for two homes', async ({ profile, otherBrowser }) => {
@@ -163,6 +168,13 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     const friend = await visit(bobsBrowser, await guestsLinkOf(host));
     await bring(friend, 'Soup', 'Bob');
     await expectList([host, friend], ['Soup: Bob']);
+
+    // The member's library and its worker load beside the page's script. The guest loads neither, and takes the early socket.
+    await expect(host.locator('link[rel=modulepreload][href*=worker]')).toHaveCount(1);
+    expect(await scriptsOf(host)).toHaveLength(3);
+    expect(await scriptsOf(friend)).toHaveLength(1);
+    expect(await friend.content()).toContain('tabraft/early-socket');
+    expect(await friend.evaluate(() => Symbol.for('tabraft/early-socket') in globalThis)).toBe(false);
     return host;
   });
 

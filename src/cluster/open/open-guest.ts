@@ -3,6 +3,7 @@ import { createId } from '../../base/base64url.ts';
 import { pageClock } from '../browser/page-clock.ts';
 import { findMissingPage } from '../net/needs.ts';
 import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
+import { withEarlySocket } from '../browser/early-socket.ts';
 import { onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
 import { ClusterError } from '../api/cluster-error.ts';
@@ -38,7 +39,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     onPageEvent,
     browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
   };
-  const given = simulated?.guestNetwork ?? guestNetworkOf(browserWeb);
+  const given = simulated?.guestNetwork ?? guestNetworkOf(withEarlySocket(browserWeb));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.
   const secretKey = `tabraft/guest/${address}`;

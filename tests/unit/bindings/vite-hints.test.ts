@@ -1,8 +1,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { build, type InlineConfig } from 'vite';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import tabraft, { type PluginOptions } from '../../../src/bindings/vite.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'tabraft-hints-'));
@@ -24,6 +25,7 @@ const FILES = {
   ),
   'library.js': workerOf('worker.js', 'tabraft'),
   'worker.js': 'postMessage(1);',
+  'guest.js': "export const open = (options) => postMessage([Symbol.for('tabraft/early-socket'), options]);",
   'own.js': workerOf('other.js', 'mine'),
   'other.js': 'postMessage(2);',
 };
@@ -68,4 +70,57 @@ test.each([
 test('a page has no hint if the app declines it, or makes its URLs itself', async () => {
   const experimental = { renderBuiltUrl: (file: string) => `https://cdn.test/${file}` };
   expect([await hintsOf({}, { hints: false }), await hintsOf({ experimental })].flat(2)).toEqual([]);
+});
+
+describe('a page with a guest’s code', () => {
+  const LAZY =
+    "onclick = async () => (await import('/library.js')).start(); onblur = () => import('/own.js');";
+  const EAGER = "import { start } from '/library.js'; start();";
+
+  /** Runs the page's hint, and returns what that loads or opens. */
+  function effectsOf(html: string, hash: string): string[] {
+    const effects: string[] = [];
+    runInNewContext(/<script type="module" async[^>]*>([^]*?)<\/script>/.exec(html)?.[1] ?? '', {
+      URL,
+      location: { hash },
+      WebSocket: function (url: string) {
+        effects.push(url);
+      },
+      document: {
+        baseURI: `https://app.test/quiz/${hash}`,
+        querySelector: () => null,
+        createElement: () => ({}),
+        head: { append: ({ href }: { href: string }) => effects.push(href.replace(/-.*/, '')) },
+      },
+    });
+    return effects;
+  }
+
+  test.each([
+    {
+      signaling: '/signaling',
+      code: LAZY,
+      member: ['/assets/library', '/assets/worker'],
+      guest: ['wss://app.test/signaling'],
+    },
+    { signaling: './signaling', code: '', member: [], guest: ['wss://app.test/quiz/signaling'] },
+    { signaling: '//other.test/signaling', code: EAGER, member: ['/assets/worker'], guest: [] },
+    { signaling: 'wss://other.test/signaling', code: '', member: [], guest: [] },
+  ])('starts $member for a member, and $guest for a guest', async ({ signaling, code, member, guest }) => {
+    const input = join(root, 'roles.html');
+    const script = `import { open } from '/guest.js'; open({ signaling: '${signaling}' }); ${code}`;
+    writeFileSync(input, `<head><script type="module">${script}</script></head>`);
+    await build({
+      root,
+      configFile: false,
+      logLevel: 'error',
+      plugins: [tabraft()],
+      build: { rolldownOptions: { input } },
+    });
+    const html = readFileSync(join(root, 'dist/roles.html'), 'utf8');
+    expect(html).not.toContain('<link');
+    expect(html.includes(' async')).toBe(member.length + guest.length > 0);
+    expect(effectsOf(html, '')).toEqual(member);
+    expect(effectsOf(html, `#g=${'a'.repeat(87)}`)).toEqual(guest);
+  });
 });
