@@ -35,6 +35,7 @@ export class GuestRuntime implements ActionContext {
       { key: RECEIPTS_PREFIX + seam.opening, also: FIXED_SCOPES },
       { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: (error) => this.#end(error) },
     );
+    this.caller.recentRevision.expectFromMirror();
     seam.onWelcome((isOtherOrigin) => this.#onWelcome(isOtherOrigin));
     seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse) => this.caller.onResponse(response));
   }
@@ -42,8 +43,8 @@ export class GuestRuntime implements ActionContext {
   /** The guest knows its rights now. Its former member may have lost requests. */
   #onWelcome(isOtherOrigin: boolean): void {
     if (isOtherOrigin) this.caller.onRestore();
-    this.views.updateScopes();
-    this.caller.recentRevision.renew();
+    this.views.dropForbiddenScopes(this.seam);
+    this.caller.recentRevision.expectFromMirror();
     this.caller.resend();
   }
 
@@ -53,6 +54,7 @@ export class GuestRuntime implements ActionContext {
     if (!hasChanged) return undefined;
     const shown = this.views.refresh('mirror-changed');
     this.caller.review();
+    this.caller.recentRevision.onMirror();
     return shown;
   }
 

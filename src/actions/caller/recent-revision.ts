@@ -15,6 +15,8 @@ export class RecentRevision {
   /** `askedOn` is the device's date. Null: the leader has not responded yet. */
   #confirmed: { readonly revision: number; readonly askedOn: number } | null = null;
   #isAsking = false;
+  /** The device's date at `expectFromMirror`. Null: no such message is expected. */
+  #expectedOn: number | null = null;
 
   constructor(
     private readonly context: ActionContext,
@@ -29,8 +31,23 @@ export class RecentRevision {
 
   /** Asks the leader if that is due. Call it each second, so that a call seldom has to wait. */
   renew(): void {
-    if (this.#isAsking || this.#age < RENEWAL_AGE || !this.context.cluster.status.hasQuorum) return;
+    if (this.#isAsking || this.#expectedOn !== null) return;
+    if (this.#age < RENEWAL_AGE || !this.context.cluster.status.hasQuorum) return;
     void this.#ask();
+  }
+
+  /** A member asks the leader when it admits a guest or starts a new watch. So a guest's next message replaces the read. */
+  expectFromMirror(): void {
+    this.#expectedOn = this.context.seam.clock.deviceNow();
+  }
+
+  onMirror(): void {
+    if (this.#expectedOn === null) return;
+    const wasMissing = this.value === null;
+    // `value` adds the mirror's revision.
+    this.#confirmed = { revision: 0, askedOn: this.#expectedOn };
+    this.#expectedOn = null;
+    if (wasMissing) this.onConfirmed();
   }
 
   /** The revision belongs to another cluster. */

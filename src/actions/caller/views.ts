@@ -3,6 +3,7 @@ import {
   isSameItem,
   scopeId,
   type ClusterError,
+  type GuestSeam,
   type ItemView,
   type KeyScope,
   type ViewParts,
@@ -86,13 +87,18 @@ export class ActionViews {
     if (error !== null) for (const view of this.#open) view.fail(error);
   }
 
+  /** A guest has learnt its rights. A needless update would bring a message, behind which a receipt has to wait. */
+  dropForbiddenScopes(seam: GuestSeam): void {
+    const scopes = [...[...this.#open].map(({ scope }) => scope), ...this.#predictor.readScopes.values()];
+    if (scopes.some((scope) => seam.refusal(scope) !== null)) this.updateScopes();
+  }
+
   /** Tells the mirror which scopes it needs. */
   updateScopes(): void {
     const { seam, mirror } = this.context;
     const { readScopes } = this.#predictor;
     if (seam.kind === 'guest') {
-      // One forbidden scope would end the mirror's watch. So a guest first has to know its rights.
-      if (seam.invitation() === null) return;
+      // One forbidden scope would end the mirror's watch.
       for (const view of this.#open) {
         const error = seam.refusal(view.scope);
         if (error === null) continue;

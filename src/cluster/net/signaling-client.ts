@@ -101,7 +101,7 @@ export class SignalingClient {
     private readonly handlers: SignalingHandlers,
   ) {
     this.#pauseMs = options.reconnectMs[0];
-    this.#stopListening = web.listen('online', () => this.#dialAtOnce());
+    this.#stopListening = web.listen('online', () => this.check());
     const { socket } = options;
     if (socket !== undefined && socket.readyState <= OPEN) this.#use(socket);
     else this.#dial();

@@ -410,8 +410,10 @@ export type NodeEvent =
 /**
  * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
  * watched key has changed. A number asks for that after so many milliseconds, and a list replaces the further scopes.
+ * `reach` means `now`, unless a message with that revision or a later one has been sent.
  */
-export type WatchResponse = 'more' | 'end' | 'now' | number | readonly KeyScope[];
+export type WatchResponse =
+  'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
 
 /**
  * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of

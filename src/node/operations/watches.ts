@@ -80,6 +80,8 @@ class Watch {
   #skippedSize = 0;
   /** Whether the reader has asked for the node's revision. */
   #isAsked = false;
+  /** The revision of the last message. */
+  #toldRevision = 0;
   /** The reader is ready for the next message. */
   #isReady = true;
   #also: readonly KeyScope[];
@@ -121,6 +123,7 @@ class Watch {
     if (response === 'more') this.#isReady = true;
     else if (response === 'now') this.#isAsked = true;
     else if (typeof response === 'number') this.#setAlarm(response);
+    else if ('reach' in response) this.#isAsked ||= this.#toldRevision < response.reach;
     else this.#setAlso(response);
     this.tell();
   }
@@ -208,6 +211,7 @@ class Watch {
     this.#isReady = false;
     this.#isAsked = false;
     this.#told = this.#also;
+    this.#toldRevision = this.values.revision;
     this.#added = null;
     this.#backlog = [];
     this.#backlogSize = 0;

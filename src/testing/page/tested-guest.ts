@@ -18,9 +18,9 @@ export class TestedGuest {
     const parts: unknown = Reflect.get(guest, TAB_PARTS) ?? Reflect.get(guest, PARTS_OF_0_3_0);
     const { data } = parts as { data: GuestData<unknown> };
     const onWelcome = data.onWelcome.bind(data);
-    data.onWelcome = (permit, history) => {
+    data.onWelcome = (permit, history, early) => {
       this.cluster = DIGEST + history;
-      onWelcome(permit, history);
+      onWelcome(permit, history, early);
     };
     this.data = data;
   }

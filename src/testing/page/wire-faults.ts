@@ -80,6 +80,8 @@ interface Arrival {
 class FaultyWire implements Wire {
   onText: (text: string) => void = () => undefined;
   onPath: () => void = () => undefined;
+  onEarlyData: () => void = () => undefined;
+  onDisturbed: () => void = () => undefined;
   onClose: () => void = () => undefined;
   #peer: string | null = null;
   #arrivals: Arrival[] = [];
@@ -97,6 +99,8 @@ class FaultyWire implements Wire {
     };
     wire.onClose = () => this.#add(null);
     wire.onPath = () => this.onPath();
+    wire.onEarlyData = () => this.onEarlyData();
+    wire.onDisturbed = () => this.onDisturbed();
     wire.send(page);
   }
 

@@ -39,7 +39,7 @@ export class Mirror {
   revision = 0;
   /** It is also `early` before the first message. Only a scope with `standing` gets messages that are not `confirmed`. */
   standing: CopyStanding = 'early';
-  readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'watchAlso' | 'return'>;
+  readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'reach' | 'watchAlso' | 'return'>;
   /** Null: nobody has read a range yet. */
   #sorted: SortedList<ItemView> | null = null;
   /** The revision that the listener has shown. */
@@ -113,7 +113,7 @@ export class Mirror {
       return keys.some((key) => key.startsWith(name) || name.startsWith(key));
     };
     if (revision <= this.#shown || !(overlaps(this.scope) || this.scopes.some(overlaps))) return null;
-    this.watch.ask();
+    this.watch.reach(revision);
     return new Promise((resolve) => {
       const release = (): void => {
         this.#waiting.delete(release);

@@ -59,6 +59,11 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.#port?.postMessage(afterMs ?? 'now');
   }
 
+  /** Asks for a message, unless one with this revision is on its way. A needless message would delay the next change. */
+  reach(revision: number): void {
+    this.#port?.postMessage({ reach: revision });
+  }
+
   /** Replaces the further scopes. */
   watchAlso(also: readonly KeyScope[]): void {
     this.scope = { ...this.scope, also };

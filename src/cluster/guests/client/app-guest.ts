@@ -18,6 +18,7 @@ import {
   GUEST_PROTOCOL,
   PROBLEMS_TOPIC,
   type DataMessage,
+  type EarlyRequest,
   type RoomProblem,
   type TopicDelivery,
   type Welcome,
@@ -87,7 +88,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
       random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
-      onWelcome: (welcome) => this.#onWelcome(welcome),
+      earlyRequests: () => this.#data.earlyRequests(),
+      onWelcome: (welcome, early) => this.#onWelcome(welcome, early),
       onMessage: (message) => this.#onMessage(message),
       onLockedOut: (how) => {
         // A page without the option also erases what an earlier one has kept.
@@ -200,7 +202,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Resolves once the new member has written the guest's presences. */
-  #onWelcome(welcome: Welcome): Promise<unknown> {
+  #onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown> {
     const { terms, grantsOwnKeys, history, origin, time, problems = [] } = welcome;
     const last = this.#lastWelcome ?? welcome;
     // A member of 0.4.0 names no origin, even in a restored cluster.
@@ -213,7 +215,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
     const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
-    this.#data.onWelcome(new Permit(rights, this.#tab), history);
+    this.#data.onWelcome(new Permit(rights, this.#tab), history, early);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener(isOtherOrigin);
     this.#onChange();

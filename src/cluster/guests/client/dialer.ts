@@ -3,12 +3,14 @@ import type { ListeningMember, MemberSearch } from '../network/network.ts';
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
 import type {
   DataMessage,
+  EarlyRequest,
   Hello,
   MemberMessage,
   RefusalReason,
   TopicDelivery,
   Welcome,
 } from '../protocol/messages.ts';
+import { isBetter, mayBeBetter, type MeasuredMember } from './preference.ts';
 
 /** A further member is dialled if the last one has not responded within this time. */
 const STAGGER_MS = 1500;
@@ -26,18 +28,22 @@ const SERVED_FACTOR = 8;
 const STABLE_MS = 10_000;
 /** A guest moves to a member that it prefers only after a random part of this time, so that a crowd does not move at once. */
 const REBALANCE_MS = 8000;
+/** A member that was no better is tried again after this time, because it may have been busy. The pause doubles each time. */
+const RECONSIDER_MS = 30_000;
+/** After a change of the network, the member has this long to respond, or as long as the admission took. */
+const PROBE_MS = 1500;
 
 /** A member that may serve this guest. */
-interface Candidate {
+interface Candidate extends MeasuredMember {
   readonly member: ListeningMember;
-  /** The lowest is preferred. It is random, so the guests spread evenly. A member in this browser has a rank below 0. */
-  readonly rank: number;
   /** Null: the member is neither dialled nor serves this guest. */
   stream: MessageStream | null;
   /** When it was last dialled, lost, or first seen. */
   changedAt: number;
   /** The attempts in a row that have failed. */
   failures: number;
+  /** How often the guest has preferred another member after this one's welcome. */
+  rejections: number;
   /** Why it did not serve the guest the last time. Null: it gave no reason. */
   refusal: RefusalReason | null;
 }
@@ -48,8 +54,10 @@ interface DialerDeps {
   /** From 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
-  /** Another member serves this guest from now on. Resolves once that member has written the guest's presences. */
-  onWelcome(welcome: Welcome): Promise<unknown>;
+  /** The requests that follow the `hello` at once. */
+  earlyRequests(): readonly EarlyRequest[];
+  /** Another member serves this guest from now on, and has got `early`. Resolves once that member has written the guest's presences. */
+  onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
   /** The further messages of that member. */
   onMessage(message: DataMessage | TopicDelivery): void;
   onLockedOut(how: 'revoked' | 'removed'): void;
@@ -163,7 +171,17 @@ export class Dialer {
       if (candidates.has(member.id)) continue;
       const rank = this.deps.random() - (member.isLocal ? 1 : 0);
       const changedAt = this.deps.clock.now();
-      candidates.set(member.id, { member, rank, stream: null, changedAt, failures: 0, refusal: null });
+      candidates.set(member.id, {
+        member,
+        rank,
+        stream: null,
+        changedAt,
+        failures: 0,
+        rejections: 0,
+        refusal: null,
+        admissionMs: 0,
+        clusterTripMs: 0,
+      });
     }
   }
 
@@ -178,22 +196,33 @@ export class Dialer {
     return due.sort((one, other) => one.failures - other.failures || one.rank - other.rank).at(0);
   }
 
-  #pauseOf({ failures, rank }: Candidate): number {
+  #pauseOf(candidate: Candidate): number {
+    const { failures, rejections, rank } = candidate;
     const retryMs = failures === 0 ? 0 : Math.min(MIN_RETRY_MS * 2 ** (failures - 1), MAX_RETRY_MS);
     if (this.#serving === null) return retryMs;
-    if (rank >= this.#serving.rank) return Infinity;
+    if (!mayBeBetter(candidate, this.#serving)) return Infinity;
     // The low digits of the rank are random, even for the best one.
     const spreadMs = Math.abs(rank * 1e9) % REBALANCE_MS;
-    return retryMs * SERVED_FACTOR + TICK_MS + spreadMs;
+    const reconsiderMs = rejections === 0 ? 0 : RECONSIDER_MS * 2 ** (rejections - 1);
+    return retryMs * SERVED_FACTOR + reconsiderMs + TICK_MS + spreadMs;
   }
 
   #dial(candidate: Candidate): void {
     const { clock, hello } = this.deps;
     const wire = this.search.dial(candidate.member);
+    let early: readonly EarlyRequest[] = [];
     wire.onPath = () => this.#review();
+    wire.onEarlyData = () => {
+      // The watches of a served guest move on until the welcome.
+      if (this.#serving === null) early = this.deps.earlyRequests();
+      for (const request of early) stream.send(request);
+    };
+    wire.onDisturbed = () => {
+      if (stream === this.stream) stream.probe(Math.max(PROBE_MS, candidate.admissionMs));
+    };
     const stream: MessageStream = new MessageStream(wire, clock, {
       onMessage: (message) => {
-        if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage);
+        if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage, early);
       },
       onEnd: () => {
         if (stream === candidate.stream) this.#onLost(candidate, null);
@@ -204,14 +233,14 @@ export class Dialer {
     stream.send(hello);
   }
 
-  #onMessage(candidate: Candidate, message: MemberMessage): void {
-    if (message.type === 'welcome') this.#onWelcome(candidate, message);
+  #onMessage(candidate: Candidate, message: MemberMessage, early: readonly EarlyRequest[]): void {
+    if (message.type === 'welcome') this.#onWelcome(candidate, message, early);
     else if (message.type !== 'refused') this.deps.onMessage(message);
     else if (message.reason === 'revoked') this.deps.onLockedOut(message.isRemoved ? 'removed' : 'revoked');
     else this.#onLost(candidate, message.reason);
   }
 
-  #onWelcome(candidate: Candidate, welcome: Welcome): void {
+  #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
     // Two copies of one cluster give their histories the same name, even after those have parted.
     const isForked = welcome.problems?.includes('forked') === true;
     const mayDiffer = isForked || welcome.history !== this.#history;
@@ -220,19 +249,28 @@ export class Dialer {
       this.#onLost(candidate, null);
       return;
     }
+    candidate.admissionMs = this.deps.clock.now() - candidate.changedAt;
+    candidate.clusterTripMs = welcome.roundTripMs ?? 0;
+    if (this.#serving !== null && !isBetter(candidate, this.#serving)) {
+      candidate.rejections += 1;
+      this.#drop(candidate);
+      return;
+    }
     this.#history = welcome.history;
     if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
     for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
     candidate.refusal = null;
     this.#serving = candidate;
     const formerStream = this.#formerStream;
-    const hasMoved = Promise.all([this.deps.onWelcome(welcome), formerStream?.drained()]);
+    const hasMoved = Promise.all([this.deps.onWelcome(welcome, early), formerStream?.drained()]);
     void hasMoved.then(() => formerStream?.close());
   }
 
   #onLost(candidate: Candidate, refusal: RefusalReason | null): void {
     const hasWorked = candidate === this.#serving && this.deps.clock.now() - candidate.changedAt > STABLE_MS;
-    candidate.failures = hasWorked ? 1 : candidate.failures + 1;
+    // The member is not to blame for a change of the network, and is dialled again at once.
+    if (candidate.stream?.hasUnansweredProbe === true) candidate.failures = 0;
+    else candidate.failures = hasWorked ? 1 : candidate.failures + 1;
     candidate.refusal = refusal;
     this.#drop(candidate);
     this.#review();
@@ -242,6 +280,7 @@ export class Dialer {
     this.#formerStream?.close();
     this.#formerStream = former.stream;
     former.stream = null;
+    former.rejections += 1;
     former.changedAt = this.deps.clock.now();
   }
 

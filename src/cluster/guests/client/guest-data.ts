@@ -8,13 +8,17 @@ import { consistencyOf, timeoutOf } from '../../data/calls/call-options.ts';
 import { ReadableData, type ReadDeps } from '../../data/reads/readable-data.ts';
 import type { ReaderPort, Watch } from '../../data/reads/watch.ts';
 import {
+  MAX_EARLY_CHARS,
+  MAX_EARLY_REQUESTS,
   MAX_WATCHES,
   type DataMessage,
+  type EarlyRequest,
   type FeedRequest,
   type GuestRequest,
   type PresenceRequest,
   type ReadRequest,
   type ResultResponse,
+  type WatchRequest,
 } from '../protocol/messages.ts';
 import { keyScopeOf, type Permit, type Want } from '../protocol/rights.ts';
 
@@ -31,6 +35,9 @@ interface FedWatch {
   readonly watch: Watch<unknown>;
   /** The watch takes it for a port to its node. */
   readonly port: ReaderPort;
+  readonly request: WatchRequest;
+  /** A message has passed the port, so `request` no longer says what the watch needs. */
+  hasMovedOn: boolean;
 }
 
 export interface MemberConnection {
@@ -44,7 +51,7 @@ export class GuestData<V> extends ReadableData<V> {
   failure: ClusterError | null = null;
   /** Null: no member has told the guest its rights yet. */
   permit: Permit | null = null;
-  /** Requests and watches share their ids. A watch gets a new one for each member, so it ignores the former one's messages. */
+  /** Requests and watches share their ids. A watch gets a new one whenever it starts again, so it ignores earlier messages. */
   #lastId = 0;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #fed = new Map<number, FedWatch>();
@@ -92,13 +99,31 @@ export class GuestData<V> extends ReadableData<V> {
     });
   }
 
-  /** Another member serves the guest from now on. */
-  onWelcome(permit: Permit, history: string): void {
+  /** The watches and reads that a member may get before its welcome. Call it only while no member serves the guest. */
+  earlyRequests(): EarlyRequest[] {
+    this.#feedAgain(({ hasMovedOn }) => hasMovedOn);
+    const watches = [...this.#fed.values()].map(({ request }) => request);
+    const reads = [...this.#pending].flatMap(([id, { request }]) =>
+      request.type === 'read' ? { ...request, id } : [],
+    );
+    return [...watches, ...reads]
+      .filter((request) => JSON.stringify(request).length <= MAX_EARLY_CHARS)
+      .slice(0, MAX_EARLY_REQUESTS);
+  }
+
+  /** Another member serves the guest from now on. It has got the `early` requests, and needs what has changed since. */
+  onWelcome(permit: Permit, history: string, early: readonly EarlyRequest[]): void {
     this.permit = permit;
-    for (const [id, pending] of this.#pending) this.#send(id, pending);
+    const sent = new Set(early.map(({ id }) => id));
+    for (const { type, id } of early)
+      if (type === 'watch' && !this.#fed.has(id)) this.connection.send(feedRequestOf(id, 'end'));
+    for (const [id, pending] of this.#pending) if (!sent.has(id)) this.#send(id, pending);
+    // The member rejects a whole watch for one forbidden further scope.
+    const isServed = ({ request: { id, also = [] }, hasMovedOn }: FedWatch): boolean =>
+      sent.has(id) && !hasMovedOn && also.every((scope) => permit.allows(scope));
     const isStartedAnew = this.#history !== null && this.#history !== history;
     if (isStartedAnew) this.forgetRevisions();
-    else this.feedAll();
+    else this.#feedAgain((fed) => !isServed(fed));
     this.#history = history;
   }
 
@@ -106,6 +131,7 @@ export class GuestData<V> extends ReadableData<V> {
     const pending = this.#pending.get(message.id);
     const fed = this.#fed.get(message.id);
     this.#pending.delete(message.id);
+    if (fed !== undefined) fed.hasMovedOn = true;
     switch (message.type) {
       case 'result':
         pending?.resolve(message);
@@ -133,8 +159,10 @@ export class GuestData<V> extends ReadableData<V> {
     const port: ReaderPort = {
       onmessage: null,
       postMessage: (response: WatchResponse) => {
-        // A guest's watches set no alarms, which a `WatchResponse` could also be.
-        if (this.#fed.has(id)) this.connection.send({ type: 'feed', id, response } as FeedRequest);
+        const fed = this.#fed.get(id);
+        if (fed === undefined) return;
+        fed.hasMovedOn = true;
+        this.connection.send(feedRequestOf(id, response));
       },
       close: () => void this.#fed.delete(id),
     };
@@ -144,8 +172,7 @@ export class GuestData<V> extends ReadableData<V> {
         watch.end(error);
         return;
       }
-      this.#fed.set(id, { watch, port });
-      this.connection.send({
+      const request: WatchRequest = {
         type: 'watch',
         id,
         scope: keyScopeOf(scope),
@@ -153,8 +180,14 @@ export class GuestData<V> extends ReadableData<V> {
         mark: scope.mark,
         // The former member may have granted more than this one.
         also: scope.also?.filter((each) => this.permit?.allows(each) ?? true),
-      });
+      };
+      this.#fed.set(id, { watch, port, request, hasMovedOn: false });
+      this.connection.send(request);
     });
+  }
+
+  #feedAgain(matches: (fed: FedWatch) => boolean): void {
+    for (const { watch } of [...this.#fed.values()].filter(matches)) this.feed(watch);
   }
 
   #whyNotWatch(scope: WatchScope): ClusterError | null {
@@ -181,6 +214,13 @@ export class GuestData<V> extends ReadableData<V> {
     const text = `The read got no answer in time. ${message ?? ''}`.trim();
     return new ClusterError(hasQuorum ? 'timed-out' : 'no-leader', 'failed', text);
   }
+}
+
+function feedRequestOf(id: number, response: WatchResponse): FeedRequest {
+  if (typeof response === 'object' && 'reach' in response)
+    return { type: 'feed', id, response: 'now', reach: response.reach };
+  // A guest's watches set no alarms, which a `WatchResponse` could also be.
+  return { type: 'feed', id, response } as FeedRequest;
 }
 
 function wantOf(request: SingleRequest): Want {

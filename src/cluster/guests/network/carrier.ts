@@ -14,6 +14,8 @@ export interface CarrierHandlers {
   onPayload(carrier: PayloadCarrier, peer: string, payload: Bytes): void;
   /** Payloads from or to the peer may be lost. */
   onLost(carrier: PayloadCarrier, peer: string): void;
+  /** The peer has a new socket to the server. */
+  onJoined(peer: string): void;
   onAllLost(carrier: PayloadCarrier): void;
   /** The members or the state of the carrier have changed. */
   onChange(): void;

@@ -5,7 +5,7 @@ import { JobLimiter } from './job-limiter.ts';
 import { MemberWire } from './member-wire.ts';
 import type { GuestKeys, GuestNetworkOptions, Wire, WireListener } from './network.ts';
 import { respond, type Bytes, type KeyPair } from './noise.ts';
-import { PayloadType, sendPayload, type WireRoute } from './secure-wire.ts';
+import { EARLY_DATA_BIT, PayloadType, sendPayload, type WireRoute } from './secure-wire.ts';
 import { WireRouter } from './wire-router.ts';
 
 /** The least time between two handshakes of one peer. */
@@ -123,7 +123,7 @@ class WireAcceptor {
 
   async #shakeHands(wire: MemberWire, message: Bytes): Promise<void> {
     // A forged or corrupt message rejects.
-    const response = await this.#respondTo(message).catch(() => null);
+    const response = await this.#respondTo(message, wire.route).catch(() => null);
     if (response === null || wire.isClosed || !sendPayload(wire.route, PayloadType.more, response.answer)) {
       wire.close();
       return;
@@ -132,10 +132,11 @@ class WireAcceptor {
     this.onWire(wire);
   }
 
-  async #respondTo(message: Bytes): ReturnType<typeof respond> {
+  async #respondTo(message: Bytes, { carrier }: WireRoute): ReturnType<typeof respond> {
     const { crypto } = this.web;
     const ephemeral = await createKeyPair(crypto);
     const prologue = prologueOf(this.options.app);
-    return respond(crypto.subtle, prologue, this.keys.keyPair, ephemeral, new Uint8Array(), message);
+    const payload = Uint8Array.of(carrier.allowsData ? EARLY_DATA_BIT : 0);
+    return respond(crypto.subtle, prologue, this.keys.keyPair, ephemeral, payload, message);
   }
 }

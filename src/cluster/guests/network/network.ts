@@ -72,6 +72,13 @@ export interface Wire {
   onText: (text: string) => void;
   /** `path` has changed. */
   onPath: () => void;
+  /**
+   * At a guest's end: the handshake is done, and requests may follow before the admission. Not called if the member is of
+   * 0.4.0 or older, or if an end allows no data on this path.
+   */
+  onEarlyData: () => void;
+  /** An end may have changed its network, so the path may be dead. */
+  onDisturbed: () => void;
   /** Called once, unless this end has called `close`. */
   onClose: () => void;
   /** The text has no lone surrogate. */

@@ -2,7 +2,14 @@ import type { Web } from '../../net/web.ts';
 import { createKeyPair, prologueOf, publicKeyOf, roomOf } from './guest-keys.ts';
 import type { GuestNetworkOptions, MemberSearch } from './network.ts';
 import { initiate, type Bytes } from './noise.ts';
-import { encodeOffers, PayloadType, SecureWire, sendPayload, WIRE_NUMBERS } from './secure-wire.ts';
+import {
+  EARLY_DATA_BIT,
+  encodeOffers,
+  PayloadType,
+  SecureWire,
+  sendPayload,
+  WIRE_NUMBERS,
+} from './secure-wire.ts';
 import { WireRouter } from './wire-router.ts';
 
 /** The guest's half of the network. */
@@ -49,9 +56,17 @@ class GuestWire extends SecureWire {
     });
     const ephemeral = await createKeyPair(crypto);
     const exchange = (message: Bytes): Promise<Bytes> => this.#exchange(message);
-    this.begin(
-      await initiate(crypto.subtle, prologueOf(app), publicKeyOf(address), ephemeral, offers, exchange),
+    const ciphers = await initiate(
+      crypto.subtle,
+      prologueOf(app),
+      publicKeyOf(address),
+      ephemeral,
+      offers,
+      exchange,
     );
+    this.begin(ciphers);
+    const [bits = 0] = ciphers.payload;
+    if ((bits & EARLY_DATA_BIT) !== 0 && this.route.carrier.allowsData) this.onEarlyData();
   }
 
   /** Sends the first message of the handshake, and resolves with the second. */

@@ -33,6 +33,9 @@ export function decodeOffers([bits = 0]: Bytes): GuestOffers {
   return { dataOnCarrier: (bits & DATA_ON_CARRIER_BIT) !== 0, webRtc: (bits & WEB_RTC_BIT) !== 0 };
 }
 
+/** In the member's part of the handshake: it keeps the requests that come on the carrier before the admission. */
+export const EARLY_DATA_BIT = 1;
+
 /** The first character of a record. After `moved`, the sender's texts take the data channel. */
 const RecordType = { text: 't', signal: 's', moved: 'm' } as const;
 /** What a waiting record or text costs besides its length. This bounds a flood of empty ones. */
@@ -68,6 +71,8 @@ export function decodePayload(payload: Bytes): { type: number; number: number; b
 export abstract class SecureWire implements Wire {
   onText: (text: string) => void = () => undefined;
   onPath: () => void = () => undefined;
+  onEarlyData: () => void = () => undefined;
+  onDisturbed: () => void = () => undefined;
   onClose: () => void = () => undefined;
   path: PathKind;
   isClosed = false;

@@ -93,6 +93,7 @@ export class ServerCarrier implements PayloadCarrier {
     const isMember = peer.startsWith(HOST_PREFIX);
     if (isMember && change === 'joined') this.members.add(peer);
     else this.members.delete(peer);
+    if (change === 'joined') this.handlers.onJoined(peer);
     this.#lose(peer);
     if (isMember) this.handlers.onChange();
   }

@@ -29,7 +29,7 @@ export class WireRouter {
   readonly #routed = { server: new Map<string, SecureWire>(), local: new Map<string, SecureWire>() };
   /** What closed wires still have to send. */
   readonly #lastSends = new Set<Promise<unknown>>();
-  readonly #stopListening: () => void;
+  readonly #stopListening: readonly (() => void)[];
   #isClosed = false;
 
   constructor(
@@ -44,6 +44,7 @@ export class WireRouter {
     const handlers: CarrierHandlers = {
       onPayload: (...received) => this.#onPayload(...received),
       onLost: ({ kind }, lostPeer) => this.#routed[kind].get(lostPeer)?.loseCarrier(),
+      onJoined: (joinedPeer) => this.#routed.server.get(joinedPeer)?.onDisturbed(),
       onAllLost: ({ kind }) => {
         for (const wire of [...this.#routed[kind].values()]) wire.loseCarrier();
       },
@@ -55,7 +56,7 @@ export class WireRouter {
     this.local = new LocalCarrier(web, room, peer, handlers);
     this.server = url === null ? null : new ServerCarrier(web, { url, room, peer, key }, options, handlers);
     isStarted = true;
-    this.#stopListening = web.listen('pagehide', this.#onPageHide);
+    this.#stopListening = [web.listen('pagehide', this.#onPageHide), web.listen('online', this.#onOnline)];
   }
 
   /** An older wire to the same peer loses its carrier. */
@@ -78,7 +79,7 @@ export class WireRouter {
 
   close(): void {
     this.#isClosed = true;
-    this.#stopListening();
+    for (const stop of this.#stopListening) stop();
     for (const wire of this.#wires) wire.close();
     void Promise.all(this.#lastSends).then(() => {
       this.local.close();
@@ -94,6 +95,10 @@ export class WireRouter {
     if (type === PayloadType.open) this.own.onHandshake?.({ carrier, peer, number }, body);
     else if (wire?.route.number === number) wire.receive(type, body);
   }
+
+  readonly #onOnline = (): void => {
+    for (const wire of this.#routed.server.values()) wire.onDisturbed();
+  };
 
   /** The carriers report a page that is gone. The other end of a data channel would wait for ICE to fail. */
   readonly #onPageHide = (): void => {

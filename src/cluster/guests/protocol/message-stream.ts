@@ -70,6 +70,8 @@ export class MessageStream {
   /** Ticks since this side has sent anything. On a slow link, the peer would hear the response to its ping too late. */
   #idleTicks = 0;
   readonly #pings: Budget;
+  /** Null: the peer has sent something since the last `probe`. */
+  #cancelProbe: (() => void) | null = null;
 
   /** Null: neither direction waits for its budget. */
   #cancelBudgetTimer: (() => void) | null = null;
@@ -109,6 +111,17 @@ export class MessageStream {
     this.resume();
   }
 
+  /** Ends the stream unless the peer shows within this time that the path works. */
+  probe(timeoutMs: number): void {
+    if (this.hasUnansweredProbe) return;
+    this.#cancelProbe = this.clock.after(timeoutMs, () => this.#end());
+    this.#transmit(Kind.ping);
+  }
+
+  get hasUnansweredProbe(): boolean {
+    return this.#cancelProbe !== null;
+  }
+
   resume(): void {
     this.#read();
     this.#write();
@@ -123,6 +136,7 @@ export class MessageStream {
     this.#outbox = [];
     this.#inbox = [];
     this.#cancelBudgetTimer?.();
+    this.#cancelProbe?.();
     this.wire.close();
     this.#reportDrained();
   }
@@ -135,6 +149,8 @@ export class MessageStream {
 
   #onText(text: string): void {
     if (this.isClosed) return;
+    this.#cancelProbe?.();
+    this.#cancelProbe = null;
     this.#silentTicks = 0;
     this.#maxSilentTicks = SILENT_TICKS;
     if (this.#accept(text)) this.resume();

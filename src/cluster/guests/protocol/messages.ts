@@ -18,10 +18,14 @@ export const PRESENCE_INTERVAL_MS = 100;
 export const MAX_FURTHER_SCOPES = 128;
 /** A request for actions has up to 192 KB of arguments. They are JSON, so quoting them again may double them. */
 export const MAX_REQUEST_CHARS = 512 * 1024;
+/** A member keeps so many requests that follow a `hello` at once, until it has checked the invitation. */
+export const MAX_EARLY_REQUESTS = 16;
+/** The longest message before the `welcome`. */
+export const MAX_EARLY_CHARS = 1024;
 
 // ── From a guest. It is untrusted, so its member parses each message (`server/session/requests.ts`). ──────────
 
-/** The first message. The guest sends nothing else before its `welcome`. */
+/** The first message. Before its `welcome`, the guest sends nothing else but `EarlyRequest`s. */
 export interface Hello {
   readonly type: 'hello';
   readonly version: number;
@@ -52,11 +56,16 @@ export interface WatchRequest {
   readonly also?: readonly KeyScope[] | undefined;
 }
 
+/** It may follow the `hello` at once, if the wire allows that. It has no effect, so several members may get it. */
+export type EarlyRequest = ReadRequest | WatchRequest;
+
 /** What the reader of a watch wants next. A list replaces the further scopes. */
 export interface FeedRequest {
   readonly type: 'feed';
   readonly id: number;
   readonly response: 'more' | 'now' | 'end' | readonly KeyScope[];
+  /** With `now`: the guest needs no message if one with this revision is on its way. A member of 0.4.0 sends one anyway. */
+  readonly reach?: number | undefined;
 }
 
 export interface PresenceRequest {
@@ -90,6 +99,8 @@ export interface Welcome {
   readonly time: number;
   /** Absent: the member is of 0.4.0 or older, and reports none. */
   readonly problems?: readonly RoomProblem[];
+  /** From the member to its leader and to a majority. Absent: the member is of 0.4.0 or older. */
+  readonly roundTripMs?: number;
 }
 
 /** What is wrong with a cluster that serves its guests all the same. `older-tabs`: no open member may execute actions. */

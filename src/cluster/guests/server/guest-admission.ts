@@ -5,6 +5,8 @@ import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
 import { MessageStream, type StreamLimits, type StreamOwner } from '../protocol/message-stream.ts';
 import {
   GUEST_PROTOCOL,
+  MAX_EARLY_CHARS,
+  MAX_EARLY_REQUESTS,
   MAX_REQUEST_CHARS,
   type Hello,
   type OriginAnswer,
@@ -14,7 +16,13 @@ import {
 } from '../protocol/messages.ts';
 import { GuestSession, hangUp, type AdmittedGuest, type DismissalReason } from './session/guest-session.ts';
 import { readTerms } from './session/read-terms.ts';
-import { hasVersion, isOriginQuestion, parseHello, parseRequest } from './session/requests.ts';
+import {
+  hasVersion,
+  isOriginQuestion,
+  parseHello,
+  parseRequest,
+  type ParsedRequest,
+} from './session/requests.ts';
 import type { ServingMember } from './session/serving-member.ts';
 
 /** The most tabs of guests that one member serves, and the most of one guest. */
@@ -23,7 +31,6 @@ const MAX_TABS_OF_GUEST = 8;
 const MAX_STRANGERS = 256;
 /** A connection may wait this long. It may have to find a WebRTC path first. */
 const MAX_WAIT_TICKS = 30;
-const MAX_HELLO_CHARS = 1024;
 /** The characters from and to each guest. A request counts as more than its text (`REQUEST_COST`). */
 const INPUT = { perSecond: 256 * 1024, burst: 1024 * 1024 };
 const OUTPUT = { perSecond: 1024 * 1024, burst: 4 * 1024 * 1024 };
@@ -49,6 +56,8 @@ type Stage<V> =
 interface Stranger<V> {
   readonly stream: MessageStream;
   readonly limits: StreamLimits;
+  /** What has followed the `hello`. Only a session handles it. */
+  readonly early: ParsedRequest[];
   stage: Stage<V>;
   waitedTicks: number;
 }
@@ -76,7 +85,7 @@ export class GuestAdmission<V> {
   onWire(wire: Wire): void {
     const { clock } = this.member.data.deps.platform;
     const limits: StreamLimits = {
-      messageChars: MAX_HELLO_CHARS,
+      messageChars: MAX_EARLY_CHARS,
       input: new Budget(clock, INPUT.perSecond, INPUT.burst),
       output: new Budget(clock, OUTPUT.perSecond, OUTPUT.burst),
     };
@@ -86,7 +95,13 @@ export class GuestAdmission<V> {
       isBusy: () => stranger.stage.name === 'admitted' && stranger.stage.session.isBusy,
     };
     const stream = new MessageStream(wire, clock, owner, limits);
-    const stranger: Stranger<V> = { stream, limits, stage: { name: 'awaiting-hello' }, waitedTicks: 0 };
+    const stranger: Stranger<V> = {
+      stream,
+      limits,
+      early: [],
+      stage: { name: 'awaiting-hello' },
+      waitedTicks: 0,
+    };
 
     const [oldest] = this.#strangers;
     if (oldest !== undefined && this.#strangers.size >= MAX_STRANGERS) this.#turnAway(oldest, 'full');
@@ -117,10 +132,18 @@ export class GuestAdmission<V> {
         this.#onHello(stranger, message);
         return;
       case 'checking':
-        throw new Error('A guest has to wait for its welcome.');
+        this.#keepEarly(stranger, parseRequest(message));
+        return;
       case 'admitted':
         stage.session.handle(parseRequest(message));
     }
+  }
+
+  #keepEarly({ early }: Stranger<V>, request: ParsedRequest): void {
+    const hasEffect = request.type !== 'read' && request.type !== 'watch';
+    if (hasEffect || early.length >= MAX_EARLY_REQUESTS)
+      throw new Error('A guest has to wait for its welcome.');
+    early.push(request);
   }
 
   #onEnd(stranger: Stranger<V>): void {
@@ -210,8 +233,15 @@ export class GuestAdmission<V> {
       origin: deps.origin(),
       time,
       problems: deps.problems(),
+      roundTripMs: member.data.roundTripMs,
     } satisfies Welcome);
     deps.onChange();
+    try {
+      for (const request of stranger.early.splice(0)) session.handle(request);
+    } catch {
+      // No correct guest sends such a request.
+      session.end();
+    }
   }
 
   #turnAway(stranger: Stranger<V>, reason?: DismissalReason): void {

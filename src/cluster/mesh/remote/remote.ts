@@ -206,7 +206,6 @@ export class Remote {
 
   /** This device may have changed its network. ICE notices a dead path only after five seconds. */
   onOnline(): void {
-    if (this.circuit !== null) this.context.onDisturbed();
     if (this.#connection === null) return;
     this.#movedLink = this.#connection.link;
     this.#onDisturbed(this.#connection.link, true);

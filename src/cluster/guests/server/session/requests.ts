@@ -71,6 +71,7 @@ const RequestSchema = v.variant('type', [
     type: v.literal('feed'),
     id: Count,
     response: v.union([v.picklist(['more', 'now', 'end']), FurtherScopes]),
+    reach: v.optional(Count),
   }),
   v.object({ type: v.literal('presence'), id: Count, name: v.string(), text: v.nullable(v.string()) }),
   v.object({ type: v.literal('channel'), body: ChannelValue }),

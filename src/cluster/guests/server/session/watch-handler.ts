@@ -2,6 +2,7 @@ import type { WatchMessage, WatchScope } from '../../../../node/contract/contrac
 import type { KeyScope } from '../../../../node/contract/key-scope.ts';
 import { scopeAfter } from '../../../../node/contract/resumed-scope.ts';
 import type { Watch } from '../../../data/reads/watch.ts';
+import { RECEIPTS_PREFIX } from '../../../seam/action-protocol.ts';
 import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol/messages.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
@@ -50,13 +51,12 @@ export class WatchHandler<V> {
     this.#start(watch);
   }
 
-  feed({ id, response }: FeedRequest): void {
+  feed({ id, response, reach = Infinity }: FeedRequest): void {
     if (typeof response !== 'string') this.session.charge(REQUEST_COST.watch);
-    else if (response === 'now') this.session.charge(REQUEST_COST.keyRead);
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
     if (response === 'more') this.#sendMore(watch);
-    else if (response === 'now') watch.source?.ask();
+    else if (response === 'now') this.#advance(watch, reach);
     else if (response === 'end') this.#end(watch);
     else this.#replaceFurtherScopes(watch, response);
   }
@@ -83,6 +83,22 @@ export class WatchHandler<V> {
     watch.reader = { state: 'waiting' };
     if (watch.source === null) this.#start(watch);
     else this.#sendNext(watch, watch.source).catch(() => this.session.end());
+  }
+
+  /** Makes the node send a message, unless the watch has reached the revision. */
+  #advance(watch: GuestWatch, revision: number): void {
+    if (revision < (watch.scope.from ?? 0)) return;
+    this.session.charge(REQUEST_COST.keyRead);
+    watch.source?.reach(revision);
+  }
+
+  /** An action ends once all views have the revision of its receipt. Asking for that would cost the guest a round trip. */
+  #advanceAllToReceiptIn(message: WatchMessage): void {
+    if (message.type !== 'changes') return;
+    const receiptKey = RECEIPTS_PREFIX + this.session.tab;
+    const receipt = message.changes.findLast(({ key }) => key === receiptKey);
+    if (receipt === undefined) return;
+    for (const watch of this.#watches.values()) this.#advance(watch, receipt.revision);
   }
 
   /** A watch that began without further scopes cannot get any. */
@@ -137,6 +153,7 @@ export class WatchHandler<V> {
     if (message === undefined || !this.#isOpen(watch)) return;
     watch.scope = scopeAfter(watch.scope, message);
     watch.reader = { state: 'holding', ticks: 0 };
+    this.#advanceAllToReceiptIn(message);
     await session.send({ type: 'watch', id: watch.id, message: this.#withoutForbiddenKeys(message) });
   }
 

@@ -171,6 +171,10 @@ it(
       const { cluster } = await tabs.open();
       const link = await cluster.invite({ presence: ['people'], timeoutMs: 60_000 });
       const all = await Promise.all(Array.from({ length: 12 }, () => visit(tabs, link)));
+      for (const { tab } of all) {
+        tab.browser.extraDelayMs = 700;
+        tab.browser.linkDelaysMs.set('server', 1050);
+      }
       await Promise.all(all.map(({ guest }) => guest.presence('people').set(1)));
       const counts = new Set<number>();
       cluster.live({ prefix: 'people/' }).subscribe(({ loaded, entries }) => {
@@ -182,7 +186,7 @@ it(
       expect([served.length, served.reduce((sum, count) => sum + count)]).toEqual([2, 12]);
       expect([...counts]).toEqual([12]);
     },
-    { networkMs: [800, 900] },
+    { networkMs: [100, 200] },
   ),
 );
 

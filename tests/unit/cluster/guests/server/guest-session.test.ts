@@ -19,7 +19,7 @@ function open(rights = RIGHTS) {
       items: vi.fn<(...given: unknown[]) => unknown>(never),
       calls: { claims: { untilFree: never } },
       decode: () => null,
-      open: () => ({ next: never, ask: () => undefined, watchAlso: () => undefined }),
+      open: () => ({ next: never, ask: () => undefined, reach: () => undefined, watchAlso: () => undefined }),
     },
     topics: { page: 'own', broadcast: vi.fn(), deliver: () => undefined },
     sharedClock: { isSure: true, estimate: () => 77 },
@@ -49,6 +49,9 @@ test('each request costs a guest what it makes the member do', () => {
     [{ type: 'watch', id: 2, scope: { key: 'public/a' }, also: [] }, 8192],
     [{ type: 'feed', id: 2, response: [{ key: 'public/b' }] }, 8192],
     [{ type: 'feed', id: 2, response: 'now' }, 512],
+    [{ type: 'watch', id: 4, scope: { key: 'public/a' }, from: 8 }, 8192],
+    [{ type: 'feed', id: 4, response: 'now', reach: 7 }, 0],
+    [{ type: 'feed', id: 4, response: 'now', reach: 8 }, 512],
     [{ type: 'presence', id: 3, name: 'people', text: '1' }, 8192],
     // The calls before the first were paid at another member.
     [calls(50, 50, 51), 512 + 2 * 4096],

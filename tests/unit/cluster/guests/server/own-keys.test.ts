@@ -60,6 +60,8 @@ it(
       this: MessageStream,
       message,
     ) {
+      // Such a member takes no early requests either.
+      this.wire.onEarlyData = () => undefined;
       sent.push(message as object);
       send.call(this, { ...(message as object), grantsOwnKeys: undefined });
     });

@@ -1,0 +1,35 @@
+/** Which member a guest prefers (docs/decisions/0083). */
+
+/** An admission is clearly slower than another if it exceeds this multiple of it by `CLEAR_MS`. A follower's has a third round trip. */
+const SLOWER_FACTOR = 1.5;
+/** A smaller difference may be noise. */
+const CLEAR_MS = 500;
+
+/** What a guest knows about a member before it dials. */
+export interface RankedMember {
+  readonly member: { readonly isLocal: boolean };
+  /** The lowest is preferred. It is random, so the guests spread evenly. A member in this browser has a rank below 0. */
+  readonly rank: number;
+}
+
+/** What it knows after a welcome. */
+export interface MeasuredMember extends RankedMember {
+  /** From the dial to the welcome: two round trips to the member, and its linearizable read. */
+  admissionMs: number;
+  /** From the member to its cluster, as it has reported. A crowd that arrives does not inflate it. */
+  clusterTripMs: number;
+}
+
+/** Whether a dial could show that `other` is better. */
+export function mayBeBetter(other: RankedMember, serving: MeasuredMember): boolean {
+  // A member in this browser shares the guest's link.
+  return other.rank < serving.rank || (serving.clusterTripMs >= CLEAR_MS && !serving.member.isLocal);
+}
+
+/** The rank decides only among members that are about equally quick. */
+export function isBetter(other: MeasuredMember, serving: MeasuredMember): boolean {
+  if (other.member.isLocal) return true;
+  if (other.admissionMs > SLOWER_FACTOR * serving.admissionMs + CLEAR_MS) return false;
+  const gainMs = serving.clusterTripMs - other.clusterTripMs;
+  return Math.abs(gainMs) >= CLEAR_MS ? gainMs > 0 : other.rank < serving.rank;
+}
