@@ -135,6 +135,9 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
       await expect(damaged.getByRole('alert')).toContainText('The link is damaged');
       await ada.close();
       await expect(bob.getByRole('status')).toHaveText('No host has this room open. Waiting for one.');
+      await bob.reload();
+      await expectList([bob], ['Cake: Bob', 'Salad: Ada']);
+      await expect(bob.getByRole('status')).not.toBeEmpty();
       await visit(adasBrowser, url);
       await expect(bob.getByRole('status')).toBeEmpty();
     });

@@ -58,7 +58,7 @@ describe('after a change of the network', () => {
 });
 
 describe('beside a slow member', () => {
-  const servedBy = async ({ cluster }: OpenTab) => (await cluster.diagnose()).guests?.servedTabs;
+  const servedBy = async ({ cluster }: OpenTab) => (await cluster.diagnose()).guests?.servedTabs ?? 0;
   const crowd = (tabs: SimTabs, link: string) =>
     Promise.all(Array.from({ length: 8 }, () => visit(tabs, link)));
 
@@ -89,8 +89,7 @@ describe('beside a slow member', () => {
       await tabs.sleep(2000);
       await crowd(tabs, link);
       await visit(tabs, link, tabs.openTab(slow.tab.browser));
-      await tabs.sleep(950);
-      expect(await servedBy(slow)).toBeGreaterThan(1);
+      await tabs.until(async () => (await servedBy(slow)) > 1);
       await tabs.sleep(20_000);
       expect([await servedBy(quick), await servedBy(slow)]).toEqual([8, 1]);
     }),
