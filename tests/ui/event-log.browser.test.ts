@@ -235,15 +235,17 @@ describe('the picture in words', () => {
   });
 
   test('scrolls to an event that is chosen while the first rows are measured', async () => {
-    const shown = { groups: log().groups, events: TRACE.slice(0, 500), cursor: Number.POSITIVE_INFINITY };
-    await page.viewport(390, 900);
+    const shown = { groups: log().groups, events: TRACE.slice(0, 500), cursor: TRACE[499]?.time };
     app.remove();
-    for (const frames of [0, 1, 2]) {
+    for (const frames of [0, 1, 2, 4]) {
       const fresh = Object.assign(document.createElement('tabraft-event-log'), shown);
+      fresh.style.width = '390px';
       document.body.append(fresh);
+      await fresh.updateComplete;
       onTestFinished(() => fresh.remove());
       for (let frame = 0; frame < frames; frame += 1) await new Promise(requestAnimationFrame);
       Object.assign(fresh, { leftOut: new Set(), chosen: TRACE[100] });
+      for (let frame = 0; frame < 8; frame += 1) await new Promise(requestAnimationFrame);
       await expect.element(page.getByRole('option', { selected: true })).toBeInViewport();
       fresh.remove();
     }
