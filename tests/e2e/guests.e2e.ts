@@ -59,6 +59,8 @@ class GuestTab {
           for await (const { value } of appGuest.watch({ key: 'count' })) watched.push(value);
         };
         watch().catch((error: unknown) => watched.push((error as GuestLibrary.ClusterError).code));
+        // Each action has to wait for this view, although it does not change it.
+        appGuest.live({ key: 'public/absent' });
       },
       {
         guestPath: `${folder}/guest.js`,

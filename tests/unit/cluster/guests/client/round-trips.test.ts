@@ -6,7 +6,7 @@ import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 /** A round trip on the relay has four ways. */
 const TRIP_MS = 600;
 const FAR = { networkMs: [TRIP_MS / 4, TRIP_MS / 4] } as const;
-const RULES = { version: 1, actions: { set: (tx: ActionScope, key: string) => tx.put(key, 1) } };
+const RULES = { version: 1, actions: { set: (tx: ActionScope<unknown>, key: string) => tx.put(key, 1) } };
 
 /** A guest on the relay that has just been opened. `texts` has what its member sends it. */
 async function arrive(tabs: SimTabs) {
