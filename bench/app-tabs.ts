@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CDPSession, Page } from 'playwright';
+import { emulateLink, type Link } from './distance.ts';
 import type { Load } from './load/load.ts';
 import { forceTurn } from './force-turn.ts';
 import type { LoadResult } from './samples.ts';
@@ -8,13 +9,6 @@ import { Tabs } from './tabs.ts';
 const VOTERS = 3;
 const POLL_MS = 50;
 const FORM_TIMEOUT_MS = 60_000;
-
-/** An emulated network between any two tabs. */
-export interface Link {
-  readonly roundTripMs: number;
-  /** The share of packets that each end drops. */
-  readonly lossPercent: number;
-}
 
 export interface AppOptions {
   /** Absent: only the three voters. */
@@ -71,18 +65,10 @@ export class AppTabs extends Tabs {
   }
 
   /** Sets the network of tabs that were opened with a link. */
-  async emulate({ roundTripMs, lossPercent }: Link): Promise<void> {
+  async emulate(link: Link): Promise<void> {
     for (const [at, page] of this.pages.entries()) {
       const session = (this.#sessions[at] ??= await page.context().newCDPSession(page));
-      await session.send('Network.enable');
-      await session.send('Network.emulateNetworkConditions', {
-        offline: false,
-        // Both ends delay a packet, on its way there and on its way back.
-        latency: roundTripMs / 4,
-        packetLoss: lossPercent,
-        downloadThroughput: -1,
-        uploadThroughput: -1,
-      });
+      await emulateLink(session, link);
     }
   }
 

@@ -6,6 +6,8 @@ export interface Benchmark {
   readonly about: string;
   /** Runs only if the command line names it. */
   readonly isLong?: true;
+  /** Says what must be installed first. Null: nothing. */
+  readonly findMissing?: () => string | null;
   /** Explains the saved table. */
   readonly note?: string;
   /** The writes that `--against` runs in pairs. Absent: it runs the whole benchmark in each build. */
@@ -39,12 +41,18 @@ export interface BenchContext {
   readonly checkInterrupt: () => void;
 }
 
+export interface Baseline extends Spread {
+  readonly what: string;
+}
+
 export interface Row extends Spread {
   readonly benchmark: string;
   readonly figure: string;
   readonly unit: string;
   /** The baseline, measured in the same run. */
-  readonly baseline?: Spread & { readonly what: string };
+  readonly baseline?: Baseline;
+  /** Further products, measured in the same run. */
+  readonly others?: readonly Baseline[];
   /** The value divided by the baseline. */
   readonly ratio?: number;
   /** Only with `--against`: the ratios of all pairs of runs. `ratio` is then their median. */
@@ -83,6 +91,11 @@ export function rowOf(benchmark: string, { figure, unit, values, baseline, targe
     ...(ratio === undefined ? {} : { ratio }),
     ...(target === undefined ? {} : judge(target, unit, target.of === 'value' ? spread.value : ratio)),
   };
+}
+
+/** The baseline, and the further products. */
+export function baselinesOf({ baseline, others = [] }: Row): Baseline[] {
+  return baseline === undefined ? [] : [baseline, ...others];
 }
 
 function judge(

@@ -44,7 +44,7 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
 }
 
 /** The Vite plugin of the sources in `root`. */
-async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
+export async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
   if (root === ROOT) return tabraft();
   const url = pathToFileURL(join(root, 'src/bindings/vite.ts')).href;
   return ((await import(url)) as { default: typeof tabraft }).default();

@@ -26,6 +26,8 @@ import { lock } from './lock.ts';
 import { members } from './members.ts';
 import { badNetwork, network } from './network.ts';
 import { page } from './page.ts';
+import { peers } from './peers/devices.ts';
+import { peersLocal } from './peers/one-browser.ts';
 import { read } from './read.ts';
 import { relayed } from './relayed.ts';
 import { reload } from './reload.ts';
@@ -66,6 +68,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
   churn,
   form,
   join,
+  peers,
+  peersLocal,
   reload,
   catchUp,
   members,

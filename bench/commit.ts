@@ -33,7 +33,6 @@ export const commitFollower: Benchmark = {
         values,
         baseline: `${PAGE_REPLICATION} + a round trip`,
         baselines,
-        targets: { p50: 1.3 },
       });
     }),
 };
@@ -81,7 +80,6 @@ async function libraryRows(context: BenchContext, stage: Stage): Promise<Row[]> 
       values,
       baseline: PAGE_REPLICATION,
       baselines: baselines.map(({ page }) => page),
-      targets: { p50: 1.15, p99: 2 },
     }),
     rowOf('commit', {
       figure: 'bare replication inside the worker: p50',

@@ -16,6 +16,8 @@ export interface Passed {
 export interface FarServer extends AsyncDisposable {
   readonly port: number;
   passed(): Passed;
+  /** Nothing passes from now on, and neither end is told. */
+  cut(): void;
 }
 
 export interface FarOptions {
@@ -34,10 +36,12 @@ export async function placeFar(
   const counts = { sentBytes: 0, receivedBytes: 0, sentPieces: 0 };
   const sockets = new Set<Socket>();
   const freeAt = { up: 0, down: 0 };
+  let isCut = false;
   const lead = (from: Socket, to: Socket, way: keyof typeof freeAt): void => {
     let passed = Promise.resolve();
     // Timers of different lengths may fire out of order.
     const pass = (delayMs: number, task: () => unknown): void => {
+      if (isCut) return;
       passed = Promise.all([passed, pause(delayMs)]).then(() => void task());
     };
     sockets.add(from.setNoDelay());
@@ -67,6 +71,9 @@ export async function placeFar(
   return {
     port: (proxy.address() as AddressInfo).port,
     passed: () => ({ ...counts, atMs: performance.now() }),
+    cut: () => {
+      isCut = true;
+    },
     [Symbol.asyncDispose]: async () => {
       for (const socket of sockets) socket.destroy();
       await once(proxy.close(), 'close');

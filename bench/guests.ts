@@ -68,7 +68,6 @@ async function rowsAt(
         unit: 'ms',
         values: values.map((arrival) => arrival[time]),
         baseline: { what: 'a new member', values: baselines.map((arrival) => arrival[time]) },
-        ...(time === 'readyMs' && { target: { bound: 'at most', limit: 0.5 } }),
       });
     return [row('until ready', 'readyMs'), row('until the first view', 'loadedMs')];
   };

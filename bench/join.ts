@@ -2,16 +2,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import type { BenchPage } from './build.ts';
-import { placeFar } from './far-server.ts';
+import { emulateLink, HOME_LINE, openHomeLine } from './distance.ts';
 import { forceTurn } from './force-turn.ts';
 import type { FirstWrite } from './newcomer/page.ts';
 import { Tabs } from './tabs.ts';
 
 const NAME = 'join';
-const ROUND_TRIP_MS = 150;
-const MBIT_PER_SECOND = 10;
-/** TCP and TLS take a round trip each before the upgrade. */
-const FAR = { bytesPerMs: (MBIT_PER_SECOND * 1000) / 8, socketDelayMs: 2 * ROUND_TRIP_MS };
 const POLL_MS = 50;
 const PATH_WITHIN_MS = 20_000;
 
@@ -19,7 +15,7 @@ type Path = 'direct' | 'server';
 
 export const join: Benchmark = {
   name: NAME,
-  about: `from a page’s HTML to its first write, at a round trip of ${ROUND_TRIP_MS} ms and ${MBIT_PER_SECOND} Mbit/s`,
+  about: `from a page’s HTML to its first write, at a round trip of ${HOME_LINE.roundTripMs} ms and ${HOME_LINE.mbitPerSecond} Mbit/s`,
   note: `The app has nothing but the library, and the same release's \`--serve\` supplies it. Each person has a browser context with an empty cache,
 and this distance to the server. A direct path has the same round trip. A WebSocket pays two round trips for TCP and TLS. Files pay
 none, as they share the page's connection in HTTP/2. A run counts only if the tabs end up on the path that it names.`,
@@ -62,8 +58,8 @@ interface Times {
 }
 
 async function timeRoom({ testbed }: BenchContext, port: number, path: Path): Promise<Times> {
-  await using hostsWay = await placeFar(port, ROUND_TRIP_MS / 2, FAR);
-  await using newcomersWay = await placeFar(port, ROUND_TRIP_MS / 2, FAR);
+  await using hostsWay = await openHomeLine(port);
+  await using newcomersWay = await openHomeLine(port);
   await using tabs = new Tabs(await testbed.browser(), '', true);
   await tabs.addEmptyTabs(2);
   const [host, newcomer] = tabs.pages as [Page, Page];
@@ -84,15 +80,7 @@ async function firstWriteOf(page: Page): Promise<FirstWrite> {
 }
 
 async function delayWebRtc(page: Page): Promise<void> {
-  const session = await page.context().newCDPSession(page);
-  await session.send('Network.enable');
-  await session.send('Network.emulateNetworkConditions', {
-    offline: false,
-    // Both ends delay a packet, on its way there and on its way back.
-    latency: ROUND_TRIP_MS / 4,
-    downloadThroughput: -1,
-    uploadThroughput: -1,
-  });
+  await emulateLink(await page.context().newCDPSession(page), HOME_LINE);
 }
 
 async function untilPath(page: Page, path: Path): Promise<void> {

@@ -30,7 +30,7 @@ ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')
 
 Without a NAME, it runs all benchmarks except ${namesOf(LONG)}, one after the other.
 
-  --all           run all benchmarks, also the long ones
+  --all           run all benchmarks, also the long ones, except those whose packages are not installed
   --state TEXT    in write-pauses and state, measure only the states whose name contains TEXT, such as "100 MB"
   --quick         few runs and little data: shows whether a benchmark works, not how fast the cluster is
   --runs N        the number of runs for each figure (default: 7; with --quick: 3)
@@ -135,7 +135,7 @@ function readOptions(): Options | null {
   if (values.all && positionals.length > 0) throw new UsageError('--all cannot be combined with a NAME');
   if (values.state !== undefined) checkState(values.state, values);
   return {
-    chosen: values.all ? BENCHMARKS : choose(positionals, isAgainst),
+    chosen: values.all ? installedBenchmarks() : choose(positionals, isAgainst),
     isQuick: values.quick,
     runs: integerOf('--runs', values.runs ?? (values.quick ? '3' : '7'), 1),
     durationMs: durationOf('--duration', values.duration ?? (values.quick ? '300ms' : '1500ms'), 300, 60_000),
@@ -153,6 +153,15 @@ function choose(names: readonly string[], isAgainst: boolean): readonly Benchmar
   return isAgainst ? PAIRED : BENCHMARKS.filter(({ isLong }) => !isLong);
 }
 
+/** Tells the user which benchmarks it leaves out. */
+function installedBenchmarks(): Benchmark[] {
+  return BENCHMARKS.filter(({ name, findMissing }) => {
+    const missing = findMissing?.() ?? null;
+    if (missing !== null) tell(`${name}: skipped. ${missing}`);
+    return missing === null;
+  });
+}
+
 function checkState(text: string, options: { readonly quick: boolean; readonly save: boolean }): void {
   if (options.save) throw new UsageError('--state cannot be combined with --save, which keeps whole tables');
   if (statesOf(options.quick, text).length > 0) return;
@@ -166,8 +175,11 @@ function namesOf(benchmarks: readonly Benchmark[]): string {
 
 function benchmarkNamed(name: string): Benchmark {
   const benchmark = BENCHMARKS.find((other) => other.name === name);
-  if (benchmark !== undefined) return benchmark;
-  throw new UsageError(`There is no benchmark "${name}", only ${namesOf(BENCHMARKS)}.`);
+  if (benchmark === undefined)
+    throw new UsageError(`There is no benchmark "${name}", only ${namesOf(BENCHMARKS)}.`);
+  const missing = benchmark.findMissing?.() ?? null;
+  if (missing !== null) throw new UsageError(`${name}: ${missing}`);
+  return benchmark;
 }
 
 function readResults(file: string): Results {
@@ -209,6 +221,8 @@ async function runAll(
       if (isInterrupted) break;
       hasFailed = true;
       context.tell(`failed: ${messageOf(error)}`);
+      // The browser may have crashed, or may still run tabs that would slow down the next benchmark.
+      await testbed.endBrowser();
       continue;
     }
     // An interrupted run keeps what it has measured.
@@ -219,11 +233,12 @@ async function runAll(
 
 function resultsOf(rows: readonly Row[], isQuick: boolean): Results {
   const measured = STARTED_AT.slice(0, 10);
+  const { version } = parseJson(readWhole(join(ROOT, 'package.json'))) as { version: string };
   return {
     machine: machine(),
     startedAt: STARTED_AT,
     isQuick,
-    rows: rows.map((row) => ({ ...row, measured })),
+    rows: rows.map((row) => ({ ...row, measured, release: version })),
   };
 }
 

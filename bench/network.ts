@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
-import { NotFormedError, type AppTabs, type Link } from './app-tabs.ts';
+import { NotFormedError, type AppTabs } from './app-tabs.ts';
+import type { Link } from './distance.ts';
 import type { Elections } from './app/elections.ts';
 import type { Series } from './app/page.ts';
 import type { Traffic } from './app/traffic.ts';

@@ -1,6 +1,9 @@
 import { REGRESSION_FACTOR } from './against.ts';
-import type { Benchmark } from './benchmark.ts';
+import { baselinesOf, type Benchmark } from './benchmark.ts';
 import { HEADLINE_BENCHMARKS, HEADLINES, type Headline } from './headlines.ts';
+import { peers } from './peers/devices.ts';
+import { INSTALL_COMMAND } from './peers/installation.ts';
+import { peersLocal } from './peers/one-browser.ts';
 import { short, times, type MeasuredRow, type Results } from './report.ts';
 
 /** A row keeps its machine and the start of its run, because the pages combine several runs. */
@@ -18,6 +21,30 @@ In a checkout, this command repeats the run, in about 40 minutes. \`docs/perform
 
 \`\`\`sh
 npm run bench -- ${HEADLINE_BENCHMARKS.join(' ')}
+\`\`\``;
+
+const PEERS_INTRO = `## Beside other products
+
+The same small app runs on tabraft, and on three products that you could pick instead. They guarantee different things.
+If your app needs only what another product guarantees, that product is often quicker.
+
+| | a confirmed write is | concurrent writes | it can write while | you run |
+| --- | --- | --- | --- | --- |
+| tabraft | on the disks of a majority of the voters | have one order, with transactions and locks | a majority of the voters is connected | a signaling server that cannot read the data; none for one browser |
+| Yjs with y-webrtc and y-indexeddb | (Yjs confirms no write) | are merged, so two people can both take the last seat | its own page is open, also offline | a signaling server, and TURN for devices without a direct path |
+| a Durable Object | in the server's storage | have one order, with transactions | the server is reachable | your code on a server that has the data |
+| Dexie | in this browser's IndexedDB, by default perhaps not yet on disk | have one order, with transactions, in one browser only | its own page is open | nothing |
+
+After a reload, Yjs, a member and a guest with \`cache: true\` first show their own copy, which may be old. tabraft marks it as \`stale\`.
+The Durable Object's page keeps no copy, so its first data is current.`;
+
+const PEERS_METHOD = `Less is better, and the best figure of each row is bold. A room has three devices or tabs. Members have direct paths. Guests use the relay, and have one host.
+The other products have no roles, so their first device stands for the leader. The Durable Object runs in a local workerd, without
+Cloudflare's replication. In a checkout, these commands repeat the comparison, in about 6 minutes:
+
+\`\`\`sh
+${INSTALL_COMMAND}
+npm run bench -- ${peers.name} ${peersLocal.name}
 \`\`\``;
 
 /** In targets.md, the generated tables follow this line. `pagesOf` keeps the text above it. */
@@ -67,7 +94,7 @@ export function pagesOf(
   );
   const intro = '[The users’ page](README.md) has the figures that matter most to an app.';
   return {
-    'README.md': pageOf('Performance', ...summaryOf(rows), SHORT_METHOD),
+    'README.md': pageOf('Performance', ...summaryOf(rows), SHORT_METHOD, ...peersSectionOf(rows)),
     'results.md': pageOf('All results', intro, METHOD, ...sections),
     'targets.md': targetsPageOf(rows, formerTargetsPage),
   };
@@ -95,11 +122,44 @@ function headlineCellsOf([label, benchmark, figure]: Headline, rows: readonly Sa
   return [label, valueOf(row), comparison];
 }
 
+function peersSectionOf(rows: readonly SavedRow[]): string[] {
+  const tables = [peers, peersLocal].flatMap(({ name, about }) => {
+    const own = rows.filter(({ benchmark }) => benchmark === name);
+    const [first] = own;
+    if (first === undefined) return [notSaved(name)];
+    const products = [...new Set(own.flatMap(baselinesOf).map(({ what }) => what))];
+    return [
+      `### ${capitalized(about)}`,
+      tableOf(
+        ['', 'tabraft', ...products],
+        own.map((row) => peerCellsOf(row, products)),
+      ),
+      `Measured on ${first.measured}, on ${first.machine}.`,
+    ];
+  });
+  return [PEERS_INTRO, PEERS_METHOD, ...tables];
+}
+
+function peerCellsOf(row: SavedRow, products: readonly string[]): string[] {
+  const others = products.map((product) => baselinesOf(row).find(({ what }) => what === product)?.value);
+  const best = Math.min(row.value, ...others.filter((value) => value !== undefined));
+  const cells = [row.value, ...others].map((value) => {
+    if (value === undefined) return '';
+    const text = valueOf({ ...row, value });
+    return short(value) === short(best) ? `**${text}**` : text;
+  });
+  return [capitalized(row.figure), ...cells];
+}
+
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
 function targetsPageOf(rows: readonly SavedRow[], formerPage: string): string {
   const [causes = ''] = formerPage.split(TARGETS_MARK);
   const tableWith = (met: boolean): string =>
     tableOf(
-      ['benchmark', 'figure', 'measured', 'ratio to the baseline', 'target'],
+      ['benchmark', 'figure', 'measured', 'ratio to the baseline', 'target', 'release'],
       rows.filter((row) => row.met === met).map(targetCellsOf),
     );
   const blocks = [TARGETS_MARK, '## Missed', tableWith(false), '## Met', tableWith(true)];
@@ -107,15 +167,14 @@ function targetsPageOf(rows: readonly SavedRow[], formerPage: string): string {
 }
 
 function targetCellsOf(row: SavedRow): string[] {
-  const { benchmark, figure, ratio, target = '' } = row;
-  return [`[${benchmark}](results.md#${benchmark})`, figure, valueOf(row), times(ratio), target];
+  const { benchmark, figure, ratio, target = '', release = '' } = row;
+  return [`[${benchmark}](results.md#${benchmark})`, figure, valueOf(row), times(ratio), target, release];
 }
 
 function sectionOf({ name, about, note }: Benchmark, rows: readonly SavedRow[]): string[] {
-  const start = [`## ${name}`, `${about.charAt(0).toUpperCase()}${about.slice(1)}.`];
+  const start = [`## ${name}`, `${capitalized(about)}.`];
   const [first] = rows;
-  if (first === undefined)
-    return [...start, `No figures are saved. \`npm run bench -- ${name}\` measures them.`];
+  if (first === undefined) return [...start, notSaved(name)];
   const time = first.startedAt === undefined ? '' : ` at ${first.startedAt.slice(11, 16)} UTC`;
   return [
     ...start,
@@ -125,14 +184,20 @@ function sectionOf({ name, about, note }: Benchmark, rows: readonly SavedRow[]):
   ];
 }
 
+function notSaved(name: string): string {
+  return `No figures are saved. \`npm run bench -- ${name}\` measures them.`;
+}
+
 function cellsOf(row: SavedRow): string[] {
-  const { figure, min, max, runs, baseline, ratio } = row;
+  const { figure, min, max, runs, ratio } = row;
   return [
     figure,
     valueOf(row),
     runs === 1 ? '' : `${short(min)} – ${short(max)}`,
     String(runs),
-    baseline === undefined ? '' : `${short(baseline.value)} (${baseline.what})`,
+    baselinesOf(row)
+      .map(({ value, what }) => `${short(value)} (${what})`)
+      .join(', '),
     times(ratio),
   ];
 }

@@ -33,10 +33,12 @@ async function readRows(
     () => stage.baseline(roundTrip(context, inFlight)),
     () => stage.cluster(load(context, 'get', inFlight)),
   );
-  return latencyRows('read', { what, values, baseline: ROUND_TRIP, baselines, targets: { p50: 1.5 } });
+  // No user feels the time of a single local read.
+  const targets = inFlight === 1 ? {} : { p50: 1.5 };
+  return latencyRows('read', { what, values, baseline: ROUND_TRIP, baselines, targets });
 }
 
-/** Shows how much of the target the way between page and worker takes. */
+/** Shows how much of a read the way between page and worker takes. */
 async function pageRow(context: BenchContext, stage: Stage): Promise<Row> {
   const brief = { durationMs: context.durationMs / 3 };
   const { baselines, values } = await interleave(

@@ -1,10 +1,12 @@
 import { cpus, type as systemType } from 'node:os';
-import type { Row } from './benchmark.ts';
+import { baselinesOf, type Row } from './benchmark.ts';
 import type { Spread } from './statistics.ts';
 
 export interface MeasuredRow extends Row {
   /** The day of the measurement. */
   readonly measured: string;
+  /** The release that the measured code was written for. Older files lack it. */
+  readonly release?: string;
 }
 
 /** The format that `--json` prints and `--compare` reads. */
@@ -74,13 +76,15 @@ function aligned(lines: readonly (readonly string[])[]): string[] {
 }
 
 function cellsOf(row: Row, before: Results | null): string[] {
-  const { benchmark, figure, unit, value, min, max, baseline, ratio, target, met } = row;
+  const { benchmark, figure, unit, value, min, max, ratio, target, met } = row;
   const cells = [
     `${benchmark}: ${figure}`,
     `${short(value)} ${unit}`,
     short(min),
     short(max),
-    baseline === undefined ? '' : `${short(baseline.value)}  (${baseline.what})`,
+    baselinesOf(row)
+      .map((each) => `${short(each.value)}  (${each.what})`)
+      .join(', '),
     times(ratio),
     target ?? '',
     met === undefined ? '' : met ? 'met' : 'not met',

@@ -19,6 +19,10 @@ import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
 import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
 import { BaselineTabs } from './baseline-tabs.ts';
 import { serveDeployed, servePage, type PageServer } from './page-server.ts';
+import { buildComparedApps } from './peers/build.ts';
+
+/** `peers`: the apps that compare tabraft with other products, each in a folder. */
+type Site = BenchPage | 'peers';
 
 /**
  * Builds and serves the pages of one commit, and runs one browser for all of them. A figure and its baseline therefore
@@ -29,7 +33,7 @@ export class Testbed {
   #browser: Promise<RealBrowser> | null = null;
   #emptyPage: Promise<Page> | null = null;
   #bareAnimation: Promise<Page> | null = null;
-  readonly #pageServers = new Map<BenchPage, Promise<PageServer>>();
+  readonly #pageServers = new Map<Site, Promise<PageServer>>();
   #productDir: Promise<string> | null = null;
   #loadScript: Promise<string> | null = null;
   readonly #children = new AbortController();
@@ -96,7 +100,7 @@ export class Testbed {
   }
 
   /** Builds and serves a page. Its server also does signaling. */
-  async urlOf(page: BenchPage): Promise<string> {
+  async urlOf(page: Site): Promise<string> {
     this.#checkOpen();
     const server = this.#pageServers.get(page) ?? this.#serve(page);
     this.#pageServers.set(page, server);
@@ -113,7 +117,7 @@ export class Testbed {
    * tab may live on for a while.
    */
   async endBrowser(): Promise<void> {
-    const browser = await this.#browser;
+    const browser = await this.#browser?.catch(() => null); // it has not started
     this.#browser = null;
     this.#emptyPage = null;
     this.#bareAnimation = null;
@@ -185,10 +189,10 @@ export class Testbed {
     return outDir;
   }
 
-  async #serve(page: BenchPage): Promise<PageServer> {
+  async #serve(page: Site): Promise<PageServer> {
     const outDir = join(await this.#directory, page);
-    await buildPage(this.root, page, outDir);
-    if (!page.startsWith('newcomer')) return servePage(outDir);
+    await (page === 'peers' ? buildComparedApps(this.root, outDir) : buildPage(this.root, page, outDir));
+    if (page !== 'peers' && !page.startsWith('newcomer')) return servePage(outDir);
     const { AppFiles } = await this.#appFiles();
     return serveDeployed(new AppFiles(outDir));
   }

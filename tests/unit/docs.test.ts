@@ -13,7 +13,7 @@ const PATHS = [
       (path) => `${folder}/${path.replaceAll('\\', '/')}`,
     ),
   ),
-];
+].filter((path) => !path.includes('/node_modules/'));
 const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = ['src/lab/texts-de'];

@@ -1,0 +1,183 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Page } from 'playwright';
+import type { BenchContext, Benchmark } from '../benchmark.ts';
+import { HOME_LINE } from '../distance.ts';
+import { ENTRIES, VALUE_BYTES } from './apps/board.ts';
+import type { ComparedApp } from './build.ts';
+import { comparisonRow, Samples, type Comparison } from './comparison.ts';
+import { FarRoom, type Device } from './far-room.ts';
+import { findMissingPeers } from './installation.ts';
+import { startDurableObject, startYjsSignaling, type SocketServer } from './servers.ts';
+import { checkLeader, fill, firstDataMs, invite, untilSettled, writeAndSee } from './steps.ts';
+
+const NAME = 'peers';
+const MAX_ROUNDS = 3;
+/** How often a round repeats each write, and a guest's reload. */
+const WRITES = 3;
+const RELOADS = 2;
+/** The messages of one step have arrived before the next step begins. */
+const REST_MS = 2 * HOME_LINE.roundTripMs;
+/** A new connection has finished its handshake after this time. */
+const LONG_REST_MS = 1000;
+const KB = 1024;
+
+type Kind =
+  | 'link'
+  | 'download'
+  | 'reload'
+  | 'write after reload'
+  | 'first device’s write'
+  | 'write shown'
+  | 'write confirmed'
+  | 'silent loss';
+
+type Products = Readonly<Record<'member' | 'guest' | 'cachingGuest' | 'yjs' | 'server', Samples<Kind>>>;
+
+export const peers: Benchmark = {
+  name: NAME,
+  about: `beside Yjs and a Durable Object, between devices at a round trip of ${HOME_LINE.roundTripMs} ms`,
+  isLong: true,
+  findMissing: findMissingPeers,
+  note: `Each app is a Vite build that shows ${ENTRIES} entries of ${VALUE_BYTES} bytes. The products take turns in one browser. Each device is a browser context, which
+keeps IndexedDB in memory. It has the network of [\`join\`](#join). The time of a link or a reload starts with the navigation.
+
+A room has three devices. Members are voters on direct paths. Guests use the relay, and have one host. The peers have no roles, so
+their first device stands for the leader, and their write for an action. Yjs has y-webrtc and y-indexeddb. The Durable Object runs in a local workerd
+with SQLite, without Cloudflare's replication. \`bench/peers/products/package.json\` has the versions.`,
+  run: async (context) => {
+    const products: Products = {
+      member: new Samples('tabraft'),
+      guest: new Samples('tabraft'),
+      cachingGuest: new Samples('tabraft'),
+      yjs: new Samples('Yjs'),
+      server: new Samples('Durable Object'),
+    };
+    await using signaling = await startYjsSignaling();
+    await using durableObject = await startDurableObject();
+    const rounds = context.isQuick ? 1 : Math.min(context.runs, MAX_ROUNDS);
+    for (let round = 1; round <= rounds; round += 1) {
+      await measureRoom(context, 'server', products.server, durableObject);
+      await measureRoom(context, 'member', products.member);
+      await measureRoom(context, 'yjs', products.yjs, signaling);
+      await measureGuests(context, products);
+    }
+    return [...ofMembers(products), ...ofGuests(products)].map((each) => comparisonRow(NAME, each));
+  },
+};
+
+function ofMembers({ member: own, yjs, server }: Products): Comparison<Kind>[] {
+  const both = { own, peers: [server, yjs] } as const;
+  return [
+    { ...both, figure: 'a member’s link, until its data shows', kind: 'link' },
+    { ...both, figure: 'a member’s download until then', kind: 'download', unit: 'KB' },
+    { ...both, figure: 'a member reloads, until its data shows', kind: 'reload', limit: 0.6 },
+    { ...both, figure: 'a member reloads, until its write shows elsewhere', kind: 'write after reload' },
+    {
+      ...both,
+      figure: 'the leader’s write shows on another device',
+      kind: 'first device’s write',
+      limit: 0.6,
+    },
+    { ...both, figure: 'a follower’s write shows at the third voter', kind: 'write shown', limit: 1.1 },
+    { own, peers: [server], figure: 'a follower’s write is confirmed', kind: 'write confirmed' },
+    { ...both, figure: 'the leader’s device goes silent, until a write shows', kind: 'silent loss' },
+  ];
+}
+
+function ofGuests({ guest: own, cachingGuest, yjs, server }: Products): Comparison<Kind>[] {
+  const both = { own, peers: [server, yjs] } as const;
+  return [
+    { own, peers: [yjs, server], figure: 'a guest’s link, until its data shows', kind: 'link', limit: 0.75 },
+    { ...both, figure: 'a guest’s download until then', kind: 'download', unit: 'KB' },
+    { ...both, figure: 'a guest reloads, until its data shows', kind: 'reload' },
+    { ...both, own: cachingGuest, figure: 'a guest reloads, with `cache: true`', kind: 'reload', limit: 0.6 },
+    {
+      own,
+      peers: [server],
+      figure: 'a relayed guest’s action, with a view open',
+      kind: 'write confirmed',
+      limit: 2.2,
+    },
+    { ...both, figure: 'that action shows at another guest', kind: 'write shown' },
+  ];
+}
+
+/** Three devices run the same app. */
+async function measureRoom(
+  context: BenchContext,
+  app: ComparedApp,
+  samples: Samples<Kind>,
+  server?: SocketServer,
+): Promise<void> {
+  context.tell(app);
+  await using room = new FarRoom(context.testbed, 'direct', server);
+  const first = await room.visit(app);
+  const link = await openRoom(first.page);
+  const second = await measureArrival(await room.visit(app, link), samples);
+  const third = await measureArrival(await room.visit(app, link), samples);
+  const settle = async (): Promise<void> => {
+    await untilSettled([first.page, second, third]);
+    await pause(LONG_REST_MS);
+    await checkLeader(first.page);
+  };
+  await settle();
+  for (let write = 0; write < WRITES; write += 1) {
+    await pause(REST_MS);
+    samples.add('first device’s write', (await writeAndSee(first.page, second)).shownMs);
+  }
+  await measureWrites(second, third, samples);
+  // A member that returns twice waits for its vote, so each device reloads once.
+  for (const page of [second, third]) {
+    await measureReload(page, first.page, samples);
+    await settle();
+  }
+  await first.silence();
+  samples.add('silent loss', (await writeAndSee(second, third)).shownMs);
+}
+
+async function measureGuests(context: BenchContext, { guest, cachingGuest }: Products): Promise<void> {
+  context.tell('guest');
+  await using room = new FarRoom(context.testbed, 'relay');
+  const { page: host } = await room.visit('host');
+  const link = await openRoom(host);
+  const first = await measureArrival(await room.visit('guest', link), guest);
+  const second = await measureArrival(await room.visit('guest', link), guest);
+  await measureWrites(first, second, guest);
+  await second.close();
+  const caching = await measureArrival(await room.visit('guest', `&cache${link}`), cachingGuest);
+  for (let reload = 0; reload < RELOADS; reload += 1) {
+    await measureReload(first, host, guest);
+    await measureReload(caching, host, cachingGuest);
+  }
+}
+
+/** Resolves with the fragment of the room's link. */
+async function openRoom(first: Page): Promise<string> {
+  await fill(first);
+  const link = await invite(first);
+  await pause(LONG_REST_MS);
+  return link;
+}
+
+async function measureArrival(device: Device, samples: Samples<Kind>): Promise<Page> {
+  samples.add('link', await firstDataMs(device.page));
+  samples.add('download', device.downloadedBytes() / KB);
+  return device.page;
+}
+
+async function measureWrites(writer: Page, reader: Page, samples: Samples<Kind>): Promise<void> {
+  await writeAndSee(writer, reader); // warm-up
+  for (let write = 0; write < WRITES; write += 1) {
+    await pause(REST_MS);
+    const { confirmedMs, shownMs } = await writeAndSee(writer, reader);
+    samples.add('write confirmed', confirmedMs);
+    samples.add('write shown', shownMs);
+  }
+}
+
+async function measureReload(page: Page, reader: Page, samples: Samples<Kind>): Promise<void> {
+  await page.reload({ waitUntil: 'domcontentloaded' });
+  samples.add('reload', await firstDataMs(page));
+  const { shownAt } = await writeAndSee(page, reader);
+  samples.add('write after reload', shownAt - (await page.evaluate(() => performance.timeOrigin)));
+}
