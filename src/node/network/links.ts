@@ -50,6 +50,11 @@ export class LinkTable<S = never> {
   readonly #byMember = new Map<MemberId, string>();
   /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
   readonly #capabilities = new Map<string, Capabilities>();
+  /**
+   * Join requests that have overtaken their link's capabilities, which pass through two pages. A leader drops such a request, and its
+   * sender would repeat it only half a second later.
+   */
+  readonly #earlyJoins = new Map<string, Received<S>>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */
   readonly #probed = new Map<string, () => void>();
   #local: LocalLinks | null = null;
@@ -180,6 +185,9 @@ export class LinkTable<S = never> {
     const member = session?.member ?? null;
     if (member !== null) this.handlers.onCapabilities(member, capabilities);
     this.guard?.setCompares(link, capabilities.copies === true);
+    const join = this.#earlyJoins.get(link);
+    this.#earlyJoins.delete(link);
+    if (join !== undefined) this.#deliver(link, ...join);
   }
 
   #onOpen(link: string, member: MemberId): void {
@@ -221,13 +229,20 @@ export class LinkTable<S = never> {
 
   #deliver(link: string, message: Message, stamp: S | null): void {
     if (this.guard === null) this.handlers.onMessage(message, stamp);
-    else this.guard.receive(link, message, () => this.handlers.onMessage(message, stamp));
+    else this.guard.receive(link, message, () => this.#onAdmitted(link, message, stamp));
+  }
+
+  #onAdmitted(link: string, message: Message, stamp: S | null): void {
+    if (message.type === 'joinRequest' && !this.#capabilities.has(link))
+      this.#earlyJoins.set(link, [message, stamp]);
+    this.handlers.onMessage(message, stamp);
   }
 
   #onClosed(link: string, { member }: MemberLink<S>): void {
     this.#sessions.delete(link);
     this.#withheld.delete(link);
     this.#capabilities.delete(link);
+    this.#earlyJoins.delete(link);
     this.#endProbe(link);
     this.#tell(link, 'closed');
     this.guard?.onClosed(link);

@@ -4,6 +4,7 @@ import type { LinkCommand, LinkEvent } from '../../../../src/node/contract/contr
 import { LinkTable } from '../../../../src/node/network/links.ts';
 import { WITHOUT_STAMPS } from '../../../../src/transport/stamps.ts';
 import { id, nameOf } from '../../../support/core-cluster.ts';
+import { GuardedNode } from '../../../support/marked-log.ts';
 import { BROWSER_WORKER } from '../../../../src/node/platform/browser-platform.ts';
 
 interface Worker {
@@ -99,6 +100,37 @@ describe('a link between two workers', () => {
       worker.tell({ type: 'use', link: 'ab' });
     }
     await vi.waitFor(() => expect(a.heard).toEqual(['B reads level 7', 'linked to B']), PATIENCE);
+  });
+
+  it('repeats a join request once if it has overtaken what its sender reads', async () => {
+    const [a, b] = createPair();
+    a.table.guard = new GuardedNode('A', []).guard;
+    b.table.guard = new GuardedNode('B', []).guard;
+    const reads: LinkCommand = { type: 'reads', link: 'ab', reads: { level: 7, frames: 2, copies: true } };
+    const join: Message = {
+      type: 'joinRequest',
+      from: id('B'),
+      to: id('A'),
+      term: 0,
+      joiner: id('B'),
+      memberAt: 0,
+    };
+    const expectHeard = async (...texts: string[]): Promise<void> => {
+      await until(() => a.heard.length >= texts.length);
+      expect(a.heard.splice(0)).toEqual(texts);
+    };
+    a.tell({ type: 'use', link: 'ab' });
+    b.tell(reads);
+    await until(() => b.heard.length === 2);
+    b.table.send(join, null);
+    b.table.send(ping(1), null);
+    await expectHeard('linked to B', 'joinRequest of B', 'ping of B');
+    a.tell(reads);
+    await expectHeard('B reads level 7', 'joinRequest of B');
+    b.table.send(join, null);
+    await expectHeard('joinRequest of B');
+    a.tell(reads);
+    await expectHeard('B reads level 7');
   });
 
   it('does not wait for a page that says nothing', async () => {
