@@ -38,7 +38,7 @@ const NAMES = { indexeddb: 'IndexedDB', opfs: 'private files (OPFS)' } as const;
 /** The stored members that this browser can run again. Members in memory are never among them. */
 export async function listMembers(clusterId: string, configured: StorageKind): Promise<string[]> {
   if (configured === 'memory') return [];
-  return [...(await listStoredMembers(clusterId)), ...(await listOpfsMembers(clusterId))];
+  return (await Promise.all([listStoredMembers(clusterId), listOpfsMembers(clusterId)])).flat();
 }
 
 export async function openMember(
