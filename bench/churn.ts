@@ -22,7 +22,7 @@ export const churn: Benchmark = {
   isLong: true,
   note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. Somebody arrives or closes their tab once a minute
 on average, and a tenth of them go without a goodbye. People may come back. The longest present one writes every 100 ms, and a gap
-of more than 250 ms counts as an outage. Quiet stretches are skipped.
+of more than 250 ms counts as an outage. Quiet stretches are skipped, except for the time that decides when a returning member may vote.
 
 The last row is measured in real tabs of three people, each in a browser context of its own, which keeps IndexedDB in memory.`,
   importsSources: true,

@@ -35,9 +35,9 @@ interface Known {
 }
 
 /** A member waits this long for a vote, unless a voter needs a successor. The index is the number of its recent returns. */
-const PROBATION_MS = [0, 0, 10_000, 30_000];
+export const PROBATION_MS = [0, 0, 10_000, 30_000];
 /** After a member has stayed this long, its earlier returns no longer count. */
-const PROBATION_RESET_MS = 120_000;
+export const PROBATION_RESET_MS = 120_000;
 /** A tab's announcement is kept for this long, even if the tab has no link and is not a member. */
 const KEPT_MS = 60_000;
 /** Tabs that call `leave` within this time leave together. */

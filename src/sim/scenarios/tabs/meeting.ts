@@ -1,7 +1,7 @@
 import type { Cluster, Quorum } from '../../../cluster/index.ts';
-import { createRandom, drawOne, nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
+import { PEOPLE, planMeeting, SkipBudget, type MeetingChange, type MeetingPlan } from './meeting-plan.ts';
 
 export interface MeetingPolicy {
   readonly quorum: Quorum;
@@ -15,10 +15,6 @@ export interface MeetingResult {
   readonly departures: number;
 }
 
-const PEOPLE = { least: 3, most: 12 };
-/** The mean time between two arrivals or departures. The times are exponentially distributed. */
-const CHANGE_MS = 60_000;
-const SILENT_SHARE = 0.1;
 /** The writer pauses this long between two writes. A gap of more than `OUTAGE_MS` between two successes is an outage. */
 const WRITE_MS = 100;
 const OUTAGE_MS = 250;
@@ -43,19 +39,20 @@ export async function runMeeting(
   policy: MeetingPolicy,
   durationMs: number,
 ): Promise<MeetingResult> {
-  const meeting = new Meeting(seed, policy);
+  const meeting = new Meeting(seed, policy, planMeeting(seed, durationMs));
   return meeting.network.time.run(meeting.play(durationMs), 2 * durationMs + 60_000);
 }
 
 class Meeting {
   readonly network: TabNetwork;
-  /** The same seed brings the same arrivals and departures under each policy. */
-  readonly #random;
-  readonly #absent: SimTab[];
+  readonly #budget: SkipBudget;
+  /** The tab of each person. */
+  readonly #tabs: SimTab[];
   readonly #present: Guest[] = [];
   #invitation = '';
   #isOver = false;
-  #skippedMs = 0;
+  /** Meeting time minus the time of the tabs. */
+  #aheadMs = 0;
   /** When the last write succeeded, in meeting time. */
   #writtenAt = 0;
   readonly #result = { outageMs: 0, longestOutageMs: 0, departures: 0 };
@@ -63,55 +60,49 @@ class Meeting {
   constructor(
     seed: number,
     private readonly policy: MeetingPolicy,
+    private readonly plan: MeetingPlan,
   ) {
     this.network = new TabNetwork({ seed });
-    this.#random = createRandom(seed ^ 0x3ee7);
-    this.#absent = Array.from({ length: PEOPLE.most }, () => this.network.openTab());
+    this.#budget = new SkipBudget(plan);
+    this.#tabs = Array.from({ length: PEOPLE.most }, () => this.network.openTab());
   }
 
   get #now(): number {
-    return this.network.time.now + this.#skippedMs;
+    return this.network.time.now + this.#aheadMs;
   }
 
   async play(durationMs: number): Promise<MeetingResult> {
     const { time } = this.network;
-    for (let left = nextInteger(this.#random, PEOPLE.least, PEOPLE.most); left > 0; left -= 1)
-      await this.#arrive();
+    for (const person of this.plan.first) await this.#arrive(person);
     while (!this.#isHealthy() || this.#voters().length < PEOPLE.least) await time.sleep(WRITE_MS);
-    const end = this.#now + durationMs;
-    this.#writtenAt = this.#now;
+    this.#aheadMs = -time.now;
     const writing = this.#write();
-    for (let at = this.#now; at < end;) {
-      at = Math.min(end, at - CHANGE_MS * Math.log(1 - nextFraction(this.#random)));
-      await this.#passUntil(Math.round(at));
-      if (at < end) this.#change();
+    for (const change of this.plan.changes) {
+      await this.#passUntil(change.atMs);
+      this.#change(change);
     }
+    await this.#passUntil(durationMs);
     this.#isOver = true;
     this.#noteGap();
     await writing;
     return this.#result;
   }
 
-  #change(): void {
-    const { length } = this.#present;
-    const isArrival = nextFraction(this.#random) < 0.5;
-    if (length === PEOPLE.least || (isArrival && length < PEOPLE.most)) {
-      void this.#arrive();
+  #change({ person, kind }: MeetingChange): void {
+    if (kind === 'arrival') {
+      void this.#arrive(person);
       return;
     }
-    const [guest] = this.#present.splice(nextInteger(this.#random, 0, length - 1), 1);
-    if (guest === undefined) return;
-    if (nextFraction(this.#random) < SILENT_SHARE) guest.tab.reload();
-    else guest.tab.closeWithGoodbye();
-    this.#absent.push(guest.tab);
+    const at = this.#present.findIndex(({ tab }) => tab === this.#tabs[person]);
+    const [guest] = this.#present.splice(at, 1);
+    if (kind === 'goodbye') guest?.tab.closeWithGoodbye();
+    else guest?.tab.reload();
     this.#result.departures += 1;
   }
 
-  /** The newcomer may have been there before. */
-  async #arrive(): Promise<void> {
-    const tab = drawOne(this.#random, this.#absent);
+  async #arrive(person: number): Promise<void> {
+    const tab = this.#tabs[person];
     if (tab === undefined) return;
-    this.#absent.splice(this.#absent.indexOf(tab), 1);
     const guest: Guest = { tab, cluster: null };
     this.#present.push(guest);
     guest.cluster = await tab.openCluster({
@@ -132,10 +123,12 @@ class Meeting {
       const isSteady = isWritten() || this.#now - this.#writtenAt >= QUIET_MS;
       return this.#now - healthySince >= HEALTHY_MS || (isSteady && this.#now - start >= QUIET_MS);
     };
-    while (this.#now < at && !isQuiet()) await this.network.time.sleep(Math.min(WRITE_MS, at - this.#now));
-    const skippedMs = Math.max(0, at - this.#now);
-    if (isWritten()) this.#writtenAt += skippedMs;
-    this.#skippedMs += skippedMs;
+    while (this.#now < at) {
+      const skippedMs = isQuiet() ? this.#budget.take(this.#now, at) : 0;
+      if (isWritten()) this.#writtenAt += skippedMs;
+      this.#aheadMs += skippedMs;
+      if (this.#now < at) await this.network.time.sleep(Math.min(WRITE_MS, Math.ceil(at - this.#now)));
+    }
   }
 
   #voters(): string[] {
