@@ -10,7 +10,7 @@ import type { BenchContext, Benchmark, Row } from './benchmark.ts';
 import { BENCHMARKS } from './catalog.ts';
 import { findCommit, type Commit } from './earlier.ts';
 import type { Testbed } from './testbed.ts';
-import { comparisonOf, machine, tableOf, type Results } from './report.ts';
+import { comparisonOf, machine, tableOf, withFormerFields, type Results } from './report.ts';
 import { save, writePages } from './save.ts';
 import { statesOf } from './state.ts';
 
@@ -247,11 +247,6 @@ function report(rows: readonly Row[], { isQuick, json, before, commit }: Options
   const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
   if (json) console.log(JSON.stringify({ ...results, rows: results.rows.map(withFormerFields) }, null, 2));
   else console.log([results.machine, '', ...table].join('\n'));
-}
-
-/** Programs that read `--json` may use the former names of two fields. */
-function withFormerFields(row: Row): object {
-  return { ...row, floor: row.baseline, aim: row.target };
 }
 
 function tell(text: string): void {

@@ -18,6 +18,11 @@ export interface Results {
   readonly rows: readonly MeasuredRow[];
 }
 
+/** Programs that read `--json` may use the former names of two fields. */
+export function withFormerFields(row: Row): object {
+  return { ...row, floor: row.baseline, aim: row.target };
+}
+
 /** Describes the kind of machine, without anything that identifies it. */
 export function machine(): string {
   return `${cpus().length} cores, ${cpus()[0]?.model ?? 'an unknown CPU'}, ${systemType()}, Node ${process.version}`;

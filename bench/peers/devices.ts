@@ -109,6 +109,7 @@ async function measureRoom(
   samples: Samples<Kind>,
   server?: SocketServer,
 ): Promise<void> {
+  context.checkInterrupt();
   context.tell(app);
   await using room = new FarRoom(context.testbed, 'direct', server);
   const first = await room.visit(app);

@@ -13,9 +13,9 @@ const MAX_ROUNDS = 3;
 const WRITES = 5;
 /** The browser has started an empty tab's process after this time. */
 const REST_MS = 700;
-/** The idle time before the CPU time is measured, and the length of that measurement. */
-const IDLE_MS = 8000;
-const IDLE_IF_QUICK_MS = 2000;
+/** A new room stores its reserve of disk space after 10 s, and is idle only then. */
+const IDLE = { settleMs: 12_000, periodMs: 8000 };
+const IDLE_IF_QUICK = { settleMs: 2000, periodMs: 2000 };
 
 type Kind =
   'further tab' | 'reload' | 'write confirmed' | 'write shown' | 'idle' | 'memory' | 'first tab closes';
@@ -27,7 +27,7 @@ export const peersLocal: Benchmark = {
   findMissing: findMissingPeers,
   note: `The apps are like those of [\`peers\`](#peers), without a delay and without signaling. The profile is on disk, and one tab is in the foreground.
 Dexie has its default durability, which does not wait for the disk. A further tab of tabraft is a new member.
-The CPU time is that of all the browser's processes during ${IDLE_MS / 1000} s, after as long a rest. The memory is the anonymous memory of all its renderers.`,
+The CPU time is that of all the browser's processes during ${IDLE.periodMs / 1000} s, after a rest of ${IDLE.settleMs / 1000} s. The memory is the anonymous memory of all its renderers.`,
   run: async (context) => {
     const own = new Samples<Kind>('tabraft');
     const dexie = new Samples<Kind>('Dexie');
@@ -87,10 +87,10 @@ async function measureTabs(context: BenchContext, app: ComparedApp, samples: Sam
 
 async function measureIdle({ testbed, isQuick }: BenchContext, samples: Samples<Kind>): Promise<void> {
   const { pid } = await testbed.browser();
-  const idleMs = isQuick ? IDLE_IF_QUICK_MS : IDLE_MS;
-  await pause(idleMs);
+  const { settleMs, periodMs } = isQuick ? IDLE_IF_QUICK : IDLE;
+  await pause(settleMs);
   const beforeMs = await cpuMsUnder(pid);
-  await pause(idleMs);
-  samples.add('idle', (100 * ((await cpuMsUnder(pid)) - beforeMs)) / idleMs);
+  await pause(periodMs);
+  samples.add('idle', (100 * ((await cpuMsUnder(pid)) - beforeMs)) / periodMs);
   samples.add('memory', (await tabBytesUnder(pid)) / 1e6);
 }

@@ -41,9 +41,8 @@ test('npm run bench measures commits, watches and locks in real tabs, beside the
   const [p50] = rows;
   expect(p50).toMatchObject({
     baseline: { what: 'bare replication from the page', runs: 2 },
-    target: '≤ 1.15 ×',
   });
-  expect(p50).toMatchObject({ floor: p50?.baseline, aim: p50?.target });
+  expect(p50).toMatchObject({ floor: p50?.baseline });
   expect(p50?.ratio).toBeCloseTo((p50?.value ?? 0) / (p50?.baseline?.value ?? 1));
 });
 

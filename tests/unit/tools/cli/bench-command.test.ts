@@ -1,7 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { version } from '../../../../package.json';
 import { against, inPairs } from '../../../../bench/against.ts';
 import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../bench/catalog.ts';
@@ -9,7 +10,9 @@ import { keys } from '../../../../bench/keys.ts';
 import type { Testbed } from '../../../../bench/testbed.ts';
 import { HEADLINE_BENCHMARKS } from '../../../../bench/headlines.ts';
 import { pagesOf, TARGETS_MARK } from '../../../../bench/pages.ts';
-import { comparisonOf, tableOf, type Results } from '../../../../bench/report.ts';
+import { comparisonRow, Samples } from '../../../../bench/peers/comparison.ts';
+import { findMissingPeers, PRODUCTS } from '../../../../bench/peers/installation.ts';
+import { comparisonOf, tableOf, withFormerFields, type Results } from '../../../../bench/report.ts';
 import { readSaved, save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
@@ -62,7 +65,7 @@ describe('npm run bench', () => {
     expect(results.isQuick).toBe(true);
     expect(results.rows.length).toBeGreaterThan(0);
     for (const row of results.rows)
-      expect(row).toMatchObject({ benchmark: 'check', unit: 'µs each', runs: 3 });
+      expect(row).toMatchObject({ benchmark: 'check', unit: 'µs each', runs: 3, release: version });
     const file = join(directory, 'earlier.json');
     writeFileSync(file, first.out);
     const { status, out } = await bench('--quick', '--compare', file, 'check');
@@ -101,6 +104,11 @@ describe('a figure', () => {
       target: '≤ 5 ms',
       met: true,
     });
+  });
+
+  it('a figure keeps the former names of its baseline and its target', () => {
+    const row = rowOf('commit', { ...measured, baseline, target: { bound: 'at most', limit: 2 } });
+    expect(withFormerFields(row)).toEqual({ ...row, floor: row.baseline, aim: '≤ 2 ×' });
   });
 
   it('the baseline is measured before and after each run', async () => {
@@ -195,11 +203,33 @@ it('the state machine is measured with and without ranges, beside a Map', async 
   for (const { value } of rows) expect(value).toBeGreaterThan(0);
 });
 
+describe('the packages of the peers', () => {
+  it('a package that is absent or has another version is named, with the command that installs it', () => {
+    const install = (name: string, installed: string): void => {
+      const folder = join(directory, 'node_modules', name);
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, 'package.json'), JSON.stringify({ version: installed }));
+    };
+    writeFileSync(join(directory, 'package.json'), '{"dependencies": {"a": "1.0.0", "b": "2.0.0"}}');
+    install('b', '1.0.0');
+    expect(findMissingPeers(directory)).toBe(
+      'These packages are not installed: a 1.0.0, b 2.0.0. Run: npm ci --prefix bench/peers/products',
+    );
+    install('a', '1.0.0');
+    install('b', '2.0.0');
+    expect(findMissingPeers(directory)).toBeNull();
+  });
+
+  it('the lock file names no registry', () => {
+    expect(readFileSync(join(PRODUCTS, 'package-lock.json'), 'utf8')).not.toContain('"resolved"');
+  });
+});
+
 describe('what is saved', () => {
   const resultsOf = (machine: string, ...rows: Row[]): Results => ({
     machine,
     isQuick: false,
-    rows: rows.map((row) => ({ ...row, measured: '2026-11-25' })),
+    rows: rows.map((row) => ({ ...row, measured: '2026-11-25', release: '0.2.0' })),
   });
   const row = (benchmark: string, value: number, figure = 'p50'): Row =>
     rowOf(benchmark, {
@@ -250,6 +280,25 @@ describe('what is saved', () => {
     expect(page('README.md')).toContain('Measured on 2026-11-25, on this.');
   });
 
+  it('the users’ page has each peer in its column, and marks the best of a row', async () => {
+    const samples = (product: string, ...values: number[]): Samples<'time'> => {
+      const all = new Samples<'time'>(product);
+      for (const value of values) all.add('time', value);
+      return all;
+    };
+    const common = { kind: 'time', own: samples('tabraft', 3, 4, 9), limit: 0.6 } as const;
+    const slow = samples('Slow', 8);
+    const quick = samples('Quick', 2);
+    const won = comparisonRow('peers', { ...common, figure: 'won', peers: [slow] });
+    const lost = comparisonRow('peers', { ...common, figure: 'lost', peers: [quick, slow] });
+    expect([won.met, lost.met]).toEqual([true, false]);
+    await save(directory, resultsOf('this', won, lost), BENCHMARKS);
+    expect(page('README.md')).toContain('|  | tabraft | Slow | Quick |');
+    expect(page('README.md')).toContain('| Won | **4 ms** | 8 ms |  |\n| Lost | 4 ms | 8 ms | **2 ms** |');
+    expect(page('README.md')).toContain('No figures are saved. `npm run bench -- peers-local`');
+    expect(page('results.md')).toContain('| 2 (Quick), 8 (Slow) | 2.00 × |');
+  });
+
   it('saving leaves a file of results alone that it cannot read', async () => {
     writeFileSync(join(directory, 'results.json'), '{"rows": [');
     await expect(save(directory, resultsOf('this', row('read', 1)), BENCHMARKS)).rejects.toThrow(SyntaxError);
@@ -268,9 +317,9 @@ describe('what is saved', () => {
       '# Causes',
       TARGETS_MARK,
       '## Missed',
-      '| [idle](results.md#idle) | slow | 5 ms | 5.00 × | ≤ 2 × |',
+      '| [idle](results.md#idle) | slow | 5 ms | 5.00 × | ≤ 2 × | 0.2.0 |',
       '## Met',
-      '| [idle](results.md#idle) | fast | 1 ms | 1.00 × | ≤ 2 × |',
+      '| [idle](results.md#idle) | fast | 1 ms | 1.00 × | ≤ 2 × | 0.2.0 |',
     ]);
   });
 });
