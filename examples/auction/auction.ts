@@ -14,6 +14,8 @@ export const auction = createHooks({
     // With two browsers, `fixed` leaves the vote with the founder. So the host can always open the room alone.
     quorum: 'fixed',
     schemas,
+    // A guest who reloads sees the last state at once, before any host has responded.
+    cache: true,
   },
   // Only hosts need the whole library. A guest's page never loads it.
   members: () => import('tabraft'),

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { auction, useSale } from './auction.ts';
 import { Reactions } from './reactions.tsx';
-import { COUNTDOWN_MS, LOTS, type Bid } from './rules.ts';
+import { COUNTDOWN_MS, LOTS, NEW_SALE, type Bid } from './rules.ts';
 
 interface StageProps {
   className?: string;
@@ -12,20 +12,23 @@ interface StageProps {
 /** What everybody sees. The projector shows nothing else. */
 export function Stage({ className, children }: StageProps) {
   const { message } = auction.useStatus();
-  const { winners, bids, endsAt } = useSale();
+  // After a reload, the page first shows what this browser has kept.
+  const { value: sale = NEW_SALE, stale } = auction.useKey('sale');
+  const { winners, bids, endsAt } = sale;
   // The countdown follows the cluster's clock, so it ends at the same moment on every device.
   const leftMs = auction.useCountdown(endsAt, 100);
   const lot = LOTS.at(winners.length);
+  const state = endsAt === null ? 'Not open yet' : 'Open';
 
   return (
     <div className={className}>
-      <section className="stage" data-over={lot === undefined}>
+      <section className="stage" data-over={lot === undefined} data-stale={stale}>
         <p role="alert">{message}</p>
         <figure aria-hidden>{lot?.icon ?? '⚖'}</figure>
         <h2>{lot?.title ?? 'The auction is over'}</h2>
         <strong>{bids === 1 ? '1 sealed bid' : `${bids} sealed bids`}</strong>
         <progress aria-hidden max={COUNTDOWN_MS} value={leftMs ?? 0} />
-        <span role="timer">{leftMs === null ? 'Not open yet' : `${(leftMs / 1000).toFixed(1)} s`}</span>
+        <span role="timer">{leftMs === null ? state : `${(leftMs / 1000).toFixed(1)} s`}</span>
         {lot && children}
         <Reactions />
       </section>

@@ -18,9 +18,10 @@ export function Room({ name }: { name: string }) {
   const room = useCluster();
   const { message, hasQuorum } = useStatus();
   // Each open tab has an entry with its name. The entry goes when the tab does.
-  const { entries: people, key: me } = usePresence('people', name);
+  const { entries: people, key: me, loaded: knowsPeople } = usePresence('people', name);
   // This also shows our own move, before the other tabs have confirmed it.
-  const { value: game = NEW_GAME, pending } = usePredictedKey('game');
+  // After a reload, it first has this tab's own copy, which is `stale`.
+  const { value: game = NEW_GAME, pending, stale } = usePredictedKey('game');
   const leftMs = useCountdown(game.endsAt);
   const sit = useAction('sit');
   const drop = useAction('drop');
@@ -61,7 +62,7 @@ export function Room({ name }: { name: string }) {
           <button
             key={colour}
             className={colour}
-            disabled={nameOfSide(side) !== undefined}
+            disabled={!knowsPeople || nameOfSide(side) !== undefined}
             onClick={() => takeSide(side)}
           >
             {nameOfSide(side) ?? `Play ${colour}`}
@@ -70,7 +71,7 @@ export function Room({ name }: { name: string }) {
       </nav>
       <p role="status">{message ?? result ?? nextMove}</p>
       <p role="timer">{leftMs !== null && `The turn passes in ${leftMs / 1000} s.`}</p>
-      <Board cells={game.cells} isPending={pending} isMyTurn={isMyTurn} onDrop={dropDisc} />
+      <Board cells={game.cells} isPending={pending || stale} isMyTurn={isMyTurn} onDrop={dropDisc} />
       {problem && <p role="alert">{problem.message}</p>}
       <p>Watching: {spectators.join(', ') || 'nobody'}</p>
       <label>

@@ -50,7 +50,9 @@ async function buySeat(seat) {
   messageLine.textContent = await buy(cluster, seat, buyerField.value);
 }
 
-function showSeats({ entries }) {
+/** After a reload, the view first has this tab's own copy. That is `stale` until the other tabs have confirmed it. */
+function showSeats({ entries, stale }) {
+  seatList.classList.toggle('stale', stale);
   const owners = new Map(entries.map(({ key, value }) => [key, value]));
   for (const button of seatList.children) {
     button.querySelector('span').textContent = owners.get(button.id) ?? 'free';

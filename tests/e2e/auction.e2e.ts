@@ -156,6 +156,11 @@ test('five browsers sell a lot by sealed bids over 200 ms, although the host is 
   await tabraft.heal();
   await Promise.all([coHost.close(), reopened.close()]);
   await expect(projector.getByRole('alert')).toContainText('No host');
+  // The guests' caches need no host. Eve's went with her right.
+  await projector.reload();
+  await expect(projector.getByLabel('Lots').locator('b')).toHaveText(results);
+  await expect(projector.locator('.stage')).toHaveAttribute('data-stale', 'true');
+  expect(await eve.evaluate(() => Object.keys(localStorage).join())).not.toContain('guest-cache');
   await Promise.all([bob, eve, projector].map((page) => page.close()));
   await morning.goto(bookmark);
   await expect(morning.getByLabel('Lots').locator('b')).toHaveText(results);

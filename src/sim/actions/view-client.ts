@@ -22,15 +22,21 @@ export async function browseViews(
         `${name} shows "${shown.join()}" at ${revision}, not "${expected.join()}"`,
       );
     };
-    view.subscribe(({ loaded, entries, pending, revision, error }) => {
+    view.subscribe(({ loaded, stale, entries, pending, revision, error }) => {
       referee.checkEntries(
         name,
         entries.filter((entry) => entry.pending !== true),
       );
-      if (loaded && !pending && error === null) compare(revision);
+      if ((loaded || stale) && !pending && error === null) compare(revision);
     });
+    const checkEnd = (): void => {
+      const { stale, error } = view.getSnapshot();
+      if (!app.isOpen || error !== null) return;
+      referee.check(!stale, 'stale', `a view of the actions of ${name} stays stale`);
+      compare(Infinity);
+    };
     await app.pause([1, 12_000]);
     if (referee.isBusy) view.close();
-    else referee.finalChecks.push(() => app.isOpen && view.getSnapshot().error === null && compare(Infinity));
+    else referee.finalChecks.push(checkEnd);
   });
 }

@@ -1,6 +1,7 @@
 import { ClusterError, type Cluster, type Entry } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 import { PresenceClient } from './presence-client.ts';
+import { checkViewStart } from './view-start.ts';
 
 const PURSES = 'purse/';
 const PURSE_COUNT = 4;
@@ -30,6 +31,7 @@ export class BankClient {
   ) {
     const { cluster, referee } = app;
     this.#purses = cluster.live({ prefix: PURSES });
+    checkViewStart(app, this.#purses, (key) => key.startsWith(PURSES));
     this.#purses.subscribe(({ entries, revision }) => {
       referee.check(sumOf(entries) === 0, 'sum', `${app.name} sees ${sumOf(entries)} at ${revision}`);
       referee.checkEntries(app.name, entries);
@@ -48,6 +50,10 @@ export class BankClient {
     app.keepCalling([1, 4000], () => acts[app.chance(0.5) ? 0 : referee.time.draw([1, 3])]?.());
     const onError = (error: unknown): void => void app.documented(`${app.name}: presence`, error);
     const people = new PresenceClient(app, PEOPLE, () => app.uniqueName(), onError);
+    referee.finalChecks.push(() => {
+      const { stale, error } = this.#purses.getSnapshot();
+      referee.check(!stale || !app.isOpen || error !== null, 'stale', `the view of ${app.name} stays stale`);
+    });
     referee.finalChecks.push(() => people.check('presence'));
   }
 
@@ -72,6 +78,7 @@ export class BankClient {
     const { app, tally } = this;
     const { cluster, referee } = app;
     const view = cluster.live({ key: COUNTER });
+    checkViewStart(app, view, (key) => key === COUNTER);
     const calledAt = referee.time.now;
     tally.possible += 1;
     // A short deadline passes during the read, the commit, or the wait after a conflict.

@@ -198,3 +198,26 @@ test('useInvitations follows the invitations that another member makes and revok
   await host.revoke(link);
   await network.until(() => last().invitations.length === 0);
 });
+
+test('the hooks of a key show the cache of a guest whose host is closed', async () => {
+  const network = createNetwork();
+  const [{ cluster: host }] = await network.openTabs(1, options);
+  await host.put('price', 5);
+  const guestOptions = {
+    ...options,
+    signaling: '/signaling',
+    invitation: await host.invite({ read: ['price'] }),
+    cache: true,
+  };
+  const tab = network.openTab();
+  const first = await tab.openGuest(guestOptions);
+  const view = first.live({ key: 'price' });
+  await network.until(() => view.getSnapshot().loaded);
+  await Promise.all([first.close(), host.close()]);
+
+  const { Probe, last } = probe(() => [hooks.useKey('price'), hooks.usePredictedKey('price')]);
+  createScreen()(h(hooks.ClusterProvider, { cluster: await tab.openGuest(guestOptions) }, h(Probe)));
+  await network.sleep(1);
+  const cached = { loaded: false, stale: true, value: 5 };
+  expect(last()).toMatchObject([cached, cached]);
+});

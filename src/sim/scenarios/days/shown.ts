@@ -35,6 +35,9 @@ export class ShownData {
         .export(LOCAL)
         .then((backup) => room.network.time.holdFor(backup.text()))
         .then(keysInBackup),
+      'an early view': room
+        .until(() => view.getSnapshot().revision > 0, LOCAL.timeoutMs)
+        .then((isShown) => (isShown ? keysOf(view.getSnapshot().entries) : before)),
       'a new view': room
         .until(() => view.getSnapshot().loaded, LOCAL.timeoutMs)
         .then((isLoaded) => (isLoaded ? keysOf(view.getSnapshot().entries) : before)),

@@ -8,6 +8,7 @@ import { readClock } from '../../workload/clock-client.ts';
 import { causesOfAction, commonCauses } from '../../workload/error-causes.ts';
 import { describeKeys } from '../../workload/oracle.ts';
 import { PresenceClient } from '../../workload/presence-client.ts';
+import { checkViewStart } from '../../workload/view-start.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
 import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
@@ -55,7 +56,13 @@ export class GuestClient {
       rights.read,
     )) {
       const view = guest.live({ prefix });
-      if (rights.read.includes(prefix)) this.#views.push({ prefix, view });
+      const isCached = view.getSnapshot().stale;
+      const isAllowed = rights.read.includes(prefix);
+      if (isCached) referee.note('guest view cached');
+      referee.check(isAllowed || !isCached, 'guestCache', `${stay.name} has ${prefix} of another invitation`);
+      if (!isAllowed) continue;
+      this.#views.push({ prefix, view });
+      checkViewStart(app, view, (key) => key.startsWith(prefix) && !NEIGHBOURS.includes(key));
     }
     const ownKeys = OWN + guest.self.id;
     if (mayRead(rights, ownKeys, guest.self.id))
@@ -160,6 +167,7 @@ export class GuestClient {
         prefix,
       );
       referee.note('guest view checked');
+      referee.check(!view.getSnapshot().stale, 'stale', `the view of ${prefix} of ${name} stays stale`);
       referee.check(shown === stored, 'served', `${name} shows "${shown}", not "${stored}"`);
     }
     for (const presence of this.#presences) presence.check('served');

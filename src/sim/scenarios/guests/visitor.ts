@@ -35,7 +35,7 @@ export class Visitor extends Person<Guest> {
     scenario.invitations.stays.set(stay.name, stay);
     scenario.wiretap.stays.set(page, stay);
     const place = nameOf(browser, stay.name);
-    const guest = await tab.openGuest({ ...OPTIONS, invitation: pass.link });
+    const guest = await tab.openGuest({ ...OPTIONS, invitation: pass.link, cache: this.#openings % 3 !== 0 });
     stay.id = guest.self.id;
     scenario.invitations.checkId(stay, stay.id, place);
     const app = new App(stay.name, page, guest, referee);
@@ -49,6 +49,8 @@ export class Visitor extends Person<Guest> {
       if (path !== null) referee.note(`guest path ${path}`);
       if (phase !== 'revoked') return;
       referee.check(scenario.invitations.endingsOf(stay).length > 0, 'served', `${stay.name} is locked out`);
+      const isCached = browser.localStorage.has(`tabraft/guest-cache/${guest.status.invitation?.id}`);
+      referee.check(!isCached, 'guestCache', `${stay.name} is locked out, and keeps its cache`);
       void this.#returnLater(app);
     });
   }
