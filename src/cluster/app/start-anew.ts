@@ -96,11 +96,11 @@ export class FreshStart<V> {
     tab.supervisor.run?.survivors?.gossip.announceEnd();
   }
 
-  /** This side of a fork of copies can write, and no tab of the other side is open. */
+  /** This side of a fork can write, has no link of the other side, and sees no tab of it. */
   get #isOtherSideClosed(): boolean {
-    const { status, source, lineage } = this.deps.run;
-    const isOfCopies = lineage.isForked && lineage.fork === null && lineage.predecessor === null;
-    return status?.hasQuorum === true && source === null && (isOfCopies || status.hasForkedSibling === true);
+    const { status, source, lineage, survivors } = this.deps.run;
+    const canEnd = lineage.isForked && lineage.fork === null && survivors?.gossip.seesOtherSide !== true;
+    return status?.hasQuorum === true && source === null && (canEnd || status.hasForkedSibling === true);
   }
 
   async #dropOtherSide(): Promise<void> {

@@ -14,8 +14,17 @@ export class LineageGossip {
   #hasEndedFork = false;
   /** When this tab forwarded each recent message. */
   readonly #passedOn = new Map<string, number>();
+  /** The pages that have reported a fork. */
+  readonly #reporters = new Set<string>();
 
   constructor(private readonly deps: SurvivorDeps) {}
+
+  /** A tab of the other side reports the fork only once. It then hangs up, and stays in this room while it has a quorum. */
+  get seesOtherSide(): boolean {
+    const { mesh } = this.deps;
+    const connected = mesh.connectedPages();
+    return [...this.#reporters].some((page) => mesh.isPresent(page) && !connected.includes(page));
+  }
 
   onGreeted(page: string): void {
     const { successor } = this.deps.run.lineage;
@@ -29,9 +38,9 @@ export class LineageGossip {
     this.#hasEndedFork = true;
   }
 
-  onMessage(message: MessageOf<'successor' | 'fork'>): void {
+  onMessage(page: string, message: MessageOf<'successor' | 'fork'>): void {
     if (message.type === 'successor') this.#onSuccessor(message);
-    else this.setForked(!message.isOver, message.twin);
+    else this.#onFork(page, message);
   }
 
   /**
@@ -45,6 +54,12 @@ export class LineageGossip {
     run.lineage.setForked(isForked);
     if (twin !== null) run.lineage.setTwin(twin);
     if (isNews) this.#passOn({ type: 'fork', isOver: !isForked, twin });
+  }
+
+  #onFork(page: string, { isOver, twin }: MessageOf<'fork'>): void {
+    for (const other of this.#reporters) if (!this.deps.mesh.isPresent(other)) this.#reporters.delete(other);
+    if (!isOver) this.#reporters.add(page);
+    this.setForked(!isOver, twin);
   }
 
   /** A successor that has a quorum now replaces one that other tabs have only reported. */

@@ -40,10 +40,10 @@ export class Survivors {
         return;
       case 'successor':
         if (message.isLive) this.liveSuccessors.add(page, message.base);
-        this.gossip.onMessage(message);
+        this.gossip.onMessage(page, message);
         return;
       case 'fork':
-        this.gossip.onMessage(message);
+        this.gossip.onMessage(page, message);
     }
   }
 }

@@ -11,7 +11,7 @@ test('only a live successor replaces a reported one, and the news goes on as a r
   const mesh = { connectedPages: () => ['other'], reads: () => true, send };
   const gossip = new LineageGossip({ clock: { now: () => 0 }, mesh, run: { lineage } } as never);
   const hear = (secret: string, isLive: boolean) => {
-    gossip.onMessage({ type: 'successor', secret, base: null, isLive } as never);
+    gossip.onMessage('page', { type: 'successor', secret, base: null, isLive } as never);
     return lineage.successor;
   };
   expect([hear('a', false), hear('b', false), hear('c', true)]).toMatchObject([

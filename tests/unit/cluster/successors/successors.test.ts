@@ -342,6 +342,25 @@ describe('a fork', () => {
     }),
   );
 
+  it.each(['founder', 'newcomer'])(
+    'can be ignored by the successor’s %s only once the old side has closed',
+    (who) =>
+      inTabs(async (tabs) => {
+        const { host, guest } = await fork(tabs);
+        tabs.invitation = guest.cluster.invitation;
+        const newcomer = await tabs.open(tabs.openTab());
+        const ignore = () =>
+          (who === 'founder' ? guest : newcomer).cluster.startAnew({ successor: 'ignore' });
+        await tabs.sleep(5000);
+        await expect(ignore()).rejects.toMatchObject({ code: 'invalid' });
+        host.tab.closeWithGoodbye();
+        await tabs.sleep(5000);
+        await ignore();
+        await tabs.sleep(5000);
+        expect([guest, newcomer].map(({ cluster }) => cluster.status.isForked)).toEqual([false, false]);
+      })(),
+  );
+
   it(
     'ends when the only tab of the old side joins, if it has written nothing',
     inTabs(async (tabs) => {

@@ -164,6 +164,11 @@ describe('a room that is restored with its invitations', () => {
       await returned.cluster.startAnew();
       await tabs.sleep(10_000);
       expect(forksOf(restored, joined, returned)).toEqual([true, true, true]);
+
+      for (const { tab } of [restored, joined]) tab.closeWithGoodbye();
+      await tabs.sleep(10_000);
+      await returned.cluster.startAnew({ successor: 'ignore' });
+      await tabs.until(() => !returned.cluster.status.isForked);
     }),
   );
 
