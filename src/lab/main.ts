@@ -30,7 +30,7 @@ const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advic
   feature: ['This browser cannot run a node', 'Update it, or open this page in another one.'],
   storage: [
     'This browser stores nothing for this page',
-    'A node keeps its log in the browser. Allow cookies and site data for this site in the browser’s settings, and reload.',
+    'A node keeps its log in the browser. Allow cookies and site data for this site in the browser’s settings, or free some disk space. Then reload.',
   ],
 };
 

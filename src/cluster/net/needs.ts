@@ -18,6 +18,9 @@ const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
   ['Array.toSorted', () => 'toSorted' in []],
 ];
 
+/** On a full disk, Chromium may report only an internal error. */
+const DISK_ERRORS = ['QuotaExceededError', 'UnknownError'];
+
 /** Called once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
 export async function findMissingNeed(): Promise<MissingNeed | null> {
   const missing = findMissingPage();
@@ -25,11 +28,11 @@ export async function findMissingNeed(): Promise<MissingNeed | null> {
   const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
   if (absent.length > 0)
     return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
-  const rejection = await storageRejection();
-  if (rejection === null) return null;
+  const cause = await whyNoStorage();
+  if (cause === null) return null;
   return {
     kind: 'storage',
-    reason: `This browser lets ${location.origin} store nothing: cookies and site data are blocked (${rejection}).`,
+    reason: `This browser lets ${location.origin} store nothing: ${cause}.`,
   };
 }
 
@@ -62,12 +65,16 @@ export function hasWebRtc(): boolean {
 }
 
 /** If site data is blocked, browsers reject all storage, but each browser with a different error. */
-async function storageRejection(): Promise<string | null> {
+async function whyNoStorage(): Promise<string | null> {
   try {
     await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);
     await indexedDB.databases();
     return null;
   } catch (error) {
-    return messageOf(error).replace(/\.$/, '');
+    const isOfDisk = error instanceof DOMException && DISK_ERRORS.includes(error.name);
+    const cause = isOfDisk
+      ? 'its disk may be full, or its storage corrupt'
+      : 'cookies and site data are blocked';
+    return `${cause} (${messageOf(error).replace(/\.$/, '')})`;
   }
 }

@@ -18,6 +18,9 @@ describe('what a page lacks', () => {
     navigator: { userAgent: 'Browser', locks },
     indexedDB: { databases: () => Promise.resolve([]) },
   };
+  const failing = (name: string) => ({
+    indexedDB: { databases: () => Promise.reject(new DOMException('Failed.', name)) },
+  });
   const JSDOM = { navigator: { userAgent: 'jsdom/26', locks } };
 
   it.each<[string, object, string | undefined, string]>([
@@ -29,6 +32,9 @@ describe('what a page lacks', () => {
     ['a secure address', { isSecureContext: false }, 'secure-address', 'https://app.test is not secure'],
     ['features', { Worker: undefined, indexedDB: undefined }, 'feature', 'lacks Worker, indexedDB:'],
     ['locks', { navigator: { userAgent: '' } }, 'feature', 'lacks navigator.locks:'],
+    ['a permission', failing('SecurityError'), 'storage', 'blocked (Failed).'],
+    ['space', failing('QuotaExceededError'), 'storage', 'disk may be full'],
+    ['a working disk', failing('UnknownError'), 'storage', 'disk may be full'],
     ['its database', { indexedDB: { databases: blocked } }, 'storage', 'blocked (Denied).'],
     [
       'its locks',
