@@ -35,6 +35,20 @@ describe('the manual’s recipes', () => {
   );
 
   it(
+    'migrate the data although the page loads while the room cannot write',
+    inTabs(async (tabs) => {
+      const [voter, { cluster }] = await tabs.gather('ab');
+      voter.tab.closeWithGoodbye();
+      await tabs.until(() => !cluster.status.hasQuorum);
+      await Promise.all([
+        play(migration, { cluster, withActions }),
+        tabs.sleep(60_000).then(() => tabs.open(tabs.openTab(voter.tab.browser))),
+      ]);
+      expect(await cluster.get('format')).toMatchObject({ value: '2' });
+    }),
+  );
+
+  it(
     'move a room with its guests’ links to empty storage, without a fork',
     inTabs(async (tabs) => {
       const options = { app: 'potluck', signaling: '/signaling' };
