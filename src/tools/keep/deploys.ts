@@ -38,6 +38,8 @@ export class DeployWatch {
     const fresh = served.flat().filter((digest) => !known.has(digest));
     const stable = fresh.filter((digest) => this.#seen.includes(digest));
     this.#seen = fresh;
+    // A deploy that was rolled back may come again.
+    this.#reloadedFor = this.#reloadedFor.filter((digest) => fresh.includes(digest));
     if (stable.every((digest) => this.#reloadedFor.includes(digest))) return false;
     this.#reloadedFor = stable;
     return true;

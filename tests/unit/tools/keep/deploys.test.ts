@@ -7,15 +7,16 @@ const fileOf = (kind: CodeFile['kind'], text: string): CodeFile => ({
   digests: digestsOf(kind, Buffer.from(text)),
 });
 
-/** The numbers of the checks, out of four, that ask for a reload. The page never gets the new code. */
+/** The numbers of the checks that ask for a reload. The page never gets the new code. */
 async function reloadsOf(
   loaded: CodeFile,
   serve: (check: number, headers: Headers) => Response,
+  checks = 4,
 ): Promise<number[]> {
   let check = 1;
   const watch = new DeployWatch((_url, init) => Promise.resolve(serve(check, new Headers(init?.headers))));
   const reloads: number[] = [];
-  for (; check <= 4; check += 1) if (await watch.hasNewCode([loaded], 60_000)) reloads.push(check);
+  for (; check <= checks; check += 1) if (await watch.hasNewCode([loaded], 60_000)) reloads.push(check);
   return reloads;
 }
 
@@ -42,6 +43,11 @@ test('each further deploy reloads again', async () => {
   expect(await reloadsOf(fileOf('script', '1'), (check) => new Response(check < 3 ? '2' : '3'))).toEqual([
     2, 4,
   ]);
+});
+
+test('a deploy that comes again after a rollback reloads again', async () => {
+  const serve = (check: number) => new Response(check === 3 ? 'old' : 'new');
+  expect(await reloadsOf(fileOf('script', 'old'), serve, 6)).toEqual([2, 5]);
 });
 
 test('a server that is down has no deploy', async () => {
