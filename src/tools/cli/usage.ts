@@ -14,11 +14,11 @@ export function integerOf(option: string, text: string, least: number, most = MA
   throw new UsageError(`${option}: expected a number ${range}, received "${text}"`);
 }
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000 };
+const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** Parses the time of an option and returns it in milliseconds. */
 export function durationOf(option: string, text: string, leastMs: number, mostMs: number): number {
-  const [, count, unit = ''] = /^(\d{1,9})(ms|s|m)$/.exec(text) ?? [];
+  const [, count, unit = ''] = /^(\d{1,9})(ms|s|m|h)$/.exec(text) ?? [];
   const ms = Number(count) * (UNITS[unit] ?? Number.NaN);
   if (ms >= leastMs && ms <= mostMs) return ms;
   throw new UsageError(

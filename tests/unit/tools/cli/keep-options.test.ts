@@ -12,6 +12,10 @@ test('a backup’s name says which room it restores, and backups are outside the
   });
 });
 
+test('the time between backups may be in hours', () => {
+  expect(parse('--backup-every 6h')).toMatchObject({ backups: { everyMs: 21_600_000 } });
+});
+
 test.each([
   [LINK.url, 'A link is a password'],
   [`--release #c=${LINK.secret}`, 'A link is a password'],
