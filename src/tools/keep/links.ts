@@ -21,6 +21,7 @@ export interface BadLink {
 }
 
 const LINE_END = /\r\n|\r|\n/;
+const NO_ROOM = 'The address names no room. Append the room’s `invitation`, which starts with #c=.';
 const NO_ADDRESS = 'The line is no whole link. It has to start with the address of the app’s page: https://…';
 
 export function roomIdOf(secret: string): string {
@@ -51,7 +52,8 @@ function parseLink(text: string, line: number): RoomLink | BadLink {
   if (url === null) return { line, problem: NO_ADDRESS };
   if (/\s/.test(text)) return { line, problem: 'The line has more than a link. Start a comment with #.' };
   const fragment = parseFragment(url.hash);
-  if (fragment.kind !== 'secret') return { line, problem: DAMAGED_LINK };
+  if (fragment.kind === 'invalid') return { line, problem: DAMAGED_LINK };
+  if (fragment.kind !== 'secret') return { line, problem: NO_ROOM };
   return { line, id: roomIdOf(fragment.secret), url: url.href, secret: fragment.secret };
 }
 

@@ -10,7 +10,7 @@ import { causeOf } from './room-state.ts';
 export interface RoomPage {
   /** The HTML, and the scripts of its own site that the page has loaded. */
   readonly code: readonly CodeFile[];
-  /** The last uncaught error of the app. */
+  /** The last uncaught error of the app, or the last script that its server has refused. */
   readonly lastError: string | null;
   load(link: RoomLink, purpose: AgentOrders['purpose']): Promise<void>;
   look(waitMs: number): Promise<PageSight>;
@@ -68,6 +68,8 @@ export class ChromiumPage implements RoomPage {
     const url = response.url();
     const kind = response.request().resourceType();
     if (kind !== 'document' && kind !== 'script') return;
+    if (kind === 'script' && response.status() >= 400)
+      this.lastError = `The script ${new URL(url).pathname} has status ${response.status()}.`;
     if (!response.ok() || !url.startsWith(`${origin}/`) || response.frame() !== this.page.mainFrame()) return;
     if (kind === 'document') this.code = [];
     const { code } = this;

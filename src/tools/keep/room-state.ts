@@ -28,6 +28,8 @@ export interface KeptReport extends KeptState {
 
 const NO_COPY =
   'This profile has no copy of the room yet. Open the room in its members’ browsers, or use --restore if its keeper’s profile is lost.';
+const STARTED_ANEW =
+  'A member has started the room anew. Replace this line by the new member’s link, and restart the keeper.';
 const NO_VOTES = 'The keepers do not have the votes yet. If this lasts, reload the members’ tabs.';
 const FORKED = 'The room exists twice. Changes in one version do not reach the other.';
 const MAX_MESSAGE_LENGTH = 500;
@@ -39,6 +41,7 @@ export function stateOf(diagnosis: Diagnosis): KeptState {
   if (signaling === 'none') return { state: 'offline', message: 'The app names no signaling server.' };
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
+  if (phase !== 'ready' && diagnosis.hasSuccessor) return { state: phase, message: STARTED_ANEW };
   if (phase === 'joining' && name === null && message !== null && diagnosis.links.length === 0)
     return { state: phase, message: NO_COPY };
   if (phase !== 'ready') return { state: phase, message };

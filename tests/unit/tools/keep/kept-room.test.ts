@@ -26,6 +26,10 @@ test.each<[object, RegExp]>([
   [{ phase: 'starting', gaps: [SILENT_NODE] }, /^starting$/],
   [{ phase: 'joining', name: null, message: 'It looks.' }, /^joining.*no copy.*--restore/],
   [{ phase: 'joining', name: null, message: 'It loads.', links: [{}] }, /^joining: It loads.$/],
+  [
+    { phase: 'joining', name: null, message: 'It can join.', hasSuccessor: true },
+    /^joining.*new member’s link/,
+  ],
   [{ phase: 'joining', name: null }, /^joining$/],
   [{ phase: 'joining', message: 'It waits.' }, /^joining: It waits.$/],
   [{ phase: 'no-quorum', message: 'C is away.' }, /^no-quorum: C is away.$/],

@@ -32,7 +32,7 @@ test.each(['utf8', 'utf16le'] as const)(
 test.each([
   [`https://app.test/#g=${'A'.repeat(87)}`, 'guest’s link'],
   [OTHER_URL.slice(0, -3), 'damaged'],
-  ['https://app.test/', 'damaged'],
+  ['https://app.test/', 'names no room'],
   [`#c=${OTHER_SECRET}`, 'no whole link'],
   [`file:///index.html#c=${OTHER_SECRET}`, 'no whole link'],
   [`${OTHER_URL} ${OTHER_URL}`, 'more than a link'],
