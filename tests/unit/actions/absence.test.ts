@@ -20,7 +20,7 @@ async function room(kind: 'member' | 'guest') {
   for (const { cluster } of members) withActions(cluster, COUNTER);
   const tab = kind === 'guest' ? network.openTab() : third;
   const link = await ada.cluster.invite({ read: [''], actions: ['add'] });
-  const { run } = withActions(
+  const { run, live } = withActions(
     kind === 'guest' ? await tab.openGuest({ ...OPTIONS, invitation: link }) : third.cluster,
     COUNTER,
   );
@@ -41,7 +41,7 @@ async function room(kind: 'member' | 'guest') {
     await again?.run('add', 'n');
     await network.sleep(8000);
   }
-  return { network, tab, run, invitation, passHours };
+  return { network, tab, run, live, invitation, passHours };
 }
 
 describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours', (kind) => {
@@ -58,7 +58,9 @@ describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours
   });
 
   test('is told at once that the actions from before are in doubt, and goes on', async () => {
-    const { network, tab, run, passHours } = await room(kind);
+    const { network, tab, run, live, passHours } = await room(kind);
+    // The receipt waits behind the view's message. A guest would otherwise find its results in the socket when it wakes.
+    live({ key: 'other' });
     const before = Promise.all([1, 2].map(() => run('add', 'n').catch((error: unknown) => error)));
     await network.sleep(15);
     await tab.browser.sleep();

@@ -90,13 +90,14 @@ describe('beside a slow member', () => {
       await crowd(tabs, link);
       await visit(tabs, link, tabs.openTab(slow.tab.browser));
       await tabs.until(async () => (await servedBy(slow)) > 1);
+      await tabs.sleep(200);
+      const movers = (await servedBy(slow)) - 1;
       const count = countDials(tabs);
       await tabs.sleep(13_000);
       expect([await servedBy(quick), await servedBy(slow)]).toEqual([8, 1]);
       // They do not try the member that they have just left.
-      count.dials = 0;
       await tabs.sleep(15_000);
-      expect(count.dials).toBe(0);
+      expect(count.dials).toBe(movers);
     }),
   );
 });
