@@ -28,15 +28,18 @@ test('a meeting plays the probation after a quick return', () => {
   expect(budget.take(92_000, 100_000)).toBe(8000);
 });
 
-test('only absent people arrive, only present ones leave, and three always stay', () => {
+test('only absent people arrive, only present ones leave, and a meeting has 3 to 12', () => {
   const { first, changes } = planMeeting(1, 10 * HOUR_MS);
   const present = new Set(first);
   expect(changes.length).toBeGreaterThan(500);
+  const sizes: number[] = [];
   for (const { person, kind } of changes) {
     expect(present.delete(person)).toBe(kind !== 'arrival');
     if (kind === 'arrival') present.add(person);
-    expect(present.size).toBeGreaterThanOrEqual(3);
+    sizes.push(present.size);
   }
+  const later = sizes.slice(100);
+  expect([Math.min(...later), Math.max(...later)]).toEqual([3, 12]);
   const silent = changes.filter(({ kind }) => kind === 'silent departure');
   expect(silent.length / (changes.length / 2)).toBeCloseTo(0.1, 1);
 });
