@@ -58,7 +58,7 @@ describe('after a change of the network', () => {
 });
 
 describe('beside a slow member', () => {
-  const servedBy = async ({ cluster }: OpenTab) => (await cluster.diagnose()).guests?.servedTabs ?? 0;
+  const servedBy = async ({ cluster }: OpenTab) => (await cluster.diagnose()).guests.servedTabs;
   const crowd = (tabs: SimTabs, link: string) =>
     Promise.all(Array.from({ length: 8 }, () => visit(tabs, link)));
 
