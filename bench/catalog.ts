@@ -11,6 +11,7 @@ import { classroom } from './classroom.ts';
 import { commit, commitFollower, serial } from './commit.ts';
 import { compression } from './compression.ts';
 import { core } from './core.ts';
+import { elections } from './elections.ts';
 import { failover } from './failover.ts';
 import { form } from './form.ts';
 import { frames } from './frames.ts';
@@ -65,6 +66,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   badNetwork,
   relayed,
   failover,
+  elections,
   churn,
   form,
   join,

@@ -20,4 +20,6 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'copies', nodes: 3, from: 901, seeds: 30 },
   { algorithm: 'both', nodes: 3, from: 2001, seeds: 16 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
+  // These seeds have the rules of an app.
+  { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },
 ];

@@ -250,6 +250,8 @@ const optionsOf = (name: string, release: Release): RaftOptions =>
   options(name, {
     replaceVoterTicks: 100,
     offersCommit: true,
+    offersToAll: true,
+    yieldsToRival: true,
     ...(release === '0.0.1' ? {} : { level: versionOf(release) }),
   });
 

@@ -40,6 +40,7 @@ export function tick(raft: Raft): void {
 function tickAsLeader(raft: Raft, leadership: Leadership): void {
   raft.logTimeMs += raft.options.tickMs;
   raft.heartbeatElapsedTicks += 1;
+  leadership.offerRounds = 0;
   if (!hearsQuorum(raft, leadership)) {
     trace(raft, { kind: 'quorum-lost', term: raft.term });
     becomeFollower(raft, raft.term, null);
@@ -213,6 +214,18 @@ export function handlePreVoteRequest(raft: Raft, message: PreVoteRequest): void 
   const term = granted ? message.term : raft.term;
   send(raft, { type: 'preVoteResponse', from: raft.id, to: message.from, term, granted });
   passTurn(raft, granted);
+  if (granted) yieldToRival(raft, message);
+}
+
+/**
+ * Two servers whose pre-vote requests cross would both campaign, and split the vote. So one gives up: the one with the
+ * older log, or else with the higher id. Its timer keeps running, because the rival may fail (docs/decisions/0082).
+ */
+function yieldToRival(raft: Raft, rival: PreVoteRequest): void {
+  if (raft.options.yieldsToRival !== true || raft.role !== 'preCandidate') return;
+  if (raft.rules.isUpToDate(raft.log, rival) && raft.id < rival.from) return;
+  setRole(raft, 'follower');
+  raft.election.votes = [];
 }
 
 export function handlePreVoteResponse(raft: Raft, message: PreVoteResponse): void {

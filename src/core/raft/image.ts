@@ -98,6 +98,7 @@ const missingOfLeader = (): Partial<Leadership> => ({
   heldReads: new Map(),
   unoffered: new Map(),
   offeredIndex: 0,
+  offerRounds: 0,
 });
 
 /** Creates a `Raft` that continues from the image. */

@@ -228,6 +228,10 @@ export interface RaftOptions {
   readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;
+  /** A leader also offers a voter the entries of others, and the voter finishes its reads by them. */
+  readonly offersToAll?: true;
+  /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/0082). */
+  readonly yieldsToRival?: true;
   /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */
   readonly repeatsOnNewLink?: true;
   /** A newcomer sends its first commands right behind its join request, which saves a round trip if that goes to the leader. */

@@ -38,6 +38,8 @@ export interface Progress {
   sinceTick: number;
   /** The highest commit index that the leader has sent to this member. */
   commitIndexSent: number;
+  /** The index in the last offer to this member (`offers.ts`). */
+  offeredIndex: number;
   /** The highest ReadIndex round that this member has confirmed (dissertation §6.4). */
   readRound: number;
   /**
@@ -76,6 +78,7 @@ export function createProgress(nextIndex: number, tick: number): Progress {
     retryAtTick: 0,
     sinceTick: tick,
     commitIndexSent: 0,
+    offeredIndex: 0,
     readRound: 0,
     heardAtTick: tick,
     calledAtTick: 0,

@@ -1,6 +1,7 @@
 import type { MemberId, RequestId } from '../common/ids.ts';
 import { findMember } from './configuration.ts';
 import type { ReadIndexRequest, ReadIndexResponse } from './message.ts';
+import { offerToReader } from './offers.ts';
 import { broadcastHeartbeat, noteUse, tellCommitIndex } from './replication.ts';
 import {
   ACCEPTED,
@@ -27,6 +28,7 @@ import {
 
 /** Sends the next batch if none is in flight. Asks again for a batch whose request was lost. */
 export function routeReads(raft: Raft): void {
+  if (raft.options.offersToAll === true) requeueVoid(raft);
   const { reads, leader } = raft;
   const { inFlight } = reads;
   if (inFlight !== null && isLost(raft, inFlight.askedOf, inFlight.atTick)) requeue(raft);
@@ -87,11 +89,23 @@ function requeue(raft: Raft): void {
   reads.inFlight = null;
 }
 
+/** Asks again for all reads if a read index is void. They keep their order, because the newest read must name the batch. */
+function requeueVoid(raft: Raft): void {
+  const { reads, rules, commitIndex } = raft;
+  const isAnyVoid = reads.confirmed.some(({ readIndex, term }) =>
+    rules.isReadIndexVoid(readIndex, term, commitIndex, raft.term),
+  );
+  if (!isAnyVoid) return;
+  requeue(raft);
+  reads.waiting = [...reads.confirmed.flatMap(({ requests }) => requests), ...reads.waiting];
+  reads.confirmed = [];
+}
+
 export function handleReadIndexResponse(raft: Raft, message: ReadIndexResponse): void {
   const { inFlight } = raft.reads;
   if (inFlight?.batch !== message.batch || inFlight.askedOf !== message.from) return;
   if (message.readIndex !== null) {
-    confirmBatch(raft, message.readIndex);
+    confirmBatch(raft, message.readIndex, message.term);
     return;
   }
   // Wait before asking again: two servers that each believe the other leads would ask each other without pause.
@@ -99,11 +113,11 @@ export function handleReadIndexResponse(raft: Raft, message: ReadIndexResponse):
   raft.reads.notBeforeTick = raft.ticks + raft.options.heartbeatTicks;
 }
 
-function confirmBatch(raft: Raft, readIndex: number): void {
+function confirmBatch(raft: Raft, readIndex: number, term: number): void {
   const { reads } = raft;
   if (reads.inFlight === null) return;
   needEntry(raft, readIndex);
-  reads.confirmed.push({ readIndex, requests: reads.inFlight.requests });
+  reads.confirmed.push({ readIndex, term, requests: reads.inFlight.requests });
   reads.inFlight = null;
 }
 
@@ -202,7 +216,10 @@ export function releaseHeldReads(raft: Raft, leadership: Leadership): void {
   }
 }
 
-/** A read index is granted only once it is committed. After a change of the leader, the log might never reach it. */
+/**
+ * The leader holds a read index until it has committed that far. A voter that can commit it by an offer also gets it at
+ * once. The later response then helps only if the offer is lost, or if the voter's disk is slow.
+ */
 function grant(
   raft: Raft,
   leadership: Leadership,
@@ -210,9 +227,10 @@ function grant(
 ): void {
   if (readIndex > raft.commitIndex) {
     leadership.heldReads.set(node, { batch, readIndex });
+    if (offerToReader(raft, leadership, node, readIndex)) sendReadIndex(raft, node, batch, readIndex);
   } else if (node !== raft.id) {
     // The node responds to the reads once it has applied the read index, so it must learn the commit index now.
     tellCommitIndex(raft, leadership, node);
     sendReadIndex(raft, node, batch, readIndex);
-  } else if (raft.reads.inFlight?.batch === batch) confirmBatch(raft, readIndex);
+  } else if (raft.reads.inFlight?.batch === batch) confirmBatch(raft, readIndex, raft.term);
 }

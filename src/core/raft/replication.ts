@@ -80,6 +80,7 @@ export function becomeLeader(raft: Raft): void {
     heldReads: new Map(),
     unoffered: new Map(),
     offeredIndex: 0,
+    offerRounds: 0,
   };
   setRole(raft, 'leader');
   setLeader(raft, raft.id);

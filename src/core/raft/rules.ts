@@ -180,6 +180,11 @@ export const RULES = {
     return Math.max(commitIndex, offeredIndex);
   },
 
+  /** A read index may be only offered. The log of a later leader may never reach it, so the reader has to ask again. */
+  isReadIndexVoid(readIndex: number, givenInTerm: number, commitIndex: number, term: number): boolean {
+    return givenInTerm < term && readIndex > commitIndex;
+  },
+
   /**
    * Dissertation §6.4, step 3: where a new read waits. It must wait for the next round, because the current round may
    * have been confirmed before the read came.

@@ -95,12 +95,19 @@ export interface ReadBatch {
   readonly atTick: number;
 }
 
+interface ConfirmedReads {
+  readonly readIndex: number;
+  /** The term of the leader that gave the read index. */
+  readonly term: number;
+  readonly requests: readonly RequestId[];
+}
+
 export interface Reads {
   /** Reads for the next batch. One batch is in flight at a time. */
   waiting: RequestId[];
   inFlight: ReadBatch | null;
   /** Confirmed batches, oldest first. Each waits until this node has applied its read index. */
-  confirmed: { readonly readIndex: number; readonly requests: readonly RequestId[] }[];
+  confirmed: ConfirmedReads[];
   notBeforeTick: number;
 }
 
@@ -126,6 +133,8 @@ export interface Leadership {
   readonly unoffered: Map<MemberId, Placement[]>;
   /** The highest index in any offer. A follower may have committed up to it. */
   offeredIndex: number;
+  /** How often this leader has made an offer to all voters in this tick. */
+  offerRounds: number;
 }
 
 /** A leadership transfer that this node began as leader (dissertation §3.10). It outlives the leadership. */

@@ -42,7 +42,8 @@ export function raftOptions(
     maxStateBytes: MAX_STATE_BYTES,
     maxPendingRequests: limits.pendingRequests,
     targetVoters: servers.length,
-    ...(voting !== undefined && { driverPlacesVotes: true }),
+    // Only apps have a voting policy. The lab teaches the commits and the split votes of the paper.
+    ...(voting !== undefined && { driverPlacesVotes: true, offersToAll: true, yieldsToRival: true }),
     commitsOnResponses: true,
     offersCommit: true,
     repeatsOnNewLink: true,

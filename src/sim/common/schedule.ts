@@ -89,6 +89,8 @@ export interface Mix {
   readonly isForPeople?: true;
   /** No election timer runs out within a run. People or a script decide who campaigns. */
   readonly isPlain?: true;
+  /** The nodes make offers to all voters and yield to rivals, as those of an app do. Absent: they act as the lab's. */
+  readonly hasAppRules?: true;
 }
 
 export const SAFETY_MS = 60_000;
@@ -302,6 +304,9 @@ function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
   return { nodes: 3, spares: 8 + (seed % 5), limits: { maxMembers: 3 + (seed % 3), maxChildren: 2 } };
 }
 
+/** Links to seeds must replay, so the lower seeds keep the lab's rules. */
+const FIRST_APP_SEED = 10_000;
+
 export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algorithm']): Mix {
   const random = createRandom(seed ^ 0x3137);
   const isSlow = nextFraction(random) < 0.2;
@@ -333,6 +338,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     hasBursts: false,
     ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
     ...versionsOf(seed, algorithm),
+    ...(seed >= FIRST_APP_SEED && { hasAppRules: true }),
     chunkBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
     ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),

@@ -114,6 +114,7 @@ export class Invariants {
     if (raft.commitIndex !== seen.commitIndex || seen.checkedIndex < raft.commitIndex)
       this.#onCommit(node, seen);
     this.#checkOwnLog(node);
+    this.#checkReads(node);
     if (snapshotIndex(raft) !== seen.snapshotIndex) this.#onSnapshot(node, seen);
     if (isLeader) this.#checkLeader(node, seen);
     if (this.#acknowledged.length > 0) this.#checkAcknowledged();
@@ -211,6 +212,15 @@ export class Invariants {
         'own log is durable',
         `${id} does not have entry ${index} on disk, and believes that it has`,
       );
+  }
+
+  /** A later leader need not have an uncommitted entry, so a read could wait for it in vain. */
+  #checkReads({ id, raft }: SimNode): void {
+    for (const { readIndex, term } of raft.reads.confirmed) {
+      if (term >= raft.term || readIndex <= this.commitIndex) continue;
+      const detail = `${id} waits in term ${raft.term} for the uncommitted entry ${readIndex} of term ${term}`;
+      this.violate('reads wait for no lost entry', detail);
+    }
   }
 
   #checkDurable({ id, raft }: SimNode): void {

@@ -1,6 +1,6 @@
 /** Bugs in Raft, in the registers, in sessions and in storage. */
 
-import { RULES, type Vote } from '../../core/raft/rules.ts';
+import { RULES, type Rules, type Vote } from '../../core/raft/rules.ts';
 import { hearsQuorum } from '../../core/raft/replication.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { Reader, Writer } from '../../core/common/bytes.ts';
@@ -88,7 +88,8 @@ function readAsObserver(raft: Raft): void {
     set: (batch: typeof inFlight) => {
       const isOwn = batch !== null && raft.observers.parent !== null;
       inFlight = isOwn ? null : batch;
-      if (isOwn) reads.confirmed.push({ readIndex: raft.commitIndex, requests: batch.requests });
+      if (isOwn)
+        reads.confirmed.push({ readIndex: raft.commitIndex, term: raft.term, requests: batch.requests });
     },
   });
 }
@@ -230,6 +231,32 @@ function stageLater(storage: Storage): Storage {
   };
 }
 
+/** Some bugs need an option that the lower seeds do not set. */
+function offerToAll({ options }: Raft): void {
+  Object.assign(options, { offersToAll: true });
+}
+
+function readOnlyWritersOffers(): Partial<Rules> {
+  let toWriters = 0;
+  return {
+    durableBefore: (message) => {
+      if (message.type === 'commitOffer' && message.placements.length > 0)
+        toWriters = Math.max(toWriters, message.storedIndex);
+      return RULES.durableBefore(message);
+    },
+    readIndex: (commitIndex, offeredIndex) => RULES.readIndex(commitIndex, Math.min(offeredIndex, toWriters)),
+  };
+}
+
+function commitReadIndex(raft: () => Raft): Partial<Rules> {
+  return {
+    isReadIndexVoid: (readIndex, givenInTerm, commitIndex, term) => {
+      if (readIndex > commitIndex && raft().log.termAt(readIndex) === term) raft().commitIndex = readIndex;
+      return RULES.isReadIndexVoid(readIndex, givenInTerm, commitIndex, term);
+    },
+  };
+}
+
 export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'commit-older-term',
@@ -337,6 +364,24 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     name: 'read-ignores-offers',
     bug: 'a read index leaves out what a follower has committed by an offer',
     rules: () => ({ readIndex: (commitIndex) => commitIndex }),
+  },
+  {
+    name: 'read-ignores-voters',
+    bug: 'a read index includes only the offers to writers',
+    prepare: offerToAll,
+    rules: readOnlyWritersOffers,
+  },
+  {
+    name: 'read-index-commits',
+    bug: 'a voter takes its read index as committed, although it is only offered',
+    prepare: offerToAll,
+    rules: commitReadIndex,
+  },
+  {
+    name: 'read-outlives-offer',
+    bug: 'a read waits for an offered entry after the term of the offer',
+    prepare: offerToAll,
+    rules: () => ({ isReadIndexVoid: () => false }),
   },
   {
     name: 'reports-waiting-writes',

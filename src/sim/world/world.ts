@@ -268,13 +268,20 @@ export class World {
   }
 
   #relink(): void {
-    const { limits, hasBursts, isForPeople = false } = this.options.mix;
+    const { limits, hasBursts, isForPeople = false, hasAppRules = false } = this.options.mix;
+    // A cluster without greetings stays at the first version, which has no offers.
+    const greets =
+      this.#mixesReleases ||
+      this.coordination !== null ||
+      limits !== null ||
+      hasBursts ||
+      isForPeople ||
+      hasAppRules;
     const nodes = [...this.#nodes.values()];
     for (const node of nodes) {
       const others = nodes.filter((other) => other !== node && this.#areLinked(node.id, other.id));
       node.process.run(() => node.driver.setLinks(others.map(({ id }) => id)));
-      if (this.#mixesReleases || this.coordination !== null || limits !== null || hasBursts || isForPeople)
-        for (const other of others) this.#greetSoon(node, other);
+      if (greets) for (const other of others) this.#greetSoon(node, other);
     }
   }
 
@@ -651,6 +658,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     level: clusterVersion,
     commitsOnResponses: true,
     offersCommit: true,
+    ...(mix.hasAppRules && { offersToAll: true, yieldsToRival: true }),
     memberNames: [],
     // In a browser, only large states use chunks and packed entries.
     ...(mix.chunkBytes !== null && { chunkBytes: mix.chunkBytes, runEntries: 4 }),

@@ -64,11 +64,12 @@ describe('votes', () => {
     ['is silent', 7000, ({ tab }: OpenTab) => tab.reload()],
   ])('leave a voter that %s within %i ms', (_, limitMs, end) =>
     inTabs(async (tabs) => {
-      const [a, b, , , , f] = await tabs.gather('abcdef');
+      const [a, b, c, , , f] = await tabs.gather('abcdef');
       for (const voter of [b, a]) {
         const name = voter.cluster.status.name ?? '';
         end(voter);
-        const isReplaced = () => votersIn(f).length === 3 && !votersIn(f).includes(name);
+        // A voter tells the time, because an idle learner gets its entries late.
+        const isReplaced = () => votersIn(c).length === 3 && !votersIn(c).includes(name);
         expect(await timeOf(tabs, tabs.until(isReplaced))).toBeLessThan(limitMs);
         await f.cluster.put('k', name);
         await tabs.sleep(500);

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { OFFER_VERSION } from '../../../../src/core/common/cluster-version.ts';
-import type { Input } from '../../../../src/core/raft/interface.ts';
+import type { Input, RaftOptions } from '../../../../src/core/raft/interface.ts';
 import type { Configuration, LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
 
 /** A leads, and has committed its first entry. From then on, the test makes each write durable. */
-function led(members: Configuration = configuration('ABC'), clusterVersion = OFFER_VERSION): CoreCluster {
+function led(
+  members: Configuration = configuration('ABC'),
+  clusterVersion = OFFER_VERSION,
+  more: Partial<RaftOptions> = {},
+): CoreCluster {
   const cluster = new CoreCluster();
   const entries: LogEntry[] = [
     ...logOf(members),
@@ -15,11 +19,22 @@ function led(members: Configuration = configuration('ABC'), clusterVersion = OFF
   const hardState = { term: 1, votedFor: null, commitIndex: 2 };
   const targetVoters = members.members.filter(({ kind }) => kind === 'voter').length;
   for (const { name } of members.members)
-    cluster.add(name, { hardState, entries }, { level: clusterVersion, targetVoters, offersCommit: true });
+    cluster.add(
+      name,
+      { hardState, entries },
+      { level: clusterVersion, targetVoters, offersCommit: true, ...more },
+    );
   for (const member of members.members)
     cluster.input('A', { type: 'level', member: member.id, level: clusterVersion });
   cluster.elect('A');
   cluster.autoPersist = false;
+  return cluster;
+}
+
+function ledInApp(members = configuration('ABC'), clusterVersion = OFFER_VERSION): CoreCluster {
+  const cluster = led(members, clusterVersion, { offersToAll: true });
+  cluster.tick(1, 'A');
+  cluster.node('A').effects = [];
   return cluster;
 }
 
@@ -113,9 +128,9 @@ it.each(['A', 'C'])('a read at %s waits for a write to which the follower has re
 
 describe('a leader makes no offer', () => {
   it.each([
-    ['to one of five voters', led(configuration('ABCDE')), 'B'],
+    ['to one of five voters', ledInApp(configuration('ABCDE')), 'B'],
     ['to a learner', led(configuration('ABC', 'D')), 'D'],
-    ['in a cluster with an earlier release', led(configuration('ABC'), OFFER_VERSION - 1), 'B'],
+    ['in a cluster with an earlier release', ledInApp(configuration('ABC'), OFFER_VERSION - 1), 'B'],
   ])('%s', (_, cluster, writer) => {
     write(cluster, writer);
     persist(cluster, 'A');
@@ -123,7 +138,7 @@ describe('a leader makes no offer', () => {
   });
 
   it('while a configuration is not committed', () => {
-    const cluster = led();
+    const cluster = ledInApp();
     cluster.isLost = ({ type }) => type === 'appendResponse';
     cluster.request('A', { kind: 'change', changes: [{ kind: 'demote', id: id('C') }] });
     write(cluster);
@@ -131,7 +146,7 @@ describe('a leader makes no offer', () => {
     expect([cluster.raft('A').disk.durableIndex, offersOf(cluster)]).toEqual([WRITTEN + 1, []]);
   });
 
-  it('to a follower that has not written', () => {
+  it('to a follower of the lab that has not written', () => {
     const cluster = led();
     write(cluster);
     persist(cluster, 'A');
@@ -231,5 +246,106 @@ describe('a follower that stores two entries', () => {
 
   it.each([{ from: 'C' }, { term: 1 }])('ignores an offer with %j', (sender) => {
     expect(commitAfter({ ...sender, storedIndex: WRITTEN })).toBe(WRITTEN - 1);
+  });
+});
+
+describe('the leader of an app', () => {
+  const offered = (cluster: CoreCluster): string[] =>
+    offersOf(cluster).map((offer) => `${nameOf(offer.to)}${'storedIndex' in offer ? offer.storedIndex : ''}`);
+
+  function writeAndStore(cluster: CoreCluster, writers: string): void {
+    for (const writer of writers) {
+      write(cluster, writer);
+      persist(cluster, 'A');
+    }
+  }
+
+  function read(cluster: CoreCluster, at: string): () => unknown {
+    const request = cluster.request(at, { kind: 'read' });
+    cluster.settle();
+    return () => cluster.node(at).replies.get(request);
+  }
+
+  it.each(['A', 'B'])('offers a write of %s once to each voter, and to no learner', (writer) => {
+    const cluster = ledInApp(configuration('ABC', 'D'));
+    write(cluster, writer);
+    persist(cluster, 'B', 'C', 'D');
+    expect(offered(cluster)).toEqual([]);
+    persist(cluster, 'A');
+    cluster.tick(1, 'A');
+    expect(offered(cluster)).toEqual(['B4', 'C4']);
+    expect(['A', 'B', 'C', 'D'].map((name) => cluster.raft(name).commitIndex)).toEqual([3, 4, 4, 3]);
+  });
+
+  it('makes three offers to all in a tick, and offers the rest in the next', () => {
+    const cluster = ledInApp();
+    writeAndStore(cluster, 'AAAAA');
+    expect(offered(cluster)).toEqual(['B4', 'C4', 'B5', 'C5', 'B6', 'C6']);
+    cluster.tick(1, 'A');
+    expect(offered(cluster).slice(6)).toEqual(['B8', 'C8']);
+  });
+
+  it('offers no entry that it has not sent', () => {
+    const cluster = led(configuration('ABC'), OFFER_VERSION, { offersToAll: true, maxInflightAppends: 1 });
+    cluster.tick(1, 'A');
+    writeAndStore(cluster, 'AA');
+    expect(offered(cluster).slice(-2)).toEqual(['B4', 'C4']);
+  });
+
+  it('offers no entry that it has committed', () => {
+    const cluster = ledInApp();
+    cluster.request('A', command(7));
+    cluster.settle();
+    persist(cluster, 'B', 'A');
+    expect([cluster.raft('A').commitIndex, offered(cluster)]).toEqual([WRITTEN, []]);
+  });
+
+  it('lets a voter finish a read from its own disk, and holds the reads of others', () => {
+    const cluster = ledInApp(configuration('ABC', 'D'));
+    writeAndStore(cluster, 'A');
+    const replies = ['A', 'B', 'C', 'D'].map((name) => read(cluster, name));
+    persist(cluster, 'C', 'D');
+    expect(replies.map((reply) => reply())).toMatchObject([
+      undefined,
+      undefined,
+      { index: WRITTEN },
+      undefined,
+    ]);
+    expect(offered(cluster)).toEqual(['B4', 'C4']);
+    expect(cluster.raft('D').reads.confirmed).toEqual([]);
+  });
+
+  it('offers a reader what it has so far offered only to a writer', () => {
+    const cluster = ledInApp();
+    writeAndStore(cluster, 'AAAB');
+    persist(cluster, 'C', 'C', 'C', 'C');
+    expect(cluster.raft('C').commitIndex).toBe(6);
+    expect(read(cluster, 'C')()).toMatchObject({ outcome: 'ok', index: 7 });
+  });
+
+  it('finishes the read of a voter whose disk hangs, once it has committed', () => {
+    const cluster = ledInApp();
+    writeAndStore(cluster, 'A');
+    const reply = read(cluster, 'C');
+    cluster.heal();
+    persist(cluster, 'B');
+    expect(reply()).toMatchObject({ outcome: 'ok', index: WRITTEN });
+  });
+
+  it('may be lost with the offered entries, and the reader then asks the next leader', () => {
+    const cluster = ledInApp();
+    cluster.isLost = ({ type }) => type === 'appendRequest';
+    for (const byte of [7, 8]) cluster.request('A', command(byte));
+    persist(cluster, 'A', 'A');
+    const granted = read(cluster, 'C');
+    expect(cluster.raft('C').reads.confirmed).toMatchObject([{ readIndex: WRITTEN + 1 }]);
+    cluster.isolate('A');
+    const replies = [granted, read(cluster, 'C'), read(cluster, 'C')];
+    cluster.input('C', { type: 'campaign' });
+    // A late response to an older read must not confirm a newer one.
+    expect(cluster.raft('C').reads).toMatchObject({ waiting: [3, 4, 5], inFlight: null, confirmed: [] });
+    cluster.autoPersist = true;
+    cluster.settle();
+    for (const reply of replies) expect(reply()).toMatchObject({ outcome: 'ok', index: WRITTEN });
   });
 });

@@ -6,7 +6,7 @@ import { ReleaseCluster, versionsOf, type Release } from '../../../support/relea
 import { NODE_DEFAULTS } from '../../../../src/config/node-config.ts';
 import { JSON_CODEC } from '../../../../src/cluster/api/codec.ts';
 import { instructionsOf } from '../../../../src/cluster/data/writes/instructions.ts';
-import type { Instruction } from '../../../../src/core/kv/instruction.ts';
+import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 
 /** Opens A, B, C, … one after the other. Three of them all vote. */
 async function clusterOf(...releases: Release[]): Promise<ReleaseCluster> {
@@ -284,4 +284,20 @@ describe.each<[Release, number]>([
     expect(cluster.tab('B').raft.snapshot?.metadata.index).toBeGreaterThanOrEqual(appliedIndex);
     expect(contents(cluster, 'B')).toEqual(contents(cluster, 'A'));
   });
+});
+
+it('a voter of release 0.4.0 commits the leader’s write by an offer, and finishes a read by it', async () => {
+  const cluster = await clusterOf(CLUSTER_VERSION, '0.4.0', '0.4.0');
+  await cluster.put('A', 'key', 'first');
+  cluster.isLost = ({ type }) => type === 'appendResponse';
+  const command = encodeTransaction([{ op: 'SET', key: 'key', val: 'second' }]);
+  cluster.tab('A').session.command(command, 5000, () => undefined);
+  await cluster.pass(100);
+  const read: unknown[] = [];
+  cluster
+    .tab('B')
+    .driver.request({ kind: 'read' }, 5000, ({ outcome }) => read.push(outcome, contents(cluster, 'B')));
+  await cluster.pass(100);
+  expect(read).toEqual(['ok', { key: 'second' }]);
+  expect(contents(cluster, 'A')).toEqual({ key: 'first' });
 });

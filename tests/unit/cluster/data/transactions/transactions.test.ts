@@ -194,7 +194,8 @@ it.each(['returns', 'throws', 'reads a range'])(
   'a callback that %s without a write does not end on a stale copy',
   (how) =>
     inTabs(async (tabs) => {
-      const [a, b] = await tabs.openThree();
+      // A learner gets no offers, so its copy lags by half a round trip.
+      const [a, , , b] = await tabs.gather('ABCD');
       await a.cluster.put('k', 'new');
       const seen: unknown[] = [];
       const read = b.cluster.runTransaction(async (tx) => {
