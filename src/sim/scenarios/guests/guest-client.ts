@@ -167,8 +167,8 @@ export class GuestClient {
         prefix,
       );
       referee.note('guest view checked');
-      referee.check(!view.getSnapshot().stale, 'stale', `the view of ${prefix} of ${name} stays stale`);
       referee.check(shown === stored, 'served', `${name} shows "${shown}", not "${stored}"`);
+      referee.check(!view.getSnapshot().stale, 'served', `the view of ${prefix} of ${name} stays stale`);
     }
     for (const presence of this.#presences) presence.check('served');
     for (const channel of this.stay.pass.rights.channels)

@@ -89,3 +89,27 @@ it('a node that has stopped feeds no watch', () => {
   answer(NOT_HANDED_OVER);
   expect([isFed(), clock.pendingTimers]).toEqual([false, 0]);
 });
+
+it('the reads of a waiting watch get longer, up to 30 seconds', () => {
+  const { clock, replica, watch, answer } = rig({ isJoining: true });
+  watch({ key: 'a' }, false);
+  for (let failures = 0; failures < 6; failures += 1) {
+    answer(NOT_HANDED_OVER);
+    clock.advance(100);
+  }
+  const seconds = replica.calls.read.mock.calls.map(([timeoutMs]) => timeoutMs / 1000);
+  expect(seconds).toEqual([1, 2, 4, 8, 16, 30, 30]);
+});
+
+it.each([
+  ['an open', true],
+  ['no closed', false],
+])('%s node feeds a view as soon as it has a copy', (_, isOpen) => {
+  const { replica, subscriptions, watch } = rig({ level: FIRST_CLUSTER_VERSION });
+  const isFed = watch({ key: 'a', standing: 'early' }, false);
+  expect(isFed()).toBe(false);
+  if (!isOpen) subscriptions.close();
+  replica.values.upgrade(FIRST_CLUSTER_VERSION, CLUSTER_VERSION, 2);
+  subscriptions.showEarlyCopy();
+  expect(isFed()).toBe(isOpen);
+});
