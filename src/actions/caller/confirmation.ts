@@ -22,7 +22,12 @@ export class MirrorConfirmation {
     if (!this.isConfirmed) return;
     this.#probe = this.context.seam.mirror(
       { key: VERSION_KEY, standing: 'unconfirmed' },
-      { onMessage: () => void this.retry(), onEnd: () => this.#onProbeEnd() },
+      {
+        onMessage: (): undefined => {
+          this.retry();
+        },
+        onEnd: () => this.#onProbeEnd(),
+      },
     );
   }
 
