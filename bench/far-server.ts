@@ -67,7 +67,8 @@ export async function placeFar(
       counts.sentPieces += 1;
     });
   });
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  // The port of an interrupted benchmark must not keep the process alive.
+  await once(proxy.listen(0, '127.0.0.1').unref(), 'listening');
   return {
     port: (proxy.address() as AddressInfo).port,
     passed: () => ({ ...counts, atMs: performance.now() }),

@@ -8,7 +8,15 @@ import { comparisonRow, Samples, type Comparison } from './comparison.ts';
 import { FarRoom, type Device } from './far-room.ts';
 import { findMissingPeers } from './installation.ts';
 import { startDurableObject, startYjsSignaling, type SocketServer } from './servers.ts';
-import { checkLeader, fill, firstDataMs, invite, untilSettled, writeAndSee } from './steps.ts';
+import {
+  checkLeader,
+  fill,
+  firstDataMs,
+  invite,
+  unlessInterrupted,
+  untilSettled,
+  writeAndSee,
+} from './steps.ts';
 
 const NAME = 'peers';
 const MAX_ROUNDS = 3;
@@ -55,12 +63,13 @@ with SQLite, without Cloudflare's replication. \`bench/peers/products/package.js
     await using signaling = await startYjsSignaling();
     await using durableObject = await startDurableObject();
     const rounds = context.isQuick ? 1 : Math.min(context.runs, MAX_ROUNDS);
-    for (let round = 1; round <= rounds; round += 1) {
+    const measureRound = async (): Promise<void> => {
       await measureRoom(context, 'server', products.server, durableObject);
       await measureRoom(context, 'member', products.member);
       await measureRoom(context, 'yjs', products.yjs, signaling);
       await measureGuests(context, products);
-    }
+    };
+    for (let round = 1; round <= rounds; round += 1) await unlessInterrupted(context, measureRound());
     return [...ofMembers(products), ...ofGuests(products)].map((each) => comparisonRow(NAME, each));
   },
 };

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
+import type { BenchContext } from '../benchmark.ts';
 
 const STEP_TIMEOUT_MS = 60_000;
 const POLL_MS = 100;
@@ -52,6 +53,15 @@ export async function untilSettled(pages: readonly Page[]): Promise<void> {
 export async function checkLeader(page: Page): Promise<void> {
   if (!(await page.evaluate(async () => (await window.board.store).isLeader?.() ?? true)))
     throw new Error('The first tab no longer leads. The machine may be too busy.');
+}
+
+/** A call to a browser that is being killed may never settle. The peers' servers must end all the same. */
+export async function unlessInterrupted(
+  { checkInterrupt }: BenchContext,
+  work: Promise<void>,
+): Promise<void> {
+  const done = work.then(() => true);
+  while (!(await Promise.race([done, pause(POLL_MS, false)]))) checkInterrupt();
 }
 
 async function inTime<T>(what: string, step: Promise<T>): Promise<T> {
