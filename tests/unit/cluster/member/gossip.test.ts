@@ -22,6 +22,7 @@ function createTabs() {
       };
       const mesh = {
         connectedPages: () => PAGES.filter((page) => page !== self),
+        isPresent: (page: string) => PAGES.includes(page),
         reads: () => true,
         send: (to: string, message: Message) => queue.push([self, to, message]) > 0,
       };
