@@ -121,6 +121,7 @@ it.each(['A', 'C'])('a read at %s waits for a write to which the follower has re
   const read = cluster.request(reader, { kind: 'read' });
   cluster.settle();
   expect(cluster.node(reader).replies.get(read)).toBeUndefined();
+  expect(cluster.raft(reader).reads.confirmed).toEqual([]);
   cluster.heal();
   persist(cluster, 'C');
   expect(cluster.node(reader).replies.get(read)).toMatchObject({ outcome: 'ok', index: WRITTEN });
@@ -317,7 +318,7 @@ describe('the leader of an app', () => {
 
   it('offers a reader what it has so far offered only to a writer', () => {
     const cluster = ledInApp();
-    writeAndStore(cluster, 'AAAB');
+    writeAndStore(cluster, 'BBBB');
     persist(cluster, 'C', 'C', 'C', 'C');
     expect(cluster.raft('C').commitIndex).toBe(6);
     expect(read(cluster, 'C')()).toMatchObject({ outcome: 'ok', index: 7 });
