@@ -149,19 +149,22 @@ export class StandIns {
     if (hasMajority && !isLasting) return;
     const { member: newest, ballot } = this.#newestLog ?? logViewOf(host);
     const needed = [newest, ...ballot.flat().map(({ id }) => id)];
+    const others = [...this.#running].filter(([member]) => !needed.includes(member));
+    // A newer log has other voters. They start once the surplus has freed its memory.
+    for (const [member] of others.slice(0, -MAX_OTHERS)) void this.#end(member);
+    if (others.length > MAX_OTHERS) return;
     const closed = (host.voting?.siblings?.closed ?? []).filter(
       (member) => !this.#running.has(member) && (this.#failures.get(member)?.retryAt ?? 0) <= now,
     );
     for (const member of closed) if (needed.includes(member)) this.#start(member);
     if (!isLasting) return;
-    const others = [...this.#running].filter(([member]) => !needed.includes(member));
     const waiting = closed
       .filter((member) => !needed.includes(member))
       .sort((a, b) => (this.#turns.get(a) ?? 0) - (this.#turns.get(b) ?? 0));
     for (const member of waiting.splice(0, MAX_OTHERS - others.length)) this.#start(member);
     for (const [at, [member, { runsSince }]] of others.entries()) {
       const isTurnOver = at < waiting.length && now - runsSince >= TURN_TIMEOUTS * timeoutMs;
-      if (isTurnOver || at < others.length - MAX_OTHERS) void this.#end(member);
+      if (isTurnOver) void this.#end(member);
     }
   }
 

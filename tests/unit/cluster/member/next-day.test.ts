@@ -59,29 +59,25 @@ it('three of the six pairs of four people can write after they have closed their
 
 it(
   'the copies of a window with many tabs take turns until the one with the vote has run',
-  inTabs(
-    async (tabs) => {
-      const all = await tabs.gather('aaaaaaaaaa');
-      const [first] = all;
-      // No leader removes a closed copy while the tabs close.
-      for (const each of all.slice(0, -1)) {
-        each.tab.closeWithGoodbye();
-        await tabs.sleep(800);
-      }
-      await all[9].cluster.put('k', 'last');
-      all[9].tab.closeWithGoodbye();
-      const { cluster } = await tabs.open(first.tab);
-      let most = 0;
-      await tabs.until(() => {
-        most = Math.max(most, workersOf(first));
-        return cluster.status.hasQuorum;
-      });
-      expect(await cluster.get('k')).toMatchObject({ value: 'last' });
-      expect(most).toBeLessThan(10);
-    },
-    // With some seeds, the voters of a newer log start before the other copies have ended.
-    { seed: 3 },
-  ),
+  inTabs(async (tabs) => {
+    const all = await tabs.gather('aaaaaaaaaa');
+    const [first] = all;
+    // No leader removes a closed copy while the tabs close.
+    for (const each of all.slice(0, -1)) {
+      each.tab.closeWithGoodbye();
+      await tabs.sleep(800);
+    }
+    await all[9].cluster.put('k', 'last');
+    all[9].tab.closeWithGoodbye();
+    const { cluster } = await tabs.open(first.tab);
+    let most = 0;
+    await tabs.until(() => {
+      most = Math.max(most, workersOf(first));
+      return cluster.status.hasQuorum;
+    });
+    expect(await cluster.get('k')).toMatchObject({ value: 'last' });
+    expect(most).toBeLessThan(10);
+  }),
 );
 
 it(
