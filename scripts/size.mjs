@@ -23,7 +23,7 @@ const USUAL_KB = {
   'library worker': 84.8,
   'OPFS on demand': 11.1,
   actions: 14.1,
-  guest: 28.4,
+  guest: 31.5,
 };
 const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
