@@ -15,6 +15,7 @@ import { elections } from './elections.ts';
 import { failover } from './failover.ts';
 import { form } from './form.ts';
 import { frames } from './frames.ts';
+import { goodbye } from './goodbye.ts';
 import { guestBurst } from './guest-burst.ts';
 import { guestCrowd } from './guest-crowd.ts';
 import { guests } from './guests.ts';
@@ -68,6 +69,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   failover,
   elections,
   churn,
+  goodbye,
   form,
   join,
   peers,

@@ -1,4 +1,3 @@
-import type { Page } from 'playwright';
 import { runMeeting, type MeetingPolicy, type MeetingResult } from '../src/sim/scenarios/tabs/meeting.ts';
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 
@@ -11,26 +10,19 @@ const MEETINGS = { count: 100, durationMs: 3_600_000 };
 const MEETINGS_IF_QUICK = { count: 1, durationMs: 300_000 };
 /** An election is shorter than this, so a longer outage means a lost quorum. */
 const LOST_MS = 30_000;
-const DEPARTURES = 10;
-/** Time for some writes before the leader leaves. */
-const LEAD_MS = 500;
 
 export const churn: Benchmark = {
   name: 'churn',
-  about:
-    'people come and go: the time without writes in simulated meetings, and the pause after a leader’s tab closes',
+  about: 'people come and go: the time without writes in simulated meetings',
   isLong: true,
   note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. Somebody arrives or closes their tab once a minute
 on average, and a tenth of them go without a goodbye. People may come back. The longest present one writes every 100 ms, and a gap
-of more than 250 ms counts as an outage. Quiet stretches are skipped, except for the time that decides when a returning member may vote.
-
-The last row is measured in real tabs of three people, each in a browser context of its own, which keeps IndexedDB in memory.`,
+of more than 250 ms counts as an outage. Quiet stretches are skipped, except for the time that decides when a returning member may vote.`,
   importsSources: true,
   run: async (context) => {
-    const pause = await pauseAfterLeader(context);
     const rows: Row[] = [];
     for (const policy of POLICIES) rows.push(...(await meetings(context, policy)));
-    return [...rows, pause];
+    return rows;
   },
 };
 
@@ -61,29 +53,4 @@ async function meetings(
       values: [lost],
     }),
   ];
-}
-
-async function pauseAfterLeader({ testbed, isQuick, checkInterrupt }: BenchContext): Promise<Row> {
-  const browser = await testbed.browser();
-  const measure = async (end: (leader: Page) => Promise<void>): Promise<number> => {
-    checkInterrupt();
-    await using tabs = await testbed.openApp('people');
-    await tabs.follower.evaluate(() => window.app.keepWriting());
-    await new Promise((resolve) => setTimeout(resolve, LEAD_MS));
-    await end(tabs.leader);
-    return await tabs.follower.evaluate(() => window.app.longestPause());
-  };
-  const closed: number[] = [];
-  const killed: number[] = [];
-  while (closed.length < (isQuick ? 1 : DEPARTURES)) {
-    killed.push(await measure((leader) => browser.crash(leader)));
-    closed.push(await measure((leader) => leader.close()));
-  }
-  return rowOf('churn', {
-    figure: 'the pause after the leader’s tab closes',
-    unit: 'ms',
-    values: closed,
-    baseline: { what: 'after it is killed', values: killed },
-    target: { bound: 'at most', limit: 0.2 },
-  });
 }

@@ -18,7 +18,7 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['A read', 'read', 'library, follower, 1 in flight: p50'],
     ['Writes, with 256 in flight', 'throughput', 'library, 256 in flight'],
     ['100 guests answer at once, on a busy page', 'guest-burst', '100 guests, busy page'],
-    ['The pause when the leader’s tab closes', 'churn', 'the pause after the leader’s tab closes'],
+    ['The pause when the leader’s tab closes', 'goodbye', 'the pause after the leader’s tab closes'],
     ['The pause when it crashes', 'failover', 'without a commit'],
   ],
   'Traffic and size': [
