@@ -17,6 +17,7 @@ import { completeTerms, tabOf, type Grant } from '../protocol/grants.ts';
 import {
   GUEST_PROTOCOL,
   PROBLEMS_TOPIC,
+  ROUND_TRIP_TOPIC,
   type DataMessage,
   type EarlyRequest,
   type RoomProblem,
@@ -104,6 +105,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       this.#problems = problems;
       this.#onChange();
     });
+    topics.on(ROUND_TRIP_TOPIC, (tripMs: number) => this.#dialer.onClusterTrip(tripMs));
     this.#sharedClock = new SharedClock({
       clock,
       topics,

@@ -10,7 +10,7 @@ import type {
   TopicDelivery,
   Welcome,
 } from '../protocol/messages.ts';
-import { isBetter, mayBeBetter, type MeasuredMember } from './preference.ts';
+import { isBetter, isSlow, mayBeBetter, type MeasuredMember } from './preference.ts';
 
 /** A further member is dialled if the last one has not responded within this time. */
 const STAGGER_MS = 1500;
@@ -112,6 +112,20 @@ export class Dialer {
   /** A member is being dialled that has not failed before. */
   get hasFreshAttempt(): boolean {
     return this.#attempts.some(({ failures }) => failures === 0);
+  }
+
+  /** The serving member has reported a new round trip to its cluster. */
+  onClusterTrip(tripMs: number): void {
+    const serving = this.#serving;
+    if (serving === null) return;
+    const wasSlow = isSlow(serving);
+    serving.clusterTripMs = tripMs;
+    if (wasSlow || !isSlow(serving)) return;
+    // The earlier comparisons no longer hold. The random pauses start again, so that a crowd does not move at once.
+    for (const other of this.#candidates.values()) {
+      other.rejections = 0;
+      if (other.stream === null) other.changedAt = this.deps.clock.now();
+    }
   }
 
   /** The page is unloaded or frozen, so the members need not wait for its silence. */

@@ -22,8 +22,12 @@ export interface MeasuredMember extends RankedMember {
 
 /** Whether a dial could show that `other` is better. */
 export function mayBeBetter(other: RankedMember, serving: MeasuredMember): boolean {
-  // A member in this browser shares the guest's link.
-  return other.rank < serving.rank || (serving.clusterTripMs >= CLEAR_MS && !serving.member.isLocal);
+  return other.rank < serving.rank || isSlow(serving);
+}
+
+/** A member in this browser never counts as slow, because it shares the guest's link. */
+export function isSlow({ clusterTripMs, member }: MeasuredMember): boolean {
+  return clusterTripMs >= CLEAR_MS && !member.isLocal;
 }
 
 /** The rank decides only among members that are about equally quick. */

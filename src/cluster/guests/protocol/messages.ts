@@ -109,6 +109,9 @@ export type RoomProblem = 'forked' | 'older-tabs';
 /** The topic on which a member sends all `problems` again after a change. A guest of 0.4.0 ignores it. */
 export const PROBLEMS_TOPIC = 'problems';
 
+/** The topic on which a member sends its `roundTripMs` again after a clear change. A guest of 0.4.0 ignores it. */
+export const ROUND_TRIP_TOPIC = 'round-trip';
+
 /** Why a member does not serve a guest. Only `revoked` is final. `other-copy`: the guest should try the other side of a fork. */
 export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version' | 'other-copy';
 

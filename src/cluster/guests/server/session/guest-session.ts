@@ -3,7 +3,12 @@ import type { InvitationTerms } from '../../../api/types.ts';
 import { CLOCK_TOPIC, timeResponseOf, type TimeQuestion } from '../../../topics/shared-clock.ts';
 import type { Grant } from '../../protocol/grants.ts';
 import type { MessageStream } from '../../protocol/message-stream.ts';
-import type { MemberMessage, RefusalReason, Refused } from '../../protocol/messages.ts';
+import {
+  ROUND_TRIP_TOPIC,
+  type MemberMessage,
+  type RefusalReason,
+  type Refused,
+} from '../../protocol/messages.ts';
 import { Permit, type Want } from '../../protocol/rights.ts';
 import { CallHandler } from './call-handler.ts';
 import { ChannelHandler } from './channel-handler.ts';
@@ -21,6 +26,8 @@ const MAX_LOSSY_CHARS = 32 * 1024;
 /** A guest whose grant is in doubt waits this long for the reason, and the round trips of a read. */
 const VERDICT_MS = 1500;
 const VERDICT_ROUND_TRIPS = 2;
+/** A smaller change of the member's round trip is not reported. */
+const TRIP_CHANGE_MS = 250;
 
 export type DismissalReason = RefusalReason | GrantEnding;
 
@@ -55,6 +62,8 @@ export class GuestSession<V> implements SessionContext<V> {
   #runningTasks = 0;
   /** Once it is true, the guest gets no more data. Its stream may stay open for the reason. */
   #hasEnded = false;
+  /** The member's round trip to the cluster, as the guest knows it. The welcome has the first one. */
+  #reportedTripMs: number;
 
   constructor(
     readonly member: ServingMember<V>,
@@ -64,6 +73,7 @@ export class GuestSession<V> implements SessionContext<V> {
     this.grant = guest.grant;
     this.tab = guest.tab;
     this.permit = new Permit(guest.terms, guest.tab);
+    this.#reportedTripMs = member.data.roundTripMs;
     this.channels = new ChannelHandler(this);
     this.calls = new CallHandler(this, guest.terms.actions.length > 0);
   }
@@ -147,6 +157,15 @@ export class GuestSession<V> implements SessionContext<V> {
   tick(): void {
     this.connection.stream.tick();
     this.#watches.tick();
+    this.#reportRoundTrip();
+  }
+
+  /** The guest leaves a member that has become slow. */
+  #reportRoundTrip(): void {
+    const { roundTripMs } = this.member.data;
+    if (Math.abs(roundTripMs - this.#reportedTripMs) < TRIP_CHANGE_MS) return;
+    this.#reportedTripMs = roundTripMs;
+    void this.send({ type: 'topic', topic: ROUND_TRIP_TOPIC, body: roundTripMs });
   }
 
   end(reason?: DismissalReason): void {

@@ -80,6 +80,19 @@ describe('beside a slow member', () => {
   );
 
   it(
+    'guests leave a member that becomes slow while it serves them',
+    inTabs(async (tabs) => {
+      const [quick, slow] = await tabs.gather('ab');
+      await crowd(tabs, await quick.cluster.invite({}));
+      await tabs.sleep(15_000);
+      expect(await servedBy(slow)).toBeGreaterThan(0);
+      slow.tab.browser.linkDelaysMs.set(quick.tab.browser, 400);
+      await tabs.sleep(30_000);
+      expect([await servedBy(quick), await servedBy(slow)]).toEqual([8, 0]);
+    }),
+  );
+
+  it(
     'guests that have started there move to the quick one, except those in its browser',
     inTabs(async (tabs) => {
       const [quick, slow] = await tabs.gather('ab');
