@@ -1,34 +1,35 @@
-import { VERSION_KEY, type Mirror } from '../../cluster/addon.ts';
+import { VERSION_KEY, type ClusterError, type Mirror } from '../../cluster/addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
 /**
- * Tells whether a majority has confirmed the mirror. The mirror's own confirmation may be hours older than a view. So a
- * later view gets a probe: a short watch of one key, whose confirmed revision the mirror has to reach.
+ * Tells whether a majority has confirmed the mirror since a view opened. Round 0 is the mirror's own confirmation. Each
+ * later round is a probe: a short watch of one key, whose confirmed revision the mirror has to reach. One probe runs at a time.
  */
 export class MirrorConfirmation {
   #probe: Mirror | null = null;
+  #finishedRound = 0;
+  /** The round that the newest view needs. */
+  #neededRound = 0;
+  /** That round has begun in the code that still runs, so the page cannot have heard of a later write. */
+  #hasJustBegun = false;
 
   constructor(
     private readonly context: ActionContext,
     private readonly onConfirmed: () => void,
-  ) {}
-
-  get isConfirmed(): boolean {
-    return this.#probe === null && this.context.mirror.standing === 'confirmed';
+  ) {
+    this.#noteBeginning();
   }
 
-  /** A view has opened. It shares a confirmation that is under way. */
-  renew(): void {
-    if (!this.isConfirmed) return;
-    this.#probe = this.context.seam.mirror(
-      { key: VERSION_KEY, standing: 'unconfirmed' },
-      {
-        onMessage: (): undefined => {
-          this.retry();
-        },
-        onEnd: () => this.#onProbeEnd(),
-      },
-    );
+  isConfirmed(round: number): boolean {
+    return round <= this.#finishedRound && this.context.mirror.standing === 'confirmed';
+  }
+
+  /** Returns the round that confirms a view which opens now. A round in flight may have missed the last writes. */
+  request(): number {
+    const nextRound = this.#finishedRound + (this.#probe === null ? 1 : 2);
+    if (!this.#hasJustBegun) this.#neededRound = Math.max(this.#neededRound, nextRound);
+    this.#probeIfNeeded();
+    return this.#neededRound;
   }
 
   /** Call this after each message of the mirror. */
@@ -41,14 +42,37 @@ export class MirrorConfirmation {
   /** Call this each second. A node that has restarted may have responded with an older revision. */
   retry(): void {
     const { mirror } = this.context;
+    this.#probeIfNeeded();
     if (this.#probe?.standing === 'confirmed' && mirror.revision < this.#probe.revision) mirror.watch.ask();
     else this.review();
   }
 
-  /** A guest at its limit of watches gets no probe. The mirror's own confirmation then counts. */
-  #onProbeEnd(): void {
+  #probeIfNeeded(): void {
+    if (this.#probe !== null || this.#neededRound === this.#finishedRound) return;
+    this.#noteBeginning();
+    this.#probe = this.context.seam.mirror(
+      { key: VERSION_KEY, standing: 'unconfirmed' },
+      {
+        onMessage: (): undefined => {
+          this.retry();
+        },
+        onEnd: (error) => this.#onProbeEnd(error),
+      },
+    );
+  }
+
+  #noteBeginning(): void {
+    this.#hasJustBegun = true;
+    void Promise.resolve().then(() => (this.#hasJustBegun = false));
+  }
+
+  #onProbeEnd(error: ClusterError | null): void {
     if (this.context.seam.failure() !== null) return;
     this.#probe = null;
+    // A guest at its limit of watches gets no probe. `retry` starts the next one.
+    if (error !== null) return;
+    this.#finishedRound += 1;
+    this.#probeIfNeeded();
     this.onConfirmed();
   }
 }

@@ -27,6 +27,8 @@ interface OpenView extends ViewParts {
   readonly shown: Map<string, ShownItem>;
   /** The keys in which `shown` may differ from the mirror. */
   dirty: Set<string>;
+  /** The round of `MirrorConfirmation` that ends `stale`. */
+  round: number;
 }
 
 /**
@@ -60,12 +62,17 @@ export class ActionViews {
     if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
       throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
     const parts = seam.createView(scope);
-    const view: OpenView = { ...parts, shown: new Map(), dirty: new Set(mirror.keysIn(parts.scope)) };
+    const view: OpenView = {
+      ...parts,
+      shown: new Map(),
+      dirty: new Set(mirror.keysIn(parts.scope)),
+      round: Infinity,
+    };
     view.publish({ pending: false, error: this.#error });
     this.#showCached(view);
     this.#open.add(view);
     this.updateScopes();
-    this.confirmation.renew();
+    view.round = this.confirmation.request();
     const close = (): void => {
       if (this.#open.delete(view)) this.updateScopes();
     };
@@ -150,6 +157,10 @@ export class ActionViews {
     const isMirrored = mirror.scopes.some((scope) => scopeId(scope) === scopeId(view.scope));
     if (!isMirrored) return;
     const last = view.getSnapshot() as ActionSnapshot<unknown>;
+    const wasConfirmed = last.loaded && !last.stale;
+    const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);
+    // The cache may be ahead of the mirror. A confirmed state replaces it even then, because the room may have been restored.
+    if (seam.kind === 'guest' && stale && !last.loaded && mirror.revision < last.revision) return;
     if (seam.kind === 'guest' && (!last.loaded || view.dirty.size > 0))
       seam.cache?.save(view.scope, mirror.stateOf(view.scope));
     const predictedKeys = [...predicted.keys()].filter((key) => covers(view.scope, key));
@@ -167,8 +178,6 @@ export class ActionViews {
     view.dirty = new Set(predictedKeys);
 
     const loaded = mirror.standing !== 'early';
-    const wasConfirmed = last.loaded && !last.stale;
-    const stale = !wasConfirmed && !this.confirmation.isConfirmed;
     if (last.loaded === loaded && last.stale === stale && last.pending === pending && changed.length === 0)
       return;
     const { entries, error } = view.entries.update(view.shown, changed);

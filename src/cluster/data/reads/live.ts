@@ -26,17 +26,24 @@ export function createPresenceView<V>(data: ReadableData<V>, name: string): Live
 function createView<V>(data: ReadableData<V>, scope: WatchScope, cache: ViewCache | null): LiveView<V> {
   const { publish, fail, ...store } = createViewStore<V>(data.deps.platform.clock);
   const entries = new ViewEntries(data);
+  const changedKeys = new Set<string>();
   const mirror: Mirror = new Mirror(data, scope, {
     onMessage: (hasChanged) => {
       if (!hasChanged) return;
+      for (const key of mirror.changed.keys()) changedKeys.add(key);
+      const last = store.getSnapshot();
+      const stale = mirror.standing !== 'confirmed';
+      // The cache may be ahead of the member's copy. A confirmed state replaces it even then, because the room may have been restored.
+      if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
       const loaded = mirror.standing !== 'early';
       if (loaded) cache?.save(scope, mirror.stateOf(scope));
       publish({
         loaded,
-        stale: mirror.standing !== 'confirmed',
+        stale,
         revision: mirror.revision,
-        ...entries.update(mirror.items, mirror.changed.keys()),
+        ...entries.update(mirror.items, changedKeys),
       });
+      changedKeys.clear();
     },
     onEnd: (error) => {
       if (error !== null) fail(error);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { withActions } from '../../../../../src/actions/index.ts';
+import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 import { frameOf, framesIn, VIEW_KINDS } from '../../../../support/view-frames.ts';
 
@@ -84,6 +85,25 @@ describe.each(VIEW_KINDS)('%s', (_, live) => {
     }),
   );
 
+  it.each(['first', 'second'])(
+    'does not share the confirmation of the %s view, which is in flight',
+    (which) =>
+      inTabs(async (tabs) => {
+        const [host, { tab, cluster }] = await tabs.gather('ab');
+        await cluster.put('dish/1', 'salad');
+        if (which === 'second') live(cluster, DISHES);
+        tab.browser.linkDelaysMs.set(host.tab.browser, 300);
+        await tabs.sleep(3000);
+        live(cluster, DISHES);
+        // The leader has responded to that view's read.
+        await tabs.sleep(450);
+        await host.cluster.put('dish/1', 'soup');
+        const frames = framesIn(live(cluster, DISHES));
+        await tabs.sleep(3000);
+        expect(frames.filter((frame) => !frame.includes('stale'))).toEqual(['', 'loaded soup']);
+      })(),
+  );
+
   it(
     'of a further tab shows the copy as soon as that has arrived, and never an empty one',
     inTabs(async (tabs) => {
@@ -126,5 +146,22 @@ it(
     run('bring').catch(() => undefined);
     await tabs.sleep(50);
     expect(frameOf(view.getSnapshot())).toBe('stale salad soup');
+  }),
+);
+
+it(
+  'a view of actions is stale while its guest has no watch left for a confirmation',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open();
+    const { guest } = await visit(tabs, await cluster.invite({ read: ['dish/'] }));
+    const { live } = withActions(guest, { version: 1, actions: {} });
+    const others = Array.from({ length: 99 }, () => guest.live(DISHES));
+    await tabs.sleep(3000);
+    const view = live(DISHES);
+    await tabs.sleep(3000);
+    expect(frameOf(view.getSnapshot())).toBe('loaded stale');
+    others[0]?.close();
+    await tabs.sleep(2000);
+    expect(frameOf(view.getSnapshot())).toBe('loaded');
   }),
 );

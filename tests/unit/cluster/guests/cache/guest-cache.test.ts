@@ -91,6 +91,34 @@ describe.each(VIEW_KINDS)('%s of a guest with a cache', (_, live) => {
   );
 
   it(
+    'does not go back from its cache to the older copy of a member that lags',
+    inTabs(async (tabs) => {
+      const [host, lagging] = await tabs.gather('ab');
+      await host.cluster.put('dish/1', '"salad"');
+      const link = await host.cluster.invite(RIGHTS);
+      await tabs.sleep(1000);
+      const { browser } = lagging.tab;
+      const { guest } = await visit(tabs, link, tabs.openTab(browser), { cache: true });
+      // The same guest has a tab at each member.
+      for (const [key, value] of browser.localStorage)
+        if (key.includes('guest')) host.tab.browser.localStorage.set(key, value);
+      const other = await visit(tabs, link, tabs.openTab(host.tab.browser), { cache: true });
+      live(other.guest, DISHES);
+      await tabs.sleep(12_000);
+      browser.linkDelaysMs.set(host.tab.browser, 2000);
+      await host.cluster.put('dish/1', '"soup"');
+      await tabs.sleep(400);
+      for (const [key, value] of host.tab.browser.localStorage)
+        if (key.includes('guest-cache')) browser.localStorage.set(key, value);
+
+      const frames = framesIn(live(guest, DISHES));
+      await tabs.until(() => frames.includes('loaded soup'));
+      expect(frames[0]).toBe('stale soup');
+      expect(frames.join()).not.toContain('salad');
+    }),
+  );
+
+  it(
     'remembers that it was empty',
     atParty(async (party, tabs) => {
       live(await party.open(), { key: 'dish/9' });
