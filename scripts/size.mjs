@@ -22,7 +22,7 @@ const USUAL_KB = {
   library: 88.2,
   'library worker': 84.8,
   'OPFS on demand': 11.1,
-  actions: 14.1,
+  actions: 14.8,
   guest: 31.5,
 };
 const ROOM = 1.05;

@@ -42,6 +42,7 @@ interface Peer {
   pingedAt: number;
   /** The last round trips, oldest first. */
   samples: number[];
+  sampledAt: number;
   /** A silence has ended. Until `samples` has only later round trips, the round trip may be as long as `ms`. */
   rise: { ms: number; until: number; pongs: number } | null;
   heardAt: number;
@@ -82,6 +83,7 @@ export class Pinger {
         sentAt: new Map(),
         pingedAt: now,
         samples: [],
+        sampledAt: now,
         rise: null,
         heardAt: now,
         talkedAt: now,
@@ -115,7 +117,7 @@ export class Pinger {
     if (peer === undefined || sentAt === undefined) return;
     peer.sentAt.delete(message.nonce);
     const roundTripMs = this.clock.now() - sentAt;
-    peer.samples = [...peer.samples.slice(1 - SAMPLES), roundTripMs];
+    this.#addSample(peer, roundTripMs);
     if (peer.rise !== null) {
       const pongs = peer.rise.pongs + 1;
       peer.rise =
@@ -124,6 +126,15 @@ export class Pinger {
     this.#waiting.get(message.nonce)?.(roundTripMs);
     this.#waiting.delete(message.nonce);
     this.onEstimate();
+  }
+
+  /** The pongs that one stall has delayed arrive together, each quicker than the last. They count as one round trip. */
+  #addSample(peer: Peer, roundTripMs: number): void {
+    const now = this.clock.now();
+    const gainMs = (peer.samples.at(-1) ?? 0) - roundTripMs;
+    if (gainMs > SURPRISE_MS && now - peer.sampledAt < gainMs) peer.samples.pop();
+    peer.samples = [...peer.samples.slice(1 - SAMPLES), roundTripMs];
+    peer.sampledAt = now;
   }
 
   #hear(id: MemberId, peer: Peer): void {

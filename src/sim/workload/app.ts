@@ -13,8 +13,6 @@ const CODES = [
   'session-expired',
   'overloaded',
   'too-large',
-  // The pings that a long stall has delayed look like a slow link, until the later ones arrive.
-  'too-slow',
   'not-a-member',
   'not-running',
   'closed',

@@ -37,6 +37,22 @@ class Scene {
 }
 
 describe('pings', () => {
+  it.each([
+    ['a stall', 0, 50],
+    ['a slow link', PERIOD_MS, 10_050],
+  ])('show the typical round trip after %s', (_, apartMs, typicalMs) => {
+    const scene = new Scene();
+    scene.pinger.setLinks([id('B')]);
+    scene.clock.advance(50);
+    scene.answer(scene.sent()[0]);
+    scene.clock.advance(11 * PERIOD_MS);
+    for (const ping of scene.sent().slice(0, 3)) {
+      scene.answer(ping);
+      scene.clock.advance(apartMs);
+    }
+    expect(scene.pinger.typicalMs(id('B'))).toBe(typicalMs);
+  });
+
   it('go to every linked member, at once and then every period', () => {
     const scene = new Scene();
     scene.clock.advance(5 * PERIOD_MS);
