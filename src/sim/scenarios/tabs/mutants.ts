@@ -110,7 +110,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'read-overtakes-write',
     bug: 'a read does not wait for the earlier writes of its tab',
-    patchTabs: patch(OrderedReads.prototype, 'onTurn', (_, reads) => () => reads.beforeCommand(Infinity)),
+    patchTabs: patch(OrderedReads.prototype, 'beforeCommand', (respond) => () => respond(Infinity)),
   },
   {
     name: 'watch-shares-history',
