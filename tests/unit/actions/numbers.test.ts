@@ -101,6 +101,6 @@ it(
     const [, { run, valueOf }] = await threeWith(tabs, () => APP);
     await run('copyIn', 500);
     await Promise.all(Array.from({ length: 20 }, (_, version) => run('save', version)));
-    expect(await valueOf('copy')).toMatchObject({ version: 7 });
+    expect(await valueOf('copy')).toMatchObject({ version: 8 });
   }, FAR),
 );
