@@ -21,6 +21,7 @@ test('a spectator takes over from a player whose tab has crashed, and an unused 
   const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
   const ada = show(host, 'Ada');
   const bob = show(guest, 'Bob');
+  await network.until(() => ada.queryByText(/^Watching: .*Ada/));
   fireEvent.click(ada.getByText('Play Red'));
   await network.until(() => bob.queryByText('Ada'));
 
