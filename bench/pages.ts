@@ -17,7 +17,7 @@ Each figure is a median, from real tabs of Chromium. A write has 100 bytes. A ro
 joins or 100 guests answer. A busy page draws frames of 30 ms. Each baseline is measured in the same run. *Bare replication* only sends the
 same bytes to three tabs and stores them, without Raft. Other machines give other figures.
 
-In a checkout, this command repeats the run, in about 40 minutes. \`docs/performance/results.md\` there has many more figures, with their ranges.
+In a checkout, this command repeats the run, in about 20 minutes. \`docs/performance/results.md\` there has many more figures, with their ranges.
 
 \`\`\`sh
 npm run bench -- ${HEADLINE_BENCHMARKS.join(' ')}
