@@ -41,6 +41,8 @@ export class Supervisor<R extends Supervised> {
   readonly #recovery: Recovery;
   /** The tab's member has run. Until then, the caller of `start` learns why it cannot run. */
   #hasRun = false;
+  /** If the new member does not start, the tab returns to its former one. So it has not stopped. */
+  #canReturn = false;
   /** The run that has stopped, and that all attempts failed to restart. */
   #givenUp: R | null = null;
   #changing: Promise<void> = Promise.resolve();
@@ -153,7 +155,8 @@ export class Supervisor<R extends Supervised> {
       if (former === null || initialState === null)
         throw new Error('This tab holds no data to start from, or its node does not answer.');
       await former.end(false);
-      if (await this.#found(initialState, onFounded)) return;
+      this.#canReturn = true;
+      if (await this.#found(initialState, onFounded).finally(() => (this.#canReturn = false))) return;
       const reason = this.run?.stoppedReason ?? 'its node did not start.';
       await this.run?.end(true);
       this.keys = keys;
@@ -252,7 +255,7 @@ export class Supervisor<R extends Supervised> {
 
   #onStopped(run: R, { reason, canRestart, isResolved, advice }: NodeStop): StopView {
     if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
-      return { reason: [reason, advice].join(' ').trim(), isRestarting: false };
+      return { reason: [reason, advice].join(' ').trim(), isRestarting: this.#canReturn && !this.#hasRun };
     if (isResolved) this.#recovery.cancel();
     const ranForMs = this.deps.platform.clock.now() - this.startedAt;
     const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));

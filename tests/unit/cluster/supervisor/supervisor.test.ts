@@ -328,6 +328,19 @@ describe('a tab that starts anew from its data', () => {
     expect(happened()).toEqual([]);
   });
 
+  it('does not count as stopped while it returns to its member', async () => {
+    const running = gate();
+    plans = [{}, { member: null, until: running.opened }];
+    const supervisor = await startMember();
+    const founded = supervisor.startAnew();
+    await vi.waitFor(() => expect(happened()).toContain('found with null from its data'));
+    const stop = { reason: 'It has crashed.', canRestart: true, advice: '' };
+    expect(runOf(supervisor).options.onStopped(stop).isRestarting).toBe(true);
+    running.open();
+    await expect(founded).rejects.toThrow('could not be founded');
+    expect(runOf(supervisor).options.onStopped({ ...stop, canRestart: false }).isRestarting).toBe(false);
+  });
+
   it('returns to its member if the new one cannot run', async () => {
     plans = [{}, { member: null }];
     const supervisor = await startMember();
