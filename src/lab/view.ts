@@ -118,6 +118,20 @@ export interface TestView {
   openWrites: readonly OpenWrite[];
 }
 
+/** The details that a story or a lesson talks about. The stage shows each of them without being asked. */
+export interface StageDetails {
+  /** Whom each member has voted for. */
+  readonly votes?: boolean;
+  /** Which members each one takes for the voters. */
+  readonly voters?: boolean;
+  /** The commit, match and next indexes. */
+  readonly indexes?: boolean;
+  readonly heartbeats?: boolean;
+  readonly noOps?: boolean;
+  /** The indexes of the entries that get a column, however old they are. */
+  readonly entries?: readonly number[];
+}
+
 /** One step of a lesson: what the reader was told and, after it, what was seen. */
 export interface LessonStepView {
   readonly tell: string;
@@ -127,6 +141,9 @@ export interface LessonStepView {
   /** The cluster when the step was told, and when its result was seen. */
   readonly toldIn?: Picture;
   readonly seenIn?: Picture;
+  /** The details of `tell`, and those of `seen`. */
+  readonly shows?: StageDetails | undefined;
+  readonly thenShows?: StageDetails | undefined;
 }
 
 /** A part of what the pictures can show again. */
@@ -135,16 +152,23 @@ export interface TimelineSpan {
   readonly to: number;
 }
 
+export interface WrongAnswer {
+  readonly option: number;
+  /** Why it is wrong. */
+  readonly text: string;
+  readonly shows?: StageDetails | undefined;
+}
+
 /** What a lesson waits for. */
 export type LessonMoment =
   /** The reader must start the newest step. */
   | { readonly kind: 'ready'; readonly button: string }
   | { readonly kind: 'busy'; readonly text: string }
-  /** The reader must answer. `wrong`: the last answer, and why it was wrong. */
+  /** The reader must answer. `wrong`: the last answer. */
   | {
       readonly kind: 'asking';
       readonly options: readonly string[];
-      readonly wrong: { readonly option: number; readonly text: string } | null;
+      readonly wrong: WrongAnswer | null;
     }
   /** `missed`: the lesson did not see what it is about. */
   | { readonly kind: 'over'; readonly end: 'done' | 'missed' | 'left'; readonly text: string };
@@ -322,6 +346,7 @@ export type Picture = Pick<
 /** A sentence of a lesson, and the cluster when it was said. Null: the sentence is about the present. */
 export interface Said {
   readonly sentence: string;
+  readonly shows?: StageDetails | undefined;
   readonly picture: Picture | null;
 }
 

@@ -371,6 +371,7 @@ describe('a sentence', () => {
   test('marks what it names, also an old index on a phone', async () => {
     await resize(390, 844);
     stage().sentence = 'The client hears that B has entry 1 of term 3, and x=1.';
+    stage().shows = { entries: [1] };
     await stage().updateComplete;
     expect(['A', 'B'].map((name) => columnsWith(name, '.named'))).toEqual([[], ['1', '6']]);
     expect(all('.card.named').map(({ dataset }) => dataset['name'])).toEqual(['B']);

@@ -14,12 +14,24 @@ const MAX_OPTIONS = 8;
 export const MAX_SCENE_ENTRIES = 128;
 export const MAX_SCENE_CALLS = 12;
 
+const Flag = v.exactOptional(v.boolean());
+const DetailsSchema = v.object({
+  votes: Flag,
+  voters: Flag,
+  indexes: Flag,
+  heartbeats: Flag,
+  noOps: Flag,
+  entries: v.exactOptional(v.pipe(v.array(Count), v.maxLength(MAX_SCENE_ENTRIES), v.readonly())),
+});
+
 /** The sentence of the lesson that the teacher looks at. */
 const LessonSceneSchema = v.object({
   title: Text,
   step: Count,
   steps: Count,
   text: Text,
+  /** Teachers of releases before 0.5.0 send none. */
+  shows: v.optional(DetailsSchema),
   question: v.nullable(
     v.object({
       id: Text,

@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { messageOf } from '../../core/common/error-text.ts';
-import { screensOf } from '../learn/lessons/screens.ts';
+import { screensOf, type Screen } from '../learn/lessons/screens.ts';
 import { pageTime } from '../page-time.ts';
 import { observedLeader } from '../tabs/observed.ts';
 import * as text from './texts/present.ts';
@@ -132,8 +132,8 @@ export class PresentView extends LitElement {
     const { view, code, classroom } = this;
     if (view === null) return nothing;
     const scan = text.scan(classroom?.followers ?? 0);
-    const told =
-      this.problem ?? (this.isCodeShown ? scan : (lessonSentenceOf(view) ?? answerOf(this.latest)));
+    const screen = lessonScreenOf(view);
+    const told = this.problem ?? (this.isCodeShown ? scan : (screen?.text ?? answerOf(this.latest)));
     return html`<dialog
       tabindex="-1"
       aria-label=${text.presentation}
@@ -145,7 +145,8 @@ export class PresentView extends LitElement {
         !this.isCodeShown || code === null
           ? html`<tabraft-stage
               .headline=${told}
-              .sentence=${lessonSentenceOf(view) ?? ''}
+              .sentence=${screen?.text ?? ''}
+              .shows=${screen?.shows}
               .view=${view}
               .playback=${this.playback}
               .moments=${this.moments}
@@ -217,8 +218,8 @@ export class PresentView extends LitElement {
 }
 
 /** Null: no lesson runs. */
-function lessonSentenceOf({ lesson }: PageView): string | null {
-  return lesson === null || lesson.now.kind === 'over' ? null : (screensOf(lesson).at(-1)?.text ?? '');
+function lessonScreenOf({ lesson }: PageView): Pick<Screen, 'text' | 'shows'> | null {
+  return lesson === null || lesson.now.kind === 'over' ? null : (screensOf(lesson).at(-1) ?? { text: '' });
 }
 
 /** How the last write is going. Null: it is no news any more, so the stage says its own sentence. */

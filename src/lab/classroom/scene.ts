@@ -99,6 +99,7 @@ function lessonScene(
     step: screen.step,
     steps: about.steps,
     text: screen.text,
+    shows: screen.shows ?? {},
     question: isShown
       ? { id: question.id, options: [...question.options], tally: isAsking ? null : [...question.tally] }
       : null,

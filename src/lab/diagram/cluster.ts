@@ -91,6 +91,7 @@ export class ClusterPanel extends LitElement {
           .playback=${this.playback}
           .moments=${this.moments}
           .sentence=${this.said?.sentence ?? ''}
+          .shows=${this.said?.shows}
           .saidIn=${this.said?.picture ?? null}
         ></tabraft-stage>
         <div class="bar">

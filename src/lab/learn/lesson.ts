@@ -238,9 +238,10 @@ export class Lesson extends LitElement {
     const { lesson, at } = this;
     const screens = lesson === null ? [] : screensOf(lesson);
     const now = at >= screens.length - 1 ? lesson?.now : undefined;
-    if (now?.kind === 'asking' && now.wrong !== null) return { at, sentence: now.wrong.text, picture: null };
-    const { text: sentence = '', picture = null, kind } = screens[at] ?? {};
-    return { at, sentence, picture: now?.kind === 'busy' && kind === 'told' ? null : picture };
+    if (now?.kind === 'asking' && now.wrong !== null)
+      return { at, sentence: now.wrong.text, shows: now.wrong.shows, picture: null };
+    const { text: sentence = '', picture = null, kind, shows } = screens[at] ?? {};
+    return { at, sentence, shows, picture: now?.kind === 'busy' && kind === 'told' ? null : picture };
   }
 
   /** Brings the newest sentence and its buttons into sight. */

@@ -9,7 +9,6 @@ import '../shell/library.ts';
 import { STORIES } from './catalog.ts';
 import { record, type Take } from './record.ts';
 import { Show, type StoryScene } from './show.ts';
-import type { Story } from './story.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/story-dialog.ts';
 
@@ -135,7 +134,7 @@ export class StoryDialog extends LitElement {
         .view=${frame.picture}
         .flights=${flightsOf(frame.transits, at)}
         .sentence=${caption ?? show.words.tell}
-        .context=${wordsOf(show.story)}
+        .shows=${show.story[0].shows}
       ></tabraft-stage>
       ${side === null ? nothing : html`<div class="end">${show.isOver ? verdictOf(take) : nothing}</div>`}
     </div>`;
@@ -181,10 +180,6 @@ export class StoryDialog extends LitElement {
       this.#run(now);
     });
   }
-}
-
-function wordsOf(story: Story): string {
-  return story.flatMap(({ words: { tell, on = '', off = '' } }) => [tell, on, off]).join(' ');
 }
 
 function verdictOf({ isLinearizable, violated }: Take): unknown {

@@ -1,3 +1,4 @@
+import type { StageDetails } from '../view.ts';
 import type { Cue } from './cues.ts';
 
 /** What a step says. `tell` is true on both sides. A caption says what one side shows when the step has ended. */
@@ -23,5 +24,10 @@ export interface StoryStep {
   readonly from?: StoryCluster | StoryStep;
 }
 
-/** The first step begins with a cluster. */
-export type Story = readonly [StoryStep & { readonly from: StoryCluster }, ...StoryStep[]];
+interface FirstStep extends StoryStep {
+  readonly from: StoryCluster;
+  /** The details that any step talks about. The stage shows them throughout the story. */
+  readonly shows?: StageDetails;
+}
+
+export type Story = readonly [FirstStep, ...StoryStep[]];

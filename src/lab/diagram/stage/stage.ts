@@ -8,7 +8,7 @@ import { icon } from '../../common/icons.ts';
 import { momentOf, type Moments } from '../../common/playback/moments.ts';
 import type { Playback } from '../../common/playback/playback.ts';
 import { whenVisible } from '../../shell/when-visible.ts';
-import { timeOf, type Picture } from '../../view.ts';
+import { timeOf, type Picture, type StageDetails } from '../../view.ts';
 import type { Flight } from './flights.ts';
 import { boxOf, cardOf } from './card.ts';
 import { figuresOf, type Figure } from './figures.ts';
@@ -41,8 +41,8 @@ export class Stage extends LitElement {
   @property({ attribute: false }) headline: string | null = null;
   /** A sentence of a story or a lesson. The stage marks what it names. */
   @property({ attribute: false }) sentence = '';
-  /** The other sentences of the same story. The stage shows what they talk about from the first step on. */
-  @property({ attribute: false }) context = '';
+  /** The details that the story or the lesson talks about. */
+  @property({ attribute: false }) shows: StageDetails | undefined;
   /** The cluster when the sentence was said. The stage shows it in place of a present that differs. */
   @property({ attribute: false }) saidIn: Picture | null = null;
   /** Null: not loaded yet. */

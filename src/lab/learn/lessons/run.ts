@@ -1,13 +1,28 @@
 import { messageOf } from '../../../core/common/error-text.ts';
-import type { LessonMoment, LessonView, Picture, TimelineSpan } from '../../view.ts';
+import type {
+  LessonMoment,
+  LessonView,
+  Picture,
+  TimelineSpan,
+  StageDetails,
+  WrongAnswer,
+} from '../../view.ts';
 import { NotSeen, LessonStage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';
 
 /** The reader has left the lesson. */
 class Left extends Error {}
 
+/** What the stage shows besides the usual picture. The words of a lesson do not decide that, because they may be translated. */
+interface WithDetails<T> {
+  /** The details that the step talks about before it is played. */
+  readonly shows?: StageDetails;
+  /** The details that its result talks about. */
+  readonly thenShows?: (found: T) => StageDetails;
+}
+
 /** One step: what is about to happen, and what was then seen. */
-export interface LessonStep<T> {
+export interface LessonStep<T> extends WithDetails<T> {
   /** Explains the step to somebody who has never seen it. */
   readonly tell: string;
   /** The label of the button that starts the step. */
@@ -22,10 +37,12 @@ export interface Option {
   readonly label: string;
   /** Why this option is wrong. Absent: it should be right. If it is not, the reader is told what happened. */
   readonly no?: string;
+  /** The details that `no` talks about. */
+  readonly shows?: StageDetails;
 }
 
 /** A question that the reader answers first, and the cluster after that. */
-export interface LessonQuestion<T> {
+export interface LessonQuestion<T> extends WithDetails<T> {
   readonly ask: string;
   readonly options: readonly Option[];
   /** Lets the cluster answer. Called once, after the reader's first answer. */
@@ -95,32 +112,37 @@ export class LessonRun {
     }
   }
 
-  async step<T>({ tell, button, play, seen }: LessonStep<T>): Promise<T> {
-    this.#add(tell);
+  async step<T>({ tell, button, play, seen, shows, thenShows }: LessonStep<T>): Promise<T> {
+    this.#add(tell, shows);
     await this.#reader('go-on', { kind: 'ready', button });
     this.#moment({ kind: 'busy', text: text.happens });
     const played = await this.#timed(play);
-    this.#seen(seen(played.found), played);
+    this.#seen(seen(played.found), thenShows?.(played.found), played);
     return played.found;
   }
 
-  async ask<T>({ ask, options, play, judge }: LessonQuestion<T>): Promise<T> {
-    this.#add(ask);
+  async ask<T>({ ask, options, play, judge, shows, thenShows }: LessonQuestion<T>): Promise<T> {
+    this.#add(ask, shows);
     const labels = options.map(({ label }) => label);
     let played: Played<T> | null = null;
-    let wrong: { readonly option: number; readonly text: string } | null = null;
+    let wrong: WrongAnswer | null = null;
     for (;;) {
       const option = await this.#reader('answer', { kind: 'asking', options: labels, wrong });
       // No answer is possible until the next moment comes.
       this.#moment({ kind: 'busy', text: text.clusterAnswers });
       played ??= await this.#timed(play);
       const { right, seen } = judge(played.found);
+      const details = thenShows?.(played.found);
       if (option === right) {
         this.#show({ isAnswered: true });
-        this.#seen(text.right(seen), played);
+        this.#seen(text.right(seen), details, played);
         return played.found;
       }
-      wrong = { option, text: text.wrong(options[option]?.no ?? seen) };
+      const chosen = options[option];
+      wrong =
+        chosen?.no === undefined
+          ? { option, text: text.wrong(seen), shows: details }
+          : { option, text: text.wrong(chosen.no), shows: chosen.shows };
     }
   }
 
@@ -155,19 +177,21 @@ export class LessonRun {
     return { found, span: { from, to: this.stage.scene.now }, picture: this.stage.picture };
   }
 
-  #add(tell: string): void {
+  #add(tell: string, shows: StageDetails | undefined): void {
     this.#end.signal.throwIfAborted();
     this.#show({
-      steps: [...this.#view.steps, { tell, seen: null, span: null, toldIn: this.stage.picture }],
+      steps: [...this.#view.steps, { tell, shows, seen: null, span: null, toldIn: this.stage.picture }],
     });
   }
 
-  #seen(seen: string, played: Played<unknown>): void {
+  #seen(seen: string, thenShows: StageDetails | undefined, played: Played<unknown>): void {
     const { steps } = this.#view;
     const seenIn = played.picture;
     const isNewest = (at: number): boolean => at === steps.length - 1;
     this.#show({
-      steps: steps.map((step, at) => (isNewest(at) ? { ...step, seen, span: played.span, seenIn } : step)),
+      steps: steps.map((step, at) =>
+        isNewest(at) ? { ...step, seen, thenShows, span: played.span, seenIn } : step,
+      ),
     });
   }
 

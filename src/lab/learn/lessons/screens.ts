@@ -1,5 +1,5 @@
 import { sentencesOf } from '../texts/lessons/words.ts';
-import type { LessonView, Picture } from '../../view.ts';
+import type { LessonView, Picture, StageDetails } from '../../view.ts';
 
 /** One sentence of a lesson. */
 export interface Screen {
@@ -8,18 +8,26 @@ export interface Screen {
   /** `told`: before the step is played. `seen`: after it. `over`: the lesson has ended. */
   readonly kind: 'told' | 'seen' | 'over';
   readonly text: string;
+  readonly shows?: StageDetails | undefined;
   /** The cluster when it was said. */
   readonly picture: Picture | undefined;
 }
 
 /** All that the lesson has said so far. On the last screen the reader acts, or waits. */
 export function screensOf({ steps, now }: LessonView): Screen[] {
-  const screens = steps.flatMap(({ tell, seen, toldIn, seenIn }, at): Screen[] => [
-    ...sentencesOf(tell).map((text) => ({ step: at + 1, kind: 'told' as const, text, picture: toldIn })),
+  const screens = steps.flatMap(({ tell, seen, toldIn, seenIn, shows, thenShows }, at): Screen[] => [
+    ...sentencesOf(tell).map((text) => ({
+      step: at + 1,
+      kind: 'told' as const,
+      text,
+      shows,
+      picture: toldIn,
+    })),
     ...sentencesOf(seen ?? '').map((text) => ({
       step: at + 1,
       kind: 'seen' as const,
       text,
+      shows: thenShows,
       picture: seenIn,
     })),
   ]);

@@ -15,7 +15,12 @@ import type { Story } from '../story.ts';
 import * as text from '../texts/plots/ack-before-durable.ts';
 
 export const ackBeforeDurable: Story = [
-  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 3 },
+    shows: { votes: true, noOps: true, entries: [3] },
+    cues: [timeOut('A'), ELECTION_MS],
+  },
   { words: text.written, cues: [network(cut('AB', 'C')), disk('B', 'slow'), write('A', 'x', 1), CALL_MS] },
   {
     words: text.crashed,

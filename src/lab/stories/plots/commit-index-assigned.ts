@@ -14,7 +14,12 @@ import type { Story } from '../story.ts';
 import * as text from '../texts/plots/commit-index-assigned.ts';
 
 export const commitIndexAssigned: Story = [
-  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 3 },
+    shows: { indexes: true, heartbeats: true, noOps: true, entries: [2, 3] },
+    cues: [timeOut('A'), ELECTION_MS],
+  },
   {
     words: text.delayed,
     cues: [

@@ -38,7 +38,12 @@ const partD: StoryStep = {
  * in term 3, and the others have voted in term 4, so it times out twice.
  */
 export const commitOlderTerm: Story = [
-  { words: text.elected, from: { nodes: 5, hasSingleAppends: true }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 5, hasSingleAppends: true },
+    shows: { votes: true, noOps: true, entries: [3, 4] },
+    cues: [timeOut('A'), ELECTION_MS],
+  },
   { words: text.partA, cues: [network(cut('AB', 'CDE')), write('A', 'x', 1), CALL_MS] },
   {
     words: text.partB,

@@ -17,6 +17,7 @@ export const countsVoteTwice: Story = [
   {
     words: text.repeated,
     from: { nodes: 5 },
+    shows: { votes: true },
     cues: [
       network(cut('AB', 'CDE'), {
         kind: 'duplicate',

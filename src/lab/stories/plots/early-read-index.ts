@@ -16,7 +16,12 @@ import type { Story } from '../story.ts';
 import * as text from '../texts/plots/early-read-index.ts';
 
 export const earlyReadIndex: Story = [
-  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 3 },
+    shows: { indexes: true, heartbeats: true, noOps: true },
+    cues: [timeOut('A'), ELECTION_MS],
+  },
   {
     words: text.written,
     cues: [write('A', 'x', 1), COMMIT_MS, crash('A'), loseMessagesOf('A'), GLANCE_MS],

@@ -17,6 +17,7 @@ export const forgetsVote: Story = [
   {
     words: text.twoCandidates,
     from: { nodes: 3 },
+    shows: { votes: true, entries: [3, 4] },
     cues: [network(cut('A', 'C')), timeOut('A'), 50, timeOut('C'), ELECTION_MS],
   },
   { words: text.firstWrite, cues: [write('A', 'x', 1), CALL_MS] },

@@ -3,7 +3,12 @@ import type { Story } from '../story.ts';
 import * as text from '../texts/plots/keeps-tail.ts';
 
 export const keepsTail: Story = [
-  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 3 },
+    shows: { noOps: true, entries: [3, 4] },
+    cues: [timeOut('A'), ELECTION_MS],
+  },
   {
     words: text.tail,
     cues: [network(cut('A', 'BC')), write('A', 'x', 1, 300), 50, write('A', 'x', 2, 300), CALL_MS],

@@ -16,7 +16,12 @@ import type { Story } from '../story.ts';
 import * as text from '../texts/plots/leader-votes-again.ts';
 
 export const leaderVotesAgain: Story = [
-  { words: text.elected, from: { nodes: 3 }, cues: [network(cut('AB', 'C')), timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 3 },
+    shows: { votes: true },
+    cues: [network(cut('AB', 'C')), timeOut('A'), ELECTION_MS],
+  },
   { words: text.written, cues: [write('A', 'x', 1), CALL_MS] },
   {
     words: text.secondVote,

@@ -19,7 +19,12 @@ import * as text from '../texts/plots/length-before-term.ts';
  * write as a candidate, so that its no-op and the write share one append.
  */
 export const lengthBeforeTerm: Story = [
-  { words: text.elected, from: { nodes: 3 }, cues: [timeOut('A'), ELECTION_MS] },
+  {
+    words: text.elected,
+    from: { nodes: 3 },
+    shows: { votes: true, noOps: true, entries: [4, 5] },
+    cues: [timeOut('A'), ELECTION_MS],
+  },
   {
     words: text.longLog,
     cues: [

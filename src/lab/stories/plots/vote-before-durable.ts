@@ -20,6 +20,7 @@ export const voteBeforeDurable: Story = [
   {
     words: text.slowVote,
     from: { nodes: 3 },
+    shows: { votes: true },
     cues: [network(cut('A', 'C')), disk('B', 'slow'), timeOut('A'), VOTES_MS],
   },
   {

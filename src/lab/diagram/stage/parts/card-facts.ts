@@ -57,11 +57,11 @@ function sourceOf(
 
 /** The term, with the tally of a candidate, or with the member's vote if votes are a topic. */
 export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNode): unknown {
-  const { picture, named, topics, figures } = sight;
+  const { picture, named, shows, figures } = sight;
   if (detail.votedFor !== null && term === picture.live.marks?.term)
     return html`<mark class="term">${vote(term, detail.votedFor)}</mark>`;
   const voters = figures.filter(({ kind }) => kind === 'voter').length;
-  const usual = topics.votes ? vote(term, detail.votedFor) : text.term(term);
+  const usual = shows.votes ? vote(term, detail.votedFor) : text.term(term);
   const said = detail.campaign ? text.tally(term, detail.campaign.granted.length, voters) : usual;
   const isNamed = named.terms.includes(term) && (named.members.length === 0 || named.members.includes(name));
   return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
@@ -104,7 +104,7 @@ function spoken(sight: Sight, figure: Figure, live: LiveNode, { copy }: CopyClai
     votedFor !== null && live.term === sight.picture.live.marks?.term ? reports.voteIsMarked : '',
     figure.isMarked ? reports.involved : '',
     spokenLog(sight, figure, log),
-    sight.topics.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
+    sight.shows.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
     copy === undefined ? '' : text.spokenCopy(shortKey(copy.key), copy.value),
   ].join(' ');
 }

@@ -2,7 +2,7 @@ import type { LitElement } from 'lit';
 import type { Algorithm } from '../../../api.ts';
 import type { Moments } from '../../../common/playback/moments.ts';
 import type { Playback } from '../../../common/playback/playback.ts';
-import type { Picture } from '../../../view.ts';
+import type { Picture, StageDetails } from '../../../view.ts';
 import type { Flight } from '../flights.ts';
 import type { Size } from '../places.ts';
 
@@ -19,7 +19,7 @@ export interface StageHost extends LitElement {
   readonly flights: readonly Flight[];
   readonly headline: string | null;
   readonly sentence: string;
-  readonly context: string;
+  readonly shows: StageDetails | undefined;
   readonly saidIn: Picture | null;
   readonly room: Size;
 }

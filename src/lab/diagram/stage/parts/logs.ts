@@ -26,16 +26,16 @@ export const FOLDED = '⋯';
 
 /** The logs under their terms and indexes. The commit index and the leader's match and next indexes are a detail. */
 export function logCells(sight: Sight, figures: readonly Figure[], room: number): Cells {
-  const { picture, named, labelOf, topics } = sight;
+  const { picture, named, labelOf, shows } = sight;
   const logs = figures.map(({ live }) => live?.detail.log ?? null);
   const marked = picture.live.marks?.index ?? null;
   const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
-  const numberWidth = topics.indexes ? Math.max(NUMBER.least, (String(last).length + 1) * NUMBER.digit) : 0;
-  const wanted = [...(marked === null ? [] : [marked]), ...sight.unfolded];
+  const numberWidth = shows.indexes ? Math.max(NUMBER.least, (String(last).length + 1) * NUMBER.digit) : 0;
+  const wanted = [...(marked === null ? [] : [marked]), ...shows.entries];
   const isShown = (label: EntryLabel): boolean => isUnfolded(sight, label);
   const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
   // Entries that are named need their room more than the numbers.
-  const hasNumbers = topics.indexes && widthOf(columns) + 3 * numberWidth <= room;
+  const hasNumbers = shows.indexes && widthOf(columns) + 3 * numberWidth <= room;
   const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
     hasNumbers
       ? html`<span class="numbers" style="--width: ${numberWidth}"
@@ -78,11 +78,9 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
   };
 }
 
-function isUnfolded({ host, topics }: Sight, { kind, text: label }: EntryLabel): boolean {
+function isUnfolded({ host, shows }: Sight, { kind, text: label }: EntryLabel): boolean {
   if (kind === 'write' || host.showsDetails) return true;
-  return (
-    (topics.noOps && label === internal['noop']) || (topics.voters && label === internal['configuration'])
-  );
+  return (shows.noOps && label === internal['noop']) || (shows.voters && label === internal['configuration']);
 }
 
 /** A cell keeps its node while the log scrolls, and moves by a transform. So nothing is laid out again. */
@@ -151,7 +149,7 @@ function boxOf(
   column: LogColumn & { kind: 'entry' },
   at: number,
 ): unknown {
-  const { picture, named, unfolded } = sight;
+  const { picture, named, shows } = sight;
   const { from: index, boxes } = column;
   const box = boxes[at];
   const isMarked = index === picture.live.marks?.index;
@@ -160,7 +158,7 @@ function boxOf(
   const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(figure.name));
   const isNamed = isOfNamed && (named.indexes.includes(index) || isAmong(named.writes, label.text));
   const isSpelled =
-    label.kind !== 'internal' || isMarked || unfolded.includes(index) || isUnfolded(sight, label);
+    label.kind !== 'internal' || isMarked || shows.entries.includes(index) || isUnfolded(sight, label);
   const looks = [
     label.kind,
     kind === 'volatile' || kind === 'none' ? kind : '',

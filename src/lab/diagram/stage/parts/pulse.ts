@@ -41,7 +41,7 @@ export class Pulse implements ReactiveController {
     if (places !== this.#places) this.layer.replaceChildren();
     this.#places = places;
     if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
-    const isOff = sight.topics.heartbeats || sight.isPast || sight.algorithm === 'abd';
+    const isOff = sight.shows.heartbeats || sight.isPast || sight.algorithm === 'abd';
     if (isOff || isCalm() || document.hidden) return;
     const heartbeats = recentHeartbeats(sight, this.slowMotion.isUnderLoad);
     const newest = heartbeats.at(-1);

@@ -66,12 +66,12 @@ export function rows(sight: Sight): unknown {
     ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}`;
 }
 
-function headFor({ topics, algorithm }: Sight, shown: readonly Figure[]): Head {
-  if (topics.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
+function headFor({ shows, algorithm }: Sight, shown: readonly Figure[]): Head {
+  if (shows.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
   const isOnCard = ({ place }: Figure): boolean =>
     isLarge(place) || (algorithm === 'abd' && place.card === 'compact');
   if (shown.every(isOnCard)) return 'letter';
-  return topics.votes || shown.some(({ live }) => live?.detail.campaign !== undefined) ? 'vote' : 'term';
+  return shows.votes || shown.some(({ live }) => live?.detail.campaign !== undefined) ? 'vote' : 'term';
 }
 
 /** This tab's own row, if it is an observer. An observer has no name, and no place in the ring. */

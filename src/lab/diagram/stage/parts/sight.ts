@@ -2,14 +2,22 @@ import type { Algorithm } from '../../../api.ts';
 import { busyAlgorithm } from '../../../common/busy-algorithm.ts';
 import { labelsOf, type LabelOf } from '../../../common/entry-label.ts';
 import type { Moment } from '../../../common/playback/moments.ts';
-import type { ClientCall, Picture } from '../../../view.ts';
+import type { ClientCall, Picture, StageDetails } from '../../../view.ts';
 import { figuresOf, leadersAmong, type Figure } from '../figures.ts';
 import { drawnLinks, type DrawnLink } from '../links.ts';
 import { placesOf, type Place } from '../places.ts';
 import type { Choice } from './choice.ts';
 import type { StageHost } from './host.ts';
 import { namedIn, type Named } from '../../texts/ring/named.ts';
-import { topicsIn, type TopicWords } from '../../texts/stage/topics.ts';
+
+const NO_DETAILS: Required<StageDetails> = {
+  votes: false,
+  voters: false,
+  indexes: false,
+  heartbeats: false,
+  noOps: false,
+  entries: [],
+};
 
 interface Given {
   readonly host: StageHost;
@@ -35,10 +43,8 @@ export interface Sight extends Given {
   readonly algorithm: Algorithm;
   /** What the current sentence of a story or a lesson names. */
   readonly named: Named;
-  /** The indexes that any sentence of it names. */
-  readonly unfolded: readonly number[];
   /** The details that are switched on. */
-  readonly topics: TopicWords;
+  readonly shows: Required<StageDetails>;
   /** The leader of the highest term. */
   readonly leader: Figure | null;
   readonly labelOf: LabelOf;
@@ -50,8 +56,7 @@ export function sightOf(given: Given): Sight {
   const figures = figuresOf(moment, places, picture.live.marks);
   const names = figures.map(({ name }) => name);
   const named = namedIn(host.sentence, names);
-  const told = `${host.sentence} ${host.context}`;
-  const topics = topicsIn(told);
+  const shows = { ...NO_DETAILS, ...host.shows };
   const chosen = host.sentence === '' ? host.algorithm : named.algorithm;
   const inUse = chosen ?? calls.at(-1)?.algorithm ?? busyAlgorithm(picture.simulated?.setup);
   return {
@@ -61,12 +66,11 @@ export function sightOf(given: Given): Sight {
     links: drawnLinks(moment, figures),
     algorithm: choice.algorithmFor(inUse),
     named,
-    unfolded: namedIn(told, names).indexes,
-    topics: {
-      ...topics,
-      votes: topics.votes || host.showsDetails || (picture.live.marks?.term ?? null) !== null,
-      indexes: topics.indexes || host.showsDetails,
-      heartbeats: topics.heartbeats || host.showsDetails,
+    shows: {
+      ...shows,
+      votes: shows.votes || host.showsDetails || (picture.live.marks?.term ?? null) !== null,
+      indexes: shows.indexes || host.showsDetails,
+      heartbeats: shows.heartbeats || host.showsDetails,
     },
     leader: leadersAmong(figures)[0] ?? null,
     labelOf: labelsOf(picture.live.entries),

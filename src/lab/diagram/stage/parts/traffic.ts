@@ -67,7 +67,7 @@ export class Traffic implements ReactiveController {
     if (sight?.host.showsDetails === true || sight?.choice.chosen?.kind === 'message') return true;
     // The pulse stands for the messages of a load.
     if (this.slowMotion.isUnderLoad && isOfWrite(message)) return false;
-    return isTelling(message) || (sight?.topics.heartbeats === true && message.type === 'heartbeat');
+    return isTelling(message) || (sight?.shows.heartbeats === true && message.type === 'heartbeat');
   }
 
   /** A message stays until it arrives. Then the one that has left last takes its place. */

@@ -1,16 +1,7 @@
-/** What the words of a story or a lesson talk about. The stage shows each of these, although it is a detail. */
-export interface TopicWords {
-  /** Whom each member has voted for. */
-  readonly votes: boolean;
-  /** Which members each one takes for the voters. */
-  readonly voters: boolean;
-  /** The commit, match and next indexes. */
-  readonly indexes: boolean;
-  readonly heartbeats: boolean;
-  readonly noOps: boolean;
-}
+import type { StageDetails } from '../../../view.ts';
 
-export function topicsIn(words: string): TopicWords {
+/** The details that a sentence talks about. Only the viewers of a teacher's page before 0.5.0 need this. */
+export function topicsIn(words: string): StageDetails {
   return {
     votes: /\bvot(?:e|es|ed|ing)\b/i.test(words),
     voters: /\b(?:old|new) voters\b/i.test(words),

@@ -47,6 +47,7 @@ export async function figure8(run: LessonRun): Promise<void> {
   await letThrough(run, plot, leader.term);
   await run.step({
     tell: text.cannotLead(s5, index, plot.otherTerm, leader.term),
+    shows: { entries: [index] },
     button: actions.heal,
     play: async () => {
       await stage.clear();
@@ -57,6 +58,7 @@ export async function figure8(run: LessonRun): Promise<void> {
       });
     },
     seen: ({ leader: now }) => text.follows(s5, now, index, term),
+    thenShows: () => ({ entries: [index] }),
   });
 }
 
@@ -78,6 +80,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
       });
     },
     seen: ({ index }) => text.partA(index, term, s1),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
 }
 
@@ -115,6 +118,7 @@ async function electAnother(run: LessonRun, index: number, term: number): Promis
         return { s1, s2, s5, index, term, otherTerm: leader.term };
       }),
     seen: ({ s5, s2, otherTerm }) => text.partB(s5, s2, index, otherTerm),
+    thenShows: () => ({ entries: [index] }),
   });
 }
 
@@ -124,6 +128,7 @@ async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: 
   const answers = { from: s2, to: s1, messages: ['appendResponse'] };
   return run.step({
     tell: text.comeBack(s1, s2, s5, index),
+    shows: { votes: true, entries: [index] },
     button: text.bringBack(s1),
     play: async () => {
       await stage.isolate(s5);
@@ -154,6 +159,7 @@ async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: 
       });
     },
     seen: (leader) => text.partC(s1, leader.term, s2, index, term),
+    thenShows: () => ({ entries: [index] }),
   });
 }
 
@@ -162,10 +168,12 @@ async function ask(run: LessonRun, plot: Plot): Promise<void> {
   const { s1, s5, index } = plot;
   await run.ask<number>({
     ask: text.isCommitted(index),
+    shows: { entries: [index] },
     options: [
       {
         label: text.yes,
         no: text.butOlderTerm(s1, s5, index),
+        shows: { entries: [index] },
       },
       { label: text.no },
     ],
@@ -183,6 +191,7 @@ async function ask(run: LessonRun, plot: Plot): Promise<void> {
       right: commitIndex >= index ? 0 : 1,
       seen: commitIndex >= index ? text.committed(s1, commitIndex) : text.partD(plot, commitIndex),
     }),
+    thenShows: (commitIndex) => ({ entries: [commitIndex, index] }),
   });
 }
 
@@ -191,6 +200,7 @@ async function letThrough(run: LessonRun, { s1, s2, index }: Plot, now: number):
   const { stage } = run;
   await run.step({
     tell: text.ownTerm(s1, s2, index + 1, now),
+    shows: { entries: [index + 1] },
     button: text.letThrough(index + 1),
     play: async () => {
       await stage.clear('first-entry');
@@ -200,6 +210,7 @@ async function letThrough(run: LessonRun, { s1, s2, index }: Plot, now: number):
       });
     },
     seen: (commitIndex) => text.partE(s1, s2, commitIndex),
+    thenShows: (commitIndex) => ({ entries: [commitIndex] }),
   });
 }
 

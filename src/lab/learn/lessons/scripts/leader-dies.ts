@@ -22,6 +22,7 @@ export async function leaderDies(run: LessonRun): Promise<void> {
     button: text.write,
     play: () => stage.store(self, 'x', '1'),
     seen: ({ index, held }) => text.written(index, held),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
   await run.step({
     tell: text.missed(victim),
@@ -35,6 +36,7 @@ export async function leaderDies(run: LessonRun): Promise<void> {
       });
     },
     seen: ({ leader }) => text.caughtUp(victim, leader, written.index),
+    thenShows: () => ({ entries: [written.index] }),
   });
 }
 
@@ -61,6 +63,7 @@ async function ask(run: LessonRun, victim: string, handed: string): Promise<void
       right: 1,
       seen: text.elected(victim, election),
     }),
+    thenShows: () => ({ votes: true }),
   });
 }
 

@@ -32,6 +32,7 @@ export async function lostWrite(run: LessonRun): Promise<void> {
     button: text.firstWrite,
     play: () => stage.store(leader, KEPT, '1'),
     seen: ({ index, term, held }) => text.firstStored(index, term, held),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
   const alone = await writeAlone(run);
   await ask(run, alone);
@@ -56,6 +57,7 @@ async function writeAlone(run: LessonRun): Promise<Alone> {
       });
     },
     seen: ({ result, index }) => text.secondStored(index, leader, shownOutcome(result)),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
 }
 
@@ -71,6 +73,7 @@ async function ask(run: LessonRun, { index }: Alone): Promise<void> {
       {
         label: text.secondOnly,
         no: text.butMajority,
+        shows: { votes: true },
       },
       {
         label: text.both,
@@ -79,6 +82,7 @@ async function ask(run: LessonRun, { index }: Alone): Promise<void> {
       {
         label: text.neither,
         no: text.butPromised,
+        shows: { votes: true },
       },
     ],
     play: () => comeBack(run, index),
@@ -92,6 +96,7 @@ async function ask(run: LessonRun, { index }: Alone): Promise<void> {
         seen: `${text.reads(shownRead(first), shownRead(second))} ${text.replaced(now, term, leader, index, there)}`,
       };
     },
+    thenShows: () => ({ entries: [index] }),
   });
 }
 

@@ -19,6 +19,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
     button: text.writeBlue,
     play: () => stage.store(leader, KEY, 'blue', LESSON_VOTERS),
     seen: ({ index, held }) => text.blueStored(index, leader, held),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
   await ask(run, away);
   await run.step({
@@ -33,6 +34,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
       });
     },
     seen: (last) => text.caughtUp(away, last),
+    thenShows: (last) => ({ entries: [last] }),
   });
   await run.step({
     tell: text.askEach,

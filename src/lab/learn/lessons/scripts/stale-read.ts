@@ -32,6 +32,7 @@ export async function staleRead(run: LessonRun): Promise<void> {
       return { index, names };
     },
     seen: ({ index, names }) => text.applied(names, index),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
   const index = await fallBehind(run, behind);
   await ask(run, behind, index);
@@ -53,6 +54,7 @@ async function fallBehind(run: LessonRun, behind: string): Promise<number> {
       return { index: green, held, last: actorIn(stage.scene, behind)?.log.last ?? 0 };
     },
     seen: ({ index: green, held, last }) => text.greenStored(green, held, behind, last),
+    thenShows: ({ index: green, last }) => ({ entries: [green, last] }),
   });
   return index;
 }
@@ -69,7 +71,7 @@ async function ask(run: LessonRun, behind: string, index: number): Promise<void>
     ask: text.whatSays(behind),
     options: [
       { label: text.blue },
-      { label: text.green, no: text.butNotHeard(behind, index) },
+      { label: text.green, no: text.butNotHeard(behind, index), shows: { entries: [index] } },
       { label: text.nothing, no: text.butNeverWaits },
     ],
     play: async () => {

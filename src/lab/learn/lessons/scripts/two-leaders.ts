@@ -33,6 +33,7 @@ export async function twoLeaders(run: LessonRun): Promise<void> {
   const { index } = await ask(run, old, young);
   await run.step({
     tell: text.whatBecomes(name, index),
+    shows: { entries: [index] },
     button: actions.heal,
     play: async () => {
       await stage.clear();
@@ -44,6 +45,7 @@ export async function twoLeaders(run: LessonRun): Promise<void> {
       });
     },
     seen: (actor) => text.replaced(name, actor, { index, term }, followers),
+    thenShows: () => ({ entries: [index] }),
   });
 }
 
@@ -106,6 +108,7 @@ async function ask(run: LessonRun, old: Leader, young: Leader): Promise<Writes> 
       right: alone.outcome === 'ok' ? 2 : 1,
       seen: text.youngCounts(won.held, young.name, old.name, index, held.length, shownOutcome(alone)),
     }),
+    thenShows: ({ index }) => ({ entries: [index] }),
   });
 }
 

@@ -1,0 +1,10 @@
+import { namedIn } from '../diagram/texts/ring/named.ts';
+import { topicsIn } from '../diagram/texts/stage/topics.ts';
+import type { StageDetails } from '../view.ts';
+import type { LessonScene } from './messages.ts';
+
+/** The details of the teacher's sentence. An older page states none, so its words are searched for them. */
+export function detailsOf(lesson: LessonScene | null): StageDetails | undefined {
+  if (lesson === null) return undefined;
+  return lesson.shows ?? { ...topicsIn(lesson.text), entries: namedIn(lesson.text, []).indexes };
+}
