@@ -1,12 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { normalizePath, parseSync, type Plugin } from 'vite';
+import { RELEASED_IMPORTS } from './released-imports.ts';
 import { ROOT } from './setup.mjs';
 
 const LAB = normalizePath(join(ROOT, 'src/lab'));
-/** The folder of all texts before the lab was grouped by feature. Older translations import relative to it. */
-const FORMER_TEXTS = `${LAB}/texts`;
-const BANNERS = `${LAB}/shell/banners.ts`;
+const BANNERS = normalizePath(join(ROOT, 'src/lab/shell/banners.ts'));
 const FALLBACK = normalizePath(join(ROOT, 'scripts/translation-fallback.ts'));
 /** The ids of generated modules start with these. The path of a texts module follows `MERGED`. */
 const MERGED = '\0translated:';
@@ -33,14 +32,14 @@ export function translation(folder: string): Plugin {
     return english.has(path) ? `${MERGED}${path}.js` : `${root}/${path}`;
   };
 
-  /** Resolves the imports of a translated module relative to the English one, or relative to its former path. */
+  /** Resolves an import of a translated module. The result does not depend on the feature that has the module today. */
   const importOf = (path: string, source: string): string | undefined => {
-    const sibling = moduleAt(posix.join(posix.dirname(path), source));
-    const places = [english.get(path) ?? [], `${FORMER_TEXTS}/${path}`].flat();
-    const files = places.flatMap((place) => currentPlaces(posix.join(dirname(place), source)));
-    const file = files.find((each) => existsSync(each));
-    const other = paths.get(file ?? '');
-    return sibling ?? (other === undefined ? file : moduleAt(other));
+    const target = posix.join(posix.dirname(path), source);
+    if (!target.startsWith('../')) return moduleAt(target);
+    const [, ofOtherFeature] = target.split('/texts/');
+    if (ofOtherFeature !== undefined) return moduleAt(ofOtherFeature);
+    const file = RELEASED_IMPORTS[target.replaceAll('../', '')];
+    return file === undefined ? undefined : normalizePath(join(ROOT, file));
   };
 
   return {
@@ -68,17 +67,6 @@ export function translation(folder: string): Plugin {
       return merged(english.get(path) ?? '', `${root}/${path}`);
     },
   };
-}
-
-/**
- * Returns the present paths that a former path may have. The folders `components`, `lessons` and `class` have become
- * features.
- */
-function currentPlaces(file: string): string[] {
-  const [, folder, rest = ''] = /^(components|lessons|class)\/(.+)/.exec(posix.relative(LAB, file)) ?? [];
-  if (folder === undefined) return [file];
-  const features = { lessons: ['learn/lessons'], class: ['classroom'] }[folder] ?? readdirSync(LAB);
-  return features.map((feature) => `${LAB}/${feature}/${rest}`);
 }
 
 /** The names of a module's exported values. True: the value is a table of texts, which is an object literal. */

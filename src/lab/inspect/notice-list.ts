@@ -2,9 +2,9 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { controls } from '../common/controls.ts';
-import { formatTime } from '../common/texts/format.ts';
 import { icon } from '../common/icons.ts';
 import { Resized } from '../common/resized.ts';
+import { timeOfDay } from '../common/time-labels.ts';
 import { deviceTime } from '../page-time.ts';
 import type { Notice } from '../view.ts';
 import { answerStyles, panelAnswer, panelHeading } from './panel-answer.ts';
@@ -133,12 +133,12 @@ function answerOf(notices: readonly Notice[]): unknown {
   if (oldest === undefined) return panelAnswer(text.nothingYet);
   const faults = notices.filter(({ isFault }) => isFault === true);
   const errors = notices.filter(({ level }) => level === 'error');
-  return panelAnswer(text.seen(faults.length, errors.length), text.since(formatTime(oldest.time)));
+  return panelAnswer(text.seen(faults.length, errors.length), text.since(timeOfDay(oldest.time)));
 }
 
 function noticeRow({ time, level, text: sentence, isFault = false }: Notice): unknown {
   return html`<li>
-    <time class="soft number" datetime=${new Date(deviceTime(time)).toISOString()}>${formatTime(time)}</time>
+    <time class="soft number" datetime=${new Date(deviceTime(time)).toISOString()}>${timeOfDay(time)}</time>
     <span class="mark ${TONES[level]}"
       >${level === 'info' ? null : icon(level)}<span class="hidden-text"
         >${isFault ? text.fault : level}</span

@@ -7,9 +7,9 @@ import {
 } from '../../check/traces/trace-invariants.ts';
 import { countOf, runOf } from '../../trace/events/event.ts';
 import { controls } from '../common/controls.ts';
-import { formatTime } from '../common/texts/format.ts';
 import { icon } from '../common/icons.ts';
 import { RevealEvent } from '../common/reveal.ts';
+import { timeOfDay } from '../common/time-labels.ts';
 import type { LiveNodesView, TestView } from '../view.ts';
 import * as text from './texts/promises.ts';
 import * as views from '../shell/texts/views.ts';
@@ -108,7 +108,7 @@ function eventButton(event: EventReference): unknown {
 }
 
 function placeOf({ name, node, seq, time }: EventReference): string {
-  return text.event(formatTime(time), name ?? node, `${runOf(seq)}:${countOf(seq)}`);
+  return text.event(timeOfDay(time), name ?? node, `${runOf(seq)}:${countOf(seq)}`);
 }
 
 declare global {

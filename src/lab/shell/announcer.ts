@@ -1,7 +1,7 @@
 import { LitElement, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../common/controls.ts';
-import type { PageView } from '../view.ts';
+import { hearsNoLeader, type PageView } from '../view.ts';
 import * as text from './texts/announcer.ts';
 import * as ownNode from './texts/own-node.ts';
 import { statusText } from './texts/status.ts';
@@ -29,7 +29,7 @@ export class LiveAnnouncer extends LitElement {
     return html`<div class="hidden-text">
       <p>${ownNode.thisNodeIs} ${view?.status.name ?? ownNode.noName}</p>
       <p role="status" aria-label=${ownNode.state} aria-atomic="true">
-        ${view && (view.simulated?.seatText ?? statusText(view))}
+        ${view && (view.simulated?.seatText ?? statusText(view, hearsNoLeader(view)))}
       </p>
       <p role="status" aria-label=${text.subject}>${this.text}</p>
     </div>`;

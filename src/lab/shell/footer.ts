@@ -1,5 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { version } from '../../../package.json';
 import { controls } from '../common/controls.ts';
 import { formatCount } from '../common/texts/format.ts';
 import type { OfflineView, PageView } from '../view.ts';
@@ -40,7 +41,7 @@ export class Footer extends LitElement {
   override render(): unknown {
     return html`<footer class="soft">
       ${this.view === null ? null : this.#renderState(this.view)}
-      <span class="version">${text.release}</span>
+      <span class="version">${text.release.replace('{version}', version)}</span>
     </footer>`;
   }
 

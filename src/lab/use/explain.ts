@@ -5,9 +5,9 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import { storyOf } from '../../trace/story/story.ts';
 import type { TraceStory, Telling } from '../../trace/story/telling.ts';
 import { storyOfTries } from '../../trace/story/tried-story.ts';
+import { timeOfDay } from '../common/time-labels.ts';
 import { deviceTime } from '../page-time.ts';
 import { timeOf, type PageController } from '../view.ts';
-import { formatTime } from '../common/texts/format.ts';
 import type { OperationRecord } from './operation.ts';
 import * as text from './texts/explain.ts';
 
@@ -62,6 +62,6 @@ async function eventsSince(from: number, { api, view }: PageController): Promise
 function tellingOf({ view: { status } }: PageController): Telling {
   return {
     nameOf: (id) => status.members.find((member) => member.id === id)?.name ?? text.formerMember,
-    clock: formatTime,
+    clock: timeOfDay,
   };
 }

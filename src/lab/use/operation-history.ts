@@ -2,7 +2,7 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { controls } from '../common/controls.ts';
-import { formatTime } from '../common/texts/format.ts';
+import { timeOfDay } from '../common/time-labels.ts';
 import { describeOperation } from './texts/operation.ts';
 import type { OperationRecord } from './operation.ts';
 import { outcomeView, whyView } from '../common/outcome.ts';
@@ -63,7 +63,7 @@ function recordRow(record: OperationRecord): unknown {
   return html`<li>
     <div class="what">
       <span class="mono">${describeOperation(record.operation)}</span>
-      <span class="soft number">${formatTime(record.startedAt)}</span>
+      <span class="soft number">${timeOfDay(record.startedAt)}</span>
     </div>
     <div class="outcome">${outcomeView(record)}</div>
     ${whyView(record)}

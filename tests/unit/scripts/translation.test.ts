@@ -15,9 +15,9 @@ const TRANSLATION = {
   // These two import as modules did when all texts had one folder.
   'lessons/hindrance.ts': `
     import type { Action } from '../../components/action.ts';
-    import { hueOf } from '../../components/names.ts';
+    import { hasEnded } from '../../view.ts';
     import { plural, sentence } from '../format.ts';
-    export const broken = sentence(plural(2, 'Fehler', 'Viele Fehler') + ' ' + typeof hueOf);`,
+    export const broken = sentence(plural(2, 'Fehler', 'Viele Fehler') + ' ' + typeof hasEnded);`,
   'banners.ts': `
     import { isOfLesson } from '../lessons/rule-prefix.ts';
     import { hasEnded } from '../view.ts';

@@ -1,5 +1,3 @@
-import { deviceTime } from '../../page-time.ts';
-
 const INTEGER = new Intl.NumberFormat('en');
 export const SHOWN_CHARACTERS = 160;
 
@@ -15,9 +13,9 @@ export function formatMs(ms: number): string {
   return `${ms.toFixed(ms < 100 ? 1 : 0)} ms`;
 }
 
-/** The time of day for a moment of the page's clock, on a 24-hour clock. */
+/** The time of day for a moment of the device's clock, on a 24-hour clock. */
 export function formatTime(timeMs: number): string {
-  return new Date(deviceTime(timeMs)).toLocaleTimeString('en-GB');
+  return new Date(timeMs).toLocaleTimeString('en-GB');
 }
 
 /**

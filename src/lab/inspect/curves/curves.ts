@@ -2,9 +2,9 @@ import { LitElement, css, html, unsafeCSS } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { controls } from '../../common/controls.ts';
-import { formatTime } from '../../common/texts/format.ts';
 import { InSight } from '../../common/in-sight.ts';
 import { Palette } from '../../common/palette.ts';
+import { timeOfDay } from '../../common/time-labels.ts';
 import { pageTime } from '../../page-time.ts';
 import * as text from '../texts/curves/curves.ts';
 import * as views from '../../shell/texts/views.ts';
@@ -195,7 +195,7 @@ function newestValues(curve: Curve, data: CurveData): string {
 /** `moment`: seconds since the epoch. */
 function valuesAt(curve: Curve, data: CurveData, moment: number): string {
   const values = valuesOf(curve, data, data.seconds.indexOf(Math.floor(moment)));
-  const time = formatTime(1000 * moment);
+  const time = timeOfDay(1000 * moment);
   return values === null ? text.nothingAt(time) : text.at(values, time);
 }
 

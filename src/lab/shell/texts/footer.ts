@@ -1,6 +1,5 @@
-import { version } from '../../../../package.json';
-
-export const release = `tabraft ${version}`;
+/** The page replaces `{version}`. */
+export const release = 'tabraft {version}';
 export const signaling = 'Signaling';
 export const offlineUse = 'Offline use';
 export const nothingLost = 'Nothing refused or lost';

@@ -1,9 +1,8 @@
 import { roles } from '../../common/texts/roles.ts';
-import { hearsNoLeader, type PageView } from '../../view.ts';
+import type { PageView } from '../../view.ts';
 
 /** The state in a sentence. It changes only with phase, role and leader, so that screen readers can announce it. */
-export function statusText(view: PageView): string {
-  const { phase, paused, status } = view;
+export function statusText({ phase, paused, status }: PageView, hearsNoLeader: boolean): string {
   const { name, role, leader } = status;
   if (phase === 'removed') return 'Removed: the cluster continues without this tab';
   if (phase === 'crashed') return 'Crashed on purpose: this node does nothing until it is restarted';
@@ -13,7 +12,7 @@ export function statusText(view: PageView): string {
   if (phase === 'joining') return 'Joining the cluster';
   if (phase === 'alone') return 'Alone: this tab leads a cluster of one';
   if (role === 'candidate') return 'Election: this tab asks for votes, or first whether it would get them';
-  if (hearsNoLeader(view)) return 'No leader heard: this tab waits for one';
+  if (hearsNoLeader) return 'No leader heard: this tab waits for one';
   if (phase === 'no-quorum') return `No quorum: ${roles[role].toLowerCase()} without a majority`;
   if (role === 'leader') return 'Ready: this tab leads';
   const part = role === 'learner' ? 'learns' : role === 'observer' ? 'observes' : 'follows';

@@ -114,7 +114,7 @@ describe('a tab for which the cluster has no room', () => {
     const view = readyView();
     const status = { ...view.status, role: 'observer', name: null, leader: 'A' } as const;
     const observing: PageView = { ...view, phase: 'ready', status };
-    expect(statusText(observing)).toBe('Ready: A leads, this tab observes');
+    expect(statusText(observing, false)).toBe('Ready: A leads, this tab observes');
     expect(marksOf(observing).map(({ title }) => title)).toEqual(['This tab observes']);
   });
 });

@@ -128,7 +128,10 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
   const { choice, host, moment } = sight;
   const { ends, state, path } = link;
   const about = { kind: 'link', ends } as const;
-  const said = linkText(moment.rules, ...ends);
+  const [one, other] = ends;
+  const there = linkState(moment.rules, one, other).state;
+  const back = linkState(moment.rules, other, one).state;
+  const said = linkText(moment.rules, one, other, there, back);
   const name = path === null ? said : withPath(said, path);
   const isChosen = choice.isChosen(about);
   const remedy = isMendable && heal !== null ? { ...heal, spoken: text.healLink(heal.label, ...ends) } : null;

@@ -65,7 +65,7 @@ function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string)
   return html`<i
     class="box write committed ${isNamed ? 'named' : ''}"
     style="--term: ${counter + 1}"
-    title=${text.register(register)}
+    title=${text.register(withShortKey(register))}
     ><bdi>${value === null ? text.deleted : shortValue(value)}</bdi
     ><small>${text.namedTag(register)}</small></i
   >`;
@@ -75,7 +75,7 @@ function phasesOf(operation: Phases | null, isWide: boolean): unknown {
   if (operation === null) return nothing;
   const { storing, outcome } = operation;
   return html`<span class="${outcome === null && storing === null ? 'now' : ''}"
-      >${text.firstPhase(operation, isWide)}</span
+      >${text.firstPhase(withShortKey(operation), isWide)}</span
     >
     <span class="${outcome === null && storing !== null ? 'now' : ''}"
       >${text.secondPhase(operation, isWide)}</span
@@ -85,6 +85,12 @@ function phasesOf(operation: Phases | null, isWide: boolean): unknown {
 export function spokenRegisters({ detail: { registers } }: LiveNode): string {
   const { held = [], operation = null } = registers ?? {};
   const phases =
-    operation === null ? [] : [text.firstPhase(operation, true), text.secondPhase(operation, true)];
-  return [...held.map(text.register), ...phases].join('. ');
+    operation === null
+      ? []
+      : [text.firstPhase(withShortKey(operation), true), text.secondPhase(operation, true)];
+  return [...held.map(withShortKey).map(text.register), ...phases].join('. ');
+}
+
+function withShortKey<T extends { readonly key: string }>(keyed: T): T {
+  return { ...keyed, key: shortKey(keyed.key) };
 }

@@ -1,5 +1,5 @@
 import type { FaultRule } from '../../../api.ts';
-import { linkState, type LinkFaultState } from '../../../../faults/rules.ts';
+import type { LinkFaultState } from '../../../../faults/rules.ts';
 
 const STATES: Readonly<Record<LinkFaultState, string>> = {
   open: 'works',
@@ -24,10 +24,14 @@ export function withPath(link: string, path: keyof typeof WAYS): string {
   return `${link}. It runs ${WAYS[path]}`;
 }
 
-/** What the rules do to a link, in one sentence for both directions. */
-export function linkText(rules: readonly FaultRule[], one: string, other: string): string {
-  const there = linkState(rules, one, other).state;
-  const back = linkState(rules, other, one).state;
+/** What the rules do to a link, in one sentence for both directions. Older translations read `_rules` instead of the states. */
+export function linkText(
+  _rules: readonly FaultRule[],
+  one: string,
+  other: string,
+  there: LinkFaultState,
+  back: LinkFaultState,
+): string {
   if (there === back) return `The link between ${one} and ${other} ${STATES[there]}`;
   return `From ${one} to ${other} the link ${STATES[there]}, and back it ${STATES[back]}`;
 }

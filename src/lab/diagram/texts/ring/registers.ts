@@ -1,4 +1,3 @@
-import { shortKey } from '../../../common/entry-label.ts';
 import type { Phases, Tagged } from '../../../node/contract.ts';
 
 export const phases = 'its newest operation';
@@ -16,12 +15,12 @@ export function namedTag(tagged: Tagged): string {
 }
 
 export function register(held: Tagged & { readonly key: string }): string {
-  return `${shortKey(held.key)} is ${held.value ?? deleted}, with the tag ${tag(held)}`;
+  return `${held.key} is ${held.value ?? deleted}, with the tag ${tag(held)}`;
 }
 
 /** `isLong`: there is room for the operation's kind and key. */
 export function firstPhase({ kind, key, queried }: Phases, isLong: boolean): string {
-  return `1 query${isLong ? ` (${kind} ${shortKey(key)})` : ''}: ${answers(queried)}`;
+  return `1 query${isLong ? ` (${kind} ${key})` : ''}: ${answers(queried)}`;
 }
 
 export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolean): string {

@@ -1,0 +1,7 @@
+import { deviceTime } from '../page-time.ts';
+import { formatTime } from './texts/format.ts';
+
+/** The time of day for a moment of the page's clock. */
+export function timeOfDay(at: number): string {
+  return formatTime(deviceTime(at));
+}
