@@ -23,7 +23,7 @@ const IN_NODE = { environment: 'node', testTimeout: 300_000 };
 const LONG = [
   'tests/sim/command.test.ts',
   'tests/unit/cluster/guests/network/network.test.ts',
-  'tests/unit/lab/{consistency/library,learn/lessons/lessons}.test.ts',
+  'tests/unit/lab/{consistency/library,lessons/lessons}.test.ts',
   'tests/unit/scripts/{npm-shell,start}.test.ts',
   'tests/unit/signaling/{redis/fleet,redis/redis,server/server,options/turn}.test.ts',
   'tests/unit/testing/explore.test.ts',

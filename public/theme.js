@@ -1,5 +1,5 @@
 // Puts the theme that was chosen in force before the first paint. A module would come after it, and the
-// page's Content-Security-Policy runs no script that stands in the page: src/lab/shell/theme.ts does the same
+// page's Content-Security-Policy runs no script that stands in the page: src/lab/common/look/theme.ts does the same
 // whenever another theme is chosen, and a test holds the two together.
 (() => {
   let theme = null;

@@ -29,6 +29,6 @@ export async function buildTimeline() {
   const chunk = outputs.find((output) => output.type === 'chunk');
   if (chunk === undefined)
     throw new Error('The page’s script could not be built: run npm ci, and try again.');
-  const style = await readFile(join(ROOT, 'src/lab/shell/theme.css'), 'utf8');
+  const style = await readFile(join(ROOT, 'src/lab/common/look/theme.css'), 'utf8');
   return { script: chunk.code, style, moduleIds: chunk.moduleIds };
 }

@@ -5,7 +5,7 @@ import { rolldown } from 'rolldown';
 import type { Plugin } from 'vite';
 import { ROOT } from './setup.mjs';
 
-const SERVICE_WORKER = join(ROOT, 'src/lab/offline/service-worker.ts');
+const SERVICE_WORKER = join(ROOT, 'src/lab/site/service-worker.ts');
 /** Files of `public/` that index.html loads. Their names have no hashes. */
 const UNHASHED = /(?<=\b(?:href|src)="\.\/)[\w-][\w.-]*(?=")/g;
 

@@ -8,8 +8,8 @@ export const RELEASED_IMPORTS: Readonly<Record<string, string>> = {
   'common/entry-label.ts': 'src/lab/common/entry-label.ts',
   'core/level.ts': 'scripts/former-values.ts',
   'faults/rules.ts': 'src/faults/rules.ts',
-  'lessons/rule-prefix.ts': 'src/lab/learn/lessons/rule-prefix.ts',
+  'lessons/rule-prefix.ts': 'src/lab/model/rule-prefix.ts',
   'package.json': 'package.json',
   'page-time.ts': 'scripts/former-values.ts',
-  'view.ts': 'src/lab/view.ts',
+  'view.ts': 'src/lab/model/view.ts',
 };

@@ -5,7 +5,7 @@ import { RELEASED_IMPORTS } from './released-imports.ts';
 import { ROOT } from './setup.mjs';
 
 const LAB = normalizePath(join(ROOT, 'src/lab'));
-const BANNERS = normalizePath(join(ROOT, 'src/lab/shell/banners.ts'));
+const BANNERS = normalizePath(join(ROOT, 'src/lab/shell/banners/banners.ts'));
 const FALLBACK = normalizePath(join(ROOT, 'scripts/translation-fallback.ts'));
 /** The ids of generated modules start with these. The path of a texts module follows `MERGED`. */
 const MERGED = '\0translated:';

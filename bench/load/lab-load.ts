@@ -1,4 +1,4 @@
-import type { Failure } from '../../src/lab/api.ts';
+import type { Failure } from '../../src/lab/model/api.ts';
 import type { LoadResult } from '../samples.ts';
 import { runLoad, type Load } from './load.ts';
 import { valueOf } from './values.ts';

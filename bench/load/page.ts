@@ -1,4 +1,4 @@
-import type { Tabraft } from '../../src/lab/api.ts';
+import type { Tabraft } from '../../src/lab/model/api.ts';
 import { animateBare } from './animation.ts';
 import { commitGap, drawnTimeout } from './failover.ts';
 import { frameTimes } from './frames.ts';

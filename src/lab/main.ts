@@ -1,19 +1,19 @@
 import type { PageConfig } from '../config/schema.ts';
 import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/lab.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol/messages.ts';
-import { addressedView, followHistory, pushView, replaceView } from './address-bar.ts';
-import { classLinkIn } from './classroom/link.ts';
-import { LabController } from './controller.ts';
-import { loadConfig } from './load-config.ts';
-import { prepareWorker } from './node-worker.ts';
-import { OfflineCopy } from './offline/offline-copy.ts';
-import { fatalOf, StartError } from './start-error.ts';
+import { addressedView, followHistory, pushView, replaceView } from './site/address-bar.ts';
+import { classLinkIn } from './real/viewers/link.ts';
+import { LabController } from './real/controller.ts';
+import { loadConfig } from './site/load-config.ts';
+import { prepareWorker } from './real/node-worker.ts';
+import { OfflineCopy } from './site/offline-copy.ts';
+import { fatalOf, StartError } from './site/start-error.ts';
 import './shell/app.ts';
 import type { LabApp } from './shell/app.ts';
-import type { Tabraft } from './api.ts';
-import type { SimulateWish } from './simulated/contract.ts';
+import type { Tabraft } from './model/api.ts';
+import type { SimulateWish } from './model/simulation.ts';
 import { closeDialogs } from './shell/close-dialogs.ts';
-import { destinationOf, viewName } from './shell/view-name.ts';
+import { destinationOf, viewName } from './shell/sections/view-name.ts';
 
 declare global {
   interface Window {
@@ -81,7 +81,7 @@ function openFirstView(app: LabApp, { carriedLink }: LabController): void {
 
 async function showAddressed(real: LabApp): Promise<void> {
   const needsSimulator = real.hidden !== false || destinationOf(addressedView()).isSimulated;
-  const simulator = needsSimulator ? await import('./simulated/page.ts') : null;
+  const simulator = needsSimulator ? await import('./shell/simulated-page.ts') : null;
   // The user may have moved on while the simulator was loading.
   const { isSimulated, place } = destinationOf(addressedView());
   if (simulator === null) real.showPlace(place);
@@ -124,11 +124,11 @@ async function follow(link: Fragment): Promise<void> {
 
 /** The simulator is loaded only when it is used. */
 function simulate(wish: SimulateWish): Promise<void> {
-  return withApp(async (app) => (await import('./simulated/page.ts')).showSimulated(app, wish));
+  return withApp(async (app) => (await import('./shell/simulated-page.ts')).showSimulated(app, wish));
 }
 
 function tell(name: string, isLinked: boolean): Promise<void> {
-  return withApp(async (app) => (await import('./stories/page.ts')).showStory(app, name, isLinked));
+  return withApp(async (app) => (await import('./shell/story-page.ts')).showStory(app, name, isLinked));
 }
 
 async function withApp(act: (app: LabApp) => Promise<void>): Promise<void> {

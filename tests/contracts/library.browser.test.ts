@@ -10,7 +10,7 @@ import {
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import { deriveKeys } from '../../src/cluster/net/secret.ts';
 import type { FaultRule } from '../../src/faults/rule.ts';
-import type { LabMessage } from '../../src/lab/tabs/messages.ts';
+import type { LabMessage } from '../../src/lab/real/tabs/messages.ts';
 import { createId } from '../../src/base/base64url.ts';
 import { trackResources } from './support/resources.ts';
 import { browserMeshWeb } from '../../src/cluster/browser/mesh-web.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { FRAME_VERSIONS } from '../../src/transport/framing.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
-import { Pairing } from '../../src/lab/pairing/pairing.ts';
+import { Pairing } from '../../src/lab/real/pairing/pairing.ts';
 import type { LinkHost } from '../../src/cluster/mesh/remote/remote-context.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../src/cluster/net/secret.ts';
 import { createId } from '../../src/base/base64url.ts';

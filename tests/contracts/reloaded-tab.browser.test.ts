@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
-import { GoToEvent } from '../../src/lab/shell/go-to.ts';
+import { GoToEvent } from '../../src/lab/common/go-to.ts';
 import '../ui/all-views.ts';
 import { FakeController, readyView } from '../ui/fake-controller.ts';
 

@@ -1,4 +1,4 @@
-import type { ReadResult, WriteResult } from '../../src/lab/api.ts';
+import type { ReadResult, WriteResult } from '../../src/lab/model/api.ts';
 import { agreedLeader, expect, Tab, test, goTo } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TestReport, TestRunOptions } from '../../src/lab/api.ts';
+import type { TestReport, TestRunOptions } from '../../src/lab/model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
 import { PRESETS } from '../../src/faults/presets.ts';
 import { runClient } from './support/client-command.ts';

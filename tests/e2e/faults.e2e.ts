@@ -1,4 +1,4 @@
-import type { LinkCounters } from '../../src/lab/api.ts';
+import type { LinkCounters } from '../../src/lab/model/api.ts';
 import { agreedLeader, connectedTo, expect, Tab, MAIN, test, goTo } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 

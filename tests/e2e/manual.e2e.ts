@@ -76,7 +76,7 @@ test('the code blocks in plain JavaScript call the package correctly', async () 
 });
 
 test('the code blocks for the lab fit window.tabraft', async () => {
-  const api = JSON.stringify(join(ROOT, 'src/lab/api.ts'));
+  const api = JSON.stringify(join(ROOT, 'src/lab/model/api.ts'));
   const sources = await readdir(join(ROOT, 'src'), { recursive: true });
   const references = sources
     .filter((path) => path.endsWith('.d.ts'))

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { WriteResult } from '../../src/lab/api.ts';
+import type { WriteResult } from '../../src/lab/model/api.ts';
 import {
   agreedLeader,
   connectedTo,

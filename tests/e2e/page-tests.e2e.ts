@@ -1,4 +1,4 @@
-import type { TestReport, TestRunOptions } from '../../src/lab/api.ts';
+import type { TestReport, TestRunOptions } from '../../src/lab/model/api.ts';
 import { expect, test, type Tab, goTo } from './support/fixtures.ts';
 import { shareCluster } from './support/shared-cluster.ts';
 

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test, vi } from 'vitest';
-import type { Tabraft } from '../../src/lab/api.ts';
+import type { Tabraft } from '../../src/lab/model/api.ts';
 import { installGlobals } from './page/globals.ts';
 import { claimsOf, Judge } from './page/judge.ts';
 import type { LabTab } from './page/lab-tab.ts';

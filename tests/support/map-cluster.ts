@@ -1,5 +1,5 @@
-import type { Failure, LabInstruction, LinkCounters, Status } from '../../src/lab/api.ts';
-import type { ClusterPort } from '../../src/lab/consistency/cluster.ts';
+import type { Failure, LabInstruction, LinkCounters, Status } from '../../src/lab/model/api.ts';
+import type { ClusterPort } from '../../src/lab/model/cluster-port.ts';
 
 export const MEMBERS = ['A', 'B', 'C'];
 export const failed: Failure = { outcome: 'failed', code: 'no-leader', reason: 'nobody leads' };

@@ -1,12 +1,18 @@
-import type { FaultRule, LabInstruction, LinkCounters, Status, WriteResult } from '../../src/lab/api.ts';
-import type { ClusterPort, MemberAction } from '../../src/lab/consistency/cluster.ts';
+import type {
+  FaultRule,
+  LabInstruction,
+  LinkCounters,
+  Status,
+  WriteResult,
+} from '../../src/lab/model/api.ts';
+import type { ClusterPort, MemberAction } from '../../src/lab/model/cluster-port.ts';
 import { parseConfig, type PageConfig } from '../../src/config/schema.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
 import { OWN_CAPABILITIES } from '../../src/cluster/mesh/messages/messages.ts';
-import { pageTime } from '../../src/lab/page-time.ts';
-import { linkCounters } from '../../src/lab/tabs/remote-nodes.ts';
-import type { ShownNodeState, PageView } from '../../src/lab/view.ts';
+import { pageTime } from '../../src/lab/model/page-time.ts';
+import { linkCounters } from '../../src/lab/real/tabs/remote-nodes.ts';
+import type { ShownNodeState, PageView } from '../../src/lab/model/view.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
 import type { Storage } from '../../src/storage/common/storage.ts';
 import type { LabStatus } from '../../src/lab/node/contract.ts';

@@ -1,10 +1,10 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { NewerVersionError } from '../../src/core/common/cluster-version.ts';
-import { PATIENCE_MS } from '../../src/lab/shell/banner-list.ts';
-import '../../src/lab/shell/library.ts';
-import '../../src/lab/shell/theme.css';
-import type { PageView } from '../../src/lab/view.ts';
+import { PATIENCE_MS } from '../../src/lab/shell/banners/banner-list.ts';
+import '../../src/lab/common/look/library.ts';
+import '../../src/lab/common/look/theme.css';
+import type { PageView } from '../../src/lab/model/view.ts';
 import { member, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { CHALLENGES } from '../../src/lab/challenges/catalog.ts';
-import { moves } from '../../src/lab/challenges/texts/challenges.ts';
+import { CHALLENGES } from '../../src/lab/simulated/challenges/catalog.ts';
+import { moves } from '../../src/lab/play/texts/challenges.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
-import '../../src/lab/simulated/page.ts';
+import '../../src/lab/shell/simulated-page.ts';
 import { SOLUTIONS, WAIT_MS } from '../support/challenge-solutions.ts';
 import './all-views.ts';
 import { expectInSight, expectReachable } from './reachable.ts';

@@ -1,5 +1,5 @@
-import type { FaultRule, LogEntryView } from '../../src/lab/api.ts';
-import type { LiveNode, Marks, ShownNodeState, PageView } from '../../src/lab/view.ts';
+import type { FaultRule, LogEntryView } from '../../src/lab/model/api.ts';
+import type { LiveNode, Marks, ShownNodeState, PageView } from '../../src/lab/model/view.ts';
 import { liveNode, member, readyView } from './fake-controller.ts';
 
 export const written = (index: number, term: number, key: string, val: string): LogEntryView => ({

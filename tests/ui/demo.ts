@@ -2,9 +2,9 @@
  * The page without a cluster, in the state that `?state=` names; `&busy` lets its numbers run. The states with logs
  * take `&members=` and `&voters=`.
  */
-import type { Status } from '../../src/lab/api.ts';
+import type { Status } from '../../src/lab/model/api.ts';
 import '../../src/lab/shell/app.ts';
-import type { PageView } from '../../src/lab/view.ts';
+import type { PageView } from '../../src/lab/model/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf } from './cluster-of.ts';
 import {

@@ -5,7 +5,7 @@ import type { TraceEvent } from '../../src/trace/events/event.ts';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import type { EventLog } from '../../src/lab/inspect/timeline/event-log.ts';
 import { FakeController, readyView } from './fake-controller.ts';
 import { shiftsWhile, untilPainted } from './painting.ts';

@@ -8,14 +8,14 @@ import type {
   Tabraft,
   TestReport,
   WriteResult,
-} from '../../src/lab/api.ts';
+} from '../../src/lab/model/api.ts';
 import { ClusterError } from '../../src/cluster/api/cluster-error.ts';
 import type { Lock } from '../../src/cluster/index.ts';
-import type { Entered, ShownCode } from '../../src/lab/pairing/pairing.ts';
+import type { Entered, ShownCode } from '../../src/lab/real/pairing/pairing.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
 import { formatEvent } from '../../src/trace/events/event.ts';
 import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
-import { courseOf } from '../../src/lab/consistency/course.ts';
+import { courseOf } from '../../src/lab/model/course.ts';
 import { checkOperations } from '../../src/check/linearizability.ts';
 import type {
   LessonAct,
@@ -26,7 +26,7 @@ import type {
   PageController,
   PageView,
   TestView,
-} from '../../src/lab/view.ts';
+} from '../../src/lab/model/view.ts';
 import type { StatesExcerpt } from '../../src/lab/node/contract.ts';
 import { excerptOf } from '../../src/lab/node/excerpt.ts';
 import { machineWith } from '../support/machine-with.ts';

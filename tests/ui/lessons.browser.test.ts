@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
+import { LESSONS } from '../../src/lab/lessons/common/catalog.ts';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import '../../src/lab/shell/theme.css';
-import type { LessonMoment } from '../../src/lab/view.ts';
+import '../../src/lab/common/look/theme.css';
+import type { LessonMoment } from '../../src/lab/model/view.ts';
 import { FakeController, lessonView, liveNode, member, readyView } from './fake-controller.ts';
 import { FONTS, setFont } from './fonts.ts';
 

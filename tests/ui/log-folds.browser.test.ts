@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import '../../src/lab/inspect/logs/logs.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { liveNode, readyView } from './fake-controller.ts';
 
 const cell = (name: string) => page.getByRole('gridcell', { name });

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
-import { pageTime } from '../../src/lab/page-time.ts';
+import { pageTime } from '../../src/lab/model/page-time.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
-import '../../src/lab/simulated/page.ts';
+import '../../src/lab/shell/simulated-page.ts';
 import type { TraceEvent } from '../../src/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf } from './cluster-of.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import '../../src/lab/inspect/notice-list.ts';
 import type { NoticeList } from '../../src/lab/inspect/notice-list.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { notice } from './fake-controller.ts';
 import { shiftsWhile, untilPainted } from './painting.ts';
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { CodeProblem, Entered, ShownCode } from '../../src/lab/pairing/pairing.ts';
+import type { CodeProblem, Entered, ShownCode } from '../../src/lab/real/pairing/pairing.ts';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { FakeController, readyView } from './fake-controller.ts';
 
 let app: LabApp;

@@ -2,7 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { FakeController, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 import { expectInSight, expectReachable } from './reachable.ts';

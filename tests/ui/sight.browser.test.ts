@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { isAsleep, PageVisibility } from '../../src/lab/tabs/visibility.ts';
+import { isAsleep, PageVisibility } from '../../src/lab/real/tabs/visibility.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

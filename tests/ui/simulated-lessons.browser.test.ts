@@ -2,11 +2,11 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
 import { namedIn } from '../../src/lab/diagram/texts/ring/named.ts';
-import { LESSONS } from '../../src/lab/learn/lessons/catalog.ts';
+import { LESSONS } from '../../src/lab/lessons/common/catalog.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
-import '../../src/lab/shell/theme.css';
+import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
-import '../../src/lab/simulated/page.ts';
+import '../../src/lab/shell/simulated-page.ts';
 import { nextTask } from '../../src/storage/common/tasks.ts';
 import { expectInSight } from './reachable.ts';
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { FaultRule } from '../../src/lab/api.ts';
-import type { PageView } from '../../src/lab/view.ts';
+import type { FaultRule } from '../../src/lab/model/api.ts';
+import type { PageView } from '../../src/lab/model/view.ts';
 import { clusterOf, isolationOf, onLink, splitOf, withStates } from './cluster-of.ts';
 import { FONTS, setFont } from './fonts.ts';
 import { shiftsWhile } from './painting.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { page, userEvent, type Locator } from 'vitest/browser';
-import type { FaultRule } from '../../src/lab/api.ts';
+import type { FaultRule } from '../../src/lab/model/api.ts';
 import type { Action } from '../../src/lab/common/action.ts';
 import { clusterOf, isolationOf, onLink, splitOf, withStates } from './cluster-of.ts';
 import { FONTS, setFont } from './fonts.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { cdp, page } from 'vitest/browser';
-import { isCalm } from '../../src/lab/common/reduced-motion.ts';
-import { pageTime } from '../../src/lab/page-time.ts';
-import type { ClientCall } from '../../src/lab/view.ts';
+import { isCalm } from '../../src/lab/common/look/reduced-motion.ts';
+import { pageTime } from '../../src/lab/model/page-time.ts';
+import type { ClientCall } from '../../src/lab/model/view.ts';
 import type { TraceEvent } from '../../src/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
 import {

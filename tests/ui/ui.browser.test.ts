@@ -8,18 +8,18 @@ import indexHtml from '../../index.html?raw';
 import '../../src/lab/shell/app.ts';
 import './all-views.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
-import type { Banner } from '../../src/lab/shell/banner.ts';
-import { bannersOf, marksOf } from '../../src/lab/shell/banners.ts';
-import { faultSentence } from '../../src/lab/inspect/texts/fault-rule.ts';
-import { GoToEvent } from '../../src/lab/shell/go-to.ts';
+import type { Banner } from '../../src/lab/shell/banners/banner.ts';
+import { bannersOf, marksOf } from '../../src/lab/shell/banners/banners.ts';
+import { faultSentence } from '../../src/lab/model/texts/fault-rule.ts';
+import { GoToEvent } from '../../src/lab/common/go-to.ts';
 import { saveText } from '../../src/lab/common/save.ts';
 import type { Timeline } from '../../src/lab/inspect/timeline/timeline.ts';
 import { documentTitle } from '../../src/lab/shell/texts/status.ts';
-import '../../src/lab/shell/theme.css';
-import { applyTheme, chooseTheme, THEME_KEY, type Theme } from '../../src/lab/shell/theme.ts';
-import { VIEWS } from '../../src/lab/shell/views.ts';
-import { whenVisible } from '../../src/lab/shell/when-visible.ts';
-import type { ShownNodeState, PageView } from '../../src/lab/view.ts';
+import '../../src/lab/common/look/theme.css';
+import { applyTheme, chooseTheme, THEME_KEY, type Theme } from '../../src/lab/common/look/theme.ts';
+import { VIEWS } from '../../src/lab/shell/sections/views.ts';
+import { whenVisible } from '../../src/lab/common/when-visible.ts';
+import type { ShownNodeState, PageView } from '../../src/lab/model/view.ts';
 import {
   failedTest,
   FakeController,

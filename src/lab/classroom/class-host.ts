@@ -1,7 +1,7 @@
 import type { ReactiveControllerHost } from 'lit';
 import { questionOf, sceneOf, type ClassQuestion } from './scene.ts';
-import type { Classroom, ClassView } from './teacher.ts';
-import type { PageController, PageView } from '../view.ts';
+import type { Classroom, ClassView } from '../real/viewers/teacher.ts';
+import type { PageController, PageView } from '../model/view.ts';
 
 /** Shows this page to a class. It is loaded when somebody opens one. */
 export class ClassHost {

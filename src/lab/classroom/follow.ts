@@ -1,12 +1,12 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { Trouble } from './follower.ts';
+import type { Trouble } from '../real/viewers/follower.ts';
 import { detailsOf } from './lesson-details.ts';
-import type { ClassScene } from './messages.ts';
+import type { ClassScene } from '../real/viewers/messages.ts';
 import { pictureOf } from './scene.ts';
 import * as text from './texts/follow.ts';
-import { controls } from '../common/controls.ts';
-import '../shell/library.ts';
+import { controls } from '../common/look/controls.ts';
+import '../common/look/library.ts';
 import '../diagram/stage/stage.ts';
 
 /** The follower has chosen an answer. */

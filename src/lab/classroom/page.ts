@@ -1,10 +1,10 @@
 import { fragmentOf, type Fragment } from '../../cluster/lab.ts';
 import type { PageConfig } from '../../config/schema.ts';
 import './follow.ts';
-import { StartError } from '../start-error.ts';
+import { StartError } from '../site/start-error.ts';
 import * as text from './texts/follow.ts';
-import { Follower } from './follower.ts';
-import { foundNext } from './founding.ts';
+import { Follower } from '../real/viewers/follower.ts';
+import { foundNext } from '../real/viewers/founding.ts';
 
 /** Makes this page one that follows a class. It runs no node. */
 export async function followClass(

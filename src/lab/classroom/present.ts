@@ -1,17 +1,17 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { messageOf } from '../../core/common/error-text.ts';
-import { screensOf, type Screen } from '../learn/lessons/screens.ts';
-import { pageTime } from '../page-time.ts';
-import { observedLeader } from '../tabs/observed.ts';
+import { screensOf, type Screen } from '../lessons/screens.ts';
+import { pageTime } from '../model/page-time.ts';
+import { observedLeader } from '../real/tabs/observed.ts';
 import * as text from './texts/present.ts';
-import type { ClassView } from './teacher.ts';
-import type { PageView } from '../view.ts';
+import type { ClassView } from '../real/viewers/teacher.ts';
+import type { PageView } from '../model/view.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
+import { controls } from '../common/look/controls.ts';
 import type { OperationRecord } from '../use/operation.ts';
-import type { Moments } from '../common/playback/moments.ts';
-import type { Playback } from '../common/playback/playback.ts';
+import type { Moments } from '../playback/moments.ts';
+import type { Playback } from '../playback/playback.ts';
 import { drawQrCode, pictureOf, type QrCode } from '../invite/qr-code.ts';
 import '../diagram/stage/stage.ts';
 

@@ -1,9 +1,14 @@
-import { LESSONS } from '../learn/lessons/catalog.ts';
-import { screensOf } from '../learn/lessons/screens.ts';
+import { LESSONS } from '../lessons/common/catalog.ts';
+import { screensOf } from '../lessons/screens.ts';
 import type { BriefEntry } from '../node/contract.ts';
 import { MAX_KEY_LENGTH, shortenEntry, shortenValue, SHOWN_ENTRIES } from '../node/shorten.ts';
-import type { ClientCall, LessonView, LiveNodesView, PageView, Picture } from '../view.ts';
-import { MAX_SCENE_CALLS, MAX_SCENE_ENTRIES, type LessonScene, type ClassScene } from './messages.ts';
+import type { ClientCall, LessonView, LiveNodesView, PageView, Picture } from '../model/view.ts';
+import {
+  MAX_SCENE_CALLS,
+  MAX_SCENE_ENTRIES,
+  type LessonScene,
+  type ClassScene,
+} from '../real/viewers/messages.ts';
 
 /** A question of a lesson, which the class answers with the reader. */
 export interface ClassQuestion {

@@ -1,7 +1,7 @@
-import type { FaultRule, NodeAction, TestRunOptions } from '../api.ts';
+import type { FaultRule, NodeAction, TestRunOptions } from '../model/api.ts';
 import type { PageOperation } from '../use/operation.ts';
-import type { Steer } from '../simulated/contract.ts';
-import type { LessonAct } from '../view.ts';
+import type { Steer } from '../model/simulation.ts';
+import type { LessonAct } from '../model/view.ts';
 
 /** Something done to the cluster, the node or the rules. */
 export type PageCommand =

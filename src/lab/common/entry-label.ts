@@ -1,5 +1,5 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
-import type { LogEntryView } from '../api.ts';
+import type { LogEntryView } from '../model/api.ts';
 import { LESSON_KEY, type ScriptRun } from '../../base/script-keys.ts';
 import * as text from './texts/entry-label.ts';
 

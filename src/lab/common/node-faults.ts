@@ -1,11 +1,11 @@
 import { LitElement, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { NodeAction } from '../api.ts';
+import type { NodeAction } from '../model/api.ts';
 import { ActionEvent, type Action } from './action.ts';
-import { controls } from './controls.ts';
-import { label } from './label.ts';
-import type { ShownNodeState, PageView } from '../view.ts';
-import * as actions from './texts/actions.ts';
+import { controls } from './look/controls.ts';
+import { label } from './look/label.ts';
+import type { ShownNodeState, PageView } from '../model/view.ts';
+import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/node-faults.ts';
 
 export const NODE_ACTION_LABELS: Record<NodeAction, string> = {

@@ -1,5 +1,5 @@
-import { deviceTime } from '../page-time.ts';
-import { formatTime } from './texts/format.ts';
+import { deviceTime } from '../model/page-time.ts';
+import { formatTime } from '../model/texts/format.ts';
 
 /** The time of day for a moment of the page's clock. */
 export function timeOfDay(at: number): string {

@@ -1,15 +1,15 @@
 import * as Comlink from 'comlink';
-import type { TestReport, TestRunOptions, Tabraft } from '../api.ts';
+import type { TestReport, TestRunOptions, Tabraft } from '../model/api.ts';
 import type { HistoryEvent } from '../../check/history/history.ts';
-import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
 import type { InterruptedTest } from './interrupted-test.ts';
 import { reportsOf } from './report.ts';
 import type { TestResult } from './runner.ts';
-import type { TestOptions } from './test-run.ts';
-import { findTest, RULE_PREFIX, TESTS } from './tests/catalog.ts';
+import type { TestOptions } from './common/test-run.ts';
+import { findTest, RULE_PREFIX, TESTS } from './common/catalog.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { pageTimeOf } from '../page-time.ts';
-import type { TestView } from '../view.ts';
+import { pageTimeOf } from '../model/page-time.ts';
+import type { TestView } from '../model/view.ts';
 import type { TestListener, TestWorkerApi } from './test-contract.ts';
 
 /** What a tab may do to members: nothing that costs a person's data. */

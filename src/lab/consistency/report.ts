@@ -1,5 +1,5 @@
-import type { TestReport } from '../api.ts';
-import type { TestView } from '../view.ts';
+import type { TestReport } from '../model/api.ts';
+import type { TestView } from '../model/view.ts';
 
 /** `failed`: the cluster has broken a guarantee. */
 export type TestEnd = 'passed' | 'failed' | 'inconclusive' | 'cancelled';

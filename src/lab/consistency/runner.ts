@@ -1,10 +1,10 @@
-import type { TestObstacle, TestReport } from '../api.ts';
+import type { TestObstacle, TestReport } from '../model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { createRandom } from '../../core/common/random.ts';
-import type { Course } from './course.ts';
+import type { Course } from '../model/course.ts';
 import { describeObstacles } from './obstacles.ts';
-import type { OpenWrite } from './open-write.ts';
+import type { OpenWrite } from '../model/open-write.ts';
 import {
   Cancelled,
   Inconclusive,
@@ -13,10 +13,10 @@ import {
   TestRun,
   type TestOptions,
   type TestRunDeps,
-} from './test-run.ts';
-import type { TestName } from './tests/catalog.ts';
+} from './common/test-run.ts';
+import type { TestName } from './common/catalog.ts';
 import { RUNS } from './tests/runs.ts';
-import { sleep } from './time.ts';
+import { sleep } from './common/time.ts';
 import { WatchedPort } from './watched-port.ts';
 
 /** The report of a test, and the data behind it. */

@@ -1,8 +1,8 @@
-import type { TestObstacle } from '../api.ts';
-import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
+import type { TestObstacle } from '../model/api.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
 import type { TestResult } from './runner.ts';
-import type { TestProgress, TestOptions } from './test-run.ts';
-import type { TestName } from './tests/catalog.ts';
+import type { TestProgress, TestOptions } from './common/test-run.ts';
+import type { TestName } from './common/catalog.ts';
 
 /** What the page asks of the worker that runs its consistency tests, through comlink. */
 export interface TestWorkerApi {

@@ -1,9 +1,9 @@
-import type { FaultRule, LinkCounters, Status, TestObstacle } from '../api.ts';
-import type { ClusterCondition, ClusterPort, MemberAction } from './cluster.ts';
-import { courseOf, type Course, type FaultPeriod, type TimedRequest } from './course.ts';
-import type { Method } from './endpoint.ts';
+import type { FaultRule, LinkCounters, Status, TestObstacle } from '../model/api.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
+import { courseOf, type Course, type FaultPeriod, type TimedRequest } from '../model/course.ts';
+import type { Method } from '../model/endpoint.ts';
 import { ObstacleFinder } from './obstacles.ts';
-import { RULE_PREFIX } from './tests/catalog.ts';
+import { RULE_PREFIX } from './common/catalog.ts';
 
 /** A test gives up if it gets no answer for this long beside an obstacle. */
 const STALL_MS = 10_000;

@@ -1,11 +1,11 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { Algorithm } from '../api.ts';
-import { controls } from '../common/controls.ts';
-import type { Moments } from '../common/playback/moments.ts';
-import type { Playback } from '../common/playback/playback.ts';
+import type { Algorithm } from '../model/api.ts';
+import { controls } from '../common/look/controls.ts';
+import type { Moments } from '../playback/moments.ts';
+import type { Playback } from '../playback/playback.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import type { PageView, Said } from '../view.ts';
+import type { PageView, Said } from '../model/view.ts';
 import './stage/stage.ts';
 import * as text from './texts/cluster.ts';
 

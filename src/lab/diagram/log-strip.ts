@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { formatCount } from '../common/texts/format.ts';
+import { formatCount } from '../model/texts/format.ts';
 import * as text from './texts/log-strip.ts';
 
 const CELLS = 16;

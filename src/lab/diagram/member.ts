@@ -1,14 +1,14 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { MemberStatus, PeerStatus } from '../api.ts';
+import type { MemberStatus, PeerStatus } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { formatMs } from '../common/texts/format.ts';
-import { icon } from '../common/icons.ts';
-import { label } from '../common/label.ts';
+import { controls } from '../common/look/controls.ts';
+import { formatMs } from '../model/texts/format.ts';
+import { icon } from '../common/look/icons.ts';
+import { label } from '../common/look/label.ts';
 import { hueOf } from '../common/names.ts';
-import type { ShownNodeState, PageView } from '../view.ts';
-import * as actions from '../common/texts/actions.ts';
+import type { ShownNodeState, PageView } from '../model/view.ts';
+import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/member.ts';
 import { roles } from '../common/texts/roles.ts';
 

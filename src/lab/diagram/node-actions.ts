@@ -1,10 +1,10 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { Role } from '../api.ts';
+import type { Role } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
-import * as actions from '../common/texts/actions.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
+import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/node-actions.ts';
 
 /** What can be done to this tab's own node. */

@@ -1,15 +1,15 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
 import { Resized } from '../common/resized.ts';
 import { timeOfDay } from '../common/time-labels.ts';
-import { deviceTime } from '../page-time.ts';
-import type { Notice } from '../view.ts';
-import { answerStyles, panelAnswer, panelHeading } from './panel-answer.ts';
+import { deviceTime } from '../model/page-time.ts';
+import type { Notice } from '../model/view.ts';
+import { answerStyles, panelAnswer, panelHeading } from './common/panel-answer.ts';
 import * as text from './texts/notice-list.ts';
-import * as views from '../shell/texts/views.ts';
+import * as views from '../common/texts/views.ts';
 
 const TONES = { info: 'calm', warning: 'doubt', error: 'bad' } as const;
 

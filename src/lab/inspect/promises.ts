@@ -6,13 +6,13 @@ import {
   type TraceVerdict,
 } from '../../check/traces/trace-invariants.ts';
 import { countOf, runOf } from '../../trace/events/event.ts';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import { timeOfDay } from '../common/time-labels.ts';
-import type { LiveNodesView, TestView } from '../view.ts';
+import type { LiveNodesView, TestView } from '../model/view.ts';
 import * as text from './texts/promises.ts';
-import * as views from '../shell/texts/views.ts';
+import * as views from '../common/texts/views.ts';
 
 const MARKS = { holds: 'ok', violated: 'failed', unknown: 'unknown' } as const;
 const TONES = { holds: 'good', violated: 'bad', unknown: 'calm' } as const;

@@ -4,8 +4,8 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { describeTraceEvent, Names } from '../../trace/events/describe.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import * as text from './texts/search.ts';
-import { controls } from '../common/controls.ts';
-import type { Playback } from '../common/playback/playback.ts';
+import { controls } from '../common/look/controls.ts';
+import type { Playback } from '../playback/playback.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import { timeLabel } from './timeline/scale.ts';
 

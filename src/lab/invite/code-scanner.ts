@@ -1,6 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, query, state } from 'lit/decorators.js';
-import { controls } from '../common/controls.ts';
+import { controls } from '../common/look/controls.ts';
 import * as text from './texts/code-scanner.ts';
 
 /** How often the picture is searched. A search takes some 20 ms on a phone. */

@@ -1,4 +1,4 @@
 /** The view Invite, which is loaded when it is opened. */
 import '@awesome.me/webawesome/dist/components/input/input.js';
-import '../classroom/class-panel.ts';
+import './class-panel.ts';
 import './join.ts';

@@ -1,19 +1,19 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import type { Entered, ShownCode } from '../pairing/pairing.ts';
+import type { Entered, ShownCode } from '../real/pairing/pairing.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { OpenPairing } from '../view.ts';
+import type { OpenPairing } from '../model/view.ts';
 import { ActionEvent } from '../common/action.ts';
 import './code-scanner.ts';
 import type { ScannedEvent } from './code-scanner.ts';
-import { controls } from '../common/controls.ts';
-import { largeDialog } from '../common/dialog-styles.ts';
-import { icon } from '../common/icons.ts';
+import { controls } from '../common/look/controls.ts';
+import { largeDialog } from '../common/look/dialog-styles.ts';
+import { icon } from '../common/look/icons.ts';
 import { opensHereOnly } from './join-link.ts';
 import { PROBLEMS } from './texts/pairing-problems.ts';
 import { drawQrCode, type QrCode } from './qr-code.ts';
 import './shown-code.ts';
-import * as actions from '../common/texts/actions.ts';
+import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/pairing-dialog.ts';
 
 /** A code on the screen. An offer is shown as a link, so that a phone's camera opens the page with it. */

@@ -1,12 +1,12 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { messageOf } from '../../core/common/error-text.ts';
-import { controls } from '../common/controls.ts';
-import { largeDialog } from '../common/dialog-styles.ts';
-import { icon } from '../common/icons.ts';
+import { controls } from '../common/look/controls.ts';
+import { largeDialog } from '../common/look/dialog-styles.ts';
+import { icon } from '../common/look/icons.ts';
 import { opensHereOnly } from './join-link.ts';
 import { drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
-import * as actions from '../common/texts/actions.ts';
+import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/qr-dialog.ts';
 
 /** The member's link for a camera across the table: as large as the window allows, and dark on light in both themes. */

@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
 import { pictureOf, type QrCode } from './qr-code.ts';
 import * as text from './texts/shown-code.ts';
 

@@ -1,11 +1,11 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { LessonDescription } from './lessons/catalog.ts';
+import type { LessonDescription } from '../lessons/common/catalog.ts';
 import { ActionEvent } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
-import type { LessonAct, LessonMoment, LessonView, Said, TimelineSpan } from '../view.ts';
-import { placeAfter, screensOf, type Screen } from './lessons/screens.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
+import type { LessonAct, LessonMoment, LessonView, Said, TimelineSpan } from '../model/view.ts';
+import { placeAfter, screensOf, type Screen } from '../lessons/screens.ts';
 import * as text from './texts/lessons/lesson.ts';
 
 /** Returns to the list of lessons. */

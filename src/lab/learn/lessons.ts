@@ -1,17 +1,17 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { LESSONS, type LessonDescription } from './lessons/catalog.ts';
-import { hindranceOf } from './lessons/hindrance.ts';
+import { LESSONS, type LessonDescription } from '../lessons/common/catalog.ts';
+import { hindranceOf } from '../lessons/hindrance.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
-import { label } from '../common/label.ts';
-import type { LessonView, PageView } from '../view.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
+import { label } from '../common/look/label.ts';
+import type { LessonView, PageView } from '../model/view.ts';
 import { TurnToEvent } from './lesson.ts';
 import { openingLink } from './opening-link.ts';
 import { rememberLesson, seenLessons } from './seen.ts';
 import * as text from './texts/lessons/lessons.ts';
-import * as views from '../shell/texts/views.ts';
+import * as views from '../common/texts/views.ts';
 
 const COURSES = [
   { course: 1, title: text.firstCourse },

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 import { ActionEvent } from '../common/action.ts';
-import { icon } from '../common/icons.ts';
+import { icon } from '../common/look/icons.ts';
 import { watch } from './texts/lessons/lessons.ts';
 
 /** Plays the opening story. */

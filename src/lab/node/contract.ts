@@ -6,7 +6,7 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import type { TracePage } from '../../trace/log/log.ts';
 import type { ScriptRun } from '../../base/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
-import type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../api.ts';
+import type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../model/api.ts';
 
 /** What the lab's page and its worker say to each other, besides what every node offers. */
 

@@ -1,4 +1,4 @@
-import type { LogEntryView } from '../api.ts';
+import type { LogEntryView } from '../model/api.ts';
 import { decodeEpochCommand } from '../../core/abd/epochs.ts';
 import { DecodeError } from '../../core/common/bytes.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';

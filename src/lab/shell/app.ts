@@ -2,36 +2,36 @@ import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import './announcer.ts';
+import './frame/announcer.ts';
 import { styles } from './app-styles.ts';
 import { ChosenAlgorithm } from './chosen-algorithm.ts';
 import '../diagram/cluster.ts';
-import type { ConfirmDialog } from './confirm-dialog.ts';
-import { showInTabStrip } from './document-face.ts';
-import './fatal-error.ts';
-import type { Fatal } from './fatal-error.ts';
-import './footer.ts';
-import { ArrivedEvent } from './go-to.ts';
-import './header.ts';
-import './library.ts';
+import type { ConfirmDialog } from './frame/confirm-dialog.ts';
+import { showInTabStrip } from './frame/document-face.ts';
+import './frame/fatal-error.ts';
+import type { Fatal } from './frame/fatal-error.ts';
+import './frame/footer.ts';
+import { ArrivedEvent } from '../common/go-to.ts';
+import './frame/header.ts';
+import '../common/look/library.ts';
 import type { TourRecorder } from '../start/tour-recorder.ts';
 import type { TurnToEvent } from '../learn/lesson.ts';
 import { LocalStates } from '../use/local-states.ts';
 import { LockRequests } from '../use/lock-requests.ts';
-import { momentOf, Moments } from '../common/playback/moments.ts';
+import { momentOf, Moments } from '../playback/moments.ts';
 import { PageActions } from './page-actions.ts';
-import { Playback } from '../common/playback/playback.ts';
-import './report-bar.ts';
+import { Playback } from '../playback/playback.ts';
+import './frame/report-bar.ts';
 import type { EventPlace } from '../common/reveal.ts';
 import { saveText } from '../common/save.ts';
-import './section-nav.ts';
-import { SectionViews } from './section-views.ts';
+import './sections/section-nav.ts';
+import { SectionViews } from './sections/section-views.ts';
 import type { FilterKeysEvent } from '../use/states-table.ts';
 import type { TimelineSection } from '../inspect/timeline/section.ts';
 import type { ExportRangeEvent } from '../inspect/timeline/timeline.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { ViewSubscription } from './view-subscription.ts';
-import { deviceTime, pageTime } from '../page-time.ts';
+import { deviceTime, pageTime } from '../model/page-time.ts';
 import * as text from './texts/app.ts';
 import {
   canStartAnew,
@@ -39,9 +39,9 @@ import {
   type PageController,
   type PageView,
   type TimelineSpan,
-} from '../view.ts';
-import { firstPlace, PRESENT, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './views.ts';
-import { whenVisible } from './when-visible.ts';
+} from '../model/view.ts';
+import { firstPlace, PRESENT, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './sections/views.ts';
+import { whenVisible } from '../common/when-visible.ts';
 
 const SECTIONS = '.columns [id]';
 /** These sections grow with everything that the cluster does. */
@@ -378,7 +378,7 @@ export class LabApp extends LitElement {
       if (this.#playback.isReplay) this.#playback.live();
       return;
     }
-    const { electionIn } = await import('../common/playback/elections.ts');
+    const { electionIn } = await import('../playback/elections.ts');
     const events = this.controller?.view.live.events ?? [];
     this.#playback.replay(electionIn(events, span) ?? span);
   }

@@ -1,8 +1,8 @@
 import type { LitElement } from 'lit';
-import type { Algorithm } from '../api.ts';
+import type { Algorithm } from '../model/api.ts';
 import { busyAlgorithm } from '../common/busy-algorithm.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import type { PageView } from '../view.ts';
+import type { PageView } from '../model/view.ts';
 
 /** The position of the switch between Raft and ABD. The stage, the forms and the tour's test follow it. */
 export class ChosenAlgorithm {

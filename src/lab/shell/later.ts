@@ -1,8 +1,8 @@
 /** What belongs to the picture and to every view, and is not needed before somebody acts. */
-import './confirm-dialog.ts';
+import './frame/confirm-dialog.ts';
 import '../diagram/members.ts';
-import '../common/playback/bar.ts';
-import '../diagram/stage/parts/parts.ts';
+import '../diagram/playback-bar.ts';
+import '../diagram/stage/parts.ts';
 
 export { confirmationOf } from './texts/confirmation.ts';
 export { focusFirstControl } from './first-control.ts';

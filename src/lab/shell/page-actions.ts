@@ -1,15 +1,15 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
-import type { TestRunOptions } from '../api.ts';
+import type { TestRunOptions } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { PageController } from '../view.ts';
+import type { PageController } from '../model/view.ts';
 import { isAsked, type Action, type PageCommand } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
 import type { Confirmation } from './texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
 import { OperationRecords } from '../use/operation-records.ts';
 import type * as Later from './later.ts';
-import { whenVisible } from './when-visible.ts';
-import type { BarReport } from './report-bar.ts';
+import { whenVisible } from '../common/when-visible.ts';
+import type { BarReport } from './frame/report-bar.ts';
 import type { Question } from '../common/reveal.ts';
 import * as text from './texts/page-actions.ts';
 

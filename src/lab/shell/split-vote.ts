@@ -1,6 +1,6 @@
-import { TRANSIENT, transientIsolation } from '../tabs/transient-rules.ts';
-import type { PageController } from '../view.ts';
-import { isAway, stateOf } from '../view.ts';
+import { TRANSIENT, transientIsolation } from '../model/transient-rules.ts';
+import type { PageController } from '../model/view.ts';
+import { isAway, stateOf } from '../model/view.ts';
 import * as text from './texts/split-vote.ts';
 
 const RULE = `split-vote${TRANSIENT}`;

@@ -6,7 +6,7 @@ import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../si
 import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
 import { SteeredTimeline } from '../../sim/steered/timeline.ts';
 import { nextTask } from '../../storage/common/tasks.ts';
-import type { SimulatedView } from './contract.ts';
+import type { SimulatedView } from '../model/simulation.ts';
 import { whyNothingComes } from './nothing-comes.ts';
 import * as text from './texts/player.ts';
 

@@ -10,9 +10,9 @@ import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts'
 import { nameOf } from '../../sim/world/world.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import { messageFacts } from '../../trace/events/facts.ts';
-import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../api.ts';
-import { momentOf, Moments } from '../common/playback/moments.ts';
-import { factsAt, flightsOf, type Flight, type Transit } from '../diagram/stage/flights.ts';
+import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../model/api.ts';
+import { momentOf, Moments } from '../playback/moments.ts';
+import { factsAt, flightsOf, type Flight, type Transit } from '../playback/flights.ts';
 import { newestEntries } from '../node/brief-entries.ts';
 import type { LastWrite, RegisterDetail } from '../node/contract.ts';
 import { detailOf, registersOf, votersOf } from '../node/detail.ts';
@@ -20,10 +20,10 @@ import { copyOf, lastWriteOf } from '../node/last-write.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { newerWrite } from '../node/newer-write.ts';
 import { runUpTo } from '../node/script-runs.ts';
-import { FaultNotices, type NewNotice } from '../inspect/fault-notices.ts';
+import { FaultNotices, type NewNotice } from '../model/fault-notices.ts';
 import { describeEvent } from '../node/notices.ts';
-import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../view.ts';
-import type { MessageView } from './contract.ts';
+import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../model/view.ts';
+import type { MessageView } from '../model/simulation.ts';
 
 const MAX_EVENTS = 12_000;
 const MAX_NOTICES = 200;

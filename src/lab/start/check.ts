@@ -1,12 +1,12 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { Algorithm, TestRunOptions } from '../api.ts';
+import type { Algorithm, TestRunOptions } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { cancel } from '../common/texts/actions.ts';
-import { sentence } from '../common/texts/format.ts';
-import { GoToEvent } from '../shell/go-to.ts';
-import type { PageView, TestView } from '../view.ts';
+import { controls } from '../common/look/controls.ts';
+import { cancel } from '../model/texts/actions.ts';
+import { sentence } from '../model/texts/format.ts';
+import { GoToEvent } from '../common/go-to.ts';
+import type { PageView, TestView } from '../model/view.ts';
 import { haltedIn, openTabsIn, TOUR_TABS, type EvidenceVerdict } from './evidence.ts';
 import { startStyles } from './styles.ts';
 import * as text from './texts/check.ts';

@@ -1,12 +1,12 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
-import type { Algorithm } from '../api.ts';
+import type { Algorithm } from '../model/api.ts';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { TONES } from '../common/outcome.ts';
+import { controls } from '../common/look/controls.ts';
+import { TONES } from '../use/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { formatMs } from '../common/texts/format.ts';
+import { formatMs } from '../model/texts/format.ts';
 import { meanings } from '../common/texts/outcome.ts';
 import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
 import type { PageOperation, OperationRecord } from '../use/operation.ts';

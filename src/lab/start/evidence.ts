@@ -1,11 +1,11 @@
 /** Reads from a view which steps of the tour the cluster has really done. */
-import type { LogEntryView, TestReport } from '../api.ts';
+import type { LogEntryView, TestReport } from '../model/api.ts';
 import { scriptOf } from '../../base/script-keys.ts';
 import { countOf } from '../consistency/report.ts';
-import { RULE_PREFIX } from '../consistency/tests/catalog.ts';
+import { RULE_PREFIX } from '../consistency/common/catalog.ts';
 import { cellAt } from '../inspect/logs/grid.ts';
-import { isOfLesson } from '../learn/lessons/rule-prefix.ts';
-import { isAway, type LiveNode, type PageView } from '../view.ts';
+import { isOfLesson } from '../model/rule-prefix.ts';
+import { isAway, type LiveNode, type PageView } from '../model/view.ts';
 
 /** The smallest cluster that can lose a member. */
 export const TOUR_TABS = 3;

@@ -1,11 +1,11 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { Algorithm } from '../api.ts';
-import { controls } from '../common/controls.ts';
+import type { Algorithm } from '../model/api.ts';
+import { controls } from '../common/look/controls.ts';
 import { openingLink } from '../learn/opening-link.ts';
 import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
 import type { OperationRecord } from '../use/operation.ts';
-import type { PageView } from '../view.ts';
+import type { PageView } from '../model/view.ts';
 import './client.ts';
 import { NO_PROGRESS, type TourProgress } from './progress.ts';
 import './tour.ts';

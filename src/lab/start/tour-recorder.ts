@@ -1,7 +1,7 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
-import type { TestReport } from '../api.ts';
+import type { TestReport } from '../model/api.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import type { PageView } from '../view.ts';
+import type { PageView } from '../model/view.ts';
 import {
   haltedByScript,
   hasThreeRunning,

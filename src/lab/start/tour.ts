@@ -1,11 +1,11 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { Algorithm } from '../api.ts';
+import type { Algorithm } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { icon, type IconName } from '../common/icons.ts';
-import { GoToEvent } from '../shell/go-to.ts';
-import type { PageView } from '../view.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon, type IconName } from '../common/look/icons.ts';
+import { GoToEvent } from '../common/go-to.ts';
+import type { PageView } from '../model/view.ts';
 import { VERDICT_TONES } from './check.ts';
 import type { EvidenceVerdict } from './evidence.ts';
 import { NO_PROGRESS, STEPS, type TourProgress, type TourStep } from './progress.ts';

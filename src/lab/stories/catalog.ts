@@ -12,7 +12,7 @@ import { opening } from './plots/opening.ts';
 import { ownWriteNotAwaited } from './plots/own-write-not-awaited.ts';
 import { readWithoutQuorum } from './plots/read-without-quorum.ts';
 import { voteBeforeDurable } from './plots/vote-before-durable.ts';
-import type { Story } from './story.ts';
+import type { Story } from './common/story.ts';
 import { rules } from '../simulated/texts/safety-rules.ts';
 
 const OF_RULES: Readonly<Record<keyof typeof rules, Story>> = {

@@ -1,10 +1,10 @@
 import { judgeHistory } from '../../sim/invariants/judge.ts';
 import { SteeredRun } from '../../sim/steered/steered-run.ts';
-import type { Transit } from '../diagram/stage/flights.ts';
+import type { Transit } from '../playback/flights.ts';
 import { WorldView } from '../simulated/world-view.ts';
-import type { Picture } from '../view.ts';
-import { DISK_MS } from './cues.ts';
-import type { StoryCluster, StoryStep, Story } from './story.ts';
+import type { Picture } from '../model/view.ts';
+import { DISK_MS } from './common/cues.ts';
+import type { StoryCluster, StoryStep, Story } from './common/story.ts';
 
 /** The virtual time between two frames. */
 const FRAME_MS = 25;

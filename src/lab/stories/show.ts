@@ -1,5 +1,5 @@
 import type { Frame, Take } from './record.ts';
-import type { Story, StoryWords } from './story.ts';
+import type { Story, StoryWords } from './common/story.ts';
 
 /** A message then takes half a second. */
 const SLOWNESS = 5;

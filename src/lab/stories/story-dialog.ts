@@ -1,11 +1,11 @@
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
-import { isCalm } from '../common/reduced-motion.ts';
-import { flightsOf } from '../diagram/stage/flights.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
+import { isCalm } from '../common/look/reduced-motion.ts';
+import { flightsOf } from '../playback/flights.ts';
 import '../diagram/stage/stage.ts';
-import '../shell/library.ts';
+import '../common/look/library.ts';
 import { STORIES } from './catalog.ts';
 import { record, type Take } from './record.ts';
 import { Show, type StoryScene } from './show.ts';

@@ -1,8 +1,8 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { Algorithm } from '../api.ts';
-import { controls } from '../common/controls.ts';
-import type { PersistenceView } from '../persistence.ts';
+import type { Algorithm } from '../model/api.ts';
+import { controls } from '../common/look/controls.ts';
+import type { PersistenceView } from '../real/persistence.ts';
 import './persistence.ts';
 import './key-value-form.ts';
 import type { StatesView } from './local-states.ts';
@@ -13,7 +13,7 @@ import type { OperationRecord } from './operation.ts';
 import './states-table.ts';
 import './transaction-form.ts';
 import * as text from './texts/data.ts';
-import * as views from '../shell/texts/views.ts';
+import * as views from '../common/texts/views.ts';
 
 /** The replicated map: operations on it, their outcomes, and this tab's copy. */
 @customElement('tabraft-data')

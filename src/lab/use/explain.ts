@@ -6,8 +6,8 @@ import { storyOf } from '../../trace/story/story.ts';
 import type { TraceStory, Telling } from '../../trace/story/telling.ts';
 import { storyOfTries } from '../../trace/story/tried-story.ts';
 import { timeOfDay } from '../common/time-labels.ts';
-import { deviceTime } from '../page-time.ts';
-import { timeOf, type PageController } from '../view.ts';
+import { deviceTime } from '../model/page-time.ts';
+import { timeOf, type PageController } from '../model/view.ts';
 import type { OperationRecord } from './operation.ts';
 import * as text from './texts/explain.ts';
 

@@ -3,13 +3,13 @@ import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js'
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
 import { ActionEvent } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
+import { controls } from '../common/look/controls.ts';
 import type { Algorithm, PageOperation, OperationRecord } from './operation.ts';
-import { latestOutcome } from '../common/outcome.ts';
+import { latestOutcome } from './outcome.ts';
 import './value-field.ts';
 import type { ValueField } from './value-field.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { SHOWN_CHARACTERS } from '../common/texts/format.ts';
+import { SHOWN_CHARACTERS } from '../model/texts/format.ts';
 import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
 import * as text from './texts/key-value-form.ts';
 

@@ -1,7 +1,7 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
-import type { Tabraft } from '../api.ts';
+import type { Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { PageController } from '../view.ts';
+import type { PageController } from '../model/view.ts';
 
 /** The shortest time between two looks at the locks while entries are applied. */
 const REFRESH_MS = 400;

@@ -3,7 +3,7 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
+import { controls } from '../common/look/controls.ts';
 import type { LockRow, LocksView } from './lock-requests.ts';
 import * as text from './texts/locks.ts';
 

@@ -1,11 +1,11 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
-import { controls } from '../common/controls.ts';
+import { controls } from '../common/look/controls.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import { describeOperation } from './texts/operation.ts';
 import type { OperationRecord } from './operation.ts';
-import { outcomeView, whyView } from '../common/outcome.ts';
+import { outcomeView, whyView } from './outcome.ts';
 import * as text from './texts/operation-history.ts';
 
 /** The last operations of this tab's user, the newest first. */

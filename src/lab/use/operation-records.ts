@@ -1,6 +1,6 @@
 import type { ReactiveControllerHost } from 'lit';
-import { pageTime } from '../page-time.ts';
-import { timeOf, type ClientCall, type PageController } from '../view.ts';
+import { pageTime } from '../model/page-time.ts';
+import { timeOf, type ClientCall, type PageController } from '../model/view.ts';
 import { runOperation, type PageOperation, type OperationRecord } from './operation.ts';
 import { clientFor } from './page-client.ts';
 import { TabMemory } from '../common/tab-memory.ts';

@@ -1,9 +1,16 @@
 import { ClusterError } from '../../cluster/lab.ts';
 import type { Written } from '../../cluster/index.ts';
-import type { Algorithm, Consistency, LabInstruction, ReadResult, Tabraft, WriteResult } from '../api.ts';
+import type {
+  Algorithm,
+  Consistency,
+  LabInstruction,
+  ReadResult,
+  Tabraft,
+  WriteResult,
+} from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { TraceStory } from '../../trace/story/telling.ts';
-import { transientIsolation } from '../tabs/transient-rules.ts';
+import { transientIsolation } from '../model/transient-rules.ts';
 import { onlyMembers } from './texts/operation-records.ts';
 
 export type { Algorithm };

@@ -1,6 +1,6 @@
-import type { LabInstruction, ReadResult, WriteResult } from '../api.ts';
-import type { Method } from '../consistency/endpoint.ts';
-import type { PageController, PageView } from '../view.ts';
+import type { LabInstruction, ReadResult, WriteResult } from '../model/api.ts';
+import type { Method } from '../model/endpoint.ts';
+import type { PageController, PageView } from '../model/view.ts';
 import type { Algorithms, PageOperation } from './operation.ts';
 
 /** The node that takes an operation of the page's user. */

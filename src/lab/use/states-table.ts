@@ -3,8 +3,8 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { StatesExcerpt } from '../node/contract.ts';
-import { controls } from '../common/controls.ts';
-import { formatValue } from '../common/texts/format.ts';
+import { controls } from '../common/look/controls.ts';
+import { formatValue } from '../model/texts/format.ts';
 import type { StatesView } from './local-states.ts';
 import * as text from './texts/states-table.ts';
 

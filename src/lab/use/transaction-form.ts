@@ -2,12 +2,12 @@ import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js'
 import { LitElement, css, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { LabInstruction } from '../api.ts';
+import type { LabInstruction } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
-import { controls } from '../common/controls.ts';
-import { icon } from '../common/icons.ts';
+import { controls } from '../common/look/controls.ts';
+import { icon } from '../common/look/icons.ts';
 import type { OperationRecord } from './operation.ts';
-import { latestOutcome } from '../common/outcome.ts';
+import { latestOutcome } from './outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/transaction-form.ts';
 

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { TestReport } from '../../lab/api.ts';
+import type { TestReport } from '../../lab/model/api.ts';
 import { formatHistory } from '../../check/history/history.ts';
-import type { Algorithm } from '../../lab/consistency/endpoint.ts';
+import type { Algorithm } from '../../lab/model/endpoint.ts';
 import { countOf, endOf } from '../../lab/consistency/report.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
-import { findTest, TESTS } from '../../lab/consistency/tests/catalog.ts';
+import { findTest, TESTS } from '../../lab/consistency/common/catalog.ts';
 import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';

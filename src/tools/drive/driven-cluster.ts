@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConsoleMessage, Page } from 'playwright';
-import type { FaultRule, LinkCounters, NodeAction, Status, Tabraft } from '../../lab/api.ts';
-import type { ClusterPort, MemberAction } from '../../lab/consistency/cluster.ts';
-import { timeoutOf, unanswered, unreached, type Method } from '../../lab/consistency/endpoint.ts';
+import type { FaultRule, LinkCounters, NodeAction, Status, Tabraft } from '../../lab/model/api.ts';
+import type { ClusterPort, MemberAction } from '../../lab/model/cluster-port.ts';
+import { timeoutOf, unanswered, unreached, type Method } from '../../lab/model/endpoint.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
 

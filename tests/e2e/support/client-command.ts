@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import type { TestReport } from '../../../src/lab/api.ts';
+import type { TestReport } from '../../../src/lab/model/api.ts';
 import { fastCommandLine } from './command.ts';
 import { ROOT } from './fixtures.ts';
 

@@ -5,7 +5,7 @@ import { test as base, expect, type BrowserContext, type Page } from '@playwrigh
 import { LAUNCH } from './launch.ts';
 import { keepBehind, openWindow, show } from './window.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
-import type { Status, Tabraft } from '../../../src/lab/api.ts';
+import type { Status, Tabraft } from '../../../src/lab/model/api.ts';
 import { RealBrowser, untilLoaded } from '../../../src/tools/drive/browser.ts';
 
 declare global {

@@ -1,7 +1,7 @@
 import json from '../../../config.json' with { type: 'json' };
 import { applyUrlOverrides, parseConfig, type PageConfig } from '../../../src/config/schema.ts';
 import type { PageCommand } from '../../../src/lab/common/action.ts';
-import { LabController } from '../../../src/lab/controller.ts';
+import { LabController } from '../../../src/lab/real/controller.ts';
 import type { LabNodeApi, LabStatus } from '../../../src/lab/node/contract.ts';
 import { createLabWorker } from '../../../src/lab/node/lab-worker.ts';
 import { perform } from '../../../src/lab/shell/perform.ts';

@@ -1,7 +1,7 @@
 import { messageOf } from '../../../src/core/common/error-text.ts';
-import { LESSONS } from '../../../src/lab/learn/lessons/catalog.ts';
-import { hindranceOf } from '../../../src/lab/learn/lessons/hindrance.ts';
-import { canHeal } from '../../../src/lab/diagram/stage/parts/can-heal.ts';
+import { LESSONS } from '../../../src/lab/lessons/common/catalog.ts';
+import { hindranceOf } from '../../../src/lab/lessons/hindrance.ts';
+import { canHeal } from '../../../src/lab/diagram/stage/top/can-heal.ts';
 import { claimsOf, Judge, KEYS } from './judge.ts';
 import type { LabTab } from './lab-tab.ts';
 import type { Lab } from './lab.ts';

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { FaultRule } from '../../../src/lab/api.ts';
+import type { FaultRule } from '../../../src/lab/model/api.ts';
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import type { Message } from '../../../src/core/message.ts';
-import { RULE_PREFIX } from '../../../src/lab/consistency/tests/catalog.ts';
+import { RULE_PREFIX } from '../../../src/lab/consistency/common/catalog.ts';
 import { parseFaultRule } from '../../../src/config/schema.ts';
 import { createRandom } from '../../../src/core/common/random.ts';
-import { LESSON_RULE_PREFIX } from '../../../src/lab/learn/lessons/rule-prefix.ts';
+import { LESSON_RULE_PREFIX } from '../../../src/lab/model/rule-prefix.ts';
 import { MessageProxy } from '../../../src/faults/proxy.ts';
 import { PRESETS, presetRules } from '../../../src/faults/presets.ts';
 import { concerns, judge, linkState, type FaultRoute } from '../../../src/faults/rules.ts';

@@ -30,12 +30,12 @@ const TRANSLATION = {
 };
 
 const PAGE = `
-  export * as actions from './common/texts/actions.ts';
+  export * as actions from './model/texts/actions.ts';
   export * as announcer from './shell/texts/announcer.ts';
-  export * as hindrance from './learn/texts/lessons/hindrance.ts';
-  export * as views from './shell/texts/views.ts';
+  export * as hindrance from './lessons/texts/lessons/hindrance.ts';
+  export * as views from './common/texts/views.ts';
   export { roles } from './common/texts/roles.ts';
-  export { bannersOf, marksOf } from './shell/banners.ts';`;
+  export { bannersOf, marksOf } from './shell/banners/banners.ts';`;
 
 let folder: string;
 let page: Record<'actions' | 'announcer' | 'hindrance' | 'views' | 'roles', Record<string, unknown>> & {

@@ -42,7 +42,7 @@ export function isLossy(message: object): boolean {
 
 /**
  * The messages that the pages of a cluster exchange about connections. The lab's pages exchange more
- * (`lab/tabs/messages.ts`).
+ * (`lab/real/tabs/messages.ts`).
  */
 const ControlSchema = v.variant('type', [
   /**

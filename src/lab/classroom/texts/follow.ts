@@ -1,4 +1,4 @@
-import { plural } from '../../common/texts/format.ts';
+import { plural } from '../../model/texts/format.ts';
 export { answers, lesson, step } from '../../learn/texts/lessons/lesson.ts';
 
 export const looking = 'Looking for the class …';

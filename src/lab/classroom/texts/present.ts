@@ -1,4 +1,4 @@
-import { plural } from '../../common/texts/format.ts';
+import { plural } from '../../model/texts/format.ts';
 
 export const presentation = 'Presentation';
 export const whatHappens = 'What happens';

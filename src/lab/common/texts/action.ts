@@ -1,4 +1,4 @@
-import { formatCount } from './format.ts';
+import { formatCount } from '../../model/texts/format.ts';
 
 export const cancelled = 'The test is cancelled, and what it broke is healed.';
 export const newCluster = 'This tab is in a cluster of its own now.';

@@ -1,4 +1,4 @@
-import type { Role } from '../../api.ts';
+import type { Role } from '../../model/api.ts';
 
 /** In place of `candidate`, while a node only asks whether it would be elected. */
 export const preVote = 'Pre-vote';

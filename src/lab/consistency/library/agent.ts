@@ -1,5 +1,5 @@
 import type { ClusterError, Lock, Shared, Transaction, WatchBatch } from '../../../cluster/index.ts';
-import type { ReadResult } from '../../api.ts';
+import type { ReadResult } from '../../model/api.ts';
 
 /** A test that has stopped calling leaves no lock and no watch behind. */
 const LOCK_IDLE_MS = 8000;

@@ -1,5 +1,5 @@
 import type { WatchBatch } from '../../../cluster/index.ts';
-import { TestFailure } from '../test-run.ts';
+import { TestFailure } from '../common/test-run.ts';
 import { balanceOf, describeChanges, TOTAL, type Bank } from './bank.ts';
 import type { Caller } from './caller.ts';
 

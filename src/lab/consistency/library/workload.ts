@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../../check/history/history.ts';
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
-import type { TestRun } from '../test-run.ts';
+import type { TestRun } from '../common/test-run.ts';
 import { Bank, describeChanges } from './bank.ts';
 import { Caller } from './caller.ts';
 import { holdLock } from './lock-holder.ts';

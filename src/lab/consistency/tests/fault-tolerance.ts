@@ -1,5 +1,5 @@
-import type { TestRun } from '../test-run.ts';
-import { reasonOf, shown } from '../words.ts';
+import type { TestRun } from '../common/test-run.ts';
+import { reasonOf, shown } from '../common/words.ts';
 
 /** Cuts off one node. The others continue, and it reads the newest state as soon as it is back. */
 export async function faultTolerance(run: TestRun): Promise<void> {

@@ -1,6 +1,6 @@
 import { COMMON_FAULTS, type NemesisKind } from '../../../faults/kinds.ts';
-import { Inconclusive, type TestRun } from '../test-run.ts';
-import { reasonOf } from '../words.ts';
+import { Inconclusive, type TestRun } from '../common/test-run.ts';
+import { reasonOf } from '../common/words.ts';
 
 /**
  * A voter loses its storage for good. Its tab comes back as another member, and the lost member is removed. Other

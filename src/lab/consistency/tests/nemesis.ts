@@ -1,8 +1,8 @@
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../faults/nemesis.ts';
-import type { TestClient } from '../client.ts';
+import type { TestClient } from '../common/client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
-import type { TestRun } from '../test-run.ts';
+import type { TestRun } from '../common/test-run.ts';
 import { FAULT_KINDS } from './faults.ts';
 
 type FaultKind = (typeof FAULT_KINDS)[number];

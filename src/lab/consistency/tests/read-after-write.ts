@@ -1,5 +1,5 @@
-import type { TestRun } from '../test-run.ts';
-import { reasonOf, shown } from '../words.ts';
+import type { TestRun } from '../common/test-run.ts';
+import { reasonOf, shown } from '../common/words.ts';
 
 /** Every node reads at once what one node has acknowledged. */
 export async function readAfterWrite(run: TestRun): Promise<void> {

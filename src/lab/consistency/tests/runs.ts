@@ -1,5 +1,5 @@
-import type { TestRun } from '../test-run.ts';
-import type { TestName } from './catalog.ts';
+import type { TestRun } from '../common/test-run.ts';
+import type { TestName } from '../common/catalog.ts';
 import { eventualConsistency } from './eventual-consistency.ts';
 import { faultTolerance } from './fault-tolerance.ts';
 import { nemesis } from './nemesis.ts';

@@ -1,21 +1,21 @@
 import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { Algorithm } from '../../api.ts';
+import type { Algorithm } from '../../model/api.ts';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../../common/action.ts';
-import { controls } from '../../common/controls.ts';
-import { icon } from '../../common/icons.ts';
-import { momentOf, type Moments } from '../../common/playback/moments.ts';
-import type { Playback } from '../../common/playback/playback.ts';
-import { whenVisible } from '../../shell/when-visible.ts';
-import { timeOf, type Picture, type StageDetails } from '../../view.ts';
-import type { Flight } from './flights.ts';
-import { boxOf, cardOf } from './card.ts';
-import { figuresOf, type Figure } from './figures.ts';
-import { drawnLinks, type DrawnLink } from './links.ts';
-import type { Parts } from './parts/parts.ts';
-import type { Sight } from './parts/sight.ts';
-import { edgeOf, placesOf, type Place, type Size } from './places.ts';
+import { controls } from '../../common/look/controls.ts';
+import { icon } from '../../common/look/icons.ts';
+import { momentOf, type Moments } from '../../playback/moments.ts';
+import type { Playback } from '../../playback/playback.ts';
+import { whenVisible } from '../../common/when-visible.ts';
+import { timeOf, type Picture, type StageDetails } from '../../model/view.ts';
+import type { Flight } from '../../playback/flights.ts';
+import { boxOf, cardOf } from './common/card.ts';
+import { figuresOf, type Figure } from '../layout/figures.ts';
+import { drawnLinks, type DrawnLink } from '../layout/links.ts';
+import type { Parts } from './parts.ts';
+import type { Sight } from './common/sight.ts';
+import { edgeOf, placesOf, type Place, type Size } from '../layout/places.ts';
 import { styles } from './styles.ts';
 import * as text from '../texts/ring/ring.ts';
 
@@ -151,7 +151,7 @@ export class Stage extends LitElement {
 
   async #load(): Promise<void> {
     // The page loads them too, and tells the person if that fails.
-    const loaded = await import('./parts/parts.ts').catch(() => null);
+    const loaded = await import('./parts.ts').catch(() => null);
     if (loaded === null) return;
     adoptStyles(this.renderRoot as ShadowRoot, [...Stage.elementStyles, ...loaded.styles]);
     this.parts = new loaded.Parts(this);

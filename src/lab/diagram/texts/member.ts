@@ -1,4 +1,4 @@
-import * as actions from '../../common/texts/actions.ts';
+import * as actions from '../../model/texts/actions.ts';
 
 export const voter = 'Voter';
 

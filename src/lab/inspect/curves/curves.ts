@@ -1,16 +1,16 @@
 import { LitElement, css, html, unsafeCSS } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { controls } from '../../common/controls.ts';
+import { controls } from '../../common/look/controls.ts';
 import { InSight } from '../../common/in-sight.ts';
-import { Palette } from '../../common/palette.ts';
+import { Palette } from '../../common/look/palette.ts';
 import { timeOfDay } from '../../common/time-labels.ts';
-import { pageTime } from '../../page-time.ts';
+import { pageTime } from '../../model/page-time.ts';
 import * as text from '../texts/curves/curves.ts';
-import * as views from '../../shell/texts/views.ts';
-import type { LiveNodesView } from '../../view.ts';
-import type { Playback } from '../../common/playback/playback.ts';
-import { answerStyles, panelAnswer, panelHeading } from '../panel-answer.ts';
+import * as views from '../../common/texts/views.ts';
+import type { LiveNodesView } from '../../model/view.ts';
+import type { Playback } from '../../playback/playback.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../common/panel-answer.ts';
 import type { Line, Plot } from './plot.ts';
 import { CurveCollector, type CurveSeries as CurveData, type Latency } from './series.ts';
 

@@ -1,5 +1,5 @@
 import uPlot from 'uplot';
-import type { ColourOf } from '../../common/palette.ts';
+import type { ColourOf } from '../../common/look/palette.ts';
 import { placesAlone } from './series.ts';
 import styles from 'uplot/dist/uPlot.min.css?inline';
 

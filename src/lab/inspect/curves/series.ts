@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import type { LiveNode, LiveNodesView } from '../../view.ts';
+import type { LiveNode, LiveNodesView } from '../../model/view.ts';
 
 /** The time that the curves show, in seconds. */
 const SHOWN_S = 120;

@@ -1,4 +1,4 @@
-import type { FaultRule } from '../../api.ts';
+import type { FaultRule } from '../../model/api.ts';
 import type { PageCommand } from '../../common/action.ts';
 
 /** Each slider owns one rule for all links. Its amount is in milliseconds for `delay`, and in percent for `drop`. */

@@ -1,15 +1,15 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { FaultKind, FaultRule } from '../../api.ts';
+import type { FaultKind, FaultRule } from '../../model/api.ts';
 import { FAULT_KINDS } from '../../../config/schema.ts';
 import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { ActionEvent } from '../../common/action.ts';
-import { controls } from '../../common/controls.ts';
-import { faultSentence } from '../texts/fault-rule.ts';
+import { controls } from '../../common/look/controls.ts';
+import { faultSentence } from '../../model/texts/fault-rule.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
 import { styles } from './styles.ts';
-import * as actions from '../../common/texts/actions.ts';
+import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/fault-form.ts';
 
 /** For the kinds that delay messages. */

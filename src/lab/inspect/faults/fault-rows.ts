@@ -1,8 +1,8 @@
 import type { PageCommand } from '../../common/action.ts';
-import { isHeldByLesson, isOfLesson } from '../../learn/lessons/rule-prefix.ts';
-import type { PageView } from '../../view.ts';
+import { isHeldByLesson, isOfLesson } from '../../model/rule-prefix.ts';
+import type { PageView } from '../../model/view.ts';
 import { countsOf, networkFaults } from './network-faults.ts';
-import * as actions from '../../common/texts/actions.ts';
+import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/active-faults.ts';
 
 /** A fault that is on. */

@@ -1,7 +1,7 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { ActionEvent } from '../../common/action.ts';
-import { controls } from '../../common/controls.ts';
+import { controls } from '../../common/look/controls.ts';
 import { commandFor, type SliderKind } from './all-links.ts';
 import * as text from '../texts/faults.ts';
 

@@ -1,11 +1,11 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { FaultRule, LinkCounters } from '../../api.ts';
+import type { FaultRule, LinkCounters } from '../../model/api.ts';
 import { linkState, type LinkFaultState } from '../../../faults/rules.ts';
 import { ActionEvent } from '../../common/action.ts';
-import { controls } from '../../common/controls.ts';
-import { icon, type IconName } from '../../common/icons.ts';
-import type { PageView } from '../../view.ts';
+import { controls } from '../../common/look/controls.ts';
+import { icon, type IconName } from '../../common/look/icons.ts';
+import type { PageView } from '../../model/view.ts';
 import * as text from '../texts/link-matrix.ts';
 
 const ICONS: Record<LinkFaultState, IconName> = {

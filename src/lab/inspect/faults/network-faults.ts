@@ -1,6 +1,6 @@
-import type { FaultRule, LinkCounters } from '../../api.ts';
+import type { FaultRule, LinkCounters } from '../../model/api.ts';
 import { linkState } from '../../../faults/rules.ts';
-import { TRANSIENT } from '../../tabs/transient-rules.ts';
+import { TRANSIENT } from '../../model/transient-rules.ts';
 
 /** What a rule does, without its links. */
 export interface FaultEffect {

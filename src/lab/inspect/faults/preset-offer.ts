@@ -1,7 +1,7 @@
-import type { FaultRule } from '../../api.ts';
+import type { FaultRule } from '../../model/api.ts';
 import type { Preset } from '../../../faults/presets.ts';
-import { TRANSIENT } from '../../tabs/transient-rules.ts';
-import type { PageView } from '../../view.ts';
+import { TRANSIENT } from '../../model/transient-rules.ts';
+import type { PageView } from '../../model/view.ts';
 
 /** What a click on a preset does. */
 export type PresetOffer =

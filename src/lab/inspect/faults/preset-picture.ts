@@ -1,5 +1,5 @@
 import { css, html, nothing, svg } from 'lit';
-import type { FaultRule } from '../../api.ts';
+import type { FaultRule } from '../../model/api.ts';
 import type { Preset } from '../../../faults/presets.ts';
 import { linkState } from '../../../faults/rules.ts';
 import { offerOf, type PresetOffer } from './preset-offer.ts';

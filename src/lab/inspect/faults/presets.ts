@@ -1,10 +1,10 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { FaultRule } from '../../api.ts';
+import type { FaultRule } from '../../model/api.ts';
 import type { Preset } from '../../../faults/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
-import { controls } from '../../common/controls.ts';
-import type { PageView } from '../../view.ts';
+import { controls } from '../../common/look/controls.ts';
+import type { PageView } from '../../model/view.ts';
 import { offerOf, type PresetOffer } from './preset-offer.ts';
 import { pictureStyles, presetPicture } from './preset-picture.ts';
 import * as text from '../texts/presets.ts';

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
-import type { LabInstruction, LogEntryView } from '../../api.ts';
-import { formatValue } from '../../common/texts/format.ts';
+import type { LabInstruction, LogEntryView } from '../../model/api.ts';
+import { formatValue } from '../../model/texts/format.ts';
 import * as text from '../texts/logs/entry.ts';
 
 /** Reads an entry of this tab's log. Null: the log does not have it. */

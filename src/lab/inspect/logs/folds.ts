@@ -1,4 +1,4 @@
-import type { LogEntryView } from '../../api.ts';
+import type { LogEntryView } from '../../model/api.ts';
 import { labelsOf } from '../../common/entry-label.ts';
 import { cellAt, type LogRow } from './grid.ts';
 

@@ -1,7 +1,7 @@
-import type { MemberStatus, Role } from '../../api.ts';
+import type { MemberStatus, Role } from '../../model/api.ts';
 import type { LogSummary } from '../../node/contract.ts';
-import { committedUpTo, termAt } from '../../tabs/seen-commits.ts';
-import { isInPreVote, type LiveNode } from '../../view.ts';
+import { committedUpTo, termAt } from '../../model/seen-commits.ts';
+import { isInPreVote, type LiveNode } from '../../model/view.ts';
 
 /**
  * How far an entry has got on one member.

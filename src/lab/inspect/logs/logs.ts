@@ -1,13 +1,13 @@
 import { LitElement, css, html, type TemplateResult } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { LogEntryView } from '../../api.ts';
+import type { LogEntryView } from '../../model/api.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { controls } from '../../common/controls.ts';
-import { label } from '../../common/label.ts';
-import { momentAt } from '../../common/playback/moment-at.ts';
-import type { Moments } from '../../common/playback/moments.ts';
-import type { PageView } from '../../view.ts';
-import { answerStyles, panelAnswer, panelHeading } from '../panel-answer.ts';
+import { controls } from '../../common/look/controls.ts';
+import { label } from '../../common/look/label.ts';
+import { momentAt } from '../../playback/moment-at.ts';
+import type { Moments } from '../../playback/moments.ts';
+import type { PageView } from '../../model/view.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../common/panel-answer.ts';
 import { compareLogs } from './comparison.ts';
 import { entryContent, type ReadEntry } from './entry.ts';
 import { cellAt, logRows, type Cell, type LogRow } from './grid.ts';
@@ -16,7 +16,7 @@ import type { OpenEntryEvent } from './log-grid.ts';
 import { cellStyles } from './styles.ts';
 import { cellText } from '../texts/logs/grid.ts';
 import * as text from '../texts/logs/logs.ts';
-import * as views from '../../shell/texts/views.ts';
+import * as views from '../../common/texts/views.ts';
 
 type Reading =
   | { readonly kind: 'running' }

@@ -1,6 +1,6 @@
 import type { PageCommand } from '../../common/action.ts';
-import { RULE_PREFIX, TESTS } from '../../consistency/tests/catalog.ts';
-import { stateOf, type PageView } from '../../view.ts';
+import { RULE_PREFIX, TESTS } from '../../consistency/common/catalog.ts';
+import { stateOf, type PageView } from '../../model/view.ts';
 
 /** The commands that heal the obstacles of the running test, and leave its own faults alone. */
 export function healingOf({ rules, test }: Pick<PageView, 'rules' | 'test'>): PageCommand[] {

@@ -6,7 +6,7 @@ import type { CheckResult, KeyResult } from '../../../check/linearizability.ts';
 import { drawKey, ordersOf, PICTURE_STYLE } from '../../../check/picture.ts';
 import type { TraceStory } from '../../../trace/story/telling.ts';
 import * as text from '../texts/history-picture.ts';
-import { controls } from '../../common/controls.ts';
+import { controls } from '../../common/look/controls.ts';
 import { RevealEvent, SearchForEvent, WhyEvent } from '../../common/reveal.ts';
 import { timeLabel } from '../timeline/scale.ts';
 import { nearestOperation, type FoundOperation } from './nearest-operation.ts';

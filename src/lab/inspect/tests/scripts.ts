@@ -1,4 +1,4 @@
-import type { TestView } from '../../view.ts';
+import type { TestView } from '../../model/view.ts';
 
 const MAX_CLIENT_TABS = 9;
 

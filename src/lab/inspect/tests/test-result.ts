@@ -1,11 +1,11 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { TestFigure } from '../../api.ts';
+import type { TestFigure } from '../../model/api.ts';
 import * as text from '../texts/test-result.ts';
 import { ActionEvent } from '../../common/action.ts';
-import { controls } from '../../common/controls.ts';
-import { formatCount, formatMs } from '../../common/texts/format.ts';
-import type { TestView } from '../../view.ts';
+import { controls } from '../../common/look/controls.ts';
+import { formatCount, formatMs } from '../../model/texts/format.ts';
+import type { TestView } from '../../model/view.ts';
 import * as picture from '../texts/run-picture.ts';
 import './run-picture.ts';
 import type { MomentEvent } from './run-picture.ts';

@@ -1,10 +1,10 @@
 import { css, html, nothing } from 'lit';
-import type { Algorithm } from '../../api.ts';
-import { icon } from '../../common/icons.ts';
-import { formatCount } from '../../common/texts/format.ts';
+import type { Algorithm } from '../../model/api.ts';
+import { icon } from '../../common/look/icons.ts';
+import { formatCount } from '../../model/texts/format.ts';
 import { countOf, endOf, reportsOf } from '../../consistency/report.ts';
-import { TESTS, type TestDescription } from '../../consistency/tests/catalog.ts';
-import type { TestView } from '../../view.ts';
+import { TESTS, type TestDescription } from '../../consistency/common/catalog.ts';
+import type { TestView } from '../../model/view.ts';
 import * as text from '../texts/test-table.ts';
 import { algorithmName, titleOf } from './words.ts';
 

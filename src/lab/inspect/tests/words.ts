@@ -1,7 +1,7 @@
-import * as algorithms from '../../common/texts/algorithms.ts';
-import { sentence } from '../../common/texts/format.ts';
+import * as algorithms from '../../model/texts/algorithms.ts';
+import { sentence } from '../../model/texts/format.ts';
 import { countOf, endOf } from '../../consistency/report.ts';
-import type { TestView } from '../../view.ts';
+import type { TestView } from '../../model/view.ts';
 import * as picture from '../texts/run-picture.ts';
 import * as text from '../texts/test-result.ts';
 import * as table from '../texts/test-table.ts';

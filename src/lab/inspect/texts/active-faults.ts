@@ -1,5 +1,5 @@
-import type { FaultKind } from '../../api.ts';
-import { formatCount, plural } from '../../common/texts/format.ts';
+import type { FaultKind } from '../../model/api.ts';
+import { formatCount, plural } from '../../model/texts/format.ts';
 import type { FaultEffect, FaultPart } from '../faults/network-faults.ts';
 
 export const healAll = 'Heal all';

@@ -1,4 +1,4 @@
-import * as actions from '../../common/texts/actions.ts';
+import * as actions from '../../model/texts/actions.ts';
 export { editRule } from './fault-form.ts';
 
 export const allLinks = 'All links';

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
-import type { LinkCounters } from '../../api.ts';
-import { formatCount } from '../../common/texts/format.ts';
+import type { LinkCounters } from '../../model/api.ts';
+import { formatCount } from '../../model/texts/format.ts';
 
 export const noLinks = 'There are no links yet: open another tab.';
 export const links = 'Links between members';

@@ -1,4 +1,4 @@
-import { plural } from '../../common/texts/format.ts';
+import { plural } from '../../model/texts/format.ts';
 
 export const linearizability = 'linearizability';
 export const oneOrder = 'all answers fit one order of the operations';

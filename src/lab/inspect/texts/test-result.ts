@@ -1,5 +1,5 @@
-import type { TestReport } from '../../api.ts';
-import { formatMs, plural } from '../../common/texts/format.ts';
+import type { TestReport } from '../../model/api.ts';
+import { formatMs, plural } from '../../model/texts/format.ts';
 
 export const result = 'Result';
 export const save = 'Save the history';

@@ -1,7 +1,7 @@
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import type { LogEntryView } from '../../api.ts';
-import { controls } from '../../common/controls.ts';
+import type { LogEntryView } from '../../model/api.ts';
+import { controls } from '../../common/look/controls.ts';
 import { entryContent, type ReadEntry } from '../logs/entry.ts';
 import * as text from '../texts/timeline/event-details.ts';
 

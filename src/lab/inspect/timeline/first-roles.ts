@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import type { Moments } from '../../common/playback/moments.ts';
+import type { Moments } from '../../playback/moments.ts';
 import type { FirstRoles, LaneRole } from './model.ts';
 
 const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);

@@ -1,5 +1,5 @@
 import type { EventKind, TraceEvent } from '../../../trace/events/event.ts';
-import { flightKind } from '../../diagram/stage/flights.ts';
+import { flightKind } from '../../playback/flights.ts';
 
 /** The subjects of events. The reader can leave each out of the picture. */
 export const GROUPS = [

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import { groupOf, type Group } from './groups.ts';
-import type { Span } from '../../api.ts';
+import type { Span } from '../../model/api.ts';
 import * as text from '../texts/timeline/model.ts';
 
 type Node = TraceEvent['node'];

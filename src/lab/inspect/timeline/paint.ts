@@ -1,7 +1,7 @@
-import type { Span } from '../../api.ts';
+import type { Span } from '../../model/api.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import { firstAt } from '../../../base/first-at.ts';
-import type { ColourOf } from '../../common/palette.ts';
+import type { ColourOf } from '../../common/look/palette.ts';
 import { groupOf, relationTo, type Group } from './groups.ts';
 import type { Arrow, Lane, LaneRole, TimelineModel } from './model.ts';
 import { ticks } from './scale.ts';

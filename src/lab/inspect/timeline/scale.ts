@@ -1,5 +1,5 @@
-import type { Span } from '../../api.ts';
-import { deviceTime } from '../../page-time.ts';
+import type { Span } from '../../model/api.ts';
+import { deviceTime } from '../../model/page-time.ts';
 
 /** The shortest visible span. On one machine a real message takes some hundredths of a millisecond. */
 const MIN_SPAN_MS = 0.5;

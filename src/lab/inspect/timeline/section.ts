@@ -1,19 +1,19 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
-import { isCalm } from '../../common/reduced-motion.ts';
-import { controls } from '../../common/controls.ts';
+import { isCalm } from '../../common/look/reduced-motion.ts';
+import { controls } from '../../common/look/controls.ts';
 import { InSight } from '../../common/in-sight.ts';
-import type { Moments } from '../../common/playback/moments.ts';
-import type { Playback } from '../../common/playback/playback.ts';
+import type { Moments } from '../../playback/moments.ts';
+import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
-import { isAway, stateOf, type PageView } from '../../view.ts';
+import { isAway, stateOf, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
-import { answerStyles, panelHeading } from '../panel-answer.ts';
+import { answerStyles, panelHeading } from '../common/panel-answer.ts';
 import { firstRolesOf } from './first-roles.ts';
 import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';
 import * as text from '../texts/timeline/section.ts';
-import * as views from '../../shell/texts/views.ts';
+import * as views from '../../common/texts/views.ts';
 
 /** The timeline in the page: it follows what the page shows, and the page follows it. */
 @customElement('tabraft-timeline-section')

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import type { Span } from '../../api.ts';
+import type { Span } from '../../model/api.ts';
 import { placeAt, rowsOf, type Filter } from './rows.ts';
 
 /** The main events of the picture. */

@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-export { openTab } from '../../common/texts/actions.ts';
+export { openTab } from '../../model/texts/actions.ts';
 
 export const everyTab = 'every tab is a node';
 export const joinLink = 'Member’s link';

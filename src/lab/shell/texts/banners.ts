@@ -1,4 +1,4 @@
-import { plural, sentence } from '../../common/texts/format.ts';
+import { plural, sentence } from '../../model/texts/format.ts';
 
 /** The words of a banner. */
 export interface Words {

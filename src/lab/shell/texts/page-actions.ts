@@ -1,5 +1,5 @@
 import type { PageCommand } from '../../common/action.ts';
-import { plural } from '../../common/texts/format.ts';
+import { plural } from '../../model/texts/format.ts';
 
 export const waitingToReload = 'Reload: waiting for the operations in flight …';
 

@@ -1,5 +1,5 @@
 import { roles } from '../../common/texts/roles.ts';
-import type { PageView } from '../../view.ts';
+import type { PageView } from '../../model/view.ts';
 
 /** The state in a sentence. It changes only with phase, role and leader, so that screen readers can announce it. */
 export function statusText({ phase, paused, status }: PageView, hearsNoLeader: boolean): string {

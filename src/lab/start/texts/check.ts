@@ -1,4 +1,4 @@
-import { plural } from '../../common/texts/format.ts';
+import { plural } from '../../model/texts/format.ts';
 
 export const about =
   'Clients read and write for ten seconds while members fail. A checker then judges every answer.';

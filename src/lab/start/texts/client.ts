@@ -1,4 +1,4 @@
-import { formatValue } from '../../common/texts/format.ts';
+import { formatValue } from '../../model/texts/format.ts';
 
 export const client = 'Client in this tab';
 export const calls = 'Newest calls';

@@ -12,8 +12,8 @@ import {
   restart,
   timeOut,
   write,
-} from '../cues.ts';
-import type { StoryStep, Story } from '../story.ts';
+} from '../common/cues.ts';
+import type { StoryStep, Story } from '../common/story.ts';
 import * as text from '../texts/plots/commit-older-term.ts';
 
 /** Ends when A has heard that C and D store x=1. Entry 4 is then on its way to them. */

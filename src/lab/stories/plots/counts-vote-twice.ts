@@ -9,8 +9,8 @@ import {
   restart,
   timeOut,
   write,
-} from '../cues.ts';
-import type { Story } from '../story.ts';
+} from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/counts-vote-twice.ts';
 
 export const countsVoteTwice: Story = [

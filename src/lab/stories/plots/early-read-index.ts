@@ -11,8 +11,8 @@ import {
   read,
   timeOut,
   write,
-} from '../cues.ts';
-import type { Story } from '../story.ts';
+} from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/early-read-index.ts';
 
 export const earlyReadIndex: Story = [

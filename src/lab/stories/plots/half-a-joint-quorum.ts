@@ -1,5 +1,5 @@
-import { CALL_MS, ELECTION_MS, cut, moveVotes, network, read, timeOut, write } from '../cues.ts';
-import type { Story } from '../story.ts';
+import { CALL_MS, ELECTION_MS, cut, moveVotes, network, read, timeOut, write } from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/half-a-joint-quorum.ts';
 
 export const halfAJointQuorum: Story = [

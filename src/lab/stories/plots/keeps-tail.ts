@@ -1,5 +1,5 @@
-import { CALL_MS, ELECTION_MS, cut, network, read, timeOut, write } from '../cues.ts';
-import type { Story } from '../story.ts';
+import { CALL_MS, ELECTION_MS, cut, network, read, timeOut, write } from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/keeps-tail.ts';
 
 export const keepsTail: Story = [

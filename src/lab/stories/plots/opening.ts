@@ -1,5 +1,5 @@
-import { CALL_MS, ELECTION_MS, GLANCE_MS, crash, read, restart, timeOut, write } from '../cues.ts';
-import type { Story } from '../story.ts';
+import { CALL_MS, ELECTION_MS, GLANCE_MS, crash, read, restart, timeOut, write } from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/opening.ts';
 
 export const opening: Story = [

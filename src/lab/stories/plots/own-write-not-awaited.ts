@@ -10,8 +10,8 @@ import {
   restart,
   timeOut,
   write,
-} from '../cues.ts';
-import type { Story } from '../story.ts';
+} from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/own-write-not-awaited.ts';
 
 export const ownWriteNotAwaited: Story = [

@@ -12,8 +12,8 @@ import {
   restart,
   timeOut,
   write,
-} from '../cues.ts';
-import type { Story } from '../story.ts';
+} from '../common/cues.ts';
+import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/vote-before-durable.ts';
 
 export const voteBeforeDurable: Story = [

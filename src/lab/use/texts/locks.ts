@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../../common/texts/format.ts';
+import { formatCount, plural } from '../../model/texts/format.ts';
 
 export const locks = 'Locks';
 export const about =

@@ -1,5 +1,5 @@
 import type { PageOperation, PageOutcome } from '../operation.ts';
-import { formatCount, formatValue, plural } from '../../common/texts/format.ts';
+import { formatCount, formatValue, plural } from '../../model/texts/format.ts';
 
 /** The operation in a line: `cas x: "1" → "2"`. */
 export function describeOperation(operation: PageOperation): string {

@@ -1,4 +1,4 @@
-import { formatCount } from '../../common/texts/format.ts';
+import { formatCount } from '../../model/texts/format.ts';
 
 export const copy = 'This tab’s copy';
 export const filter = 'Filter keys';

@@ -1,4 +1,4 @@
-export { absent } from '../../common/texts/format.ts';
+export { absent } from '../../model/texts/format.ts';
 
 export const transaction = 'Transaction';
 export const addRow = 'Add row';

@@ -1,1 +1,1 @@
-export { absent } from '../../common/texts/format.ts';
+export { absent } from '../../model/texts/format.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { parseToFollower, type ClassScene } from '../../../../src/lab/classroom/messages.ts';
+import { parseToFollower, type ClassScene } from '../../../../src/lab/real/viewers/messages.ts';
 import { pictureOf, sceneOf } from '../../../../src/lab/classroom/scene.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import type { LiveNodesView } from '../../../../src/lab/view.ts';
+import type { LiveNodesView } from '../../../../src/lab/model/view.ts';
 import { readyView } from '../../../ui/fake-controller.ts';
 import { isolate, Played, SETTLE_MS, write } from '../node/played.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
-import type { LogEntryView } from '../../../../src/lab/api.ts';
+import type { LogEntryView } from '../../../../src/lab/model/api.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { briefEntry } from '../../../../src/lab/node/brief-entries.ts';
 import { describeEntry } from '../../../../src/lab/node/log-view.ts';

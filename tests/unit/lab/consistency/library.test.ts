@@ -3,10 +3,10 @@ import { operationsOf } from '../../../../src/check/history/history.ts';
 import { checkOperations } from '../../../../src/check/linearizability.ts';
 import type { Cluster, Shared } from '../../../../src/cluster/index.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
-import type { ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
+import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { createAgent, type Agent } from '../../../../src/lab/consistency/library/agent.ts';
 import { LibraryWorkload } from '../../../../src/lab/consistency/library/workload.ts';
-import { TestRun } from '../../../../src/lab/consistency/test-run.ts';
+import { TestRun } from '../../../../src/lab/consistency/common/test-run.ts';
 import { SimTabs } from '../../../support/sim-tabs.ts';
 
 type Bug = (cluster: Cluster) => Partial<Shared>;

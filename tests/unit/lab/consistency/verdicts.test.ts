@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { scriptOf } from '../../../../src/base/script-keys.ts';
-import type { Status, TestObstacle } from '../../../../src/lab/api.ts';
-import type { ClusterCondition, ClusterPort } from '../../../../src/lab/consistency/cluster.ts';
+import type { Status, TestObstacle } from '../../../../src/lab/model/api.ts';
+import type { ClusterCondition, ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { errorOf, runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
-import { Inconclusive, TestFailure } from '../../../../src/lab/consistency/test-run.ts';
-import { TESTS, type TestName } from '../../../../src/lab/consistency/tests/catalog.ts';
-import { sleep } from '../../../../src/lab/consistency/time.ts';
+import { Inconclusive, TestFailure } from '../../../../src/lab/consistency/common/test-run.ts';
+import { TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
+import { sleep } from '../../../../src/lab/consistency/common/time.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readAllStates } from '../../../../src/lab/api/all-states.ts';
+import { readAllStates } from '../../../../src/lab/real/api/all-states.ts';
 import { CapturedStates } from '../../../../src/lab/node/captured-states.ts';
 import type { LabNodeApi } from '../../../../src/lab/node/contract.ts';
 import { machineWith, setIn } from '../../../support/machine-with.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { createRandom, nextInteger } from '../../../../src/core/common/random.ts';
-import { CHALLENGES } from '../../../../src/lab/challenges/catalog.ts';
+import { CHALLENGES } from '../../../../src/lab/simulated/challenges/catalog.ts';
 import { perform } from '../../../../src/lab/shell/perform.ts';
-import { LESSONS } from '../../../../src/lab/learn/lessons/catalog.ts';
-import { screensOf } from '../../../../src/lab/learn/lessons/screens.ts';
+import { LESSONS } from '../../../../src/lab/lessons/common/catalog.ts';
+import { screensOf } from '../../../../src/lab/lessons/screens.ts';
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { keep, restore } from '../../../../src/lab/simulated/kept-run.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';

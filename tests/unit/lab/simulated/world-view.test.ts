@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeDetail } from '../../../../src/lab/node/contract.ts';
-import { flightsAt } from '../../../../src/lab/diagram/stage/flights.ts';
+import { flightsAt } from '../../../../src/lab/playback/flights.ts';
 import { isolate, Played, SETTLE_MS, write } from '../node/played.ts';
 
 const detailsOf = ({ view }: Played): NodeDetail[] => view.picture().live.nodes.map(({ detail }) => detail);

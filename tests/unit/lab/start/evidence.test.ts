@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogEntryView } from '../../../../src/lab/api.ts';
+import type { LogEntryView } from '../../../../src/lab/model/api.ts';
 import {
   haltedByScript,
   hasThreeRunning,
@@ -15,7 +15,7 @@ import type {
   LiveNodesView,
   ShownNodeState,
   PageView,
-} from '../../../../src/lab/view.ts';
+} from '../../../../src/lab/model/view.ts';
 import { readyView, testReport } from '../../../ui/fake-controller.ts';
 
 function nodesIn(...states: ShownNodeState[]): PageView['nodes'] {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { TourRecorder } from '../../../../src/lab/start/tour-recorder.ts';
-import type { PageView } from '../../../../src/lab/view.ts';
+import type { PageView } from '../../../../src/lab/model/view.ts';
 import { readyView, testReport, testView } from '../../../ui/fake-controller.ts';
 
 const stored = new Map<string, string>();

@@ -3,7 +3,7 @@ import type { FaultRule } from '../../../../src/faults/rule.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';
 import { record, type Frame, type Take } from '../../../../src/lab/stories/record.ts';
-import type { ClientCall, LiveNode, Picture } from '../../../../src/lab/view.ts';
+import type { ClientCall, LiveNode, Picture } from '../../../../src/lab/model/view.ts';
 
 type Transit = Frame['transits'][number];
 

@@ -1,5 +1,5 @@
-import { formatCount } from '../../../common/texts/format.ts';
-import type { Marks } from '../../../view.ts';
+import { formatCount } from '../../../model/texts/format.ts';
+import type { Marks } from '../../../model/view.ts';
 
 export const isHeld = 'This is the moment of the sentence.';
 export const showPresent = 'Show now';

@@ -1,4 +1,4 @@
-import type { ClientCall } from '../../../view.ts';
+import type { ClientCall } from '../../../model/view.ts';
 
 export const client = 'Client';
 export const silent = 'Its next call appears here.';

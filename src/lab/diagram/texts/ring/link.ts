@@ -1,4 +1,4 @@
-import type { FaultRule } from '../../../api.ts';
+import type { FaultRule } from '../../../model/api.ts';
 import type { LinkFaultState } from '../../../../faults/rules.ts';
 
 const STATES: Readonly<Record<LinkFaultState, string>> = {

@@ -1,5 +1,5 @@
 import type { MessageType } from '../../../../core/message.ts';
-import type { Decision, Exchange } from '../../stage/parts/exchange.ts';
+import type { Decision, Exchange } from '../../findings/exchange.ts';
 
 export const message = 'Message';
 export const none = 'No message is in flight at this moment.';

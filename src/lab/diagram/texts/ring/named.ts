@@ -1,4 +1,4 @@
-import type { Algorithm } from '../../../api.ts';
+import type { Algorithm } from '../../../model/api.ts';
 
 /** What a sentence names. The diagram marks it. */
 export interface Named {

@@ -1,4 +1,4 @@
-import type { Role } from '../../../api.ts';
+import type { Role } from '../../../model/api.ts';
 import { roles } from '../../../common/texts/roles.ts';
 
 export const notHeard = 'Not heard';

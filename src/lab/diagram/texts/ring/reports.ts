@@ -1,6 +1,6 @@
 import type { Campaign, LogSummary, ProgressView } from '../../../node/contract.ts';
-import { formatCount, plural } from '../../../common/texts/format.ts';
-import type { Box } from '../../stage/parts/columns.ts';
+import { formatCount, plural } from '../../../model/texts/format.ts';
+import type { Box } from '../../findings/columns.ts';
 
 export const involved = 'Involved in the violation.';
 export const voteIsMarked = 'This vote is marked.';

@@ -1,5 +1,5 @@
-import type { FlightKind } from '../../stage/flights.ts';
-import { formatCount } from '../../../common/texts/format.ts';
+import type { FlightKind } from '../../../playback/flights.ts';
+import { formatCount } from '../../../model/texts/format.ts';
 
 export const nobody = 'At that moment this tab knew of no member.';
 export const openTab = 'Open a tab';

@@ -1,5 +1,5 @@
 import type { NodeDetail } from '../../../node/contract.ts';
-import { formatCount, plural } from '../../../common/texts/format.ts';
+import { formatCount, plural } from '../../../model/texts/format.ts';
 
 export const noData = 'No data yet';
 export const unknownValue = '?';

@@ -1,4 +1,4 @@
-import type { LinkFault } from '../../stage/parts/link-faults.ts';
+import type { LinkFault } from '../../findings/link-faults.ts';
 
 /** What a link that drops only some types of messages does not carry. */
 const CARGO: readonly (readonly [RegExp, string])[] = [

@@ -1,5 +1,5 @@
 import type { ScriptKind } from '../../../../base/script-keys.ts';
-import { formatCount } from '../../../common/texts/format.ts';
+import { formatCount } from '../../../model/texts/format.ts';
 
 export const logs = 'Logs';
 export const registers = 'Registers';

@@ -1,4 +1,4 @@
-import type { Damage, Lead, Outlook, SilentMajority } from '../../stage/parts/summary.ts';
+import type { Damage, Lead, Outlook, SilentMajority } from '../../findings/summary.ts';
 
 export const starting = 'Starting…';
 export const looksForCluster = 'This tab looks for its cluster.';

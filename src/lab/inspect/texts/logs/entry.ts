@@ -1,4 +1,4 @@
-import { plural } from '../../../common/texts/format.ts';
+import { plural } from '../../../model/texts/format.ts';
 
 export const noop = 'A no-op: with it, a new leader commits what came before it.';
 

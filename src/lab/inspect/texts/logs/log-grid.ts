@@ -1,6 +1,6 @@
-import { formatCount } from '../../../common/texts/format.ts';
+import { formatCount } from '../../../model/texts/format.ts';
 import { preVote, roles } from '../../../common/texts/roles.ts';
-import type { Role } from '../../../api.ts';
+import type { Role } from '../../../model/api.ts';
 
 export const logs = 'Logs of all members';
 export const silent = 'This page cannot see its log.';

@@ -1,6 +1,6 @@
 import type { Comparison } from '../../logs/comparison.ts';
 import type { CellKind } from '../../logs/grid.ts';
-import { formatCount } from '../../../common/texts/format.ts';
+import { formatCount } from '../../../model/texts/format.ts';
 export { noMembers } from '../../../diagram/texts/members.ts';
 
 export const everyEntry = 'Every entry and index';

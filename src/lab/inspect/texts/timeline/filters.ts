@@ -1,4 +1,4 @@
-export { events } from '../../../shell/texts/views.ts';
+export { events } from '../../../common/texts/views.ts';
 
 export const members = 'Members';
 export const heartbeats = 'Heartbeats';

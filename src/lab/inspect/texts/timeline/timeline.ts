@@ -1,7 +1,7 @@
 import type { Landmark } from '../../timeline/groups.ts';
 import type { SpanSummary } from '../../timeline/summary.ts';
-import { formatCount, plural } from '../../../common/texts/format.ts';
-export { timeline } from '../../../shell/texts/views.ts';
+import { formatCount, plural } from '../../../model/texts/format.ts';
+export { timeline } from '../../../common/texts/views.ts';
 
 export const zoomIn = 'Zoom in';
 export const zoomOut = 'Zoom out';

@@ -6,7 +6,7 @@ import {
   PartJoiner,
   splitMessage,
 } from '../../../../../src/cluster/mesh/messages/parts.ts';
-import { parseLabMessage } from '../../../../../src/lab/tabs/messages.ts';
+import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 
 const MEMBER = 'member-of-tests-1';
 

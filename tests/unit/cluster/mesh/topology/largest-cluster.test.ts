@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { Announcer, introducedBy } from '../../../../../src/cluster/mesh/topology/announcer.ts';
 import { MAX_PAGES, parseControl } from '../../../../../src/cluster/mesh/messages/messages.ts';
 import { MAX_MEMBERS } from '../../../../../src/core/raft/log-entry.ts';
-import { parseToFollower } from '../../../../../src/lab/classroom/messages.ts';
+import { parseToFollower } from '../../../../../src/lab/real/viewers/messages.ts';
 import { NO_TRAFFIC } from '../../../../../src/lab/node/traffic.ts';
-import { parseLabMessage } from '../../../../../src/lab/tabs/messages.ts';
+import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 import { systemClock as clock } from '../../../../../src/base/clock.ts';
 
 // What pages say of a cluster with as many members as it can have must fit into their messages.

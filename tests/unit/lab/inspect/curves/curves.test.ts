@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CurveCollector, placesAlone } from '../../../../../src/lab/inspect/curves/series.ts';
-import type { LiveNode } from '../../../../../src/lab/view.ts';
+import type { LiveNode } from '../../../../../src/lab/model/view.ts';
 import { A, eventOf } from '../../../../support/trace-events.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { isolation, PRESETS, presetRules } from '../../../../../src/faults/presets.ts';
-import type { FaultRule } from '../../../../../src/lab/api.ts';
+import type { FaultRule } from '../../../../../src/lab/model/api.ts';
 import { amountOf, commandFor } from '../../../../../src/lab/inspect/faults/all-links.ts';
 import { faultRows } from '../../../../../src/lab/inspect/faults/fault-rows.ts';
 import { offerOf } from '../../../../../src/lab/inspect/faults/preset-offer.ts';
-import { transientIsolation } from '../../../../../src/lab/tabs/transient-rules.ts';
-import type { PageView, ShownNodeState } from '../../../../../src/lab/view.ts';
+import { transientIsolation } from '../../../../../src/lab/model/transient-rules.ts';
+import type { PageView, ShownNodeState } from '../../../../../src/lab/model/view.ts';
 
 const nodesIn = (...states: ShownNodeState[]): PageView['nodes'] =>
   states.map((state, at) => ({ name: 'ABCDE'.charAt(at), state }));

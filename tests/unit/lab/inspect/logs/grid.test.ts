@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberStatus } from '../../../../../src/lab/api.ts';
+import type { MemberStatus } from '../../../../../src/lab/model/api.ts';
 import {
   cellAt,
   columnsInSight,
@@ -11,7 +11,7 @@ import { compareLogs } from '../../../../../src/lab/inspect/logs/comparison.ts';
 import { columnOf, foldsOf, runAt } from '../../../../../src/lab/inspect/logs/folds.ts';
 import { comparison } from '../../../../../src/lab/inspect/texts/logs/logs.ts';
 import { cellText } from '../../../../../src/lab/inspect/texts/logs/grid.ts';
-import type { LiveNode } from '../../../../../src/lab/view.ts';
+import type { LiveNode } from '../../../../../src/lab/model/view.ts';
 
 const member = (name: string): MemberStatus => ({ id: `id-${name}`, name, kind: 'voter', reachable: true });
 

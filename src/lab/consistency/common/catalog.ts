@@ -1,0 +1,69 @@
+import type { Algorithm } from '../../model/endpoint.ts';
+
+export interface TestDescription {
+  readonly name: string;
+  /** Tells people what the test shows. */
+  readonly about: string;
+  readonly algorithms: readonly Algorithm[];
+  /** How many voters it needs. */
+  readonly voters: number;
+}
+
+/** Tells the fault rules of a test from those of a person. */
+export const RULE_PREFIX = 'test:';
+
+/** In a good order to run them. `runs.ts` has their code, so that a page need not load it. */
+export const TESTS = [
+  {
+    name: 'read-after-write',
+    about: 'writes, updates and deletes at each node; every node reads it at once',
+    algorithms: ['raft', 'abd'],
+    voters: 1,
+  },
+  {
+    name: 'fault-tolerant-linearizability',
+    about:
+      'isolates each voter in turn, writes at another, reads from the rest, heals, reads at once from it',
+    algorithms: ['raft', 'abd'],
+    voters: 3,
+  },
+  {
+    name: 'eventual-consistency',
+    about: 'isolates a node, writes, heals, and polls local reads until all nodes agree',
+    algorithms: ['raft', 'abd'],
+    voters: 3,
+  },
+  {
+    name: 'state-machine',
+    about:
+      'appends Fibonacci numbers by transactions that assert the version before; alone, then clients racing',
+    algorithms: ['raft'],
+    voters: 1,
+  },
+  {
+    name: 'performance',
+    about:
+      '100 pings, writes and reads in sequence at random nodes, and with 64 in flight: rate, median, p99',
+    algorithms: ['raft', 'abd'],
+    voters: 1,
+  },
+  {
+    name: 'nemesis',
+    about:
+      'clients use keys, with Raft also transactions, watches and locks, while every fault strikes; the checker judges',
+    algorithms: ['raft', 'abd'],
+    voters: 3,
+  },
+] as const satisfies readonly TestDescription[];
+
+export type TestName = (typeof TESTS)[number]['name'];
+
+/** Returns a text if there is no such test for this algorithm. */
+export function findTest(name: string, algorithm: string): (TestDescription & { name: TestName }) | string {
+  const test = TESTS.find((candidate) => candidate.name === name);
+  if (test === undefined)
+    return `There is no test "${name}", only ${TESTS.map((known) => known.name).join(', ')}.`;
+  if (!test.algorithms.some((known) => known === algorithm))
+    return `The test ${name} is for ${test.algorithms.join(' and ')}, not for "${algorithm}".`;
+  return test;
+}

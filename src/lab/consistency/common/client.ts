@@ -1,0 +1,233 @@
+import type { Consistency, Failure, LabInstruction, ReadResult, WriteResult } from '../../model/api.ts';
+import type { HistoryEvent } from '../../../check/history/history.ts';
+import { nextFraction, nextInteger, type Random } from '../../../core/common/random.ts';
+import { ClientSession } from '../../../core/session/client.ts';
+import type { ClusterUnderTest } from '../../model/cluster-port.ts';
+import type { Algorithm, Endpoint } from '../../model/endpoint.ts';
+import { digestOf, type OpenWrite, type Try } from '../../model/open-write.ts';
+import { Recorder, type RecordedRequest } from '../../../check/history/recorder.ts';
+import { sleep } from './time.ts';
+
+/** How long a client waits, and how often it tries. */
+export interface Patience {
+  /** The timeout of one attempt at one member. */
+  readonly attemptMs: number;
+  /** The timeout of the whole operation. The client still waits for an attempt in progress. */
+  readonly totalMs: number;
+  /** The first pause between attempts, and the longest one. The pause doubles. */
+  readonly backoffMs: readonly [number, number];
+}
+
+export const DEFAULT_PATIENCE: Patience = { attemptMs: 2000, totalMs: 30_000, backoffMs: [20, 500] };
+
+export interface TestClientParts {
+  /** The name of its process in the history. */
+  readonly name: string;
+  readonly algorithm: Algorithm;
+  readonly cluster: ClusterUnderTest;
+  readonly random: Random;
+  /**
+   * The members that the client may ask. It chooses one for each attempt, and avoids those that could not help
+   * recently.
+   */
+  members(): readonly string[];
+  /** Where the client records its operations. Null: nowhere. */
+  readonly history: HistoryEvent[] | null;
+  /** Gets the recorded writes that ended without an answer. */
+  readonly openWrites?: OpenWrite[];
+  readonly signal: AbortSignal;
+  readonly patience?: Partial<Patience>;
+}
+
+/** How long the client avoids a member that could not help, if there are others. */
+const AVOIDED_MS = 1000;
+/** With these codes, another attempt would bring the same answer. */
+const FINAL_CODES: readonly string[] = ['assertion', 'invalid', 'too-large', 'session-expired', 'unreadable'];
+const NOBODY: Failure = { outcome: 'failed', code: 'unreachable', reason: 'There is no member to turn to.' };
+
+/** What the client has done for a write until now. */
+interface Attempts {
+  readonly tries: Try[];
+  digest: (() => number) | null;
+}
+
+type Attempt<R> = (endpoint: Endpoint, timeoutMs: number) => Promise<R | Failure>;
+
+/**
+ * A client of either algorithm. It does one operation after the other, and retries at another member if that is
+ * safe. Its outcomes mean the same as those of `window.tabraft` (docs/lab-api.md).
+ */
+export class TestClient {
+  /** All operations that have ended, and those that succeeded. */
+  ended = 0;
+  completed = 0;
+  readonly #patience: Patience;
+  readonly #recorder: Recorder | null;
+  #session: ClientSession | null = null;
+  readonly #avoidedUntil = new Map<string, number>();
+
+  constructor(private readonly parts: TestClientParts) {
+    this.#patience = { ...DEFAULT_PATIENCE, ...parts.patience };
+    const { name, history } = parts;
+    this.#recorder = history === null ? null : new Recorder(name, history, () => performance.now());
+  }
+
+  async get(key: string, consistency: Consistency = 'linearizable'): Promise<ReadResult> {
+    const { algorithm } = this.parts;
+    // A local read may be stale, so it says nothing about the register.
+    const recorder = consistency === 'local' ? null : this.#recorder;
+    const asked: RecordedRequest = { f: 'get', key, value: null };
+    recorder?.record('invoke', asked);
+    const result = await this.#try<ReadResult>(true, ({ raft, abd }, timeoutMs) =>
+      algorithm === 'abd' ? abd.get(key, { timeoutMs }) : raft.get(key, { timeoutMs, consistency }),
+    );
+    if (result.outcome === 'ok') recorder?.record('ok', asked, { value: result.value });
+    else recorder?.fail(asked, result.outcome);
+    return this.#ended(result);
+  }
+
+  async put(key: string, value: string | null): Promise<WriteResult> {
+    return this.#write({ f: 'put', key, value }, async (attempts) =>
+      this.parts.algorithm === 'abd'
+        ? this.#writeRegister(key, value, attempts)
+        : this.#transact([{ op: 'SET', key, val: value }], attempts),
+    );
+  }
+
+  /** For Raft only. `failed` with the code `assertion`: the key had another value. */
+  async cas(key: string, expected: string | null, value: string | null): Promise<WriteResult> {
+    return this.#write({ f: 'cas', key, value: [expected, value] }, async (attempts) =>
+      this.#transact(
+        [
+          { op: 'ASSERT', key, val: expected },
+          { op: 'SET', key, val: value },
+        ],
+        attempts,
+      ),
+    );
+  }
+
+  /** Records the write, and what was done for it if nobody answers. */
+  async #write(
+    asked: RecordedRequest,
+    run: (attempts: Attempts) => Promise<WriteResult>,
+  ): Promise<WriteResult> {
+    const recorder = this.#recorder;
+    const call = recorder?.record('invoke', asked);
+    const attempts: Attempts = { tries: [], digest: null };
+    const result = await run(attempts);
+    const isOther = result.outcome === 'failed' && result.code === 'assertion';
+    if (isOther) recorder?.record('ok', asked, { applied: false });
+    else if (result.outcome === 'ok') recorder?.record('ok', asked);
+    else recorder?.fail(asked, result.outcome);
+    const { tries, digest } = attempts;
+    if (result.outcome === 'unknown' && call !== undefined)
+      this.parts.openWrites?.push({ call, tries, digest: digest?.() ?? null });
+    return this.#ended(result);
+  }
+
+  /** For Raft only. Not recorded, because a history is about single keys. */
+  async transact(instructions: readonly LabInstruction[]): Promise<WriteResult> {
+    return this.#ended(await this.#transact(instructions));
+  }
+
+  /** Runs in this client's session, so the write is applied once however often it is tried. */
+  async #transact(instructions: readonly LabInstruction[], attempts?: Attempts): Promise<WriteResult> {
+    this.#session ??= await this.#openSession();
+    const session = this.#session;
+    if (session === null)
+      return {
+        outcome: 'failed',
+        code: 'no-leader',
+        reason: 'Nobody opened a session, so nothing was done.',
+      };
+    const place = session.begin();
+    if (attempts !== undefined) attempts.digest = () => digestOf(place, instructions);
+    const result = await this.#try<WriteResult>(
+      true,
+      ({ raft }, timeoutMs) => raft.transact([...instructions], { timeoutMs, session: place }),
+      attempts?.tries,
+    );
+    session.end(place);
+    // The session is gone with the record of what was applied. The next write opens another one.
+    if (result.outcome === 'unknown' && result.code === 'session-expired') this.#session = null;
+    return result;
+  }
+
+  async #openSession(): Promise<ClientSession | null> {
+    const result = await this.#try(true, ({ raft }, timeoutMs) => raft.openSession({ timeoutMs }));
+    return result.outcome === 'ok' ? new ClientSession(result.session) : null;
+  }
+
+  /**
+   * Registers have no sessions. A retry would get a second, later tag, and might overwrite what came in between. So
+   * the client retries only attempts that certainly did not happen.
+   */
+  async #writeRegister(key: string, value: string | null, { tries }: Attempts): Promise<WriteResult> {
+    return this.#try<WriteResult>(false, ({ abd }, timeoutMs) => abd.put(key, value, { timeoutMs }), tries);
+  }
+
+  /** `isRepeatable`: an attempt that may have happened may be repeated. `tries` gets all attempts. */
+  async #try<R extends { outcome: string }>(
+    isRepeatable: boolean,
+    ask: Attempt<R>,
+    tries: Try[] = [],
+  ): Promise<Exclude<R, Failure> | Failure> {
+    const { cluster, random, signal } = this.parts;
+    const { attemptMs, totalMs, backoffMs } = this.#patience;
+    const [firstPauseMs, longestPauseMs] = backoffMs;
+    const deadline = performance.now() + totalMs;
+    let pauseMs = firstPauseMs;
+    let isUncertain = false;
+    for (;;) {
+      const member = this.#choose();
+      const from = performance.now();
+      const result = member === null ? NOBODY : await ask(cluster.member(member), attemptMs);
+      if (member !== null) tries.push({ member, from, to: performance.now() });
+      if (isOk<R>(result)) return result;
+      const failure = result as Failure;
+      isUncertain ||= failure.outcome === 'unknown';
+      const isOver =
+        FINAL_CODES.includes(failure.code) ||
+        (isUncertain && !isRepeatable) ||
+        signal.aborted ||
+        performance.now() + pauseMs >= deadline;
+      if (isOver) {
+        // In one place of one session, the state machine gives the same answer to every attempt.
+        const isDoubtful = isUncertain && failure.outcome === 'failed' && failure.code !== 'assertion';
+        if (!isDoubtful) return failure;
+        return {
+          ...failure,
+          outcome: 'unknown',
+          reason: `${failure.reason} (So the last attempt; what became of an earlier one is not known.)`,
+        };
+      }
+      if (member !== null) this.#avoidedUntil.set(member, performance.now() + AVOIDED_MS);
+      await sleep(pauseMs * (0.5 + nextFraction(random) / 2), signal);
+      pauseMs = Math.min(2 * pauseMs, longestPauseMs);
+    }
+  }
+
+  #choose(): string | null {
+    const members = this.parts.members();
+    const now = performance.now();
+    const until = (name: string): number => {
+      const time = this.#avoidedUntil.get(name) ?? 0;
+      return time > now ? time : 0;
+    };
+    const soonest = Math.min(...members.map(until));
+    const choices = members.filter((name) => until(name) === soonest);
+    return choices[nextInteger(this.parts.random, 0, choices.length - 1)] ?? null;
+  }
+
+  #ended<T extends { outcome: string; code?: string }>(result: T): T {
+    this.ended += 1;
+    // A comparison that failed was made all the same.
+    if (result.outcome === 'ok' || result.code === 'assertion') this.completed += 1;
+    return result;
+  }
+}
+
+function isOk<R extends { outcome: string }>(result: R | Failure): result is Exclude<R, Failure> {
+  return result.outcome === 'ok';
+}

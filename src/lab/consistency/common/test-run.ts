@@ -1,0 +1,355 @@
+import type { FaultRule, TestFigure, WriteResult } from '../../model/api.ts';
+import type { HistoryEvent } from '../../../check/history/history.ts';
+import { nextInteger, type Random } from '../../../core/common/random.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import type { Undo } from '../../../faults/kinds.ts';
+import { presetRules } from '../../../faults/presets.ts';
+import { TestClient, type Patience } from './client.ts';
+import {
+  ClusterUnderTest,
+  unsettled,
+  type ClusterCondition,
+  type ClusterPort,
+  type MemberAction,
+} from '../../model/cluster-port.ts';
+import type { Algorithm } from '../../model/endpoint.ts';
+import type { OpenWrite } from '../../model/open-write.ts';
+import { RULE_PREFIX } from './catalog.ts';
+import { sleep } from './time.ts';
+
+/** The cluster has broken a guarantee. */
+export class TestFailure extends Error {}
+
+/** The cluster has not recovered in time. That breaks a guarantee only if no other fault was on. */
+export class Overdue extends Error {}
+
+/** The test could not do its job. */
+export class Inconclusive extends Error {}
+
+/** The test was cancelled. */
+export class Cancelled extends Error {}
+
+export interface TestOptions {
+  readonly algorithm: Algorithm;
+  readonly seed: number;
+  /** For the nemesis: how long it strikes. */
+  readonly durationMs: number;
+  /** For the nemesis: the kinds of faults. Empty: all that are possible here. */
+  readonly faults: readonly string[];
+}
+
+export interface TestProgress {
+  /** From 0 to 1. */
+  readonly fraction: number;
+  readonly text: string;
+}
+
+export interface TestRunDeps {
+  readonly port: ClusterPort;
+  /** What `port.act` can do. */
+  readonly actions: readonly MemberAction[];
+  readonly random: Random;
+  readonly signal: AbortSignal;
+  onStep(text: string): void;
+  onProgress(progress: TestProgress): void;
+  /** Absent: only the test can cause faults in this cluster. */
+  condition?(): Promise<ClusterCondition>;
+  onFault?(kind: string, member: string): void;
+  onRepaired?(): void;
+}
+
+const SETTLE_TIMEOUT_MS = 120_000;
+const POLL_MS = 100;
+/** The time for each of the keys that the test deletes at its end. */
+const CLEAN_UP_MS = 10_000;
+
+/** What a test works with while it runs. */
+export class TestRun {
+  readonly cluster: ClusterUnderTest;
+  readonly history: HistoryEvent[] = [];
+  /** The writes in the history that ended without an answer. */
+  readonly openWrites: OpenWrite[] = [];
+  readonly figures: TestFigure[] = [];
+  /** How often each kind of fault struck. */
+  readonly faults: Record<string, number> = {};
+  /** The names of the members whose tabs are open. */
+  members: readonly string[] = [];
+  voters: readonly string[] = [];
+  /** The first failure of `checkBeside`. */
+  sideFailure: TestFailure | null = null;
+  readonly #clients: TestClient[] = [];
+  readonly #keys = new Set<string>();
+  /** Part of all keys, so that a run never reads what another run wrote. `scriptOf` needs its leading digit. */
+  readonly #tag = Math.floor(Math.random() * 10 * 36 ** 5)
+    .toString(36)
+    .padStart(6, '0');
+  #rules: readonly string[] = [];
+  #fraction = 0;
+  readonly #broken: Undo[] = [];
+  readonly #atEnd: Undo[] = [];
+
+  constructor(
+    readonly options: TestOptions,
+    private readonly deps: TestRunDeps,
+  ) {
+    this.cluster = new ClusterUnderTest(deps.port);
+  }
+
+  get random(): Random {
+    return this.deps.random;
+  }
+
+  get signal(): AbortSignal {
+    return this.deps.signal;
+  }
+
+  get actions(): readonly MemberAction[] {
+    return this.deps.actions;
+  }
+
+  get operations(): number {
+    return this.#clients.reduce((sum, { ended }) => sum + ended, 0);
+  }
+
+  get completed(): number {
+    return this.#clients.reduce((sum, { completed }) => sum + completed, 0);
+  }
+
+  /** Merges events that were recorded apart, by their time. The clients must have stopped. */
+  addHistory(events: readonly HistoryEvent[]): void {
+    const { history, openWrites } = this;
+    const merged = [...history, ...events].sort((one, other) => one.time - other.time);
+    const positions = new Map(merged.map((event, index) => [event, index]));
+    const moved = history.map((event) => positions.get(event) ?? 0);
+    for (const [at, write] of openWrites.entries())
+      openWrites[at] = { ...write, call: moved[write.call] ?? 0 };
+    for (const [index, event] of merged.entries()) history[index] = { ...event, index };
+  }
+
+  step(text: string): void {
+    this.deps.onStep(text);
+  }
+
+  progress(fraction: number, text: string): void {
+    this.#fraction = Math.max(this.#fraction, Math.min(1, fraction));
+    this.deps.onProgress({ fraction: this.#fraction, text });
+  }
+
+  key(name: string): string {
+    const key = `test-${this.#tag}-${name}`;
+    this.#keys.add(key);
+    return key;
+  }
+
+  /** A client that may ask any open member, or only the named ones. */
+  client(
+    name: string,
+    options: { at?: readonly string[]; isRecorded?: boolean; patience?: Partial<Patience> } = {},
+  ): TestClient {
+    const { at, isRecorded = true, patience = {} } = options;
+    const client = new TestClient({
+      name,
+      algorithm: this.options.algorithm,
+      cluster: this.cluster,
+      random: this.random,
+      members: () => at ?? this.members,
+      history: isRecorded ? this.history : null,
+      openWrites: this.openWrites,
+      signal: this.signal,
+      patience,
+    });
+    this.#clients.push(client);
+    return client;
+  }
+
+  pick<T>(choices: readonly T[]): T {
+    const choice = choices[nextInteger(this.random, 0, choices.length - 1)];
+    if (choice === undefined) throw new Inconclusive('There is nothing to choose from.');
+    return choice;
+  }
+
+  /** For what an answer says. No fault excuses a wrong answer. */
+  expect(holds: boolean, claim: string): asserts holds {
+    if (!holds) throw new TestFailure(claim);
+    this.checkCancelled();
+  }
+
+  /** For what the cluster must achieve within a generous time after the test's faults. */
+  expectInTime(holds: boolean, claim: string): asserts holds {
+    this.checkCancelled();
+    if (!holds) throw new Overdue(claim);
+  }
+
+  /** Without this, the test says nothing about the cluster. */
+  need(holds: boolean, claim: string): asserts holds {
+    this.checkCancelled();
+    if (!holds) throw new Inconclusive(claim);
+  }
+
+  /** Runs a check whose failure may only be a symptom. The checker's verdict is reported before it. */
+  async checkBeside(check: () => Promise<void> | undefined): Promise<void> {
+    try {
+      await check();
+    } catch (error) {
+      if (!(error instanceof TestFailure)) throw error;
+      this.step(error.message);
+      this.sideFailure ??= error;
+    }
+  }
+
+  checkCancelled(): void {
+    if (this.signal.aborted) throw new Cancelled('Cancelled.');
+  }
+
+  async pause(delayMs: number): Promise<void> {
+    await sleep(delayMs, this.signal);
+    this.checkCancelled();
+  }
+
+  /** Like `pause`, but it does not throw if the run is cancelled: the caller checks that. */
+  async nap(delayMs: number): Promise<void> {
+    await sleep(delayMs, this.signal);
+  }
+
+  /** Waits until every voter is reachable, a leader is known, and the registers are where the voters are. */
+  async settle(voters: number): Promise<void> {
+    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
+    for (;;) {
+      this.checkCancelled();
+      const missing = await this.#missing(voters);
+      if (missing === null) return;
+      if (performance.now() > deadline)
+        throw new Inconclusive(
+          `The cluster was not in order within ${SETTLE_TIMEOUT_MS / 1000} s: ${missing}.`,
+        );
+      this.progress(0, `waiting for the cluster: ${missing}`);
+      await sleep(POLL_MS, this.signal);
+    }
+  }
+
+  async #missing(voters: number): Promise<string | null> {
+    let status;
+    try {
+      status = await this.deps.port.status();
+    } catch (error) {
+      return messageOf(error);
+    }
+    this.members = status.members.filter(({ reachable }) => reachable).map(({ name }) => name);
+    this.voters = status.members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
+    return unsettled(status, voters);
+  }
+
+  async leader(): Promise<string | null> {
+    return (await this.deps.port.status()).leader;
+  }
+
+  async links(): ReturnType<ClusterPort['links']> {
+    return this.deps.port.links();
+  }
+
+  async act(action: MemberAction, member: string): Promise<void> {
+    await this.deps.port.act(action, member);
+  }
+
+  /**
+   * Removes a member through another one. Waits for other configuration changes, for example of a tab that joins.
+   */
+  async removeMember(name: string): Promise<WriteResult> {
+    // Choose the member once: the number of attempts must not change what the seed chooses next.
+    const { raft } = this.cluster.member(this.pick(this.voters.filter((other) => other !== name)));
+    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
+    for (;;) {
+      const result = await raft.removeMember(name);
+      const isRejected = result.outcome === 'failed' && result.code === 'change-refused';
+      if (!isRejected || performance.now() > deadline) return result;
+      await sleep(POLL_MS);
+    }
+  }
+
+  /** Remembers how to undo a fault. `repair` does so, or the end of the run. */
+  onBroken(undo: Undo): void {
+    this.#broken.push(undo);
+  }
+
+  /** `undo` runs when the test cleans up, however it has ended. */
+  onEnd(undo: Undo): void {
+    this.#atEnd.push(undo);
+  }
+
+  /** Tells the picture of the run that a fault has struck. It lasts until `repair`. */
+  onFault(kind: string, member: string): void {
+    this.deps.onFault?.(kind, member);
+  }
+
+  /** Undoes all faults, the last one first. */
+  async repair(): Promise<void> {
+    for (let undo = this.#broken.pop(); undo !== undefined; undo = this.#broken.pop()) await undo();
+    this.deps.onRepaired?.();
+  }
+
+  /** Cuts a member off during `work`. If somebody heals it earlier, the work has shown nothing. */
+  async whileIsolated(member: string, work: () => Promise<void>): Promise<void> {
+    const ids = await this.setRules(this.preset('isolate', member));
+    this.onBroken(() => this.clearRules(ids));
+    this.onFault('isolate', member);
+    await work();
+    const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;
+    this.need(
+      ids.every((id) => inForce.includes(id)),
+      `${member} was healed while the test needed it cut off.`,
+    );
+    await this.repair();
+  }
+
+  /** The rules of a preset, with ids of this run. */
+  preset(name: string, ...names: string[]): FaultRule[] {
+    const rules = presetRules(name, { names, members: this.members });
+    if (typeof rules === 'string') throw new Inconclusive(rules);
+    return rules;
+  }
+
+  /** Sets the rules in all tabs. Returns their ids. */
+  async setRules(rules: readonly FaultRule[]): Promise<string[]> {
+    const own = rules.map((rule) => ({ ...rule, id: `${RULE_PREFIX}${rule.id}` }));
+    const ids = own.map(({ id }) => id);
+    // Remember them before they are in force, so that rules that were set only in part are cleared too.
+    this.#rules = [...new Set([...this.#rules, ...ids])];
+    await this.deps.port.setRules(own);
+    return ids;
+  }
+
+  async clearRules(ids: readonly string[] = this.#rules): Promise<void> {
+    await this.deps.port.clearRules(ids);
+    this.#rules = this.#rules.filter((id) => !ids.includes(id));
+  }
+
+  /** Removes all faults, rules and keys of this run as far as possible. Reports what is left. */
+  async cleanUp(): Promise<void> {
+    try {
+      await this.clearRules();
+      await this.repair();
+    } finally {
+      // A member whose tab has closed cannot be repaired, but the keys must still go.
+      for (const undo of this.#atEnd) await undo();
+      await this.#deleteKeys();
+    }
+  }
+
+  async #deleteKeys(): Promise<void> {
+    const client = new TestClient({
+      name: 'cleaner',
+      algorithm: this.options.algorithm,
+      cluster: this.cluster,
+      random: this.random,
+      members: () => this.members,
+      history: null,
+      // The run may be cancelled, but not its cleaning up.
+      signal: new AbortController().signal,
+      patience: { totalMs: CLEAN_UP_MS },
+    });
+    const left: string[] = [];
+    for (const key of this.#keys)
+      if (left.length > 0 || (await client.put(key, null)).outcome !== 'ok') left.push(key);
+    if (left.length > 0) this.step(`left behind, as they could not be deleted: ${left.join(', ')}`);
+  }
+}

@@ -1,0 +1,72 @@
+import { LitElement, css, html } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import type { Status } from '../model/api.ts';
+import { controls } from '../common/look/controls.ts';
+import { formatCount } from '../model/texts/format.ts';
+import './log-strip.ts';
+import * as text from './texts/facts.ts';
+
+/** How far this tab's node is. */
+@customElement('tabraft-facts')
+export class Facts extends LitElement {
+  @property({ attribute: false }) status: Status | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: center;
+        justify-content: space-between;
+        gap: var(--gap-3) var(--gap-4);
+      }
+      dl {
+        flex: 1 1 18rem;
+        display: grid;
+        grid-template-columns: 3fr 3fr 5fr 5fr;
+        gap: var(--gap-3);
+      }
+      dt {
+        font-size: 0.8125rem;
+        color: var(--ink-soft);
+      }
+      dd {
+        font: 600 1rem/1.3 var(--mono);
+        font-variant-numeric: tabular-nums;
+        overflow: hidden;
+        text-overflow: ellipsis;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { status } = this;
+    if (status === null) return null;
+    return html`
+      <dl>
+        ${fact(text.term, formatCount(status.term))} ${fact(text.leader, status.leader ?? text.noLeader)}
+        ${fact(text.committed, formatCount(status.commitIndex))}
+        ${fact(text.applied, formatCount(status.appliedIndex))}
+      </dl>
+      <tabraft-log-strip
+        .applied=${status.appliedIndex}
+        .commit=${status.commitIndex}
+        .last=${status.lastIndex}
+      ></tabraft-log-strip>
+    `;
+  }
+}
+
+function fact(label: string, value: string): unknown {
+  return html`<div>
+    <dt>${label}</dt>
+    <dd>${value}</dd>
+  </div>`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-facts': Facts;
+  }
+}

@@ -1,0 +1,102 @@
+import type { LabelOf } from '../../common/entry-label.ts';
+import type { Copy } from '../../node/contract.ts';
+import { committedUpTo } from '../../model/seen-commits.ts';
+import type { LiveNodesView } from '../../model/view.ts';
+import type { Figure } from '../layout/figures.ts';
+import { boxAt, type Box } from './columns.ts';
+
+/** What the stage claims about data, before it becomes words. `summary.ts` has who runs, leads and can write. */
+
+export type Knowledge = 'seen' | 'last-seen' | 'unknown';
+
+export interface CopyClaim {
+  readonly knowledge: Knowledge;
+  /** Undefined: the page knows no value, and does not know that there is none. */
+  readonly copy: Copy | undefined;
+  /** False: the value is in the member's log, and the page has not seen its entry committed. */
+  readonly isConfirmed: boolean;
+}
+
+export interface WriteClaim {
+  readonly index: number;
+  readonly term: number | null;
+  readonly label: string;
+  readonly commit: 'committed' | 'pending' | 'unknown';
+  /** The names of the members whose disks have the entry. */
+  readonly stored: readonly string[];
+  /** The names of the members whose disks may have it or not. All other disks lack it. */
+  readonly unseen: readonly string[];
+}
+
+type Source = Pick<LiveNodesView, 'isObserved' | 'entries'>;
+
+/** How the page knows a member's disk. A simulator also sees the disks of stopped nodes. */
+export function knowledgeOf({ live }: Figure, { isObserved }: Source): Knowledge {
+  if (live === null) return 'unknown';
+  return isObserved === true && live.role === 'stopped' ? 'last-seen' : 'seen';
+}
+
+/** False: the member may have known this entry as committed, unseen by the page or before a restart. */
+export function isCommitKnown(figure: Figure, source: Source, index: number): boolean {
+  return knowledgeOf(figure, source) === 'seen' && (figure.live?.detail.restored?.entries ?? 0) < index;
+}
+
+/** The member's value of the last key written. Until it has applied what it has read from its disk, the disk counts. */
+export function copyClaimOf(figure: Figure, source: Source): CopyClaim {
+  const knowledge = knowledgeOf(figure, source);
+  const detail = figure.live?.detail;
+  if (detail?.copy === undefined) return { knowledge, copy: undefined, isConfirmed: true };
+  const { copy, log, restored } = detail;
+  const logged = restored?.unapplied;
+  const value = logged === undefined ? copy.value : logged.value;
+  const isKnown = value !== undefined && (value !== null || knowledge === 'seen');
+  return {
+    knowledge,
+    copy: isKnown ? { key: copy.key, value } : undefined,
+    isConfirmed: logged === undefined || logged.index <= committedUpTo(log),
+  };
+}
+
+/** How far the newest write in these members' logs has got. Null: the page knows none. */
+export function writeClaimOf(
+  figures: readonly Figure[],
+  source: Source,
+  labelOf: LabelOf,
+): WriteClaim | null {
+  const logs = figures.map(({ live }) => live?.detail.log ?? null);
+  const entries = [source, ...logs].flatMap((holder) => holder?.entries ?? []);
+  const ofUsers = entries.filter((entry) => entry.kind === 'transaction' && !('run' in entry && entry.run));
+  for (const { index } of ofUsers.sort((one, other) => other.index - one.index)) {
+    const writes = logs
+      .map((log) => boxAt(log, index, labelOf))
+      .filter(({ label }) => label.kind === 'write');
+    const [newest] = writes.sort((one, other) => (other.term ?? 0) - (one.term ?? 0));
+    if (newest !== undefined) return claimAbout({ ...newest, index }, figures, source, labelOf);
+  }
+  return null;
+}
+
+function claimAbout(
+  { index, term, label }: Box & { readonly index: number },
+  figures: readonly Figure[],
+  source: Source,
+  labelOf: LabelOf,
+): WriteClaim {
+  const stored: string[] = [];
+  const unseen: string[] = [];
+  let isCommitted = false;
+  for (const figure of figures) {
+    const log = figure.live?.detail.log ?? null;
+    const box = boxAt(log, index, labelOf);
+    // Only committed entries are compacted.
+    const isSame = box.kind === 'compacted' || (box.term === term && box.label.text === label.text);
+    isCommitted ||= isSame && log !== null && index <= committedUpTo(log);
+    if (isSame && box.kind !== 'volatile') stored.push(figure.name);
+    else if (source.isObserved && knowledgeOf(figure, source) !== 'seen') unseen.push(figure.name);
+  }
+  const remembers = (figure: Figure): boolean => isCommitKnown(figure, source, index);
+  // The leader that has written the entry would know of its commit.
+  const hasAuthor = figures.some(({ live }) => live?.role === 'leader' && live.term === term);
+  const otherwise = !source.isObserved || hasAuthor || figures.every(remembers) ? 'pending' : 'unknown';
+  return { index, term, label: label.text, commit: isCommitted ? 'committed' : otherwise, stored, unseen };
+}

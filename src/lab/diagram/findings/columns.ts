@@ -1,0 +1,199 @@
+import type { EntryLabel, LabelOf } from '../../common/entry-label.ts';
+import type { ScriptKind } from '../../../base/script-keys.ts';
+import { cellAt, type Cell } from '../../inspect/logs/grid.ts';
+import type { LogSummary } from '../../node/contract.ts';
+
+/** Widths in em: of a character of a label, of a digit of an index, and of what a cell has besides. */
+const CHARACTER = 0.54;
+/** What a cell takes besides, to say its term. */
+const TERM = 2.9;
+const DIGIT = 0.47;
+const PADDING = 1.3;
+const LEAST_WIDTH = { entry: 3.9, fold: 3.3, script: 7 };
+/** A long label takes this share of the room, or this width in em if that is more. */
+const WIDEST = { share: 0.45, least: 8.4 };
+/** The page knows the content of no more entries at the end of a log. */
+const MAX_SCANNED = 256;
+
+/** An entry of one log, or the place where the log has none. */
+export interface Box extends Cell {
+  readonly label: EntryLabel;
+}
+
+/** `left` and `width` are in em. */
+interface Span {
+  readonly from: number;
+  readonly to: number;
+  readonly left: number;
+  readonly width: number;
+}
+
+/** The same index of all logs, or a run of indexes that is folded into one narrow cell. */
+export type LogColumn =
+  | (Span & { readonly kind: 'entry'; /** One for each log. */ readonly boxes: readonly Box[] })
+  | (Span & Folded & { readonly kind: 'fold' });
+
+/** What a fold holds. If neither field says so, it has older entries for which there is no room. */
+interface Folded {
+  /** It has only the cluster's own entries. */
+  readonly isOwn: boolean;
+  /** It has only entries of these scripts, and the cluster's own. */
+  readonly scripts: readonly ScriptKind[];
+}
+
+/** One index of all logs, or the run of a script. */
+interface Stretch {
+  readonly from: number;
+  readonly to: number;
+  /** The entries at `to`. */
+  readonly boxes: readonly Box[];
+  readonly script: ScriptKind | null;
+}
+
+export interface Folding {
+  /** These indexes get a column, however old they are. */
+  readonly wanted: readonly number[];
+  /** Whether an entry with this label gets a column, if there is room. */
+  isShown(label: EntryLabel): boolean;
+}
+
+type Logs = readonly (LogSummary | null)[];
+
+/**
+ * The columns that cover all indexes and fit into `room`, oldest first. The wanted indexes get their columns first, and
+ * then the newest entries that are shown. An index at which two logs conflict is shown, unless it is within a script's run.
+ */
+export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: number): LogColumn[] {
+  const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
+  const known = new Map<number, Box[]>();
+  const boxesAt = (index: number): Box[] => {
+    const boxes = known.get(index) ?? logs.map((log) => boxAt(log, index, labelOf));
+    known.set(index, boxes);
+    return boxes;
+  };
+  const stretches = stretchesOf(last, boxesAt, folding);
+  const layOut = (indexes: readonly number[]): LogColumn[] => {
+    const columns: LogColumn[] = [];
+    const add = (column: Omit<Span, 'left'>): Span => ({ ...column, left: widthOf(columns) });
+    const foldUpTo = (to: number): void => {
+      const from = (columns.at(-1)?.to ?? 0) + 1;
+      if (from > to) return;
+      const folded = foldedIn(stretches, from, to);
+      columns.push({ kind: 'fold', ...folded, ...add({ from, to, width: foldWidth(from, to, folded) }) });
+    };
+    for (const index of [...new Set(indexes)].sort((one, other) => one - other)) {
+      foldUpTo(index - 1);
+      const boxes = boxesAt(index);
+      columns.push({
+        kind: 'entry',
+        boxes,
+        ...add({ from: index, to: index, width: entryWidth(index, boxes, room) }),
+      });
+    }
+    foldUpTo(last);
+    return columns;
+  };
+
+  const taken = folding.wanted.filter((index) => index >= 1 && index <= last);
+  for (const { to: index, boxes } of stretches) {
+    if (!conflict(boxes) && !boxes.some(({ term, label }) => term !== null && folding.isShown(label)))
+      continue;
+    if (widthOf(layOut([...taken, index])) > room) break;
+    taken.push(index);
+  }
+  return layOut(taken);
+}
+
+/** The end of the logs, the newest first. */
+function stretchesOf(last: number, boxesAt: (index: number) => Box[], folding: Folding): Stretch[] {
+  const stretches: Stretch[] = [];
+  let to = last;
+  while (to >= 1 && stretches.length < MAX_SCANNED) {
+    const boxes = boxesAt(to);
+    const folded = boxes.find(({ label }) => label.run !== undefined && !folding.isShown(label));
+    const run = conflict(boxes) ? undefined : folded?.label.run;
+    const from = Math.min(to, run?.from ?? to);
+    stretches.push({ from, to, boxes, script: run?.by ?? null });
+    to = from - 1;
+  }
+  return stretches;
+}
+
+function foldedIn(stretches: readonly Stretch[], from: number, to: number): Folded {
+  const within = stretches.filter((one) => one.to >= from && one.from <= to);
+  const isScanned = within.some((one) => one.from <= from);
+  if (!isScanned || within.some(({ script, boxes }) => script === null && !isOwnEntry(boxes)))
+    return { isOwn: false, scripts: [] };
+  const scripts = [...new Set(within.flatMap(({ script }) => script ?? []))];
+  return { isOwn: scripts.length === 0, scripts };
+}
+
+export function boxAt(log: LogSummary | null, index: number, labelOf: LabelOf): Box {
+  const cell = cellAt(log, index);
+  return { ...cell, label: labelOf(index, cell.term, log?.entries) };
+}
+
+/** Whether two logs have entries of different terms at this index. */
+export function conflict(boxes: readonly Box[]): boolean {
+  return new Set(boxes.flatMap(({ term }) => term ?? [])).size > 1;
+}
+
+function isOwnEntry(boxes: readonly Box[]): boolean {
+  const held = boxes.filter(({ term }) => term !== null);
+  return held.length > 0 && held.every(({ label }) => label.kind === 'internal');
+}
+
+export function widthOf(columns: readonly Span[]): number {
+  const last = columns.at(-1);
+  return last === undefined ? 0 : last.left + last.width;
+}
+
+function entryWidth(index: number, boxes: readonly Box[], room: number): number {
+  const widest = Math.max(WIDEST.least, WIDEST.share * room);
+  const characters = Math.max(...boxes.map(({ label }) => label.text.length));
+  return Math.max(
+    LEAST_WIDTH.entry,
+    Math.min(widest, PADDING + CHARACTER * characters) + (conflict(boxes) ? TERM : 0),
+    DIGIT * (String(index).length + 1),
+  );
+}
+
+function foldWidth(from: number, to: number, { scripts }: Folded): number {
+  return Math.max(
+    LEAST_WIDTH[scripts.length === 0 ? 'fold' : 'script'],
+    DIGIT * (rangeOf({ from, to }).length + 1),
+  );
+}
+
+export function rangeOf({ from, to }: Pick<Span, 'from' | 'to'>): string {
+  return from === to ? String(from) : `${from}–${to}`;
+}
+
+/** Neighbouring columns whose entries all have one term. */
+export interface Band {
+  readonly term: number;
+  readonly left: number;
+  readonly width: number;
+}
+
+export function bandsOf(columns: readonly LogColumn[], logs: Logs): Band[] {
+  const bands: Band[] = [];
+  let before: number | null = null;
+  for (const column of columns) {
+    const term = termOf(column, logs);
+    const open = term !== null && term === before ? bands.pop() : undefined;
+    if (term !== null)
+      bands.push({ term, left: open?.left ?? column.left, width: (open?.width ?? 0) + column.width });
+    before = term;
+  }
+  return bands;
+}
+
+/** Null: the column's entries are of several terms, or of unknown ones. Terms never decrease along a log. */
+export function termOf({ from, to }: Span, logs: Logs): number | null {
+  const ends = logs.flatMap((log) =>
+    log === null || log.last < from ? [] : [cellAt(log, from).term, cellAt(log, Math.min(to, log.last)).term],
+  );
+  const terms = new Set(from === to ? ends.filter((term) => term !== null) : ends);
+  return terms.size === 1 ? ([...terms][0] ?? null) : null;
+}

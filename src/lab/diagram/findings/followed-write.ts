@@ -1,0 +1,212 @@
+import type { Moment } from '../../playback/moments.ts';
+import { cellAt } from '../../inspect/logs/grid.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { ClientCall, LiveNode } from '../../model/view.ts';
+
+/** How long a message of the write is drawn. */
+const HOP_MS = 600;
+/** An entry rests this long in a log before its next step is shown. */
+const REST_MS = 200;
+/** A write that has not reached everybody by then is left to the usual view. */
+const MAX_MS = 7000;
+
+/** A new entry that a client has asked for. Members are given by their ids. */
+export interface DrawnWrite {
+  readonly index: number;
+  readonly term: number;
+  readonly label: string;
+  readonly leader: string;
+  /** Null: another page has asked for it. */
+  readonly call: { readonly askedAt: number; readonly member: string } | null;
+}
+
+/** One message of the write. An end that is null is the client. */
+export interface Leg {
+  readonly from: string | null;
+  readonly to: string | null;
+  readonly carries: 'write' | 'stored' | 'ok';
+  readonly end: 'arrives' | 'dropped';
+  readonly leavesAt: number;
+}
+
+/** What the stage shows of the cluster. */
+export interface Shown {
+  readonly moment: Moment;
+  readonly calls: readonly ClientCall[];
+}
+
+/**
+ * Shows one write step by step, although real tabs need only milliseconds for it. It only delays facts: a step is shown
+ * once the members have reported it, and after the steps that caused it. So it never shows what did not happen.
+ */
+export class FollowedWrite {
+  /** When each step is shown. A step that has not happened yet is absent. */
+  readonly #steps = new Map<string, number>();
+  readonly #legs = new Map<string, Leg>();
+  /** The newest report of each member that had not applied the entry yet. */
+  readonly #earlier = new Map<string, LiveNode>();
+  #isComplete = false;
+
+  /** `before`: the last moment without the entry. */
+  constructor(
+    readonly write: DrawnWrite,
+    before: Moment,
+    private readonly startedAt: number,
+  ) {
+    this.#remember(before);
+  }
+
+  isOver(now: number): boolean {
+    const lastAt = Math.max(this.startedAt, ...this.#steps.values());
+    return now > this.startedAt + MAX_MS || (this.#isComplete && now >= lastAt);
+  }
+
+  /** The messages in flight, with the part of the way that each has gone. */
+  legsAt(now: number): (Leg & { readonly progress: number })[] {
+    const legs = [...this.#legs.values()].map((leg) => ({ ...leg, progress: (now - leg.leavesAt) / HOP_MS }));
+    return legs.filter(({ progress }) => progress >= 0 && progress < 1);
+  }
+
+  /** The cluster without the steps that have not been shown yet. */
+  show(truth: Shown, events: readonly TraceEvent[], now: number): Shown {
+    this.#remember(truth.moment);
+    this.#plan(truth, events, now);
+    const isShown = (step: string): boolean => (this.#steps.get(step) ?? Infinity) <= now;
+    const { moment, calls } = truth;
+    const nodes = moment.nodes.map((node) =>
+      this.#has(node) && !isShown(`commit ${node.memberId}`) ? this.#heldBack(node, moment, isShown) : node,
+    );
+    const isAnswerHidden = (call: ClientCall): boolean =>
+      call.askedAt === this.write.call?.askedAt && call.answer?.outcome === 'ok' && !isShown('answer');
+    return {
+      moment: { ...moment, nodes },
+      calls: calls.map((call) => (isAnswerHidden(call) ? { ...call, answer: null } : call)),
+    };
+  }
+
+  /** Gives a time to each step that has happened, and whose causes have one. */
+  #plan({ moment, calls }: Shown, events: readonly TraceEvent[], now: number): void {
+    const { index, leader, call } = this.write;
+    const step = (
+      name: string,
+      causeAt: number | null,
+      hasHappened: boolean,
+      leg?: Omit<Leg, 'leavesAt'>,
+    ): number | null => {
+      if (!this.#steps.has(name) && causeAt !== null && hasHappened) {
+        const at = Math.max(causeAt, now);
+        if (leg !== undefined) this.#legs.set(name, { ...leg, leavesAt: at });
+        this.#steps.set(name, leg === undefined ? at : at + HOP_MS);
+      }
+      return this.#steps.get(name) ?? null;
+    };
+    const send = (from: string | null, to: string | null, carries: Leg['carries'] = 'write') =>
+      ({ from, to, carries, end: 'arrives' }) as const;
+    const reportOf = (id: string): LiveNode | undefined =>
+      moment.nodes.find(({ memberId }) => memberId === id);
+    const hasCommitted = (id: string): boolean => {
+      const node = reportOf(id);
+      return this.#has(node) && node.detail.log.commitIndex >= index;
+    };
+
+    let requestAt: number | null = this.startedAt;
+    if (call !== null) requestAt = step('request', requestAt, true, send(null, call.member));
+    if (call !== null && call.member !== leader)
+      requestAt = step('forward', requestAt, true, send(call.member, leader));
+    const appendAt = step(`append ${leader}`, requestAt, this.#has(reportOf(leader)));
+
+    const followers = moment.members.filter(({ id }) => id !== leader);
+    const progress = reportOf(leader)?.detail.progress ?? [];
+    const votesAt = followers.flatMap(({ id, name, kind }) => {
+      const hasIt = this.#has(reportOf(id));
+      const isLost = !hasIt && this.#wasDropped(events, id);
+      step(`drop ${id}`, rested(appendAt), isLost, { ...send(leader, id), end: 'dropped' });
+      const landsAt = step(`append ${id}`, rested(appendAt), hasIt, send(leader, id));
+      const isMatched = progress.some((one) => one.name === name && one.matchIndex >= index);
+      const storedAt = step(`stored ${id}`, rested(landsAt), isMatched, send(id, leader, 'stored'));
+      return kind === 'voter' && storedAt !== null ? storedAt : [];
+    });
+
+    // The leader and so many other voters are a majority.
+    const others = Math.floor(moment.members.filter(({ kind }) => kind === 'voter').length / 2);
+    const majorityAt =
+      others === 0 ? rested(appendAt) : (votesAt.sort((one, other) => one - other)[others - 1] ?? null);
+    const commitAt = step(`commit ${leader}`, majorityAt, hasCommitted(leader));
+    for (const { id } of followers) {
+      const landsAt = this.#steps.get(`append ${id}`);
+      const knowsAt =
+        commitAt === null || landsAt === undefined ? null : Math.max(commitAt + REST_MS, landsAt);
+      step(`commit ${id}`, knowsAt, hasCommitted(id));
+    }
+
+    const outcome = calls.find(({ askedAt }) => askedAt === call?.askedAt)?.answer?.outcome;
+    if (call !== null)
+      step(
+        'answer',
+        this.#steps.get(`commit ${call.member}`) ?? null,
+        outcome === 'ok',
+        send(call.member, null, 'ok'),
+      );
+    const isSettled = (node: LiveNode): boolean =>
+      !this.#has(node) || this.#steps.has(`commit ${node.memberId}`);
+    const isAnswered = call === null || outcome === 'failed' || this.#steps.has('answer');
+    this.#isComplete = commitAt !== null && isAnswered && moment.nodes.every(isSettled);
+  }
+
+  #remember({ nodes }: Moment): void {
+    for (const node of nodes)
+      if (node.detail.log.appliedIndex < this.write.index) this.#earlier.set(node.memberId, node);
+  }
+
+  #has(node: LiveNode | undefined): node is LiveNode {
+    return node !== undefined && cellAt(node.detail.log, this.write.index).term === this.write.term;
+  }
+
+  /** Whether a fault rule has dropped an append that carried the entry to this member. */
+  #wasDropped(events: readonly TraceEvent[], to: string): boolean {
+    const { leader, index } = this.write;
+    const dropped = new Set<number>();
+    for (let at = events.length - 1; at >= 0; at -= 1) {
+      const event = events[at];
+      if (event === undefined || event.time < this.startedAt - MAX_MS) break;
+      if (event.node !== leader) continue;
+      if (event.kind === 'proxy' && event.act === 'dropped' && event.to === to) dropped.add(event.sent);
+      if (event.kind !== 'send' || event.message !== 'appendRequest' || !dropped.has(event.seq)) continue;
+      const prevIndex = Number(event.facts['prevIndex']);
+      if (prevIndex < index && index <= prevIndex + Number(event.facts['entries'])) return true;
+    }
+    return false;
+  }
+
+  /** The report of a member that has the entry, as it was before the entry was committed there. */
+  #heldBack(node: LiveNode, { members }: Moment, isShown: (step: string) => boolean): LiveNode {
+    const { index } = this.write;
+    const { log, progress } = node.detail;
+    // The value and the indexes must be those of one report.
+    const earlier = this.#earlier.get(node.memberId)?.detail;
+    const last = isShown(`append ${node.memberId}`) ? index : index - 1;
+    const isStored = (name: string): boolean =>
+      members.some((member) => member.name === name && isShown(`stored ${member.id}`));
+    const detail = {
+      ...node.detail,
+      copy: earlier?.copy,
+      progress: progress.map((one) => ({
+        ...one,
+        matchIndex: Math.min(one.matchIndex, isStored(one.name) ? index : index - 1),
+        nextIndex: Math.min(one.nextIndex, last + 1),
+      })),
+      log: {
+        ...log,
+        last,
+        durableIndex: Math.min(log.durableIndex, last),
+        commitIndex: Math.min(earlier?.log.commitIndex ?? index, index - 1),
+        appliedIndex: earlier?.log.appliedIndex ?? index - 1,
+      },
+    };
+    return { ...node, detail };
+  }
+}
+
+function rested(at: number | null): number | null {
+  return at === null ? null : at + REST_MS;
+}

@@ -1,0 +1,38 @@
+import type { FaultRule } from '../../model/api.ts';
+import { linkState } from '../../../faults/rules.ts';
+
+/** What the rules do to one direction of a link. */
+export type LinkFault =
+  | { readonly kind: 'cut' | 'holding' | 'shuffled' }
+  /** Every message of these types is dropped, and no other. */
+  | { readonly kind: 'filtered'; readonly messages: readonly string[] }
+  | { readonly kind: 'lossy'; readonly share: number }
+  | { readonly kind: 'slow'; readonly meanMs: number };
+
+/** The worst fault of this direction. Null: it has none. */
+export function faultOf(rules: readonly FaultRule[], from: string, to: string): LinkFault | null {
+  const { state, rules: own } = linkState(rules, from, to);
+  if (state === 'open') return null;
+  if (state === 'slow') return { kind: 'slow', meanMs: meanDelayOf(own) };
+  if (state !== 'lossy') return { kind: state };
+  const drops = own.filter(({ kind }) => kind === 'drop');
+  const random = drops.filter(({ probability = 1 }) => probability < 1);
+  if (random.length === 0)
+    return { kind: 'filtered', messages: drops.flatMap(({ messages = [] }) => messages) };
+  const kept = random.reduce((share, { probability = 1 }) => share * (1 - probability), 1);
+  return { kind: 'lossy', share: 1 - kept };
+}
+
+/** The delays of all rules add up. */
+function meanDelayOf(rules: readonly FaultRule[]): number {
+  const ranges = rules.flatMap(({ kind, delayMs }) => (kind === 'delay' && delayMs ? [delayMs] : []));
+  return ranges.reduce((sum, [least, most]) => sum + (least + most) / 2, 0);
+}
+
+/** Whether messages of this type can arrive, sooner or later and perhaps only after retries. */
+export function passes(rules: readonly FaultRule[], from: string, to: string, type: string): boolean {
+  return !linkState(rules, from, to).rules.some(
+    ({ kind, probability = 1, messages }) =>
+      (kind === 'drop' || kind === 'hold') && probability === 1 && (messages?.includes(type) ?? true),
+  );
+}

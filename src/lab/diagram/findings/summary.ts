@@ -1,0 +1,184 @@
+import type { Algorithm, FaultRule } from '../../model/api.ts';
+import { isolationRules } from '../../common/action.ts';
+import { cellAt } from '../../inspect/logs/grid.ts';
+import type { LiveNode } from '../../model/view.ts';
+import { leadersAmong, type Figure } from '../layout/figures.ts';
+import type { DrawnLink } from '../layout/links.ts';
+import { faultOf, passes, type LinkFault } from './link-faults.ts';
+
+interface BrokenLink extends Pick<DrawnLink, 'ends'> {
+  /** `mixed`: its two directions differ. */
+  readonly fault: LinkFault['kind'] | 'mixed';
+}
+
+/** What is broken, by the names of the members. */
+export interface Damage {
+  readonly crashed: readonly string[];
+  readonly paused: readonly string[];
+  /** Their tabs are closed, asleep or out of reach. */
+  readonly silent: readonly string[];
+  /** They run, and each of their links to another running member is cut. */
+  readonly cutOff: readonly string[];
+  /** The broken links between all other members. */
+  readonly links: readonly BrokenLink[];
+}
+
+export type Lead =
+  /** The leader of the highest term comes first. */
+  | { readonly kind: 'leaders'; readonly names: readonly string[] }
+  | { readonly kind: 'candidates'; readonly names: readonly string[] }
+  /** `stranded`: it is the only leader, and no majority takes its entries. */
+  | { readonly kind: 'alone' | 'stranded'; readonly name: string }
+  | { readonly kind: 'nobody' | 'not-needed' };
+
+/** What follows for the data. */
+export type Outlook =
+  /** The cluster has one voter, and `seats` are wanted. */
+  | { readonly kind: 'few-tabs'; readonly seats: number; readonly members: number }
+  | { readonly kind: 'agree'; readonly members: number }
+  | { readonly kind: 'catching-up' | 'differ' | 'writable' }
+  /** `able` voters take part in a write, and these are a majority. */
+  | { readonly kind: 'majority'; readonly able: number; readonly voters: number }
+  /** No leader reaches a majority, but a majority reaches each other. */
+  | { readonly kind: 'electable' }
+  | { readonly kind: 'no-majority'; readonly needed: number; readonly voters: number };
+
+export interface Summary {
+  readonly damage: Damage;
+  readonly lead: Lead;
+  readonly outlook: Outlook;
+  /** The running members without a vote. */
+  readonly learners: readonly string[];
+  /** Null: the page hears enough voters to know whether anybody leads or writes. */
+  readonly awaited: SilentMajority | null;
+}
+
+/** A majority of the voters is silent. They may work on, out of this page's sight. */
+export interface SilentMajority {
+  readonly names: readonly string[];
+  /** How many of them the other voters need. */
+  readonly needed: number;
+}
+
+interface Cluster {
+  readonly figures: readonly Figure[];
+  readonly links: readonly DrawnLink[];
+  readonly rules: readonly FaultRule[];
+  readonly algorithm: Algorithm;
+  readonly seats: number;
+}
+
+/** The messages that a write or an election needs, there and back. */
+const EXCHANGES = {
+  raft: ['appendRequest', 'appendResponse'],
+  abd: ['registerStore', 'registerStoreResponse'],
+  heartbeat: ['heartbeat', 'heartbeatResponse'],
+  election: ['voteRequest', 'voteResponse'],
+} as const;
+
+/** The facts of the stage's sentence. They follow from the members' own reports, and from the fault rules. */
+export function summaryOf(cluster: Cluster): Summary {
+  const running = cluster.figures.filter(({ state }) => state === 'running');
+  const outlook = outlookOf(cluster, running);
+  return {
+    damage: damageOf(cluster, running),
+    lead: leadOf(cluster, running, outlook),
+    outlook,
+    learners: running.flatMap(({ name, kind }) => (kind === 'learner' ? name : [])),
+    awaited: silentMajorityOf(cluster),
+  };
+}
+
+function silentMajorityOf({ figures }: Cluster): SilentMajority | null {
+  const voters = figures.filter(({ kind }) => kind === 'voter');
+  const names = voters.flatMap(({ name, state }) => (state === 'gone' || state === 'asleep' ? name : []));
+  const majority = Math.floor(voters.length / 2) + 1;
+  return names.length < majority ? null : { names, needed: majority - (voters.length - names.length) };
+}
+
+function damageOf({ figures, links, rules }: Cluster, running: readonly Figure[]): Damage {
+  const namesIn = (...states: Figure['state'][]): string[] =>
+    figures.flatMap(({ name, state }) => (states.includes(state) ? name : []));
+  const present = links.filter(({ state }) => state !== 'absent');
+  const isCutOff = ({ name }: Figure): boolean => {
+    const own = present.filter(({ ends }) => ends.includes(name));
+    // One cut link does not say which of its two members is cut off.
+    const least = isolationRules(rules, name).length > 0 ? 1 : 2;
+    return own.length >= least && own.every(({ state }) => state === 'cut');
+  };
+  const cutOff = running.filter(isCutOff).map(({ name }) => name);
+  return {
+    crashed: namesIn('stopped'),
+    paused: namesIn('paused'),
+    silent: namesIn('gone', 'asleep'),
+    cutOff,
+    links: present
+      .filter(({ state, ends }) => state !== 'open' && !ends.some((end) => cutOff.includes(end)))
+      .map(({ ends }) => brokenLink(rules, ends)),
+  };
+}
+
+function brokenLink(rules: readonly FaultRule[], ends: DrawnLink['ends']): BrokenLink {
+  const [one, other] = ends;
+  const there = faultOf(rules, one, other)?.kind;
+  return { ends, fault: there !== undefined && there === faultOf(rules, other, one)?.kind ? there : 'mixed' };
+}
+
+function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[], outlook: Outlook): Lead {
+  if (algorithm === 'abd') return { kind: 'not-needed' };
+  const leaders = leadersAmong(running).map(({ name }) => name);
+  const [first] = leaders;
+  const isStranded = leaders.length === 1 && (outlook.kind === 'electable' || outlook.kind === 'no-majority');
+  if (first !== undefined && isStranded) return { kind: 'stranded', name: first };
+  if (first !== undefined)
+    return figures.length === 1 ? { kind: 'alone', name: first } : { kind: 'leaders', names: leaders };
+  const names = running.flatMap(({ name, role }) => (role === 'candidate' ? name : []));
+  return names.length === 0 ? { kind: 'nobody' } : { kind: 'candidates', names };
+}
+
+function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: readonly Figure[]): Outlook {
+  const voters = figures.filter(({ kind }) => kind === 'voter').length;
+  const needed = Math.floor(voters / 2) + 1;
+  const awake = running.filter(({ kind }) => kind === 'voter');
+  const reachedBy = (one: Figure, exchange: keyof typeof EXCHANGES): Figure[] => {
+    const [request, response] = EXCHANGES[exchange];
+    const answers = ({ name }: Figure): boolean =>
+      passes(rules, one.name, name, request) && passes(rules, name, one.name, response);
+    return awake.filter((other) => other === one || answers(other));
+  };
+  // A member of a later term rejects the leader.
+  const followersOf = (leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] =>
+    reachedBy(leader, exchange).filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
+  const groups =
+    algorithm === 'abd'
+      ? awake.map((one) => reachedBy(one, 'abd'))
+      : leadersAmong(running).map((one) => followersOf(one, 'raft'));
+  const able = Math.max(0, ...groups.map(({ length }) => length));
+  if (able < needed) {
+    // Followers that get heartbeats begin no election, even if they get no entries.
+    const isHeard = leadersAmong(running).some((one) => followersOf(one, 'heartbeat').length >= needed);
+    const canElect =
+      algorithm === 'raft' && !isHeard && awake.some((one) => reachedBy(one, 'election').length >= needed);
+    return canElect ? { kind: 'electable' } : { kind: 'no-majority', needed, voters };
+  }
+  if (voters === 1 && seats > figures.length) return { kind: 'few-tabs', seats, members: figures.length };
+  if (able < voters || algorithm === 'abd') return { kind: 'majority', able, voters };
+  return agreementOf(figures);
+}
+
+function agreementOf(figures: readonly Figure[]): Outlook {
+  const reports = figures.flatMap(({ live, state }) => (live !== null && state === 'running' ? live : []));
+  const [first] = reports;
+  if (first === undefined || reports.length < figures.length) return { kind: 'writable' };
+  if (reports.some((other) => progressOf(other) !== progressOf(first))) return { kind: 'catching-up' };
+  const copies = reports.flatMap(({ detail }) => detail.copy ?? []);
+  const differs = copies.some((one) =>
+    copies.some(({ key, value }) => key === one.key && value !== one.value),
+  );
+  return differs ? { kind: 'differ' } : { kind: 'agree', members: figures.length };
+}
+
+function progressOf({ detail: { log } }: LiveNode): string {
+  // A log that ends in a snapshot does not tell its last term. It has only committed entries then.
+  return String([log.last, log.appliedIndex, log.appliedIndex < log.last && cellAt(log, log.last).term]);
+}

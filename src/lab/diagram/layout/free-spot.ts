@@ -1,0 +1,58 @@
+import { between, type Point, type Size } from './places.ts';
+
+export type Area = Point & Size;
+
+/** Where a tag may stand on its link, from 0 at one end to 1 at the other. The best comes first. */
+const SHARES = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.12, 0.88];
+/** A tag that has no room on its link stands so far beside the link's middle, in em. The nearest comes first. */
+const SHIFTS = [0, -2.2, 2.2, -4.4, 4.4, -6.6, 6.6]
+  .flatMap((x, _, all) => all.map((y) => ({ x, y })))
+  .sort((one, other) => Math.hypot(one.x, one.y) - Math.hypot(other.x, other.y));
+/** Between a card and the button that mends it, in em. */
+const CARD_GAP = 0.3;
+
+/** The points at which the tag of the link from `a` to `b` may stand. */
+export function alongLink(a: Point, b: Point): Point[] {
+  const middle = between(a, b, 0.5);
+  return [
+    ...SHARES.map((share) => between(a, b, share)),
+    ...SHIFTS.map(({ x, y }) => ({ x: middle.x + x, y: middle.y + y })),
+  ];
+}
+
+/** The points at which a button may stand beside a card. The sides that face the middle of the room come first. */
+export function aroundCard(card: Area, button: Size, room: Size): Point[] {
+  const dx = ((card.width + button.width) / 2 + CARD_GAP) * (card.x > room.width / 2 ? -1 : 1);
+  const dy = ((card.height + button.height) / 2 + CARD_GAP) * (card.y > room.height / 2 + 1 ? -1 : 1);
+  return [
+    { x: card.x, y: card.y + dy },
+    { x: card.x + dx, y: card.y },
+    { x: card.x, y: card.y - dy },
+    { x: card.x - dx, y: card.y },
+    { x: card.x + dx, y: card.y + dy },
+  ];
+}
+
+/** The first of the points at which a tag is within the room and covers nothing, or else the one where it covers least. */
+export function freeSpot(points: readonly Point[], tag: Size, taken: readonly Area[], room: Size): Area {
+  const whole = { ...room, x: room.width / 2, y: room.height / 2 };
+  let best = { area: { ...whole, ...tag }, covered: Infinity };
+  for (const point of points) {
+    const area = { ...tag, ...point };
+    const outside = tag.width * tag.height - overlapOf(area, whole);
+    const covered = taken.reduce((sum, other) => sum + overlapOf(area, other), outside);
+    if (covered < best.covered) best = { area, covered };
+    // A free spot may have a rounding error.
+    if (covered < 1e-6) break;
+  }
+  return best.area;
+}
+
+function overlapOf(one: Area, other: Area): number {
+  const shared = (centre: 'x' | 'y', extent: 'width' | 'height'): number => {
+    const end = Math.min(one[centre] + one[extent] / 2, other[centre] + other[extent] / 2);
+    const start = Math.max(one[centre] - one[extent] / 2, other[centre] - other[extent] / 2);
+    return Math.max(0, end - start);
+  };
+  return shared('x', 'width') * shared('y', 'height');
+}

@@ -1,0 +1,50 @@
+import type { FaultRule } from '../../model/api.ts';
+import { linkState } from '../../../faults/rules.ts';
+import { isAway, type IndirectPath } from '../../model/view.ts';
+import type { Moment } from '../../playback/moments.ts';
+import type { Figure } from './figures.ts';
+import { edgeOf, type Point } from './places.ts';
+
+/** A line between two members. */
+export interface DrawnLink {
+  readonly ends: readonly [string, string];
+  /** Where it leaves the cards of its two members. */
+  readonly a: Point;
+  readonly b: Point;
+  readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
+  /** Null: the link is direct, or absent. */
+  readonly path: IndirectPath | null;
+}
+
+/** So many members have all their links drawn. */
+const MAX_FULLY_LINKED = 6;
+
+/**
+ * All links between voters. In a larger cluster, a learner has only the link to the leader, from which it gets its
+ * entries, and those to other voters that rules disturb.
+ */
+export function drawnLinks({ states, rules, leader }: Moment, figures: readonly Figure[]): DrawnLink[] {
+  const paths = new Map(states.map((node) => [node.name, node.paths]));
+  return figures.flatMap((one, at) =>
+    figures.slice(at + 1).flatMap((other): DrawnLink[] => {
+      const learners =
+        figures.length > MAX_FULLY_LINKED ? [one, other].filter(({ kind }) => kind !== 'voter').length : 0;
+      if (learners === 2) return [];
+      const ends = [one.name, other.name] as const;
+      const state = isAway(one.state) || isAway(other.state) ? 'absent' : stateBetween(rules, ...ends);
+      const isLess = learners === 1 && (state === 'open' || state === 'absent');
+      if (isLess && !ends.some((name) => name === leader)) return [];
+      const told = paths.get(one.name)?.[other.id] ?? paths.get(other.name)?.[one.id] ?? null;
+      const path = state === 'absent' ? null : told;
+      return [{ ends, a: edgeOf(one.place, other.place), b: edgeOf(other.place, one.place), state, path }];
+    }),
+  );
+}
+
+/** A link is cut only if nothing passes in either direction. */
+function stateBetween(rules: readonly FaultRule[], one: string, other: string): DrawnLink['state'] {
+  if (rules.length === 0) return 'open';
+  const states = [linkState(rules, one, other).state, linkState(rules, other, one).state];
+  if (states.every((state) => state === 'cut')) return 'cut';
+  return states.every((state) => state === 'open') ? 'open' : 'disturbed';
+}

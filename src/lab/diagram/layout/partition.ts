@@ -1,0 +1,46 @@
+import type { DrawnLink } from './links.ts';
+import { between, type Point } from './places.ts';
+
+/** Fewer cut links have room for a tag each. */
+const LEAST_LINKS = 3;
+/** The line reaches beyond the outer links by this share of its length. */
+const OVERHANG = 0.1;
+
+/** Two groups of members, with only cut links between them. */
+export interface Partition {
+  readonly smaller: readonly string[];
+  readonly larger: readonly string[];
+  readonly links: readonly DrawnLink[];
+  /** It crosses all these links. Null: the groups alternate around the ring, so no straight line parts them. */
+  readonly line: readonly [Point, Point] | null;
+}
+
+/** `names`: in the order of the ring. Members that are away belong to no group. Null: there is no partition. */
+export function partitionOf(names: readonly string[], all: readonly DrawnLink[]): Partition | null {
+  const present = all.filter(({ state }) => state !== 'absent');
+  const ring = names.filter((name) => present.some(({ ends }) => ends.includes(name)));
+  const group = new Set(ring.slice(0, 1));
+  // The loop also visits the members that it adds.
+  for (const name of group)
+    for (const { ends, state } of present)
+      if (state !== 'cut' && ends.includes(name)) group.add(ends[0]).add(ends[1]);
+  const links = present.filter(({ ends }) => group.has(ends[0]) !== group.has(ends[1]));
+  if (links.length < LEAST_LINKS) return null;
+  const inside = ring.filter((name) => group.has(name));
+  const outside = ring.filter((name) => !group.has(name));
+  const isSmaller = inside.length <= outside.length;
+  return {
+    smaller: isSmaller ? inside : outside,
+    larger: isSmaller ? outside : inside,
+    links,
+    line: lineThrough(ring, links),
+  };
+}
+
+function lineThrough(ring: readonly string[], links: readonly DrawnLink[]): Partition['line'] {
+  const joinsNeighbours = ({ ends }: DrawnLink): boolean =>
+    [1, ring.length - 1].includes(Math.abs(ring.indexOf(ends[0]) - ring.indexOf(ends[1])));
+  const [one, other, third] = links.filter(joinsNeighbours).map(({ a, b }) => between(a, b, 0.5));
+  if (one === undefined || other === undefined || third !== undefined) return null;
+  return [between(one, other, -OVERHANG), between(other, one, -OVERHANG)];
+}

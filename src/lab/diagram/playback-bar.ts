@@ -1,0 +1,189 @@
+import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import type { TraceEvent } from '../../trace/events/event.ts';
+import { firstAt } from '../../base/first-at.ts';
+import * as text from './texts/playback/bar.ts';
+import { controls } from '../common/look/controls.ts';
+import { label } from '../common/look/label.ts';
+import { timeLabel } from '../inspect/timeline/scale.ts';
+import type { TimelineSpan } from '../model/view.ts';
+import { barStyles, timeButton } from './bar-parts.ts';
+import { electionIn } from '../playback/elections.ts';
+import { SPEEDS, type Playback } from '../playback/playback.ts';
+
+/** How often the shown time is updated while the view plays, in milliseconds. */
+const PERIOD_MS = 100;
+const EVER: TimelineSpan = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
+
+/** Pauses and slows the view, and steps through what was recorded. */
+@customElement('tabraft-playback-bar')
+export class PlaybackBar extends LitElement {
+  @property({ attribute: false }) playback: Playback | null = null;
+  /** In the order of time. */
+  @property({ attribute: false }) events: readonly TraceEvent[] = [];
+  /** The earliest moment that can be shown. Null: there is none yet. */
+  @property({ attribute: false }) first: number | null = null;
+  /** Offers stepping and speeds too. */
+  @property({ attribute: false }) showsDetails = false;
+
+  #election: TimelineSpan | null = null;
+  #unsubscribe: (() => void) | null = null;
+  #timer: ReturnType<typeof setInterval> | null = null;
+
+  static override readonly styles = [
+    controls,
+    barStyles,
+    css`
+      .event {
+        flex: 1 1 8rem;
+        min-block-size: 1lh;
+        overflow: hidden;
+        text-overflow: ellipsis;
+        white-space: nowrap;
+      }
+    `,
+  ];
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#unsubscribe?.();
+    this.#unsubscribe = null;
+    this.#renew(false);
+  }
+
+  override willUpdate(changed: PropertyValues<this>): void {
+    if (this.showsDetails && (changed.has('events') || changed.has('showsDetails')))
+      this.#election = electionIn(this.events, EVER);
+    this.#unsubscribe ??= this.playback?.subscribe(() => this.requestUpdate()) ?? null;
+    this.#renew(this.playback?.mode === 'playing');
+  }
+
+  /** Updates the shown time only while it changes. It does not change while the view is live or paused. */
+  #renew(isNeeded: boolean): void {
+    if (isNeeded === (this.#timer !== null)) return;
+    if (this.#timer !== null) clearInterval(this.#timer);
+    const renew = (): void => {
+      if (!document.hidden) this.requestUpdate();
+    };
+    this.#timer = isNeeded ? setInterval(renew, PERIOD_MS) : null;
+  }
+
+  override render(): unknown {
+    const { playback, first } = this;
+    if (playback === null) return null;
+    const { at, edge, mode } = playback;
+    const from = Math.min(first ?? edge, edge - 1);
+    const isLive = mode === 'live';
+    return html`
+      <div class="bar" role="group" aria-label=${text.playback}>
+        <div class="line">
+          ${
+            mode === 'paused'
+              ? timeButton('play', text.play, () => playback.play())
+              : timeButton('pause', text.freeze, () => playback.pause())
+          }
+          <input
+            type="range"
+            aria-label=${text.moment}
+            aria-valuetext=${isLive ? text.now : timeLabel(at, 1)}
+            min="0"
+            max="1000"
+            step="1"
+            .value=${String(Math.round((1000 * (at - from)) / (edge - from)))}
+            @input=${(event: Event) => this.#scrub(Number((event.target as HTMLInputElement).value), from, edge)}
+          />
+          <output class="number small soft" aria-live="off">${isLive ? text.now : timeLabel(at, 1)}</output>
+          ${isLive ? nothing : html`<wa-button variant="brand" size="s" @click=${this.#goLive}>${text.live}</wa-button>`}
+        </div>
+        ${this.showsDetails ? this.#steps(playback) : nothing}
+      </div>
+    `;
+  }
+
+  #steps(playback: Playback): unknown {
+    return html`<div class="row">
+      <wa-button appearance="outlined" size="s" @click=${() => this.#step(-1)}
+        >${label(text.back, text.stepBack)}</wa-button
+      >
+      <wa-button appearance="outlined" size="s" @click=${() => this.#step(1)}
+        >${label(text.forward, text.stepForward)}</wa-button
+      >
+      <wa-button
+        appearance="outlined"
+        size="s"
+        ?disabled=${this.#election === null}
+        @click=${() => this.#replay()}
+        >${text.replay}</wa-button
+      >
+      <select
+        aria-label=${text.speed}
+        @change=${(event: Event) => playback.play(Number((event.target as HTMLSelectElement).value))}
+      >
+        ${SPEEDS.map(
+          (slowness) =>
+            html`<option value=${slowness} ?selected=${slowness === playback.slowness}>
+              ${slowness === 1 ? text.fullSpeed : `1/${slowness}`}
+            </option>`,
+        )}
+      </select>
+      <span class="event small soft">${playback.mode === 'paused' ? this.#eventsAt(playback.at) : ''}</span>
+    </div>`;
+  }
+
+  /** The pressed button goes, so the focus moves to the slider. */
+  readonly #goLive = (): void => {
+    this.renderRoot.querySelector('input')?.focus();
+    this.playback?.live();
+  };
+
+  #replay(): void {
+    if (this.#election !== null) this.playback?.replay(this.#election);
+  }
+
+  /** What happens at the shown moment, in a few words. The timeline has more. */
+  #eventsAt(at: number): string {
+    const { events } = this;
+    const told: string[] = [];
+    for (let place = firstAt(events, ({ time }) => time, at); events[place]?.time === at; place += 1) {
+      const event = events[place];
+      if (event !== undefined) told.push(fewWords(event));
+    }
+    return told.join(', ');
+  }
+
+  #scrub(share: number, from: number, edge: number): void {
+    if (share >= 1000) this.playback?.live();
+    else this.playback?.seek(from + (share / 1000) * (edge - from));
+  }
+
+  /** Goes to the moment of the next or the previous event. */
+  #step(direction: 1 | -1): void {
+    const { playback, events } = this;
+    if (playback === null) return;
+    const at = direction === 1 ? nextAfter(events, playback.at) : lastBefore(events, playback.at);
+    playback.seek(at ?? playback.at);
+  }
+}
+
+function fewWords(event: TraceEvent): string {
+  const what = 'message' in event ? ` ${event.message}` : 'role' in event ? ` ${event.role}` : '';
+  return `${event.name ?? text.someMember}: ${event.kind}${what}`;
+}
+
+function nextAfter(events: readonly TraceEvent[], at: number): number | null {
+  for (let place = firstAt(events, ({ time }) => time, at); place < events.length; place += 1) {
+    const time = events[place]?.time ?? at;
+    if (time > at) return time;
+  }
+  return null;
+}
+
+function lastBefore(events: readonly TraceEvent[], at: number): number | null {
+  return events[firstAt(events, ({ time }) => time, at) - 1]?.time ?? null;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-playback-bar': PlaybackBar;
+  }
+}

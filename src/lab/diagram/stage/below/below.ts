@@ -1,0 +1,57 @@
+import { html, nothing } from 'lit';
+import { FLIGHT_KINDS, type Flight } from '../../../playback/flights.ts';
+import { openerOf } from '../common/choice.ts';
+import './message-panel.ts';
+import type { Sight } from '../common/sight.ts';
+import * as text from '../../texts/ring/below.ts';
+import { flights } from '../../texts/ring/ring.ts';
+
+/** The panel of a message, and the details below the logs: the legend and the tools. */
+export function below(sight: Sight): unknown {
+  const { host } = sight;
+  return html`${host.showsDetails ? html`<div class="tools">${legend(sight)}${messagesButton(sight)}</div>` : nothing}
+  ${panel(sight)}`;
+}
+
+function messagesButton({ choice, figures, isHeld }: Sight): unknown {
+  if (figures.length < 2 || isHeld) return nothing;
+  const messages = { kind: 'message', message: null } as const;
+  const isOpen = choice.isChosen(messages);
+  return html`<button
+    class="tool"
+    data-name=${openerOf(messages)}
+    aria-pressed=${isOpen ? 'true' : 'false'}
+    @click=${() => (isOpen ? choice.close() : choice.chooseMessage())}
+  >
+    ${text.messages}
+  </button>`;
+}
+
+function legend({ algorithm }: Sight): unknown {
+  const sample = (look: string, meaning: string): unknown =>
+    html`<span><i class="box ${look}"></i>${meaning}</span>`;
+  const entries = [
+    sample('committed', text.committed),
+    sample('', text.pending),
+    sample('volatile', text.volatile),
+    sample('internal committed', text.ownEntry),
+  ];
+  return html`<div class="legend soft">
+    ${algorithm === 'raft' ? entries : nothing}
+    ${FLIGHT_KINDS[algorithm].map((kind) => html`<span class="flight-${kind}">${flights[kind]}</span>`)}
+  </div>`;
+}
+
+/** People can act only on the present, so the panel shows that even during playback. */
+function panel({ choice, host }: Sight): unknown {
+  if (choice.chosen?.kind !== 'message') return nothing;
+  return html`<tabraft-message-panel
+    class="panel"
+    .message=${choice.chosen.message}
+    .flights=${choice.inFlight()}
+    .view=${host.view}
+    .moments=${host.moments}
+    @choose=${({ detail }: CustomEvent<Flight>) => choice.chooseMessage(detail)}
+    @close=${choice.close}
+  ></tabraft-message-panel>`;
+}

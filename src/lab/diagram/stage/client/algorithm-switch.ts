@@ -1,0 +1,32 @@
+import { html, nothing } from 'lit';
+import type { Algorithm } from '../../../model/api.ts';
+import * as names from '../../../model/texts/algorithms.ts';
+import type { Sight } from '../common/sight.ts';
+import * as text from '../../texts/stage/algorithm-switch.ts';
+
+/** Chooses the algorithm of the stage and of the client. Within a lesson, it changes only the stage. */
+export function algorithmSwitch({ host, choice, picture, algorithm }: Sight): unknown {
+  const hasRegisters = picture.live.nodes.some(({ detail }) => detail.registers !== undefined);
+  if (host.algorithm === null || (picture.simulated !== undefined && !hasRegisters)) return nothing;
+  const choose = (detail: Algorithm): void => {
+    if (host.sentence !== '') choice.showAlgorithm(detail);
+    else host.dispatchEvent(new CustomEvent('tabraft-algorithm', { detail, bubbles: true, composed: true }));
+  };
+  const button = (one: Algorithm, name: string): unknown =>
+    html`<button
+      aria-pressed=${one === algorithm ? 'true' : 'false'}
+      title=${text.about[one]}
+      @click=${() => choose(one)}
+    >
+      ${name}
+    </button>`;
+  return html`<div class="algorithms" role="group" aria-label=${text.name}>
+    ${button('raft', names.raft)}${button('abd', names.abd)}
+  </div>`;
+}
+
+declare global {
+  interface HTMLElementEventMap {
+    'tabraft-algorithm': CustomEvent<Algorithm>;
+  }
+}

@@ -1,0 +1,85 @@
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { isAway, isInPreVote } from '../../../model/view.ts';
+import { icon, type IconName } from '../../../common/look/icons.ts';
+import { hueOf } from '../../../common/names.ts';
+import type { Figure } from '../../layout/figures.ts';
+import { positionOf, type Place } from '../../layout/places.ts';
+import { preVote, roles } from '../../../common/texts/roles.ts';
+import * as text from '../../texts/ring/node.ts';
+import { thisTab } from '../../texts/member.ts';
+
+/** What a card says below its role. It comes with the parts that load later. */
+export interface CardFacts {
+  readonly body: unknown;
+  /** What a screen reader says after the member's name and role. */
+  readonly spoken: string;
+  /** The sentence of a story or a lesson names the member. */
+  readonly isNamed: boolean;
+}
+
+interface CardLook {
+  /** ABD has no roles. */
+  readonly isAbd: boolean;
+  readonly isSelf: boolean;
+  readonly isChosen: boolean;
+  readonly facts: CardFacts | undefined;
+  /** Null: nobody can act on it. */
+  readonly onChoose: (() => void) | null;
+}
+
+export function cardOf(figure: Figure, { isAbd, isSelf, isChosen, facts, onChoose }: CardLook): unknown {
+  const { name, place, state, role, isMarked } = figure;
+  const sign = iconFor(figure, isAbd);
+  const looks = [
+    place.card,
+    isAway(state) ? 'away' : state,
+    role === 'leader' && !isAbd ? 'leads' : '',
+    isMarked ? 'marked' : '',
+    facts?.isNamed === true ? 'named' : '',
+  ];
+  return html`<button
+    class="card ${looks.join(' ')}"
+    data-name=${name}
+    style="${boxOf(place)}; --hue: ${hueOf(name)}"
+    aria-expanded=${onChoose === null ? nothing : isChosen ? 'true' : 'false'}
+    ?disabled=${onChoose === null}
+    @click=${onChoose ?? nothing}
+  >
+    <span class="hidden-text"
+      >${name}: ${wordFor(figure, isAbd)} ${facts?.spoken} ${isSelf ? thisTab : ''}</span
+    >
+    <span class="face" aria-hidden="true">
+      <span class="badge">${name.slice(0, 2)}</span>
+      ${keyed(sign, html`<b class="role">${sign && icon(sign)}<span>${shortWordFor(figure, isAbd)}</span></b>`)}
+      ${facts?.body} ${isSelf ? html`<span class="self">${thisTab}</span>` : nothing}
+    </span>
+  </button>`;
+}
+
+/** The style of a card, or of an empty place. */
+export function boxOf(place: Place): string {
+  return `${positionOf(place)}; --width: ${place.width}; --height: ${place.height}`;
+}
+
+/** Null: the member does what most members do. */
+function iconFor({ role, state, live }: Figure, isAbd: boolean): IconName | null {
+  // A paused leader still takes itself for the leader.
+  if (state === 'paused') return role === 'leader' && !isAbd ? role : 'paused';
+  if (isAbd || (role !== 'leader' && role !== 'candidate')) return null;
+  return isInPreVote(live) ? 'unknown' : role;
+}
+
+export function wordFor({ role, state, live }: Figure, isAbd: boolean): string {
+  if (state === 'gone') return text.notHeard;
+  if (state === 'asleep') return text.asleep;
+  if (state === 'paused') return isAbd || isInPreVote(live) ? text.isPaused : text.paused(role);
+  if (isAbd && state === 'running') return role === 'learner' ? text.noReplica : text.replica;
+  return isInPreVote(live) ? preVote : roles[role];
+}
+
+/** The one word that a card has room for. */
+export function shortWordFor(figure: Figure, isAbd: boolean): string {
+  if (figure.state === 'stopped') return text.crashed;
+  return figure.state === 'paused' ? text.isPaused : wordFor(figure, isAbd);
+}

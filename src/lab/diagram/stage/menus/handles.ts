@@ -1,0 +1,199 @@
+import { html, nothing, svg } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { repeat } from 'lit/directives/repeat.js';
+import type { FaultRule } from '../../../model/api.ts';
+import { linkState } from '../../../../faults/rules.ts';
+import { isolationRules } from '../../../common/action.ts';
+import * as actions from '../../../model/texts/actions.ts';
+import { isHeldByLesson, isOfLesson } from '../../../model/rule-prefix.ts';
+import type { Picture } from '../../../model/view.ts';
+import type { DrawnLink } from '../../layout/links.ts';
+import { positionOf, type Size } from '../../layout/places.ts';
+import { alongLink, freeSpot, type Area } from '../../layout/free-spot.ts';
+import { faultOf } from '../../findings/link-faults.ts';
+import { remedyAreas } from './member-menu.ts';
+import { buttonOf, menuOf, type Offer } from './menu.ts';
+import { partitionOf, type Partition } from '../../layout/partition.ts';
+import type { Sight } from '../common/sight.ts';
+import { linkText, paths, withPath } from '../../texts/ring/link.ts';
+import * as panelText from '../../texts/ring/link-panel.ts';
+import { cutOff, faultsOfLink, healPartition, spokenPartition } from '../../texts/stage/link-faults.ts';
+import * as text from '../../texts/stage/menu.ts';
+
+const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
+
+/** The size of a tag, in em: its height, and the width of a character, of its padding and of the button that heals. */
+const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.4, heal: 3.1 };
+/** A large ring has room for the words of so many broken links. */
+const MAX_WORDS = 10;
+
+/** What a person can do to both directions of a link. The links of the section Faults use the same ids for `drop`. */
+const FAULTS = {
+  cut: { kind: 'drop' },
+  slow: { kind: 'delay', delayMs: [300, 600] },
+  lossy: { kind: 'drop', probability: 0.3 },
+  hold: { kind: 'hold' },
+  duplicate: { kind: 'duplicate' },
+  reorder: { kind: 'reorder' },
+} satisfies Record<string, Omit<FaultRule, 'id'>>;
+
+type Ends = DrawnLink['ends'];
+
+/** A tag on each link. It says the link's fault in words, and opens the link's menu. */
+export function handles(sight: Sight): unknown {
+  const { figures, links, choice, host } = sight;
+  const names = figures.flatMap(({ name, place }) => (place.card === 'dot' ? [] : name));
+  const isBroken = ({ state }: DrawnLink): boolean => state === 'cut' || state === 'disturbed';
+  const among = links.filter(({ ends }) => ends.every((name) => names.includes(name)));
+  const isAtHub = ({ ends }: DrawnLink): boolean => choice.hub === null || ends.includes(choice.hub);
+  const partition = partitionOf(names, among);
+  const isParted = (link: DrawnLink): boolean => partition?.links.includes(link) === true;
+  const broken = among.filter((link) => isBroken(link) && (host.showsDetails || !isParted(link)));
+  const working = host.isFixed ? [] : among.filter((link) => link.state === 'open' && isAtHub(link));
+  const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
+  const wall = partition === null || host.showsDetails ? null : wallOf(sight, partition, taken);
+  if (wall !== null) taken.push(wall.area);
+  // Words need more room than scissors, so they choose first.
+  const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
+    // The links of a partition are too many for a button each. Their menus heal them.
+    const tag = isParted(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
+    const area = freeSpot(alongLink(link.a, link.b), sizeOf(tag), taken, host.room);
+    taken.push(area);
+    return { ...tag, area };
+  });
+  // The order of the Tab key stays the same.
+  tags.sort((one, other) => links.indexOf(one.link) - links.indexOf(other.link));
+  const drawn = repeat(
+    tags,
+    ({ link }) => String(link.ends),
+    (tag) => handleOf(sight, tag, tag.area),
+  );
+  return [wall?.drawn, drawn];
+}
+
+/** One line and one tag stand for all links of a partition. */
+function wallOf(sight: Sight, partition: Partition, taken: readonly Area[]): { area: Area; drawn: unknown } {
+  const { smaller, larger, links, line } = partition;
+  const { room, view } = sight.host;
+  const words = cutOff(smaller);
+  const mendable = links.filter((link) => tagOf(sight, link).isMendable);
+  const heal = view === null ? null : healOffer(view, ...mendable.map(({ ends }) => ends));
+  const centre = { x: room.width / 2, y: room.height / 2 };
+  const [a, b] = line ?? [centre, centre];
+  const area = freeSpot(alongLink(a, b), sizeOf({ words, isMendable: heal !== null }), taken, room);
+  const stroke = html`<svg
+    class="wall"
+    viewBox="0 0 ${room.width} ${room.height}"
+    preserveAspectRatio="none"
+    aria-hidden="true"
+  >
+    <line x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>
+  </svg>`;
+  const focused = { kind: 'member', name: smaller[0] ?? '' } as const;
+  const tag = html`<div class="handle cut partition" style=${positionOf(area)}>
+    <span class="words" role="img" aria-label=${spokenPartition(smaller, larger)}>${words}</span>
+    ${heal === null ? nothing : buttonOf(sight, focused, { ...heal, spoken: healPartition })}
+  </div>`;
+  return { area, drawn: [line === null ? nothing : stroke, tag] };
+}
+
+interface Tag {
+  readonly link: DrawnLink;
+  /** Empty: the link works. */
+  readonly words: string;
+  readonly heal: Offer | null;
+  /** The button that heals stands beside the words, and not only in the menu. */
+  readonly isMendable: boolean;
+}
+
+function tagOf({ host, moment, isPast }: Sight, link: DrawnLink): Tag {
+  const { rules } = moment;
+  const { ends } = link;
+  const [one, other] = ends;
+  const words = faultsOfLink(ends, faultOf(rules, one, other), faultOf(rules, other, one));
+  const heal = host.view === null || host.isFixed ? null : healOffer(host.view, ends);
+  return { link, words, heal, isMendable: heal !== null && !isPast && !isOfIsolation(rules, ends) };
+}
+
+function sizeOf({ words, isMendable }: Pick<Tag, 'words' | 'isMendable'>): Size {
+  const lines = words.split('\n');
+  const characters = Math.max(...lines.map(({ length }) => length));
+  return {
+    width: Math.max(TAG.height, TAG.padding + TAG.character * characters + (isMendable ? TAG.heal : 0)),
+    height: Math.max(TAG.height, TAG.line * lines.length + 0.4),
+  };
+}
+
+function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Area): unknown {
+  const { choice, host, moment } = sight;
+  const { ends, state, path } = link;
+  const about = { kind: 'link', ends } as const;
+  const [one, other] = ends;
+  const there = linkState(moment.rules, one, other).state;
+  const back = linkState(moment.rules, other, one).state;
+  const said = linkText(moment.rules, one, other, there, back);
+  const name = path === null ? said : withPath(said, path);
+  const isChosen = choice.isChosen(about);
+  const remedy = isMendable && heal !== null ? { ...heal, spoken: text.healLink(heal.label, ...ends) } : null;
+  return html`<div class="handle ${state}" style=${positionOf(area)}>
+      <button
+        class="link"
+        data-name=${String(ends)}
+        title=${name}
+        aria-expanded=${host.isFixed ? nothing : isChosen ? 'true' : 'false'}
+        ?disabled=${host.isFixed}
+        @click=${() => choice.choose(about)}
+      >
+        <span class="hidden-text">${name}</span>
+        ${keyed(words, html`<span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>`)}
+      </button>
+      ${remedy === null ? nothing : buttonOf(sight, about, remedy)}
+      ${path === null ? nothing : html`<span class="path" aria-hidden="true">${paths[path]}</span>`}
+    </div>
+    ${isChosen ? linkMenu(sight, ends, area, heal) : nothing}`;
+}
+
+function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unknown {
+  const [one, other] = ends;
+  const offer = (label: string, fault: Omit<FaultRule, 'id'>): Offer => ({
+    label,
+    // A rule of the same link takes the place of the one before.
+    actions: [
+      { kind: 'set-rule', rule: { id: `link:${one}>${other}`, from: one, to: other, ...fault } },
+      { kind: 'set-rule', rule: { id: `link:${other}>${one}`, from: other, to: one, ...fault } },
+    ],
+  });
+  return menuOf(sight, {
+    about: { kind: 'link', ends },
+    name: panelText.actOn(one, other),
+    at,
+    first: [
+      offer(panelText.cut, FAULTS.cut),
+      offer(panelText.slow, FAULTS.slow),
+      offer(text.lossy, FAULTS.lossy),
+    ],
+    more: [
+      offer(panelText.hold, FAULTS.hold),
+      offer(text.duplicate, FAULTS.duplicate),
+      offer(text.reorder, FAULTS.reorder),
+      heal ?? { label: actions.heal, actions: [], isDisabled: true },
+    ],
+  });
+}
+
+/** Clears each rule that disturbs these links. Null: there is none, apart from those that a lesson clears itself. */
+function healOffer(view: Picture, ...links: readonly Ends[]): Offer | null {
+  const rules = new Set(links.flatMap((ends) => rulesOn(view.rules, ends)));
+  const own = [...rules].filter((rule) => !(isOfLesson(rule) && isHeldByLesson(view)));
+  if (own.length === 0) return null;
+  return { label: actions.heal, actions: own.map(({ id }) => ({ kind: 'clear-rule', id })) };
+}
+
+function rulesOn(rules: readonly FaultRule[], [one, other]: Ends): FaultRule[] {
+  return [...linkState(rules, one, other).rules, ...linkState(rules, other, one).rules];
+}
+
+/** The button that ends an isolation stands at the member. */
+function isOfIsolation(rules: readonly FaultRule[], ends: Ends): boolean {
+  return ends.some((name) => isolationRules(rules, name).length > 0);
+}

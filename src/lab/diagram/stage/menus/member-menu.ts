@@ -1,0 +1,104 @@
+import { html, nothing } from 'lit';
+import type { NodeAction } from '../../../model/api.ts';
+import { isolationRules } from '../../../common/action.ts';
+import { NODE_ACTION_LABELS, isPossible } from '../../../common/node-faults.ts';
+import * as actions from '../../../model/texts/actions.ts';
+import { isHeldByLesson } from '../../../model/rule-prefix.ts';
+import { stateOf, type Picture } from '../../../model/view.ts';
+import type { Figure } from '../../layout/figures.ts';
+import { positionOf } from '../../layout/places.ts';
+import { aroundCard, freeSpot, type Area } from '../../layout/free-spot.ts';
+import { buttonOf, menuOf, type Offer } from './menu.ts';
+import type { Sight } from '../common/sight.ts';
+import { actOn } from '../../texts/ring/member-panel.ts';
+import { openTab } from '../../texts/ring/ring.ts';
+import * as text from '../../texts/stage/menu.ts';
+
+/** The button that mends a member: its height, the width of a character and of its padding, in em. */
+const REMEDY = { height: 2.1, character: 0.58, padding: 1.8 };
+
+/** The open menu of a member, or else the button that mends it. People act on the present, so both follow that. */
+export function atMember(sight: Sight, figure: Figure): unknown {
+  const { view, isFixed } = sight.host;
+  if (view === null || isFixed) return nothing;
+  const { name, place } = figure;
+  const about = { kind: 'member', name } as const;
+  if (sight.choice.isChosen(about))
+    return menuOf(sight, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
+  const remedy = remedyOf(sight, figure);
+  const area = remedy && remedyAreas(sight).get(name);
+  if (remedy === null || !area) return nothing;
+  return html`<div class="remedy" style="${positionOf(area)}; --width: ${area.width}">
+    ${buttonOf(sight, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
+  </div>`;
+}
+
+/** Where the buttons that mend members stand, by the members' names. They cover no card, and not each other. */
+export function remedyAreas(sight: Sight): Map<string, Area> {
+  const { figures, host } = sight;
+  const areas = new Map<string, Area>();
+  for (const figure of figures) {
+    const remedy = remedyOf(sight, figure);
+    if (remedy === null) continue;
+    const size = { width: REMEDY.padding + REMEDY.character * remedy.label.length, height: REMEDY.height };
+    const taken = [...figures.map(({ place }) => place), ...areas.values()];
+    areas.set(figure.name, freeSpot(aroundCard(figure.place, size, host.room), size, taken, host.room));
+  }
+  return areas;
+}
+
+function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more: Offer[] } {
+  const state = stateOf(view.nodes, name);
+  const onNode = (action: NodeAction): Offer => ({
+    ...nodeOffer(action, name),
+    isDisabled: !isPossible(action, state),
+  });
+  const promote: Offer = { label: actions.makeVoter, actions: [{ kind: 'promote', name }] };
+  const lead: Offer = {
+    label: actions.makeLeader,
+    actions: [{ kind: 'lead', name }],
+    isDisabled: name === view.status.leader,
+  };
+  const isolate: Offer = { label: actions.isolate, actions: [{ kind: 'isolate', name }] };
+  return {
+    first: [
+      onNode(state === 'stopped' ? 'restart' : 'crash'),
+      healOffer(view, name) ?? isolate,
+      onNode(state === 'paused' ? 'resume' : 'pause'),
+    ],
+    more: [
+      kind === 'learner' ? promote : lead,
+      onNode('campaign'),
+      ...(state === 'stopped' ? [] : [onNode('restart')]),
+      { ...onNode('wipe'), isDangerous: true },
+      {
+        label: actions.remove,
+        actions: [{ kind: 'remove', name }],
+        isDisabled: view.status.members.length === 1,
+        isDangerous: true,
+      },
+    ],
+  };
+}
+
+/** Null: the member works, or only its own tab or a lesson can mend it. */
+function remedyOf({ host, picture, isPast }: Sight, { name, state, place }: Figure): Offer | null {
+  if (host.isFixed || isPast || place.card === 'dot') return null;
+  if (isHeldByLesson(picture) || host.sentence !== '') return null;
+  if (state === 'stopped') return nodeOffer('restart', name);
+  if (state === 'paused') return nodeOffer('resume', name);
+  // A new tab becomes one of the members that this browser has stored.
+  if (state === 'gone' && host.self !== null)
+    return { label: openTab, spoken: openTab, actions: [{ kind: 'open-tab' }] };
+  return healOffer(picture, name);
+}
+
+function nodeOffer(kind: NodeAction, name: string): Offer {
+  return { label: NODE_ACTION_LABELS[kind], actions: [{ kind, name }] };
+}
+
+/** Null: the member is not isolated. */
+function healOffer({ rules }: Picture, name: string): Offer | null {
+  if (isolationRules(rules, name).length === 0) return null;
+  return { label: actions.heal, actions: [{ kind: 'heal', name }] };
+}

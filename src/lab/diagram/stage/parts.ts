@@ -1,0 +1,75 @@
+import { html, nothing } from 'lit';
+import { momentAt } from '../../playback/moment-at.ts';
+import { momentOf } from '../../playback/moments.ts';
+import { isCalm } from '../../common/look/reduced-motion.ts';
+import { timeOf, type Picture } from '../../model/view.ts';
+import { algorithmSwitch } from './client/algorithm-switch.ts';
+import { below } from './below/below.ts';
+import { factsOf } from './rows/card-facts.ts';
+import { Choice } from './common/choice.ts';
+import { client, request } from './client/client.ts';
+import { footnotes } from './rows/footnotes.ts';
+import { handles } from './menus/handles.ts';
+import type { StageHost } from './common/host.ts';
+import { atMember } from './menus/member-menu.ts';
+import { Pulse } from './traffic/pulse.ts';
+import { rows } from './rows/rows.ts';
+import { callsUntil, sightOf, type Sight } from './common/sight.ts';
+import { SlowMotion } from './traffic/slow-motion.ts';
+import { top } from './top/top.ts';
+import { Traffic } from './traffic/traffic.ts';
+
+export { styles } from './part-styles.ts';
+
+/** Everything on the stage that the first paint does not need. */
+export class Parts {
+  readonly choice: Choice;
+  readonly #slowMotion = new SlowMotion();
+  readonly #traffic: Traffic;
+  readonly #pulse: Pulse;
+
+  constructor(private readonly host: StageHost) {
+    this.#traffic = new Traffic(host, this.#slowMotion);
+    this.#pulse = new Pulse(host, this.#slowMotion);
+    this.choice = new Choice(host, () => this.#traffic.inFlight());
+  }
+
+  /** Decides which moment the stage shows: the present, that of a lesson's sentence, or that of the playback. */
+  look(view: Picture): Sight {
+    const { host, choice } = this;
+    const { playback, moments } = host;
+    const isLive = playback === null || playback.mode === 'live';
+    const held = isLive ? choice.heldPicture() : null;
+    const picture = held ?? view;
+    const past = isLive || moments === null ? null : momentAt(moments, playback.at, view.live.events);
+    const moment = past ?? momentOf(picture, timeOf(view));
+    const calls = callsUntil(picture.live.calls ?? [], isLive ? Infinity : playback.at);
+    // A simulated cluster is slow by itself, and a lesson replays its own steps.
+    const isTooFast = playback?.present === null && isLive && host.sentence === '' && !isCalm();
+    if (!isTooFast) this.#slowMotion.stop();
+    const shown = isTooFast ? this.#slowMotion.show({ moment, calls }, view.live) : { moment, calls };
+    choice.follow(moment);
+    const isHeld = held !== null;
+    const isSlowed = this.#slowMotion.isLagging;
+    const sight = sightOf({ host, choice, picture, ...shown, isHeld, isPast: isHeld || !isLive, isSlowed });
+    this.#traffic.sight = sight;
+    this.#pulse.sight = sight;
+    return sight;
+  }
+
+  readonly top = top;
+  readonly atMember = atMember;
+  readonly rows = rows;
+  readonly below = below;
+  readonly client = client;
+  readonly algorithmSwitch = algorithmSwitch;
+  readonly footnotes = footnotes;
+  readonly factsOf = factsOf;
+
+  onLinks(sight: Sight): unknown {
+    // In slow motion, the request is the first step of the followed write.
+    const sent = this.#slowMotion.isOn ? nothing : request(sight);
+    const { beneath, above } = this.#traffic.layers;
+    return html`${this.#pulse.layer}${handles(sight)}${beneath}${above}${sent}`;
+  }
+}

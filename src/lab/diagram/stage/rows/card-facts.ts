@@ -1,0 +1,110 @@
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { shortKey, shortValue } from '../../../common/entry-label.ts';
+import type { NodeDetail } from '../../../node/contract.ts';
+import { isAway, type LiveNode } from '../../../model/view.ts';
+import type { CardFacts } from '../common/card.ts';
+import type { Figure } from '../../layout/figures.ts';
+import { isLarge } from '../../layout/places.ts';
+import { copyClaimOf, type CopyClaim } from '../../findings/claims.ts';
+import { boxAt } from '../../findings/columns.ts';
+import { spokenLog } from './logs.ts';
+import { newestRegister, spokenRegisters, tagOnCard } from './registers.ts';
+import type { Sight } from '../common/sight.ts';
+import { vote } from '../../texts/ring/node.ts';
+import * as reports from '../../texts/ring/reports.ts';
+import * as text from '../../texts/stage/card.ts';
+
+/** Heartbeats keep an election timer below this percentage. Such a timer is not drawn, so that a healthy cluster is still. */
+const QUIET_TIMER = 25;
+
+/** The member's term, its own value of the last key written, and its election timer. */
+export function factsOf(sight: Sight, figure: Figure): CardFacts {
+  const { live, place, name } = figure;
+  const isNamed = sight.named.members.includes(name);
+  const isAbd = sight.algorithm === 'abd';
+  const ofLog = copyClaimOf(figure, sight.picture.live);
+  const claim =
+    isAbd && live !== null ? { ...ofLog, copy: newestRegister(sight, live), isConfirmed: true } : ofLog;
+  const source = sourceOf(figure, claim, isAbd);
+  const term = live && (isAbd ? tagOnCard(sight, live) : termOf(sight, figure, live));
+  const body = isLarge(place)
+    ? html`${term ?? html`<span></span>`} ${valueOf(sight, figure, claim)}
+      ${source && html`<span class="source ${source.tone}">${source.said}</span>`}`
+    : nothing;
+  const isSpoken = place.card !== 'dot' || figure.isMarked;
+  const sentences = [live && spoken(sight, figure, live, claim), source && `${source.said}.`];
+  return {
+    body: html`${body}${isAbd || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
+    spoken: isSpoken ? sentences.join(' ') : '',
+    isNamed,
+  };
+}
+
+/** Where the value on a card comes from. Null: from the running node, as usual. */
+function sourceOf(
+  { live, state }: Figure,
+  { knowledge, isConfirmed }: CopyClaim,
+  isAbd: boolean,
+): { said: string; tone: 'soft' | 'doubt' | 'good' } | null {
+  if (knowledge === 'unknown') return isAway(state) ? { said: text.unseenDisk, tone: 'soft' } : null;
+  if (knowledge === 'last-seen') return { said: text.lastSeen, tone: 'soft' };
+  if (!isConfirmed) return { said: text.unconfirmed, tone: 'doubt' };
+  const { entries = 0, registers = 0 } = live?.detail.restored ?? {};
+  if ((isAbd ? registers : entries) === 0) return null;
+  return { said: isAbd ? text.registersRead(registers) : text.entriesRead(entries), tone: 'good' };
+}
+
+/** The term, with the tally of a candidate, or with the member's vote if votes are a topic. */
+export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNode): unknown {
+  const { picture, named, shows, figures } = sight;
+  if (detail.votedFor !== null && term === picture.live.marks?.term)
+    return html`<mark class="term">${vote(term, detail.votedFor)}</mark>`;
+  const voters = figures.filter(({ kind }) => kind === 'voter').length;
+  const usual = shows.votes ? vote(term, detail.votedFor) : text.term(term);
+  const said = detail.campaign ? text.tally(term, detail.campaign.granted.length, voters) : usual;
+  const isNamed = named.terms.includes(term) && (named.members.length === 0 || named.members.includes(name));
+  return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
+}
+
+function valueOf(sight: Sight, { live }: Figure, { copy, knowledge }: CopyClaim): unknown {
+  if (live === null || (knowledge !== 'seen' && (copy?.value ?? null) === null))
+    return html`<span class="value soft">${text.unknownValue}</span>`;
+  if (copy === undefined)
+    return html`<span class="value none">${hasNoData(sight, live.detail) ? text.noData : nothing}</span>`;
+  const key = shortKey(copy.key);
+  if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
+  // Another key gets new nodes. Otherwise the browser takes the value after it for one that has moved.
+  return keyed(
+    key,
+    html`<span class="value"><bdi>${key}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span>`,
+  );
+}
+
+/** Whether the page knows all entries that the member has applied or read from its disk, and none of them is a write. */
+function hasNoData({ algorithm, labelOf }: Sight, { log, restored }: NodeDetail): boolean {
+  if (algorithm === 'abd') return false;
+  for (let index = Math.max(log.appliedIndex, restored?.entries ?? 0); index > 0; index -= 1)
+    if (boxAt(log, index, labelOf).label.kind !== 'internal') return false;
+  return true;
+}
+
+function timerOf({ detail: { timer } }: LiveNode): unknown {
+  const elapsed = timer === null ? 0 : Math.min(100, Math.round((100 * timer.elapsedMs) / timer.timeoutMs));
+  return elapsed < QUIET_TIMER ? nothing : html`<i class="timer" style="scale: ${elapsed}% 1"></i>`;
+}
+
+/** What the eye gets from a member's card and row. */
+function spoken(sight: Sight, figure: Figure, live: LiveNode, { copy }: CopyClaim): string {
+  if (sight.algorithm === 'abd') return spokenRegisters(live);
+  const { votedFor, campaign, voters, log } = live.detail;
+  return [
+    `${vote(live.term, votedFor)}.`,
+    campaign === undefined ? '' : reports.spokenVotes(campaign),
+    votedFor !== null && live.term === sight.picture.live.marks?.term ? reports.voteIsMarked : '',
+    figure.isMarked ? reports.involved : '',
+    spokenLog(sight, figure, log),
+    sight.shows.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
+    copy === undefined ? '' : text.spokenCopy(shortKey(copy.key), copy.value),
+  ].join(' ');
+}

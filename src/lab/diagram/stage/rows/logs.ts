@@ -1,0 +1,220 @@
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { repeat } from 'lit/directives/repeat.js';
+import { isAmong, startOf, type EntryLabel } from '../../../common/entry-label.ts';
+import { internal } from '../../../common/texts/entry-label.ts';
+import type { LogSummary, ProgressView } from '../../../node/contract.ts';
+import { committedUpTo } from '../../../model/seen-commits.ts';
+import type { Figure } from '../../layout/figures.ts';
+import { isLarge } from '../../layout/places.ts';
+import { isCommitKnown, knowledgeOf, writeClaimOf } from '../../findings/claims.ts';
+import {
+  bandsOf,
+  boxAt,
+  columnsOf,
+  conflict,
+  rangeOf,
+  termOf,
+  widthOf,
+  type LogColumn,
+} from '../../findings/columns.ts';
+import type { Cells, Sight } from '../common/sight.ts';
+import * as reports from '../../texts/ring/reports.ts';
+import { term as termText } from '../../texts/stage/card.ts';
+import * as text from '../../texts/stage/logs.ts';
+
+/** The width of a number beside a log, in em: the least, and that of a digit. */
+const NUMBER = { least: 3.1, digit: 0.56 };
+/** A screen reader hears of the newest write that has a column in this room, in em. */
+const SPOKEN_ROOM = 30;
+/** The note has so many characters of a label: the least, and for each em of the room. */
+const NOTED = { least: 14, perEm: 0.65 };
+/** In em. */
+const NOTE_WIDTH = 7;
+export const FOLDED = '⋯';
+
+/** The logs under their terms and indexes. The commit index and the leader's match and next indexes are a detail. */
+export function logCells(sight: Sight, figures: readonly Figure[], room: number): Cells {
+  const { picture, named, labelOf, shows } = sight;
+  const logs = figures.map(({ live }) => live?.detail.log ?? null);
+  const marked = picture.live.marks?.index ?? null;
+  const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
+  const numberWidth = shows.indexes ? Math.max(NUMBER.least, (String(last).length + 1) * NUMBER.digit) : 0;
+  const wanted = [...(marked === null ? [] : [marked]), ...shows.entries];
+  const isShown = (label: EntryLabel): boolean => isUnfolded(sight, label);
+  const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
+  // Entries that are named need their room more than the numbers.
+  const hasNumbers = shows.indexes && widthOf(columns) + 3 * numberWidth <= room;
+  const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
+    hasNumbers
+      ? html`<span class="numbers" style="--width: ${numberWidth}"
+          >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
+        >`
+      : nothing;
+  // A centred text that grows would move, so a new range gets a new node.
+  const index = (column: LogColumn): unknown =>
+    keyed(
+      rangeOf(column),
+      html`<span class=${column.kind === 'entry' && named.indexes.includes(column.from) ? 'named' : ''}
+        >${rangeOf(column)}</span
+      >`,
+    );
+  const bands = bandsOf(columns, logs).map(
+    ({ term, left, width }) =>
+      html`<span class="place band" style="--left: ${left}; --width: ${width}; --term: ${term}"
+        >${termText(term)}</span
+      >`,
+  );
+  return {
+    note: noteOf(sight, figures, room),
+    heading: html`<div class="track">${bands}</div>
+      <div class="track indexes">
+        ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
+      </div>`,
+    of(figure) {
+      const at = figures.indexOf(figure);
+      const log = logs[at] ?? null;
+      if (log === null) return nothing;
+      const progress = progressOf(sight, figure);
+      const cell = (column: LogColumn): unknown =>
+        column.kind === 'fold'
+          ? foldOf(column, log, termOf(column, logs), isCommitKnown(figure, picture.live, column.to))
+          : boxOf(sight, figure, log, column, at);
+      return html`<div class="track">
+        ${placed(columns, cell)}${endNote(log, sourceOf(sight, figure), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
+      </div>`;
+    },
+  };
+}
+
+function isUnfolded({ host, shows }: Sight, { kind, text: label }: EntryLabel): boolean {
+  if (kind === 'write' || host.showsDetails) return true;
+  return (shows.noOps && label === internal['noop']) || (shows.voters && label === internal['configuration']);
+}
+
+/** A cell keeps its node while the log scrolls, and moves by a transform. So nothing is laid out again. */
+function placed(columns: readonly LogColumn[], content: (column: LogColumn) => unknown): unknown {
+  return repeat(
+    columns,
+    ({ kind, from, width }) => `${kind} ${from} ${width}`,
+    (column) =>
+      html`<span
+        class="place"
+        data-index=${rangeOf(column)}
+        style="--left: ${column.left}; --width: ${column.width}"
+        >${content(column)}</span
+      >`,
+  );
+}
+
+function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefined {
+  return leader?.live?.detail.progress.find((one) => one.name === name);
+}
+
+/** Null: the log is seen now, or the card says where it comes from. */
+function sourceOf({ picture }: Sight, figure: Figure): string | null {
+  if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeen;
+  return figure.live?.detail.restored === undefined || isLarge(figure.place) ? null : text.fromDisk;
+}
+
+/** Says after a log where it comes from, or that its end is not on disk, if there is room for that. */
+function endNote(
+  { last, durableIndex }: LogSummary,
+  source: string | null,
+  columns: readonly LogColumn[],
+  room: number,
+): unknown {
+  const left = widthOf(columns.filter(({ from }) => from <= last));
+  if (left + NOTE_WIDTH > room) return nothing;
+  if (source !== null) return html`<span class="unseen" style="--left: ${left}">${source}</span>`;
+  return durableIndex >= last
+    ? nothing
+    : html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
+}
+
+/** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
+function foldOf(
+  column: LogColumn & { kind: 'fold' },
+  log: LogSummary,
+  term: number | null,
+  isKnown: boolean,
+): unknown {
+  if (log.last < column.from) return nothing;
+  const isCommitted = committedUpTo(log) >= column.to;
+  const isInMemory = log.durableIndex < Math.min(log.last, column.to);
+  const script = column.scripts.length === 0 ? null : text.entriesOf(column.scripts);
+  return html`<i
+    class="box fold ${script === null ? '' : 'script'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
+    style="--term: ${term ?? 0}"
+    title=${isCommitted || isKnown ? text.fold(column, log.last, isCommitted) : text.unconfirmedFold(column)}
+    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : (script ?? FOLDED)}</i
+  >`;
+}
+
+function boxOf(
+  sight: Sight,
+  figure: Figure,
+  log: LogSummary,
+  column: LogColumn & { kind: 'entry' },
+  at: number,
+): unknown {
+  const { picture, named, shows } = sight;
+  const { from: index, boxes } = column;
+  const box = boxes[at];
+  const isMarked = index === picture.live.marks?.index;
+  if (box === undefined || (box.kind === 'none' && !isMarked)) return nothing;
+  const { kind, term, label } = box;
+  const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(figure.name));
+  const isNamed = isOfNamed && (named.indexes.includes(index) || isAmong(named.writes, label.text));
+  const isSpelled =
+    label.kind !== 'internal' || isMarked || shows.entries.includes(index) || isUnfolded(sight, label);
+  const looks = [
+    label.kind,
+    kind === 'volatile' || kind === 'none' ? kind : '',
+    kind !== 'none' && index <= committedUpTo(log) ? 'committed' : '',
+    term === null ? 'termless' : '',
+    isMarked ? 'marked' : '',
+    isNamed ? 'named' : '',
+  ];
+  const caption = term !== null && conflict(boxes) ? termText(term) : null;
+  const shown = kind === 'compacted' || !isSpelled ? FOLDED : label.text;
+  return html`<i
+    class="box ${looks.join(' ')}"
+    style="--term: ${term ?? 0}"
+    title=${entryText(sight, figure, index, log)}
+    >${keyed(
+      `${shown} ${caption}`,
+      html`<bdi>${shown}</bdi>${caption === null ? nothing : html`<small>${caption}</small>`}`,
+    )}</i
+  >`;
+}
+
+function entryText({ picture, labelOf }: Sight, figure: Figure, index: number, log: LogSummary): string {
+  const box = boxAt(log, index, labelOf);
+  if (box.kind === 'stored' && !isCommitKnown(figure, picture.live, index))
+    return text.unconfirmedEntry(index, box.label.text);
+  const said = reports.entry(index, box, index === picture.live.marks?.index);
+  return box.kind === 'volatile' && index <= log.commitIndex ? `${said} ${text.committedAnyway}` : said;
+}
+
+/** How far the newest write has got. */
+function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: number): string {
+  const claim = writeClaimOf(figures, picture.live, labelOf);
+  if (claim === null) return text.noWrites;
+  const { commit, stored, unseen } = claim;
+  const label = startOf(claim.label, Math.max(NOTED.least, Math.floor(NOTED.perEm * room)));
+  const where = { label, disks: stored.length, members: figures.length };
+  if (unseen.length > 0 || commit === 'unknown')
+    return text.partlySeenWrite({ ...where, commit, isExact: unseen.length === 0 });
+  return text.newestWrite({ ...where, isCommitted: commit === 'committed' });
+}
+
+/** The marked entry, or else the newest write, and the indexes. */
+export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
+  const marked = sight.picture.live.marks?.index ?? null;
+  const writes = { wanted: [], isShown: ({ kind }: EntryLabel) => kind === 'write' };
+  const columns = columnsOf([log], sight.labelOf, writes, SPOKEN_ROOM);
+  const index = marked ?? columns.findLast(({ kind }) => kind === 'entry')?.from;
+  const entry = index === undefined ? '' : entryText(sight, figure, index, log);
+  return `${entry} ${reports.indexes(log, progressOf(sight, figure))}`;
+}

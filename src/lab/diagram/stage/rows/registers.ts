@@ -1,0 +1,96 @@
+import { html, nothing } from 'lit';
+import { isAmong, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
+import type { NodeDetail, Phases, RegisterDetail } from '../../../node/contract.ts';
+import type { LiveNode } from '../../../model/view.ts';
+import type { Cells, Sight } from '../common/sight.ts';
+import { tag } from '../../texts/ring/below.ts';
+import * as text from '../../texts/ring/registers.ts';
+
+/** In em. */
+const REGISTER_WIDTH = 10.5;
+const PHASES_WIDTH = { narrow: 10.5, wide: 19 };
+
+/** Each replica's registers with their tags, and both phases of its newest operation. */
+export function registerCells(sight: Sight, room: number, isWide: boolean): Cells {
+  const fitting = Math.max(1, Math.floor((room - PHASES_WIDTH[isWide ? 'wide' : 'narrow']) / REGISTER_WIDTH));
+  // The columns are sorted, so that they stay in place.
+  const keys = newestKeys(sight).slice(0, fitting).sort();
+  const place = (content: unknown, at: number): unknown =>
+    html`<span class="place" style="--left: ${at * REGISTER_WIDTH}; --width: ${REGISTER_WIDTH}"
+      >${content}</span
+    >`;
+  const last = (content: unknown): unknown =>
+    html`<span class="phases" style="--left: ${keys.length * REGISTER_WIDTH}">${content}</span>`;
+  return {
+    note: tag,
+    heading: html`<div class="track"></div>
+      <div class="track">${keys.map((key, at) => place(shortKey(key), at))}${last(text.phases)}</div>`,
+    of({ live }) {
+      const detail = live?.detail.registers;
+      if (detail === undefined) return nothing;
+      const boxes = keys.map((key, at) => place(boxOf(sight, detail, key), at));
+      return html`<div class="track">${boxes}${last(phasesOf(detail.operation, isWide))}</div>`;
+    },
+  };
+}
+
+/** The keys that the replicas hold. Those of the newest calls come first. */
+function newestKeys({ figures, calls }: Sight): string[] {
+  const held = figures.flatMap(({ live }) => live?.detail.registers?.held.map(({ key }) => key) ?? []);
+  const asked = calls.flatMap(({ algorithm, key }) => (algorithm === 'abd' && held.includes(key) ? key : []));
+  return [...new Set([...asked.reverse(), ...held.sort()])];
+}
+
+/** A replica's own value of the newest key. Undefined: there is no key, or the replica does not report this one. */
+export function newestRegister(sight: Sight, { detail: { registers } }: LiveNode): NodeDetail['copy'] {
+  const [key] = newestKeys(sight);
+  if (key === undefined || registers === undefined) return undefined;
+  const register = registers.held.find((one) => one.key === key);
+  return register ?? (registers.hasMore ? undefined : { key, value: null });
+}
+
+/** The tag of the value on a replica's card. */
+export function tagOnCard(sight: Sight, { detail: { registers } }: LiveNode): unknown {
+  const [key] = newestKeys(sight);
+  const register = registers?.held.find((one) => one.key === key);
+  return html`<span class="term">${register === undefined ? nothing : text.namedTag(register)}</span>`;
+}
+
+function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string): unknown {
+  const register = held.find((one) => one.key === key);
+  if (register === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
+  const { value, counter } = register;
+  const isNamed = isAmong(named.writes, writeLabel(key, value));
+  // The tint of 1 is red, and would make each first write look like an error.
+  return html`<i
+    class="box write committed ${isNamed ? 'named' : ''}"
+    style="--term: ${counter + 1}"
+    title=${text.register(withShortKey(register))}
+    ><bdi>${value === null ? text.deleted : shortValue(value)}</bdi
+    ><small>${text.namedTag(register)}</small></i
+  >`;
+}
+
+function phasesOf(operation: Phases | null, isWide: boolean): unknown {
+  if (operation === null) return nothing;
+  const { storing, outcome } = operation;
+  return html`<span class="${outcome === null && storing === null ? 'now' : ''}"
+      >${text.firstPhase(withShortKey(operation), isWide)}</span
+    >
+    <span class="${outcome === null && storing !== null ? 'now' : ''}"
+      >${text.secondPhase(operation, isWide)}</span
+    >`;
+}
+
+export function spokenRegisters({ detail: { registers } }: LiveNode): string {
+  const { held = [], operation = null } = registers ?? {};
+  const phases =
+    operation === null
+      ? []
+      : [text.firstPhase(withShortKey(operation), true), text.secondPhase(operation, true)];
+  return [...held.map(withShortKey).map(text.register), ...phases].join('. ');
+}
+
+function withShortKey<T extends { readonly key: string }>(keyed: T): T {
+  return { ...keyed, key: shortKey(keyed.key) };
+}

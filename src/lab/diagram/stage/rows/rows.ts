@@ -1,0 +1,102 @@
+import { html, nothing } from 'lit';
+import { icon } from '../../../common/look/icons.ts';
+import { hueOf } from '../../../common/names.ts';
+import { isAway } from '../../../model/view.ts';
+import { shortWordFor } from '../common/card.ts';
+import type { Figure } from '../../layout/figures.ts';
+import { isLarge } from '../../layout/places.ts';
+import { termOf } from './card-facts.ts';
+import { logCells } from './logs.ts';
+import { registerCells } from './registers.ts';
+import type { Sight } from '../common/sight.ts';
+import * as reports from '../../texts/ring/reports.ts';
+import { voters } from '../../texts/stage/card.ts';
+import * as text from '../../texts/stage/logs.ts';
+
+/** The width of what stands before the cells of a row, in em: a letter, what its card has no room for, or its voters. */
+const HEAD_WIDTH = { letter: 2.3, term: 7, vote: 9.8, voters: 12.4 };
+/** The padding and the border of the rows' frame, in em. */
+const FRAME_WIDTH = 1.8;
+/** From this width on, rows have room for whole sentences about ABD's phases, in em. */
+const WIDE = 38;
+
+const UNKNOWN_ROW = html`<div class="track">
+  <span class="unseen" style="--left: 0">${text.unknown}</span>
+</div>`;
+
+type Head = keyof typeof HEAD_WIDTH;
+
+/** One row for each member: its log, or its registers. A screen reader finds it at the member. */
+export function rows(sight: Sight): unknown {
+  const { figures, choice, named, picture, algorithm, host } = sight;
+  const isShown = ({ place, isMarked, name }: Figure): boolean =>
+    place.card !== 'dot' ||
+    isMarked ||
+    choice.isChosen({ kind: 'member', name }) ||
+    named.members.includes(name);
+  const shown = [
+    ...figures.filter((figure) => choice.showsAllRows || isShown(figure)),
+    ...ownObserver(sight),
+  ];
+  const head = headFor(sight, shown);
+  const room = host.room.width - FRAME_WIDTH - HEAD_WIDTH[head];
+  const isAbd = algorithm === 'abd';
+  const cells = isAbd ? registerCells(sight, room, host.room.width >= WIDE) : logCells(sight, shown, room);
+  return html`<p class="note"><b>${isAbd ? text.registers : text.logs}</b> ${cells.note}</p>
+    <div class="table" style="--head: ${HEAD_WIDTH[head]}" aria-hidden="true">
+      <div class="heading">${cells.heading}</div>
+      ${shown.map(
+        (figure) =>
+          html`<div class="member ${isAway(figure.state) ? 'off' : ''}" data-row=${figure.name}>
+            ${headOf(sight, figure, head)}${figure.live === null ? UNKNOWN_ROW : cells.of(figure)}
+          </div>`,
+      )}
+    </div>
+    ${
+      figures.some(({ place }) => place.card === 'dot')
+        ? html`<button
+            class="tool"
+            aria-pressed=${choice.showsAllRows ? 'true' : 'false'}
+            @click=${() => choice.toggleRows()}
+          >
+            ${reports.allRows(figures.length)}
+          </button>`
+        : nothing
+    }
+    ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}`;
+}
+
+function headFor({ shows, algorithm }: Sight, shown: readonly Figure[]): Head {
+  if (shows.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
+  const isOnCard = ({ place }: Figure): boolean =>
+    isLarge(place) || (algorithm === 'abd' && place.card === 'compact');
+  if (shown.every(isOnCard)) return 'letter';
+  return shows.votes || shown.some(({ live }) => live?.detail.campaign !== undefined) ? 'vote' : 'term';
+}
+
+/** This tab's own row, if it is an observer. An observer has no name, and no place in the ring. */
+function ownObserver({ picture, moment }: Sight): Figure[] {
+  const live = moment.nodes.find(({ memberId }) => memberId === picture.observers?.self);
+  if (live === undefined) return [];
+  const place = { x: 0, y: 0, width: 0, height: 0, card: 'dot' } as const;
+  const { memberId: id } = live;
+  return [
+    { id, name: '·', kind: 'learner', place, state: 'running', role: 'observer', live, isMarked: false },
+  ];
+}
+
+function headOf(sight: Sight, figure: Figure, head: Head): unknown {
+  const { name, isMarked, live, place } = figure;
+  const isAbd = sight.algorithm === 'abd';
+  const hasFacts = head === 'term' || head === 'vote';
+  const hasRole = hasFacts && (place.card === 'letter' || place.card === 'dot');
+  const known = live?.detail.voters;
+  return html`<span class="head">
+    <span class="badge ${isMarked ? 'marked' : ''}" style="--hue: ${hueOf(name)}">${name.slice(0, 2)}</span>
+    <span class="facts">
+      ${hasRole ? html`<b>${shortWordFor(figure, isAbd)}</b>` : nothing}
+      ${hasFacts && live !== null && !isAbd ? termOf(sight, figure, live) : nothing}
+      ${head === 'voters' && known !== undefined ? html`<span class="term">${voters(known)}</span>` : nothing}
+    </span>
+  </span>`;
+}

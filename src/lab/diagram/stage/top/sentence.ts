@@ -1,0 +1,33 @@
+import type { Figure } from '../../layout/figures.ts';
+import type { Summary } from '../../findings/summary.ts';
+import * as text from '../../texts/stage/summary.ts';
+
+export interface Sentence {
+  readonly head: string;
+  readonly tail: string;
+}
+
+/** Puts a summary into words. `self`: the id of this tab's member. */
+export function sentenceFor(summary: Summary, figures: readonly Figure[], self: string | null): Sentence {
+  const { lead, outlook, awaited, learners } = summary;
+  const damage = text.damage(summary.damage);
+  const aboutLearners = outlook.kind === 'no-majority' ? text.learnersDoNotVote(learners) : '';
+  const restored = figures.filter(
+    ({ state, live }) => state === 'running' && live?.detail.restored !== undefined,
+  );
+  if (awaited !== null) {
+    const waits = joined(text.writesWait(awaited), aboutLearners);
+    const own = restored.find(({ id }) => id === self);
+    if (own !== undefined) return { head: text.isBack(own.name), tail: joined(damage, waits) };
+    return { head: joined(damage, lead.kind === 'nobody' ? '' : text.lead(lead)), tail: waits };
+  }
+  const areAllBack = figures.length > 1 && restored.length === figures.length && damage === '';
+  return {
+    head: joined(areAllBack ? text.allAreBack : damage, text.lead(lead)),
+    tail: joined(text.outlook(outlook), aboutLearners),
+  };
+}
+
+function joined(first: string, second: string): string {
+  return `${first} ${second}`.trim();
+}

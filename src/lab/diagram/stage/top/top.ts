@@ -1,0 +1,55 @@
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { ActionEvent } from '../../../common/action.ts';
+import { canHeal } from './can-heal.ts';
+import { sentenceFor, type Sentence } from './sentence.ts';
+import type { Sight } from '../common/sight.ts';
+import { summaryOf } from '../../findings/summary.ts';
+import * as belowText from '../../texts/ring/below.ts';
+import { nobody } from '../../texts/ring/ring.ts';
+import * as text from '../../texts/stage/summary.ts';
+
+/** The sentence, and one button: back to the present, back to health, or else a reload of all tabs. */
+export function top(sight: Sight): unknown {
+  const { head, tail } = sentenceOf(sight);
+  const isViolated = sight.picture.live.marks !== undefined;
+  // A changed sentence gets new nodes. Otherwise the browser takes its second half for one that has moved.
+  return html`<p class="say" aria-live=${isViolated ? 'polite' : 'off'}>
+      ${keyed(head + tail, html`<strong>${head}</strong> <span class=${isViolated ? 'bad' : 'soft'}>${tail}</span>`)}
+    </p>
+    ${buttonOf(sight)}`;
+}
+
+function sentenceOf(sight: Sight): Sentence {
+  const { figures, links, moment, algorithm, host, picture } = sight;
+  // A headline may tell the end of a write that is still being shown.
+  if (host.headline !== null && !sight.isSlowed) return { head: host.headline, tail: '' };
+  if (figures.length === 0)
+    return sight.isPast ? { head: nobody, tail: '' } : { head: text.starting, tail: text.looksForCluster };
+  const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
+  const { head, tail } = sentenceFor(summary, figures, host.self);
+  if (picture.live.marks !== undefined) return { head, tail: belowText.marked(picture.live.marks) };
+  if (sight.isHeld) return { head, tail: belowText.isHeld };
+  const isHealthy = summary.outlook.kind === 'agree' || summary.outlook.kind === 'catching-up';
+  return { head, tail: sight.isSlowed && isHealthy ? text.writing : tail };
+}
+
+function buttonOf({ host, choice, isHeld }: Sight): unknown {
+  if (host.isFixed || host.view === null) return nothing;
+  if (isHeld)
+    return html`<button class="tool" @click=${() => choice.showPresent()}>${belowText.showPresent}</button>`;
+  if (!canHeal(host.view, host.sentence !== '')) return reloadButton(host);
+  const heal = (): void => {
+    // The button goes when all is healed, and the focus must not go with it.
+    host.renderRoot.querySelector<HTMLElement>('.card')?.focus({ preventScroll: true });
+    host.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
+  };
+  return html`<button class="tool" @click=${heal}>${text.healAll}</button>`;
+}
+
+function reloadButton(host: Sight['host']): unknown {
+  // Only the page's main stage offers it.
+  if (host.view?.canReloadAll !== true || host.self === null) return nothing;
+  const reload = (): boolean => host.dispatchEvent(new ActionEvent({ kind: 'reload-all' }));
+  return html`<button class="tool reload" @click=${reload}>${text.reloadAll}</button>`;
+}

@@ -1,0 +1,82 @@
+import type { ReactiveController } from 'lit';
+import type { TraceEvent } from '../../../../trace/events/event.ts';
+import { isCalm } from '../../../common/look/reduced-motion.ts';
+import { edgeOf } from '../../layout/places.ts';
+import type { StageHost } from '../common/host.ts';
+import { createLayer } from './layer.ts';
+import type { Sight } from '../common/sight.ts';
+import type { SlowMotion } from './slow-motion.ts';
+
+/** A leader sends ten heartbeats a second. One pulse stands for all of them, so that an idle page draws few frames. */
+const PERIOD_MS = 3000;
+const PULSE_MS = 700;
+/** The newest events, among which the heartbeats are looked for. */
+const RECENT = { events: 200, ms: 1000 };
+
+type Heartbeat = TraceEvent & { kind: 'receive' };
+
+/** Now and then lets a glow run along each link over which a heartbeat has just arrived. */
+export class Pulse implements ReactiveController {
+  readonly layer = createLayer('layer');
+  /** What the stage has drawn last. */
+  sight: Sight | null = null;
+  #pulsedAt = -Infinity;
+  /** The time of the newest heartbeat that a pulse has shown. */
+  #shownUntil = -Infinity;
+  /** Where the members stood when the glows began. */
+  #places = '';
+
+  constructor(
+    host: StageHost,
+    private readonly slowMotion: SlowMotion,
+  ) {
+    host.addController(this);
+  }
+
+  hostUpdated(): void {
+    const { sight } = this;
+    if (sight === null) return;
+    const places = sight.figures.map(({ place }) => `${place.x} ${place.y}`).join();
+    // A glow would run on beside a link that has moved.
+    if (places !== this.#places) this.layer.replaceChildren();
+    this.#places = places;
+    if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
+    const isOff = sight.shows.heartbeats || sight.isPast || sight.algorithm === 'abd';
+    if (isOff || isCalm() || document.hidden) return;
+    const heartbeats = recentHeartbeats(sight, this.slowMotion.isUnderLoad);
+    const newest = heartbeats.at(-1);
+    // The stage of a paused cluster is drawn again too.
+    if (newest === undefined || newest.time === this.#shownUntil) return;
+    this.#shownUntil = newest.time;
+    this.#pulsedAt = performance.now();
+    const routes = new Map(heartbeats.map((one) => [`${one.from} ${one.node}`, one]));
+    for (const heartbeat of routes.values()) this.#glow(sight, heartbeat);
+  }
+
+  #glow({ figures, links }: Sight, heartbeat: Heartbeat): void {
+    const from = figures.find(({ id }) => id === heartbeat.from);
+    const to = figures.find(({ id }) => id === heartbeat.node);
+    if (from === undefined || to === undefined || to.place.card === 'dot') return;
+    const link = links.find(({ ends }) => ends.includes(from.name) && ends.includes(to.name));
+    if (link === undefined || link.state === 'absent' || link.state === 'cut') return;
+    const start = edgeOf(from.place, to.place);
+    const end = edgeOf(to.place, from.place);
+    const glow = document.createElement('i');
+    glow.className = 'pulse';
+    glow.style.rotate = `${Math.atan2(end.y - start.y, end.x - start.x)}rad`;
+    this.layer.append(glow);
+    const translate = [start, end].map(({ x, y }) => `calc(${x}em - 50%) calc(${y}em - 50%)`);
+    const animation = glow.animate({ translate, opacity: [0, 1, 1, 0] }, PULSE_MS);
+    animation.onfinish = () => glow.remove();
+  }
+}
+
+/** Under a load, the appends take the place of the heartbeats. */
+function recentHeartbeats({ picture: { live } }: Sight, isUnderLoad: boolean): Heartbeat[] {
+  const types = isUnderLoad ? ['heartbeat', 'appendRequest'] : ['heartbeat'];
+  const reportedAt = Math.max(...live.nodes.map(({ at }) => at));
+  return live.events
+    .slice(-RECENT.events)
+    .filter((event) => event.kind === 'receive')
+    .filter(({ message, time }) => types.includes(message) && time > reportedAt - RECENT.ms);
+}

@@ -1,0 +1,138 @@
+import { labelsOf, writeLabel } from '../../../common/entry-label.ts';
+import type { Moment } from '../../../playback/moments.ts';
+import { cellAt } from '../../../inspect/logs/grid.ts';
+import { pageTime } from '../../../model/page-time.ts';
+import type { ClientCall, LiveNode, LiveNodesView } from '../../../model/view.ts';
+import { FollowedWrite, type Shown, type DrawnWrite } from '../../findings/followed-write.ts';
+
+/** Writes that come closer together than this are a load. Nobody could follow one of them. */
+const LEAST_PAUSE_MS = 700;
+/** The report of a write's entry comes within this time after its answer. */
+const REPORT_MS = 600;
+/** An entry is new only if the report before it is no older than this. Otherwise the page was hidden. */
+const MAX_REPORT_AGE_MS = 2500;
+/** More new entries than this at once are a load. */
+const MAX_NEW_ENTRIES = 8;
+/** Such a load has ended once no report has shown it for this long. */
+const LOAD_MS = 1200;
+
+/** Chooses the write of real tabs that the stage follows: each one that comes alone, while nothing else changes. */
+export class SlowMotion {
+  /** Null: the stage shows the present as it is. */
+  followed: FollowedWrite | null = null;
+  /** The stage shows something later than it happened, so it must be drawn again even without news. */
+  isLagging = false;
+  #previous: Moment | null = null;
+  #writtenAt = -Infinity;
+  #loadedAt = -Infinity;
+
+  constructor(readonly now: () => number = pageTime) {}
+
+  /** The stage shows the present of real tabs. */
+  get isOn(): boolean {
+    return this.#previous !== null;
+  }
+
+  get isFollowing(): boolean {
+    return this.followed !== null;
+  }
+
+  /** The logs grow so fast that their messages would only flicker. */
+  get isUnderLoad(): boolean {
+    return this.isOn && this.now() < this.#loadedAt + LOAD_MS;
+  }
+
+  stop(): void {
+    this.followed = null;
+    this.isLagging = false;
+    this.#previous = null;
+  }
+
+  show(truth: Shown, live: Pick<LiveNodesView, 'entries' | 'events'>): Shown {
+    const now = this.now();
+    const previous = this.#previous;
+    this.#previous = truth.moment;
+    if (previous !== null) this.#choose(previous, truth, live, now);
+    const shown = this.followed?.show(truth, live.events, now);
+    if (this.followed?.isOver(now) === true) this.followed = null;
+    // An answer would otherwise show for a moment, and go again when the report of its entry comes.
+    const isEarly = (call: ClientCall): boolean =>
+      isLogged(call) &&
+      call.askedAt > this.#writtenAt &&
+      call.answer?.outcome === 'ok' &&
+      now < call.answer.at + REPORT_MS;
+    const { moment, calls } = this.followed === null || shown === undefined ? truth : shown;
+    this.isLagging = this.followed !== null || calls.some(isEarly);
+    return { moment, calls: calls.map((call) => (isEarly(call) ? { ...call, answer: null } : call)) };
+  }
+
+  #choose(
+    previous: Moment,
+    { moment, calls }: Shown,
+    live: Pick<LiveNodesView, 'entries'>,
+    now: number,
+  ): void {
+    const leader = leaderOf(moment);
+    if (leader === undefined || rolesOf(previous) !== rolesOf(moment)) {
+      this.followed = null;
+      return;
+    }
+    const { term } = leader;
+    const known = endOfTerm(previous, term);
+    const end = endOfTerm(moment, term);
+    const labelOf = labelsOf(live.entries);
+    const count = Math.max(0, Math.min(MAX_NEW_ENTRIES + 1, end - known));
+    if (known > 0 && count > MAX_NEW_ENTRIES) this.#loadedAt = now;
+    const indexes = Array.from({ length: count }, (_, back) => end - back);
+    const writes = indexes.filter((index) => labelOf(index, term).kind !== 'internal');
+    const [index] = writes;
+    if (index === undefined) return;
+    const label = labelOf(index, term);
+    const isFresh = known > 0 && now - (leaderOf(previous)?.at ?? 0) < MAX_REPORT_AGE_MS;
+    const isAlone =
+      writes.length === 1 && count <= MAX_NEW_ENTRIES && now - this.#writtenAt >= LEAST_PAUSE_MS;
+    const unseen = calls.filter(
+      ({ askedAt, answer }) =>
+        askedAt > this.#writtenAt && (answer === null || now < answer.at + MAX_REPORT_AGE_MS),
+    );
+    const write = {
+      index,
+      term,
+      label: label.text,
+      leader: leader.memberId,
+      call: callOf(label.text, unseen, moment),
+    };
+    this.followed =
+      isFresh && isAlone && label.kind === 'write' ? new FollowedWrite(write, previous, now) : null;
+    this.#writtenAt = now;
+  }
+}
+
+function isLogged({ kind, algorithm }: ClientCall): boolean {
+  return kind === 'write' && algorithm === 'raft';
+}
+
+/** The call of this page that has asked for the entry with this label. */
+function callOf(label: string, calls: readonly ClientCall[], { members }: Moment): DrawnWrite['call'] {
+  const call = calls.findLast(
+    (one) => isLogged(one) && one.answer?.outcome !== 'failed' && writeLabel(one.key, one.value) === label,
+  );
+  const member = members.find(({ name }) => name === call?.at);
+  return call === undefined || member === undefined ? null : { askedAt: call.askedAt, member: member.id };
+}
+
+function leaderOf({ nodes }: Moment): LiveNode | undefined {
+  return nodes.filter(({ role }) => role === 'leader').sort((one, other) => other.term - one.term)[0];
+}
+
+/** A crash or an election must show at once, so it ends the slow motion. */
+function rolesOf(moment: Moment): string {
+  const leader = leaderOf(moment);
+  return JSON.stringify([leader?.memberId, leader?.term, moment.states.map(({ state }) => state)]);
+}
+
+/** The newest index of this term in any log. 0: no log ends in this term. */
+function endOfTerm({ nodes }: Moment, term: number): number {
+  const logs = nodes.map(({ detail }) => detail.log);
+  return Math.max(0, ...logs.flatMap((log) => (cellAt(log, log.last).term === term ? log.last : [])));
+}

@@ -1,0 +1,111 @@
+import { flightKind, type Flight, type FlightKind } from '../../../playback/flights.ts';
+import { between, edgeOf, type Place, type Point, type Size } from '../../layout/places.ts';
+import { boxAt } from '../../findings/columns.ts';
+import type { FollowedWrite } from '../../findings/followed-write.ts';
+import type { Sight } from '../common/sight.ts';
+import * as text from '../../texts/stage/messages.ts';
+
+/** A dropped message ends in a cross, before the handle in the middle of the link would hide it. */
+const DROPPED_AT = 0.28;
+/** Where the client stands, above the ring. */
+export const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
+/** An append is labelled with its newest write among so many entries. */
+const MAX_SEARCHED = 16;
+
+/** A message at its place. */
+export interface Token extends Point {
+  readonly key: string;
+  /** Each kind has its own shape only beside the legend. Otherwise it is `plain`. */
+  readonly look: FlightKind | 'plain' | 'write' | 'ok' | 'dropped' | 'held';
+  /** Empty: it is drawn as a small shape. */
+  readonly label: string;
+  /** The term whose tint a write has. */
+  readonly term: number;
+  /** Null: it is a step of the followed write. */
+  readonly flight: Flight | null;
+}
+
+export function keyOf({ from, to, sent, type, end }: Flight): string {
+  return `${from} ${to} ${sent} ${type} ${end}`;
+}
+
+export function tokenOf(sight: Sight, flight: Flight): Token[] {
+  const { from, to, progress, end } = flight;
+  const point = pointOn(placeOf(sight, from), placeOf(sight, to), progress, end !== 'arrives');
+  if (point === null) return [];
+  const write = writeIn(sight, flight);
+  const shape = sight.host.showsDetails ? flightKind(flight.type) : 'plain';
+  const kind = write === null ? shape : 'write';
+  const look = end !== 'arrives' && progress >= DROPPED_AT ? end : kind;
+  const label = write?.label ?? (sight.host.showsDetails ? '' : wordsOf(flight));
+  return [{ ...point, key: keyOf(flight), look, label, term: write?.term ?? 0, flight }];
+}
+
+export function tokensOfWrite(sight: Sight, followed: FollowedWrite, now: number): Token[] {
+  const { label, term } = followed.write;
+  const labels = { write: label, stored: text.stored, ok: text.ok };
+  const endOf = (id: string | null): (Point & Size) | undefined =>
+    id === null ? CLIENT : placeOf(sight, id);
+  return followed.legsAt(now).flatMap(({ from, to, carries, end, progress }): Token[] => {
+    // The members of a crowd have no room for a label each.
+    if ([from, to].some((id) => id !== null && placeOf(sight, id)?.card === 'dot')) return [];
+    const point = pointOn(endOf(from), endOf(to), eased(progress), end === 'dropped');
+    if (point === null) return [];
+    const look =
+      end === 'dropped' && eased(progress) >= DROPPED_AT ? end : carries === 'stored' ? 'plain' : carries;
+    return [
+      { ...point, key: `${from} ${to} ${carries} ${end}`, look, label: labels[carries], term, flight: null },
+    ];
+  });
+}
+
+/** Whether a visitor who knows no details can make sense of this message. */
+export function isTelling({ type, facts }: Pick<Flight, 'type' | 'facts'>): boolean {
+  if (type === 'appendRequest') return facts?.['entries'] !== 0;
+  return flightKind(type) !== 'heartbeat' && type !== 'commitOffer';
+}
+
+function placeOf({ figures }: Sight, id: string): Place | undefined {
+  return figures.find((figure) => figure.id === id)?.place;
+}
+
+function pointOn(
+  from: (Point & Size) | undefined,
+  to: (Point & Size) | undefined,
+  progress: number,
+  isStopped: boolean,
+): Point | null {
+  if (from === undefined || to === undefined) return null;
+  return between(edgeOf(from, to), edgeOf(to, from), isStopped ? Math.min(progress, DROPPED_AT) : progress);
+}
+
+function eased(progress: number): number {
+  return (1 - Math.cos(Math.PI * progress)) / 2;
+}
+
+/** The newest write that an append carries. Null: it carries none that this page knows. */
+function writeIn(
+  { figures, labelOf }: Sight,
+  { type, from, facts }: Flight,
+): { label: string; term: number } | null {
+  const sender = figures.find(({ id }) => id === from)?.live;
+  // The log of a former leader may have other entries by now.
+  if (type !== 'appendRequest' || facts === undefined || sender?.term !== facts['term']) return null;
+  const prevIndex = Number(facts['prevIndex']);
+  const last = prevIndex + Number(facts['entries']);
+  for (let index = last; index > Math.max(prevIndex, last - MAX_SEARCHED); index -= 1) {
+    const { label, term } = boxAt(sender?.detail.log ?? null, index, labelOf);
+    if (label.kind === 'write' && term !== null) return { label: label.text, term };
+  }
+  return null;
+}
+
+function wordsOf({ type, facts }: Flight): string {
+  if (type === 'heartbeat') return text.heartbeat;
+  if (type === 'registerQuery') return text.query;
+  if (type === 'registerStore') return text.store;
+  if (type === 'voteRequest' || type === 'preVoteRequest') return text.asksForVote;
+  if (type !== 'voteResponse' && type !== 'preVoteResponse') return '';
+  if (facts === undefined) return '';
+  return facts['granted'] === true ? text.grants : text.denies;
+}

@@ -1,0 +1,163 @@
+import { html, nothing, render, type ReactiveController } from 'lit';
+import { repeat } from 'lit/directives/repeat.js';
+import { InSight } from '../../../common/in-sight.ts';
+import { isCalm } from '../../../common/look/reduced-motion.ts';
+import { FLIGHT_MS, algorithmOf, flightKind, isSameMessage, type Flight } from '../../../playback/flights.ts';
+import { positionOf } from '../../layout/places.ts';
+import type { StageHost } from '../common/host.ts';
+import { createLayer } from './layer.ts';
+import type { Sight } from '../common/sight.ts';
+import type { SlowMotion } from './slow-motion.ts';
+import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token } from './tokens.ts';
+
+/** How often cards and rows are updated during playback or slow motion, in milliseconds. */
+const RENEW_MS = 60;
+
+/** Moves the messages along the links. It requests frames only while a message is in flight, and the stage is in sight. */
+export class Traffic implements ReactiveController {
+  /** Small shapes pass beneath the cards, and labels above them. */
+  readonly layers = { beneath: createLayer('layer'), above: createLayer('layer raised') };
+  /** What the stage has drawn last. */
+  sight: Sight | null = null;
+  #frame: number | null = null;
+  #renewedAt = 0;
+  /** The keys of the messages of the last frame. */
+  #drawn = new Set<string>();
+  readonly #inSight: InSight;
+
+  constructor(
+    private readonly host: StageHost,
+    private readonly slowMotion: SlowMotion,
+  ) {
+    this.#inSight = new InSight(host, () => this.#requestFrame());
+    host.addController(this);
+  }
+
+  hostUpdated(): void {
+    if (this.#drawn.size > 0 || this.#isMoving() || this.#visible().length > 0) this.#requestFrame();
+  }
+
+  hostDisconnected(): void {
+    if (this.#frame !== null) cancelAnimationFrame(this.#frame);
+    this.#frame = null;
+  }
+
+  /** The messages of the shown algorithm that are in flight at the shown moment. */
+  inFlight(isWanted: (flight: Flight) => boolean = () => true): readonly Flight[] {
+    const { sight, host } = this;
+    if (sight === null || sight.isHeld) return [];
+    const counts = (flight: Flight): boolean => algorithmOf(flight) === sight.algorithm && isWanted(flight);
+    return host.playback?.inFlight(sight.picture.live.events, counts).flights ?? host.flights.filter(counts);
+  }
+
+  /** If the person wants less motion, messages are drawn only while the view is paused. */
+  #visible(): readonly Flight[] {
+    const { host, sight } = this;
+    if (isCalm() && host.playback?.isStill === false) return [];
+    // The followed write has its own messages.
+    const isRepeated = (flight: Flight): boolean => this.slowMotion.isFollowing && isOfWrite(flight);
+    const flights = this.inFlight((flight) => this.#isWanted(flight) && !isRepeated(flight));
+    return host.showsDetails || sight?.choice.chosen?.kind === 'message'
+      ? flights
+      : this.#onePerLink(flights);
+  }
+
+  #isWanted(message: Pick<Flight, 'type' | 'facts'>): boolean {
+    const { sight } = this;
+    if (sight?.host.showsDetails === true || sight?.choice.chosen?.kind === 'message') return true;
+    // The pulse stands for the messages of a load.
+    if (this.slowMotion.isUnderLoad && isOfWrite(message)) return false;
+    return isTelling(message) || (sight?.shows.heartbeats === true && message.type === 'heartbeat');
+  }
+
+  /** A message stays until it arrives. Then the one that has left last takes its place. */
+  #onePerLink(flights: readonly Flight[]): Flight[] {
+    const rankOf = (flight: Flight): number => (this.#drawn.has(keyOf(flight)) ? -1 : flight.progress);
+    const chosen = new Map<string, Flight>();
+    for (const flight of flights) {
+      const link = `${flight.from} ${flight.to} ${flightKind(flight.type)}`;
+      const rival = chosen.get(link);
+      if (rival === undefined || rankOf(flight) < rankOf(rival)) chosen.set(link, flight);
+    }
+    return [...chosen.values()];
+  }
+
+  /** Whether the next frame may differ from this one, even if no news comes. */
+  #isMoving(): boolean {
+    const { playback, view } = this.host;
+    if (playback === null || playback.isStill || isCalm()) return false;
+    if (playback.mode === 'playing' || playback.present !== null || this.slowMotion.isLagging) return true;
+    const events = view?.live.events ?? [];
+    const since = playback.at - FLIGHT_MS;
+    for (let at = events.length - 1; at >= 0; at -= 1) {
+      const event = events[at];
+      if (event === undefined || event.time < since) break;
+      if (event.kind !== 'send' && event.kind !== 'receive') continue;
+      const isDrawn = event.message !== 'ping' && event.message !== 'pong';
+      if (isDrawn && this.#isWanted({ type: event.message, facts: event.facts })) return true;
+    }
+    return false;
+  }
+
+  #requestFrame(): void {
+    if (!this.#inSight.value) return;
+    this.#frame ??= requestAnimationFrame((now) => {
+      this.#frame = null;
+      this.#draw();
+      const changesRows = this.host.playback?.mode === 'playing' || this.slowMotion.isLagging;
+      if (changesRows && !isCalm() && now - this.#renewedAt > RENEW_MS) {
+        this.#renewedAt = now;
+        this.host.requestUpdate();
+      }
+      if (this.#isMoving()) this.#requestFrame();
+    });
+  }
+
+  #draw(): void {
+    const { sight, slowMotion } = this;
+    if (sight === null) return;
+    const tokens = [
+      ...this.#visible().flatMap((flight) => tokenOf(sight, flight)),
+      ...(slowMotion.followed === null ? [] : tokensOfWrite(sight, slowMotion.followed, slowMotion.now())),
+    ];
+    // A duplicated message is in flight twice, under one key.
+    const distinct = new Map(tokens.map((token) => [token.key, token]));
+    this.#drawn = new Set(distinct.keys());
+    const { beneath, above } = this.layers;
+    const layerOf = (token: Token): HTMLElement =>
+      token.label === '' && !isChosen(sight, token) ? beneath : above;
+    for (const layer of [beneath, above]) {
+      const own = [...distinct.values()].filter((token) => layerOf(token) === layer);
+      render(
+        repeat(
+          own,
+          ({ key }) => key,
+          (token) => elementOf(sight, token),
+        ),
+        layer,
+      );
+    }
+  }
+}
+
+function isOfWrite({ type }: Pick<Flight, 'type'>): boolean {
+  return ['append', 'other'].includes(flightKind(type));
+}
+
+function isChosen({ choice: { chosen } }: Sight, { flight }: Token): boolean {
+  const message = chosen?.kind === 'message' ? chosen.message : null;
+  return flight !== null && message !== null && isSameMessage(flight, message);
+}
+
+/** A press on a message opens its panel. The keyboard has the button *Messages*. */
+function elementOf(sight: Sight, token: Token): unknown {
+  const { choice, host } = sight;
+  const { flight, look, label, term } = token;
+  const choose = flight === null || host.isFixed ? null : (): void => choice.chooseMessage(flight);
+  return html`<span
+    class="token ${look} ${label === '' ? 'shape' : 'pill'} ${isChosen(sight, token) ? 'chosen' : ''} ${choose === null ? '' : 'choosable'}"
+    style="${positionOf(token)}; --term: ${term}"
+    @pointerdown=${choose ?? nothing}
+    >${label === '' ? nothing : html`<bdi>${label}</bdi>`}</span
+  >`;
+}

@@ -1,0 +1,216 @@
+import { messageOf } from '../../../core/common/error-text.ts';
+import type {
+  LessonMoment,
+  LessonView,
+  Picture,
+  TimelineSpan,
+  StageDetails,
+  WrongAnswer,
+} from '../../model/view.ts';
+import { NotSeen, LessonStage, type StageDeps } from './stage.ts';
+import * as text from '../texts/lessons/run.ts';
+
+/** The reader has left the lesson. */
+class Left extends Error {}
+
+/** What the stage shows besides the usual picture. The words of a lesson do not decide that, because they may be translated. */
+interface WithDetails<T> {
+  /** The details that the step talks about before it is played. */
+  readonly shows?: StageDetails;
+  /** The details that its result talks about. */
+  readonly thenShows?: (found: T) => StageDetails;
+}
+
+/** One step: what is about to happen, and what was then seen. */
+export interface LessonStep<T> extends WithDetails<T> {
+  /** Explains the step to somebody who has never seen it. */
+  readonly tell: string;
+  /** The label of the button that starts the step. */
+  readonly button: string;
+  /** Does what the step is about, and waits until it is seen. */
+  readonly play: () => Promise<T>;
+  /** Describes what was seen, with the real values. */
+  readonly seen: (found: T) => string;
+}
+
+export interface Option {
+  readonly label: string;
+  /** Why this option is wrong. Absent: it should be right. If it is not, the reader is told what happened. */
+  readonly no?: string;
+  /** The details that `no` talks about. */
+  readonly shows?: StageDetails;
+}
+
+/** A question that the reader answers first, and the cluster after that. */
+export interface LessonQuestion<T> extends WithDetails<T> {
+  readonly ask: string;
+  readonly options: readonly Option[];
+  /** Lets the cluster answer. Called once, after the reader's first answer. */
+  readonly play: () => Promise<T>;
+  /** Tells from what was seen which option is right. */
+  readonly judge: (found: T) => { readonly right: number; readonly seen: string };
+}
+
+export type LessonScript = (run: LessonRun) => Promise<void>;
+
+interface Played<T> {
+  readonly found: T;
+  readonly span: TimelineSpan;
+  /** The cluster at the end. */
+  readonly picture: Picture;
+}
+
+/** What the reader may do now. */
+type Awaited = { readonly kind: 'go-on' | 'answer'; readonly done: (option: number) => void } | null;
+
+/** One lesson, told step by step at the reader's pace. */
+export class LessonRun {
+  readonly stage: LessonStage;
+  #view: LessonView;
+  #awaited: Awaited = null;
+  readonly #end = new AbortController();
+
+  constructor(
+    readonly name: string,
+    deps: StageDeps,
+    private readonly onView: (view: LessonView) => void,
+  ) {
+    this.#view = { name, steps: [], now: { kind: 'busy', text: '' }, isAnswered: false };
+    this.stage = new LessonStage(deps, {
+      signal: this.#end.signal,
+      onAwait: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
+      onEnd: (reason) => this.#end.abort(reason),
+    });
+  }
+
+  /** Plays the lesson to its end, and heals what it broke. */
+  async play(script: LessonScript): Promise<void> {
+    const end = await this.#play(script);
+    this.#show({ now: { kind: 'busy', text: text.healing } });
+    const problems = [...(await this.stage.heal()), ...(await this.stage.restore())];
+    const isWhole = problems.length === 0 && this.#view.steps.length > 0;
+    const said = [end.text, ...(isWhole ? [text.healed] : problems)].join(' ');
+    this.#show({ now: { kind: 'over', ...end, text: said } });
+  }
+
+  async #play(script: LessonScript): Promise<{ end: 'done' | 'missed' | 'left'; text: string }> {
+    const { signal } = this.#end;
+    const playing = (async (): Promise<void> => {
+      await this.stage.gather();
+      await script(this);
+    })();
+    try {
+      // A step that hangs must not keep the reader here.
+      await Promise.race([playing, aborted(signal)]);
+      return { end: 'done', text: text.thatWasIt };
+    } catch (error) {
+      playing.catch(() => undefined); // reported here, or ended by the reader
+      this.#end.abort(error);
+      if (error instanceof Left) return { end: 'left', text: text.youLeft };
+      if (error instanceof NotSeen) return { end: 'missed', text: error.message };
+      return { end: 'missed', text: text.failed(messageOf(error)) };
+    }
+  }
+
+  async step<T>({ tell, button, play, seen, shows, thenShows }: LessonStep<T>): Promise<T> {
+    this.#add(tell, shows);
+    await this.#reader('go-on', { kind: 'ready', button });
+    this.#moment({ kind: 'busy', text: text.happens });
+    const played = await this.#timed(play);
+    this.#seen(seen(played.found), thenShows?.(played.found), played);
+    return played.found;
+  }
+
+  async ask<T>({ ask, options, play, judge, shows, thenShows }: LessonQuestion<T>): Promise<T> {
+    this.#add(ask, shows);
+    const labels = options.map(({ label }) => label);
+    let played: Played<T> | null = null;
+    let wrong: WrongAnswer | null = null;
+    for (;;) {
+      const option = await this.#reader('answer', { kind: 'asking', options: labels, wrong });
+      // No answer is possible until the next moment comes.
+      this.#moment({ kind: 'busy', text: text.clusterAnswers });
+      played ??= await this.#timed(play);
+      const { right, seen } = judge(played.found);
+      const details = thenShows?.(played.found);
+      if (option === right) {
+        this.#show({ isAnswered: true });
+        this.#seen(text.right(seen), details, played);
+        return played.found;
+      }
+      const chosen = options[option];
+      wrong =
+        chosen?.no === undefined
+          ? { option, text: text.wrong(seen), shows: details }
+          : { option, text: text.wrong(chosen.no), shows: chosen.shows };
+    }
+  }
+
+  goOn(): void {
+    if (this.#awaited?.kind === 'go-on') this.#awaited.done(0);
+  }
+
+  answer(option: number): void {
+    if (this.#awaited?.kind === 'answer') this.#awaited.done(option);
+  }
+
+  /** Ends the lesson as soon as what it broke is healed. */
+  leave(): void {
+    this.#end.abort(new Left());
+  }
+
+  async #reader(kind: 'go-on' | 'answer', moment: LessonMoment): Promise<number> {
+    this.#end.signal.throwIfAborted();
+    this.#moment(moment);
+    const answered = new Promise<number>((done) => {
+      this.#awaited = { kind, done };
+    });
+    const option = await Promise.race([answered, aborted(this.#end.signal)]);
+    this.#awaited = null;
+    return option;
+  }
+
+  async #timed<T>(play: () => Promise<T>): Promise<Played<T>> {
+    const from = this.stage.scene.now;
+    const found = await play();
+    this.#end.signal.throwIfAborted();
+    return { found, span: { from, to: this.stage.scene.now }, picture: this.stage.picture };
+  }
+
+  #add(tell: string, shows: StageDetails | undefined): void {
+    this.#end.signal.throwIfAborted();
+    this.#show({
+      steps: [...this.#view.steps, { tell, shows, seen: null, span: null, toldIn: this.stage.picture }],
+    });
+  }
+
+  #seen(seen: string, thenShows: StageDetails | undefined, played: Played<unknown>): void {
+    const { steps } = this.#view;
+    const seenIn = played.picture;
+    const isNewest = (at: number): boolean => at === steps.length - 1;
+    this.#show({
+      steps: steps.map((step, at) =>
+        isNewest(at) ? { ...step, seen, thenShows, span: played.span, seenIn } : step,
+      ),
+    });
+  }
+
+  /** Shows the next moment, unless the lesson has ended early. */
+  #moment(now: LessonMoment): void {
+    if (!this.#end.signal.aborted) this.#show({ now });
+  }
+
+  #show(change: Partial<LessonView>): void {
+    this.#view = { ...this.#view, ...change };
+    this.onView(this.#view);
+  }
+}
+
+/** Rejects with the reason once `signal` is aborted. */
+async function aborted(signal: AbortSignal): Promise<never> {
+  return new Promise<never>((_, reject) => {
+    const onAbort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
+    else signal.addEventListener('abort', onAbort, { once: true });
+  });
+}

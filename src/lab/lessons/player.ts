@@ -1,0 +1,96 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import { isOfLesson } from '../model/rule-prefix.ts';
+import type { LessonRun } from './common/run.ts';
+import type { StageDeps } from './common/stage.ts';
+import type { LessonAct, LessonView, PageView } from '../model/view.ts';
+import * as text from './texts/lessons/player.ts';
+
+export interface LessonsDeps {
+  readonly stage: StageDeps;
+  view(): PageView;
+  /** The names of other members whose tabs run a test or a lesson. */
+  testers(): readonly string[];
+  /** The ids of the fault rules in force. */
+  ruleIds(): readonly string[];
+  onChange(): void;
+  /** A lesson has begun or ended. The other tabs should hear of it at once. */
+  onRunning(): void;
+}
+
+/** Plays lessons in this page, one at a time. */
+export class LessonPlayer {
+  /** The last lesson, running or over. */
+  view: LessonView | null = null;
+  #run: LessonRun | null = null;
+  #isBusy = false;
+
+  constructor(private readonly deps: LessonsDeps) {}
+
+  /** Other tabs clear the lesson's rules too, but only this one knows which nodes it has stopped. */
+  readonly onPageHide = (): void => void this.#run?.stage.heal();
+
+  get running(): string | null {
+    return this.#run?.name ?? null;
+  }
+
+  act(act: LessonAct): void {
+    switch (act.do) {
+      case 'begin':
+        void this.#begin(act.name);
+        return;
+      case 'go-on':
+        this.#run?.goOn();
+        return;
+      case 'answer':
+        this.#run?.answer(act.option);
+        return;
+      case 'leave':
+        this.#run?.leave();
+    }
+  }
+
+  /** Clears the fault rules of a lesson whose tab closed in the middle. Otherwise they would stay for ever. */
+  async heal(): Promise<void> {
+    const ids = this.deps.ruleIds().filter((id) => isOfLesson({ id }));
+    if (ids.length > 0 && this.#run === null) await this.deps.stage.port.clearRules(ids);
+  }
+
+  async #begin(name: string): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    try {
+      await this.#play(name);
+    } catch (error) {
+      this.#end(name, text.notLoaded(messageOf(error)));
+    } finally {
+      this.#isBusy = false;
+      this.#run = null;
+      this.deps.onRunning();
+    }
+  }
+
+  async #play(name: string): Promise<void> {
+    // Load the code of the lessons only now.
+    const { findScript, hindranceOf, LessonRun } = await import('./play.ts');
+    const script = findScript(name);
+    const [other] = this.deps.testers();
+    const hindrance = other === undefined ? hindranceOf(this.deps.view()) : text.otherRuns(other);
+    if (hindrance !== null) {
+      this.#end(name, hindrance);
+      return;
+    }
+    const run = new LessonRun(name, this.deps.stage, (view) => this.#show(view));
+    this.#run = run;
+    this.deps.onRunning();
+    await run.play(script);
+  }
+
+  #end(name: string, reason: string): void {
+    this.#show({ name, steps: [], isAnswered: false, now: { kind: 'over', end: 'missed', text: reason } });
+  }
+
+  #show(view: LessonView): void {
+    this.view = view;
+    this.deps.onChange();
+  }
+}

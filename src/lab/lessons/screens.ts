@@ -1,0 +1,47 @@
+import { sentencesOf } from './texts/lessons/words.ts';
+import type { LessonView, Picture, StageDetails } from '../model/view.ts';
+
+/** One sentence of a lesson. */
+export interface Screen {
+  /** Its step, counted from 1. */
+  readonly step: number;
+  /** `told`: before the step is played. `seen`: after it. `over`: the lesson has ended. */
+  readonly kind: 'told' | 'seen' | 'over';
+  readonly text: string;
+  readonly shows?: StageDetails | undefined;
+  /** The cluster when it was said. */
+  readonly picture: Picture | undefined;
+}
+
+/** All that the lesson has said so far. On the last screen the reader acts, or waits. */
+export function screensOf({ steps, now }: LessonView): Screen[] {
+  const screens = steps.flatMap(({ tell, seen, toldIn, seenIn, shows, thenShows }, at): Screen[] => [
+    ...sentencesOf(tell).map((text) => ({
+      step: at + 1,
+      kind: 'told' as const,
+      text,
+      shows,
+      picture: toldIn,
+    })),
+    ...sentencesOf(seen ?? '').map((text) => ({
+      step: at + 1,
+      kind: 'seen' as const,
+      text,
+      shows: thenShows,
+      picture: seenIn,
+    })),
+  ]);
+  if (now.kind === 'over')
+    screens.push({ step: steps.length, kind: 'over', text: now.text, picture: undefined });
+  return screens;
+}
+
+/** Where the reader is after a change, who was at screen `at` before. */
+export function placeAfter(before: LessonView | null, after: LessonView, at: number): number {
+  if (before?.name !== after.name || after.steps.length < before.steps.length) return 0;
+  const screens = screensOf(after);
+  // The reader has to know why it has ended early.
+  if (after.now.kind === 'over' && after.now.end !== 'done') return Math.max(0, screens.length - 1);
+  const hasWaited = before.steps.at(-1)?.seen === null && at >= screensOf(before).length - 1;
+  return hasWaited && screens.length > at + 1 ? at + 1 : at;
+}

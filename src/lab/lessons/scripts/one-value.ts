@@ -1,0 +1,81 @@
+import { LESSON_VOTERS } from '../common/catalog.ts';
+import type { LessonRun } from '../common/run.ts';
+import { actorIn, termAt } from '../common/scene.ts';
+import { expectOk, NotSeen, type LessonWrite } from '../common/stage.ts';
+import { shownRead } from '../texts/lessons/words.ts';
+import * as actions from '../../model/texts/actions.ts';
+import * as text from '../texts/lessons/scripts/one-value.ts';
+
+const KEY = 'colour';
+
+export async function oneValue(run: LessonRun): Promise<void> {
+  const { stage } = run;
+  const { self, leader, followers } = stage.cast;
+  // The reader's own tab stays connected.
+  const away = self === leader ? followers[1] : followers.find((name) => name !== self);
+  if (away === undefined) throw new Error('There is a follower in another tab.');
+  await run.step({
+    tell: text.threeCopies(leader, [leader, ...followers]),
+    button: text.writeBlue,
+    play: () => stage.store(leader, KEY, 'blue', LESSON_VOTERS),
+    seen: ({ index, held }) => text.blueStored(index, leader, held),
+    thenShows: ({ index }) => ({ entries: [index] }),
+  });
+  await ask(run, away);
+  await run.step({
+    tell: text.lacksGreen(away),
+    button: actions.heal,
+    play: async () => {
+      const last = actorIn(stage.scene, leader)?.log.last ?? 0;
+      await stage.clear();
+      return stage.until(text.toHaveAll(away), (scene) => {
+        const actor = actorIn(scene, away);
+        return actor !== null && actor.log.commitIndex >= last ? actor.log.last : null;
+      });
+    },
+    seen: (last) => text.caughtUp(away, last),
+    thenShows: (last) => ({ entries: [last] }),
+  });
+  await run.step({
+    tell: text.askEach,
+    button: text.readThrice,
+    play: async () => {
+      const names = [leader, ...followers];
+      const reads = await Promise.all(names.map((name) => stage.get(name, KEY)));
+      return names.map((name, at) => {
+        const read = reads[at];
+        if (read === undefined) throw new NotSeen(text.noAnswer(name));
+        expectOk(read, text.readAt(name));
+        return text.says(name, shownRead(read));
+      });
+    },
+    seen: text.likeOne,
+  });
+}
+
+async function ask(run: LessonRun, away: string): Promise<void> {
+  const { stage } = run;
+  const { leader } = stage.cast;
+  await run.ask<LessonWrite>({
+    ask: text.howMany(away),
+    options: [
+      { label: text.one, no: text.butGoneWithIt(leader) },
+      { label: text.two },
+      {
+        label: text.three,
+        no: text.butConfirmed(away),
+      },
+    ],
+    play: async () => {
+      await stage.isolate(away);
+      const written = await stage.store(leader, KEY, 'green');
+      const log = actorIn(stage.scene, away)?.log;
+      if (log === undefined || termAt(log, written.index) !== null) throw new NotSeen(text.notCutOff(away));
+      return written;
+    },
+    judge: ({ held }) => ({
+      right: held.length - 1,
+      seen: text.majority(held),
+    }),
+  });
+}

@@ -1,0 +1,44 @@
+import type { ReadResult, WriteResult } from '../../../model/api.ts';
+
+/** A duration as people say it. */
+export function duration(ms: number): string {
+  if (ms >= 1000) return `${(ms / 1000).toFixed(1)} s`;
+  return `${Math.max(1, Math.round(ms))} ms`;
+}
+
+export function shownOutcome(result: WriteResult): string {
+  return `“${result.outcome}”`;
+}
+
+/** The result of a read, in words. */
+export function shownRead(result: ReadResult): string {
+  if (result.outcome !== 'ok') return `“${result.outcome}”`;
+  return result.value === null ? 'nothing' : `“${result.value}”`;
+}
+
+/** A shorter sentence, such as “Right.”, is shown with the next one. */
+const LEAST_LENGTH = 12;
+
+/** `A and B`, `A, B and C`. */
+export function listed(names: readonly string[], conjunction = 'and'): string {
+  if (names.length < 2) return names.join('');
+  return `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1) ?? ''}`;
+}
+
+/** What a lesson waits for. */
+export function toFollow(name: string): string {
+  return `${name} to follow`;
+}
+
+/** The sentences of a text, as a lesson shows them: one after the other. */
+export function sentencesOf(text: string): string[] {
+  const sentences: string[] = [];
+  let short = '';
+  for (const part of text.replace(/([.?!][)”]?)\s+(?=[^\sa-z])/g, '$1\n').split('\n')) {
+    short = `${short} ${part}`.trim();
+    if (short.length < LEAST_LENGTH) continue;
+    sentences.push(short);
+    short = '';
+  }
+  return short === '' ? sentences : [...sentences, short];
+}

@@ -1,0 +1,279 @@
+/** The public types of `window.tabraft` (docs/lab-api.md). */
+
+import type { LinkChannel, PathKind } from '../../cluster/lab.ts';
+import type { Shared } from '../../cluster/index.ts';
+import type { HistoryEvent } from '../../check/history/history.ts';
+import type { FaultRule } from '../../faults/rule.ts';
+import type { Role } from '../../node/contract/contract.ts';
+import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
+import type { Span } from '../../trace/merging/export.ts';
+import type { TracePage } from '../../trace/log/log.ts';
+
+export type { FaultKind, FaultRule } from '../../faults/rule.ts';
+export type { Role } from '../../node/contract/contract.ts';
+export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
+export type { Span } from '../../trace/merging/export.ts';
+export type { TracePage } from '../../trace/log/log.ts';
+
+export type Algorithm = 'raft' | 'abd';
+
+export interface MemberStatus {
+  id: string;
+  name: string;
+  kind: 'voter' | 'learner';
+  /** Something has come from this member recently, through the fault proxies. Always true for this node. */
+  reachable: boolean;
+}
+
+export interface PeerStatus {
+  /** The member's id. Until the member is known, the id of the connection. */
+  id: string;
+  name: string | null;
+  state: 'connecting' | 'connected' | 'failed';
+  /** Who carries consensus traffic. Null: the link is not open yet. */
+  channel: LinkChannel | null;
+  /** How the link gets to the other tab. Null: it is not open yet. */
+  path: PathKind | null;
+  roundTripMs: number | null;
+}
+
+/**
+ * Where the quorum registers are, as far as this node has applied the log. Members are named by their display names.
+ */
+export interface RegisterStatus {
+  /** 0: there are no registers yet. */
+  epoch: number;
+  replicas: string[];
+  /** The replicas that hold everything from earlier epochs. */
+  ready: string[];
+}
+
+export interface Status {
+  clusterId: string;
+  memberId: string;
+  name: string | null;
+  role: Role;
+  term: number;
+  leader: string | null;
+  commitIndex: number;
+  appliedIndex: number;
+  lastIndex: number;
+  snapshotIndex: number;
+  members: MemberStatus[];
+  peers: PeerStatus[];
+  registers: RegisterStatus;
+  /** Why the node stopped. Null: it runs. */
+  stoppedReason: string | null;
+  /** How often something was refused or lost since this node started, by kind. */
+  counters: Record<string, number>;
+  /**
+   * The space that this browser has left for this site. `short`: it refuses writes that need more. Absent: not known yet.
+   */
+  room?: 'ample' | 'low' | 'short';
+  /** The other members whose browsers have no space left. Writes that add data fail meanwhile. Absent: there are none. */
+  fullMembers?: string[];
+}
+
+/**
+ * The place of a write in its client's session. A write that is repeated in the same place, at any node, is applied
+ * once and answered alike.
+ */
+export interface SessionUse {
+  id: number;
+  /** Numbers the writes of the session, from 1 on. */
+  sequence: number;
+  /** All writes below it have been answered and will not be repeated. */
+  lowestPending: number;
+}
+
+export interface LabInstruction {
+  op: 'ASSERT' | 'SET';
+  key: string;
+  /** Null: the key is missing (ASSERT), or is deleted (SET). */
+  val: string | null;
+}
+
+/**
+ * Messages between this node and one member, named by its id. All counts but `received` are for messages to that
+ * member.
+ */
+export interface LinkTraffic {
+  peer: string;
+  sent: number;
+  received: number;
+  dropped: number;
+  delayed: number;
+  held: number;
+  duplicated: number;
+  reordered: number;
+  lost: number;
+}
+
+/** The fate of the messages from one member to another since both nodes started. */
+export interface LinkCounters {
+  from: string;
+  to: string;
+  sent: number;
+  delivered: number;
+  dropped: number;
+  delayed: number;
+  held: number;
+  duplicated: number;
+  reordered: number;
+  /** There was no channel, or no room. */
+  lost: number;
+}
+
+export interface LogEntryView {
+  index: number;
+  term: number;
+  kind: string;
+  data: unknown;
+}
+
+export interface StatesResult {
+  states: Record<string, string | null>;
+  commitIndex: number;
+  lastIndex: number;
+}
+
+export interface TestFigure {
+  what: string;
+  count: number;
+  perSecond: number;
+  medianMs: number;
+  p99Ms: number;
+}
+
+/**
+ * A fault that a test has met, but has not caused. `rule`: any fault rule but an isolation. `replaced`: the test's own tab
+ * has become another member. `too-few`: the test needs more tabs.
+ */
+export interface TestObstacle {
+  kind: 'isolate' | 'rule' | 'pause' | 'crash' | 'asleep' | 'closed' | 'replaced' | 'too-few';
+  member: string | null;
+}
+
+/** The result of a consistency test. `operations` counts all that ended, whatever their outcome. */
+export interface TestReport {
+  name: string;
+  algorithm: string;
+  passed: boolean;
+  operations: number;
+  durationMs: number;
+  steps: string[];
+  error?: string;
+  /** The test was cancelled. */
+  cancelled?: true;
+  /** The test could not do its job, and has found no broken guarantee. */
+  inconclusive?: true;
+  /** Absent: the test has met only its own faults. */
+  obstacles?: TestObstacle[];
+  /** The operations that the checker has judged, including the library's calls. Absent: it has judged none. */
+  checked?: number;
+  seed: number;
+  /** The operations that succeeded. */
+  completed: number;
+  /** The checker's verdict on the history. Null: the test records none. */
+  verdict: 'linearizable' | 'not linearizable' | 'unknown' | null;
+  /** How often each kind of fault occurred. */
+  faults: Record<string, number>;
+  figures: TestFigure[];
+}
+
+export interface TestRunOptions {
+  algorithm?: Algorithm;
+  seed?: number;
+  /** For the nemesis: how long it causes faults. Absent: 30,000. */
+  durationMs?: number;
+  /** For the nemesis: the kinds of faults. Absent: all that a tab can cause. */
+  faults?: string[];
+}
+
+export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: string };
+
+/** `crash`: kills the worker in the middle of its work. It stays dead until `restart`. */
+export type NodeAction = 'pause' | 'resume' | 'restart' | 'crash' | 'campaign' | 'wipe';
+
+interface Timeout {
+  timeoutMs?: number;
+}
+interface WriteOptions extends Timeout {
+  /** Absent: the write runs in the node's own session, so repeating the call is another write. */
+  session?: SessionUse;
+}
+interface ReadOptions extends Timeout {
+  consistency?: Consistency;
+}
+
+export interface Tabraft {
+  ready(timeoutMs?: number): Promise<Status>;
+  status(): Promise<Status>;
+  /**
+   * Founds a new cluster with the data that this tab holds, and leaves the old one, whose majority is gone for good.
+   * Rejects while this tab reaches a majority.
+   */
+  startAnew(): Promise<void>;
+  raft: {
+    get(key: string, o?: ReadOptions): Promise<ReadResult>;
+    put(key: string, value: string | null, o?: WriteOptions): Promise<WriteResult>;
+    cas(key: string, expected: string | null, value: string | null, o?: WriteOptions): Promise<WriteResult>;
+    transact(instructions: LabInstruction[], o?: WriteOptions): Promise<WriteResult>;
+    /** Opens a session for writes that may be repeated at other nodes. It ends after an hour without use. */
+    openSession(o?: Timeout): Promise<SessionResult>;
+    states(keys?: string[], o?: { consistency?: Consistency }): Promise<StatesResult>;
+    log(o?: { from?: number; to?: number }): Promise<LogEntryView[]>;
+    removeMember(name: string): Promise<WriteResult>;
+    promote(name: string): Promise<WriteResult>;
+    transferLeadership(name: string): Promise<WriteResult>;
+    snapshot(): Promise<void>;
+  };
+  /** Keys with revisions, watches and locks, as an app has them (docs/library-reference.md). Calls that fail throw. */
+  cluster: Shared;
+  /** The quorum register. It needs a majority of the replicas, and no leader. */
+  abd: {
+    get(key: string, o?: Timeout): Promise<ReadResult>;
+    put(key: string, value: string | null, o?: Timeout): Promise<WriteResult>;
+  };
+  faults: {
+    set(rule: FaultRule): Promise<void>;
+    clear(ids?: string[]): Promise<string[]>;
+    list(): Promise<FaultRule[]>;
+    preset(name: string, ...names: string[]): Promise<string[]>;
+    /** Counts of every directed link, as the nodes last reported them. */
+    links(): Promise<LinkCounters[]>;
+  };
+  /** Acts on this tab's node, or asks the named member's tab to do it. */
+  node: Record<NodeAction, (name?: string) => Promise<void>>;
+  ping(name: string): Promise<PingResult>;
+  /** What the nodes did, as typed events with vector clocks (docs/testing/traces.md). */
+  trace: {
+    /**
+     * `scope` is `node` (default) for this tab's node, or `cluster` for all nodes whose tabs answer, merged by
+     * causality. `span` selects events by this device's clock, in milliseconds since the epoch. Reading a whole trace
+     * may take minutes.
+     */
+    export(format: 'jsonl' | 'shiviz' | 'text', scope?: 'node' | 'cluster', span?: Span): Promise<string>;
+    /**
+     * One page of what this tab's node has stored. `after` is 0, then the `next` of the previous page. Null: there
+     * is no more for now.
+     */
+    page(after: number): Promise<TracePage>;
+    /**
+     * The inputs of the cores of this tab's node, for `npm run replay`. Rejects if the node does not record them.
+     */
+    recording(): Promise<string>;
+  };
+  /** Consistency tests of this cluster, one at a time. */
+  tests: {
+    list(): { name: string; about: string; algorithms: Algorithm[] }[];
+    /** Rejects if the test cannot begin. A failed test resolves with a report that says so. */
+    run(name: string, o?: TestRunOptions): Promise<TestReport>;
+    /** Ends the running test. Resolves once its faults are healed. */
+    cancel(): Promise<void>;
+    /** The calls and answers of the last test's clients. */
+    history(): Promise<HistoryEvent[]>;
+    /** Internal: a running test makes the library's calls in this tab through it. */
+    agent(name: string, args: readonly unknown[], o: { timeoutMs: number }): Promise<ReadResult>;
+  };
+}

@@ -1,0 +1,57 @@
+import type { MemberAction } from '../../faults/kinds.ts';
+import type { FaultRule, LinkCounters, Status } from './api.ts';
+import { endpointOf, type Endpoint, type Method } from './endpoint.ts';
+
+export type { MemberAction };
+
+/** The way to a cluster of tabs: from within one of them, or from outside through the browser. */
+export interface ClusterPort {
+  /** The status as one of the open tabs sees it. Rejects if no tab is open. */
+  status(): Promise<Status>;
+  /** Asks the member's tab to make the call. Rejects only for misuse. */
+  call(member: string, method: Method, args: readonly unknown[]): Promise<unknown>;
+  /** Adds or replaces rules, in all tabs. */
+  setRules(rules: readonly FaultRule[]): Promise<void>;
+  /** Clears those of the rules that are in force. */
+  clearRules(ids: readonly string[]): Promise<void>;
+  /** The counts as the tabs know them. A link may appear more than once. */
+  links(): Promise<LinkCounters[]>;
+  /** Rejects if the action is impossible. */
+  act(action: MemberAction, member: string): Promise<void>;
+}
+
+/** What a page shows of the cluster's faults, both the test's and the user's. */
+export interface ClusterCondition {
+  readonly status: Pick<Status, 'clusterId' | 'memberId' | 'name' | 'role' | 'members'>;
+  /** This tab's node has crashed, and another tab runs its member. */
+  readonly isTakenOver?: boolean | undefined;
+  readonly rules: readonly { readonly id: string }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly state: 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
+  }[];
+}
+
+/** A cluster of tabs, with an endpoint for each member. */
+export class ClusterUnderTest {
+  constructor(readonly port: ClusterPort) {}
+
+  member(name: string): Endpoint {
+    return endpointOf((method, args) => this.port.call(name, method, args));
+  }
+}
+
+/**
+ * What is still missing. Null: every voter is reachable, a leader is known, and the registers are where the voters
+ * are.
+ */
+export function unsettled({ members, leader, registers }: Status, voters: number): string | null {
+  const wanted = members.filter(({ kind }) => kind === 'voter');
+  const away = wanted.filter(({ reachable }) => !reachable).map(({ name }) => name);
+  if (wanted.length < voters) return `${wanted.length} of ${voters} voters are there`;
+  if (away.length > 0) return `${away.join(', ')} cannot be reached`;
+  if (leader === null) return 'no leader is known';
+  const isSame =
+    wanted.length === registers.replicas.length && wanted.every(({ name }) => registers.ready.includes(name));
+  return isSame ? null : `the registers are still moving (epoch ${registers.epoch})`;
+}

@@ -1,0 +1,76 @@
+import type { FaultRule } from './api.ts';
+import type { Notice, PageView, ShownNodeState } from './view.ts';
+import * as text from './texts/fault-notices.ts';
+import { faultSentence } from './texts/fault-rule.ts';
+
+export type PresentFaults = Pick<PageView, 'rules' | 'nodes'>;
+export type NewNotice = Omit<Notice, 'id' | 'time'>;
+
+/** Reports the start and the end of each fault, of links and of members, whichever tab has caused it. */
+export class FaultNotices {
+  #faults: readonly string[] = [];
+  readonly #states = new Map<string, ShownNodeState>();
+  /** The members that this tab's node has heard since its start. */
+  readonly #heard = new Set<string>();
+
+  /** This tab has closed its own links, because its node stops or restarts. */
+  onLinksClosed(): void {
+    this.#heard.clear();
+  }
+
+  /** What has changed since the last call. */
+  take(now: PresentFaults): NewNotice[] {
+    // A node that starts knows neither the members nor the rules.
+    if (now.nodes.length === 0) return [];
+    return [...this.#ofRules(now), ...this.#ofNodes(now)];
+  }
+
+  #ofRules(now: PresentFaults): NewNotice[] {
+    const faults = describeRules(now);
+    const ended = this.#faults.filter((fault) => !faults.includes(fault));
+    const begun = faults.filter((fault) => !this.#faults.includes(fault));
+    this.#faults = faults;
+    const notices: NewNotice[] = [];
+    if (ended.length > 0) notices.push(noticeOf(text.ended(ended), false));
+    if (begun.length > 0) notices.push(noticeOf(text.began(begun), true));
+    return notices;
+  }
+
+  #ofNodes({ nodes }: PresentFaults): NewNotice[] {
+    const notices: NewNotice[] = [];
+    for (const { name, state } of nodes) {
+      // Each member is out of reach until its link opens. That is no fault.
+      if (state === 'gone' && !this.#heard.has(name)) continue;
+      this.#heard.add(name);
+      if (state === (this.#states.get(name) ?? 'running')) continue;
+      this.#states.set(name, state);
+      notices.push(noticeOf(text.became(name, state), state !== 'running'));
+    }
+    // A new member may get the name of a removed one.
+    for (const known of this.#heard) {
+      if (nodes.some(({ name }) => name === known)) continue;
+      this.#heard.delete(known);
+      this.#states.delete(known);
+    }
+    return notices;
+  }
+}
+
+function noticeOf(sentence: string, isFault: boolean): NewNotice {
+  return { level: isFault ? 'warning' : 'info', text: sentence, isFault };
+}
+
+/** The two rules that isolate a member count as one fault. */
+function describeRules({ rules, nodes }: PresentFaults): string[] {
+  const cuts = rules.filter(
+    ({ kind, messages, probability = 1 }) => kind === 'drop' && messages === undefined && probability === 1,
+  );
+  const isolations = new Map<FaultRule, string>();
+  for (const { name } of nodes) {
+    const outgoing = cuts.find(({ from, to }) => String(from) === name && to === undefined);
+    const incoming = cuts.find(({ from, to }) => String(to) === name && from === undefined);
+    if (outgoing === undefined || incoming === undefined) continue;
+    for (const rule of [outgoing, incoming]) isolations.set(rule, text.isolation(name));
+  }
+  return [...new Set(rules.map((rule) => isolations.get(rule) ?? faultSentence(rule)))];
+}

@@ -1,0 +1,13 @@
+import type { PageView } from './view.ts';
+
+/** Tells the fault rules of a lesson from those of a person. */
+export const LESSON_RULE_PREFIX = 'lesson:';
+
+export function isOfLesson({ id }: { readonly id: string }): boolean {
+  return id.startsWith(LESSON_RULE_PREFIX);
+}
+
+/** Whether a running lesson will clear its rules itself. Among real tabs, it may run in another tab. */
+export function isHeldByLesson({ rules, simulated }: Pick<PageView, 'rules' | 'simulated'>): boolean {
+  return rules.some(isOfLesson) && simulated?.isInLesson !== false;
+}

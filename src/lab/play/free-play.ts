@@ -1,0 +1,145 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { NODES, type Setup } from '../../sim/steered/script.ts';
+import type { Algorithm } from '../model/api.ts';
+import { controls } from '../common/look/controls.ts';
+import * as views from '../common/texts/views.ts';
+import '../start/client.ts';
+import type { OperationRecord } from '../use/operation.ts';
+import { stateOf, type PageView } from '../model/view.ts';
+import type { SimulatedView } from '../model/simulation.ts';
+import { FIRST_SETUP } from '../simulated/player.ts';
+import './share-link.ts';
+import { steer, steerButton, valueOf } from './steer.ts';
+import * as text from '../simulated/texts/free-play.ts';
+import { whatIsOff } from '../simulated/what-is-off.ts';
+
+const MAX_SEED = 1_000_000;
+const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
+const LOADS = ['none', 'raft', 'abd'] as const;
+
+/** What only a simulated cluster offers: its setup, its timers, and a link. A client comes first. */
+@customElement('tabraft-free-play')
+export class FreePlay extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  /** The newest comes first. */
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
+
+  static override readonly styles = [
+    controls,
+    css`
+      .part {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr);
+        gap: var(--gap-2);
+        border-block-start: 1px solid var(--line);
+        padding-block-start: var(--gap-3);
+      }
+      .setup {
+        align-items: end;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { view } = this;
+    if (view?.simulated === undefined) return nothing;
+    const { simulated } = view;
+    return html`<section aria-labelledby="heading">
+      <header>
+        <h2 id="heading">${views.freePlay}</h2>
+        <span class="small soft"
+          >${text.run(simulated.setup.seed)} <span class="mono hash">${simulated.hash}</span></span
+        >
+      </header>
+      <tabraft-client
+        .heading=${text.clientAt(simulated.seat)}
+        .records=${this.records}
+        .algorithm=${this.algorithm}
+      ></tabraft-client>
+      ${this.#setup(view, simulated)} ${ruleThatIsOff(simulated.setup)}
+      <div class="part">
+        <h3>${text.share}</h3>
+        <tabraft-share-link .link=${simulated.link}></tabraft-share-link>
+      </div>
+      <div class="part">
+        <h3>${text.timers}</h3>
+        ${timersOf(view)}
+      </div>
+    </section>`;
+  }
+
+  /** Each change starts another run. */
+  #setup({ status }: PageView, { setup, seat }: SimulatedView): unknown {
+    const free = setup.kind === 'free' ? setup : FIRST_SETUP;
+    const start = (change: Partial<Setup & { kind: 'free' }>): void =>
+      steer(this, { do: 'start', setup: { ...free, ...change } });
+    const choice = <T extends string | number>(
+      name: string,
+      options: readonly (readonly [T, string])[],
+      chosen: T | null,
+      onChange: (value: string) => void,
+    ): unknown =>
+      html`<label class="field"
+        ><span class="label">${name}</span>
+        <select @change=${(event: Event) => onChange(valueOf(event))}>
+          ${chosen === null ? html`<option selected disabled>${setup.kind === 'seed' ? text.bySeed : text.fixed}</option>` : nothing}
+          ${options.map(([value, shown]) => html`<option value=${value} .selected=${value === chosen}>${shown}</option>`)}
+        </select></label
+      >`;
+    const isFree = setup.kind === 'free';
+    return html`<div class="row setup">
+      ${choice(
+        text.nodes,
+        SIZES.map((size) => [size, String(size)] as const),
+        isFree ? free.nodes : null,
+        (size) => start({ nodes: Number(size) }),
+      )}
+      ${choice(
+        text.clients,
+        LOADS.map((load) => [load, text.loads[load]] as const),
+        isFree ? free.load : null,
+        (load) => start({ load: load as 'none' }),
+      )}
+      ${choice(
+        text.seat,
+        status.members.map(({ name }) => [name, name] as const),
+        seat,
+        (name) => steer(this, { do: 'seat', name }),
+      )}
+      <wa-button appearance="outlined" @click=${() => start({ seed: Math.ceil(Math.random() * MAX_SEED) })}
+        >${text.newRun}</wa-button
+      >
+    </div>`;
+  }
+}
+
+function ruleThatIsOff(setup: Setup): unknown {
+  const off = whatIsOff(setup);
+  if (off === null) return nothing;
+  // A challenge with another rule is no challenge, so free play starts instead.
+  const mended = setup.kind === 'plain' ? FIRST_SETUP : { ...setup, mutant: null };
+  return html`<div class="row">
+    <strong class="small bad">${off}</strong>
+    ${steerButton(text.switchOn, { do: 'start', setup: mended })}
+  </div>`;
+}
+
+function timersOf({ status, live, nodes }: PageView): unknown {
+  const waiting = status.members.filter(
+    ({ id, name }) =>
+      stateOf(nodes, name) === 'running' &&
+      live.nodes.some(({ memberId, detail }) => memberId === id && detail.timer !== null),
+  );
+  return html`<p class="small soft">${text.aboutTimers}</p>
+    <div class="row">
+      ${waiting.map(({ name }) => steerButton(name, { do: 'act', act: ['time-out', name] }, text.timeOut(name)))}
+    </div>`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-free-play': FreePlay;
+  }
+}

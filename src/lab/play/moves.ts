@@ -1,0 +1,27 @@
+import { isolation } from '../../faults/presets.ts';
+import type { Act } from '../../sim/steered/script.ts';
+import { isolationRules } from '../common/action.ts';
+import { stateOf, type PageView } from '../model/view.ts';
+
+export const KEY = 'x';
+/** Long enough for a commit on slow disks, and short enough to wait for. */
+const TIMEOUT_MS = 2000;
+
+export type Move = 'write' | 'read' | 'elect' | 'crash' | 'restart' | 'cutOff' | 'heal';
+
+/** Each write has a value of its own, so that a read shows which write it has seen. */
+export function nextValue({ simulated }: PageView): string {
+  return String((simulated?.grade?.writes ?? 0) + 1);
+}
+
+/** What a person can do at this node now, in the order of the buttons. */
+export function movesAt(view: PageView, name: string): (readonly [Move, Act])[] {
+  const cuts = isolationRules(view.rules, name);
+  return [
+    ['write', ['write', name, [{ op: 'SET', key: KEY, val: nextValue(view) }], TIMEOUT_MS]],
+    ['read', ['read', name, [KEY], TIMEOUT_MS]],
+    ['elect', ['campaign', name]],
+    stateOf(view.nodes, name) === 'stopped' ? ['restart', ['restart', name]] : ['crash', ['crash', name]],
+    cuts.length > 0 ? ['heal', ['clear-rules', cuts]] : ['cutOff', ['set-rules', isolation(name)]],
+  ];
+}

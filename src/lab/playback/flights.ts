@@ -1,0 +1,120 @@
+import type { MessageType } from '../../core/message.ts';
+import type { MessageFacts, TraceEvent } from '../../trace/events/event.ts';
+import { firstAt } from '../../base/first-at.ts';
+import type { Algorithm } from '../model/api.ts';
+
+/** A message as it is drawn. `end`: what happens to it. */
+export interface Flight {
+  readonly from: string;
+  readonly to: string;
+  readonly type: MessageType;
+  /** The number of the event in which it was sent. Null: its sender keeps no trace. */
+  readonly sent: number | null;
+  readonly end: 'arrives' | 'dropped' | 'held';
+  /** The part of the way that it has gone, from 0 to 1. */
+  readonly progress: number;
+  /** The small fields of the message. Absent: the page does not have the event in which it was sent. */
+  readonly facts?: MessageFacts | undefined;
+}
+
+/** A message of a simulated cluster, whose whole way is known. Times are in milliseconds since the epoch. */
+export interface Transit extends Omit<Flight, 'progress'> {
+  readonly leftAt: number;
+  readonly endsAt: number;
+}
+
+/** The messages on their way at this time. The ends of a link are left out, because a label would cover the card. */
+export function flightsOf(transits: readonly Transit[], at: number): Flight[] {
+  return transits.flatMap(({ leftAt, endsAt, ...flight }) => {
+    const share = (at - leftAt) / Math.max(1, endsAt - leftAt);
+    return share < 0 || share > 1 ? [] : { ...flight, progress: 0.1 + 0.8 * share };
+  });
+}
+
+export const FLIGHT_KINDS = {
+  raft: ['vote', 'append', 'heartbeat', 'snapshot', 'other'],
+  abd: ['query', 'store'],
+} as const;
+export type FlightKind = (typeof FLIGHT_KINDS)[Algorithm][number];
+
+/** Real messages take a fraction of a millisecond. None is drawn faster than this, by the reader's clock. */
+export const FLIGHT_MS = 450;
+/** A message that took longer is drawn only from this long before its arrival. */
+const MAX_REAL_MS = 2000;
+const MAX_FLIGHTS = 48;
+/** The proxy decides at once, so few events lie between a message's `send` event and its fate. */
+const MAX_EVENTS_SINCE_SEND = 32;
+
+export function flightKind(type: MessageType): FlightKind {
+  if (/vote/i.test(type) || type === 'timeoutNow') return 'vote';
+  if (type.startsWith('append')) return 'append';
+  if (type.startsWith('heartbeat')) return 'heartbeat';
+  if (type.startsWith('registerQuery')) return 'query';
+  if (type.startsWith('registerStore')) return 'store';
+  return type.startsWith('snapshot') ? 'snapshot' : 'other';
+}
+
+export function isSameMessage(one: Flight, other: Flight): boolean {
+  return one.from === other.from && one.to === other.to && one.sent === other.sent;
+}
+
+export function algorithmOf({ type }: Pick<Flight, 'type'>): Algorithm {
+  return type.startsWith('register') ? 'abd' : 'raft';
+}
+
+export interface InFlight {
+  readonly flights: readonly Flight[];
+  /** How many were left out, because there were too many. */
+  readonly skipped: number;
+}
+
+/**
+ * The messages in flight at the moment `at`. `events` are in the order of time. `slowness`: how many times slower
+ * than real time the view is. A message moves as fast as it really did, but slowly enough to follow it.
+ */
+export function flightsAt(
+  events: readonly TraceEvent[],
+  at: number,
+  slowness: number,
+  isWanted: (flight: Flight) => boolean = () => true,
+): InFlight {
+  const leastMs = FLIGHT_MS / slowness;
+  const flights: Flight[] = [];
+  let skipped = 0;
+  for (let place = firstAt(events, ({ time }) => time, at - leastMs); place < events.length; place += 1) {
+    const event = events[place];
+    if (event === undefined || event.time > at + MAX_REAL_MS) break;
+    const found = flightOf(event, at, leastMs);
+    const flight = found && { ...found, facts: factsAt(events, place) };
+    if (flight === null || !isWanted(flight)) continue;
+    if (flights.length < MAX_FLIGHTS) flights.push(flight);
+    else skipped += 1;
+  }
+  return { flights, skipped };
+}
+
+/** The facts of the message that is received, dropped or held in the event at `place`. */
+export function factsAt(events: readonly TraceEvent[], place: number): MessageFacts | undefined {
+  const event = events[place];
+  if (event?.kind === 'receive') return event.facts;
+  if (event?.kind !== 'proxy') return undefined;
+  const before = events.slice(Math.max(0, place - MAX_EVENTS_SINCE_SEND), place);
+  const send = before.findLast(({ node, seq }) => node === event.node && seq === event.sent);
+  return send?.kind === 'send' ? send.facts : undefined;
+}
+
+function flightOf(event: TraceEvent, at: number, leastMs: number): Flight | null {
+  if (event.kind === 'receive') {
+    if (event.message === 'ping' || event.message === 'pong') return null;
+    const leaves = Math.max(event.sentAt ?? event.time, event.time - MAX_REAL_MS);
+    const tookMs = Math.max(leastMs, event.time - leaves);
+    if (at < leaves || at >= leaves + tookMs) return null;
+    const progress = (at - leaves) / tookMs;
+    const { from, node: to, message: type, sent } = event;
+    return { from, to, type, sent, end: 'arrives', progress };
+  }
+  if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held')) return null;
+  if (at < event.time || at >= event.time + leastMs) return null;
+  const progress = (at - event.time) / leastMs;
+  return { from: event.node, to: event.to, type: event.message, sent: event.sent, end: event.act, progress };
+}

@@ -1,0 +1,32 @@
+import type { TraceEvent } from '../../trace/events/event.ts';
+import { firstAt } from '../../base/first-at.ts';
+import type { Moment, Moments } from './moments.ts';
+import { stateAfter } from './state-after.ts';
+
+/** A moment has no older report of a node that runs. */
+const MAX_AGE_MS = 3000;
+
+/** The state at `at`. It follows from the reports of the nodes up to `reportedBy`, and from their events since. */
+export function momentAt(
+  moments: Moments,
+  at: number,
+  events: readonly TraceEvent[],
+  reportedBy = at,
+): Moment | null {
+  const moment = moments.before(reportedBy);
+  if (moment === null) return null;
+  const nodes = new Map(moment.nodes.map((node) => [node.memberId, node]));
+  const nameOf = (memberId: string): string | null =>
+    moment.members.find(({ id }) => id === memberId)?.name ?? null;
+  const begin = firstAt(events, ({ time }) => time, moment.at - MAX_AGE_MS);
+  for (let place = begin; place < events.length; place += 1) {
+    const event = events[place];
+    if (event === undefined || event.time > at) break;
+    const node = nodes.get(event.node);
+    // The report of the node has the event already.
+    if (node === undefined || event.seq <= node.seq) continue;
+    const next = stateAfter(node, event, nameOf);
+    if (next !== null) nodes.set(event.node, next);
+  }
+  return { ...moment, nodes: [...nodes.values()] };
+}

@@ -1,0 +1,51 @@
+import type { FaultRule, MemberStatus } from '../model/api.ts';
+import { firstAt } from '../../base/first-at.ts';
+import type { LiveNode, PageView, Picture } from '../model/view.ts';
+
+/** The state of the cluster, as this page knew it. */
+export interface Moment {
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly members: readonly MemberStatus[];
+  readonly rules: readonly FaultRule[];
+  readonly states: PageView['nodes'];
+  readonly nodes: readonly LiveNode[];
+  readonly leader: string | null;
+}
+
+/** Moments that are closer together are merged. */
+const LEAST_MS = 100;
+/** Enough for more than five minutes. */
+const MAX_MOMENTS = 4000;
+
+export function momentOf({ status, rules, nodes, live }: Picture, at: number): Moment {
+  return { at, members: status.members, rules, states: nodes, nodes: live.nodes, leader: status.leader };
+}
+
+/** What the page has shown, for people who look back. The newest moment is the current state. */
+export class Moments {
+  readonly #moments: Moment[] = [];
+
+  constructor(private readonly most = MAX_MOMENTS) {}
+
+  add(moment: Moment): void {
+    const before = this.#moments.at(-2);
+    if (before !== undefined && moment.at - before.at < LEAST_MS) this.#moments.pop();
+    this.#moments.push(moment);
+    if (this.#moments.length > this.most) this.#moments.shift();
+  }
+
+  get first(): number | null {
+    return this.#moments[0]?.at ?? null;
+  }
+
+  get last(): Moment | null {
+    return this.#moments.at(-1) ?? null;
+  }
+
+  /** The newest moment that is no later than `at`, or else the oldest one. */
+  before(at: number): Moment | null {
+    const place = firstAt(this.#moments, (moment) => moment.at, at + 1e-6);
+    return this.#moments[Math.max(0, place - 1)] ?? null;
+  }
+}

@@ -1,0 +1,124 @@
+import { pageTime } from '../model/page-time.ts';
+import type { TraceEvent } from '../../trace/events/event.ts';
+import { flightsAt, type Flight, type InFlight } from './flights.ts';
+import type { TimelineSpan } from '../model/view.ts';
+
+/**
+ * Events arrive a few times a second. The view shows them this much later, so that they move evenly (milliseconds).
+ */
+export const LIVE_DELAY_MS = 500;
+
+/** The speeds of the view, as divisors of real time. */
+export const SPEEDS = [1, 2, 5, 10, 20, 50] as const;
+
+/** People can follow what takes about this long to show again. */
+const REPLAY_MS = 8000;
+
+export type Mode = 'live' | 'playing' | 'paused';
+
+/** The present of a simulated cluster. Its messages are known while they are in flight. */
+export interface Present {
+  now(): number;
+  isPaused(): boolean;
+  flights(): readonly Flight[];
+}
+
+/** The clock of the pictures: live, slower, paused, or in the past. It does not affect the nodes. */
+export class Playback {
+  #mode: Mode = 'live';
+  /** Real time is divided by this. */
+  #slowness = 1;
+  #anchor = { at: 0, wall: 0 };
+  readonly #listeners = new Set<() => void>();
+  /** Ends a replay. */
+  #end: ReturnType<typeof setTimeout> | null = null;
+
+  /** `present`: the clock of a simulated cluster, which has no delay. Null: the nodes run in real time. */
+  constructor(
+    private readonly wall: () => number = pageTime,
+    readonly present: Present | null = null,
+  ) {}
+
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  get mode(): Mode {
+    return this.#mode;
+  }
+
+  get slowness(): number {
+    return this.#slowness;
+  }
+
+  /** Nothing moves. */
+  get isStill(): boolean {
+    return this.#mode === 'paused' || (this.#mode === 'live' && this.present?.isPaused() === true);
+  }
+
+  /** How far the pictures' clock moves in one millisecond of real time. */
+  get rate(): number {
+    return this.isStill ? 0 : 1 / this.#slowness;
+  }
+
+  /** The newest moment that can be shown. */
+  get edge(): number {
+    return this.present?.now() ?? this.wall() - LIVE_DELAY_MS;
+  }
+
+  /** The moment that is shown, in milliseconds since the epoch. */
+  get at(): number {
+    const { edge } = this;
+    if (this.#mode === 'live') return edge;
+    if (this.#mode === 'paused') return this.#anchor.at;
+    return Math.min(edge, this.#anchor.at + (this.wall() - this.#anchor.wall) / this.#slowness);
+  }
+
+  /** The messages that are in flight at the shown moment. */
+  inFlight(events: readonly TraceEvent[], isWanted: (flight: Flight) => boolean = () => true): InFlight {
+    if (this.#mode === 'live' && this.present !== null)
+      return { flights: this.present.flights().filter(isWanted), skipped: 0 };
+    return flightsAt(events, this.at, this.#slowness, isWanted);
+  }
+
+  live(): void {
+    this.#change('live', this.edge, 1);
+  }
+
+  pause(): void {
+    this.#change('paused', this.at, this.#slowness);
+  }
+
+  /** Plays from the shown moment. At full speed the view stays at the newest moment once it has reached it. */
+  play(slowness = this.#slowness): void {
+    this.#change('playing', this.at, slowness);
+  }
+
+  /** Pauses at this moment. */
+  seek(at: number): void {
+    this.#change('paused', Math.min(at, this.edge), this.#slowness);
+  }
+
+  /** Plays this part slowly, and returns to the present. */
+  replay({ from, to }: TimelineSpan): void {
+    const lasts = (slowness: number): number => (to - from) * slowness;
+    const slowness = SPEEDS.findLast((speed) => lasts(speed) <= REPLAY_MS) ?? 1;
+    this.#change('playing', from, slowness);
+    this.#end = setTimeout(() => this.live(), lasts(slowness));
+  }
+
+  /** Whether a replay is under way, which returns to the present by itself. */
+  get isReplay(): boolean {
+    return this.#end !== null;
+  }
+
+  #change(mode: Mode, at: number, slowness: number): void {
+    if (this.#end !== null) clearTimeout(this.#end);
+    this.#end = null;
+    this.#mode = mode;
+    this.#slowness = slowness;
+    this.#anchor = { at, wall: this.wall() };
+    for (const listener of this.#listeners) listener();
+  }
+}

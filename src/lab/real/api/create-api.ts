@@ -1,0 +1,127 @@
+import { whyNotStartAnew, type SharedData } from '../../../cluster/lab.ts';
+import type { PageConfig } from '../../../config/schema.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import type { ClusterPort } from '../../model/cluster-port.ts';
+import type { Agent } from '../../consistency/library/agent.ts';
+import type { Tests } from '../../consistency/page-tests.ts';
+import type { LinkCounters, Status, Tabraft } from '../../model/api.ts';
+import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
+import type { RemoteCallOutcome } from '../tabs/remote-nodes.ts';
+import { createClusterPort } from './cluster-port.ts';
+import { createNodeActions, running } from './node-actions.ts';
+import { createOperations } from './operations.ts';
+import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyDeps } from './ready.ts';
+import { createTrace } from './trace.ts';
+
+export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isFounding' | 'onChange'> {
+  readonly config: PageConfig;
+  /** Null: no member was started yet. */
+  member(): LabHandle | null;
+  status(): Status;
+  readonly data: SharedData<string>;
+  restart(wipe: boolean): Promise<void>;
+  startAnew(): Promise<void>;
+  /** A test or a lesson runs, in any tab. It may cut tabs off for a while. */
+  isTesting(): boolean;
+  tests(): Tests;
+  onWarning(text: string): void;
+}
+
+const NOTHING_SENT: RemoteCallOutcome = { kind: 'unsent', reason: NO_NODE };
+
+/** `window.tabraft`, as docs/lab-api.md describes it. */
+export function createApi(deps: ApiDeps): Tabraft {
+  const { config } = deps;
+  const member = (): LabHandle | null => deps.member();
+  const status = (): Promise<Status> => freshStatus(deps);
+  return {
+    ...createOperations({
+      config,
+      calls: deps.data.calls,
+      running: () => (member()?.isRunning === true ? member() : null),
+      snapshot: member,
+      rules: () => member()?.rules() ?? [],
+      setRules: async (rules) => present(member()).setRules(rules),
+      sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+      links: () => freshLinks(member()),
+      clearRules: async (ids) => present(member()).clearRules(ids),
+      between: (name) => member()?.between(name) ?? null,
+      call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
+    }),
+    ready: (timeoutMs) => untilReady({ ...deps, status }, timeoutMs ?? DEFAULT_READY_TIMEOUT_MS),
+    status,
+    startAnew: async () => {
+      const current = running(member());
+      await current.refresh();
+      const rejection = deps.isTesting()
+        ? 'A test or a lesson runs. It may be why a majority is missing, so end it first.'
+        : whyNotStartAnew(current.status);
+      if (rejection !== null) throw new Error(rejection);
+      await deps.startAnew();
+    },
+    cluster: deps.data,
+    node: createNodeActions(deps),
+    trace: createTrace({
+      node: () => running(member()).node,
+      self: () => member()?.status?.memberId ?? '',
+      lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? null,
+      firstAfter: (memberId, time) => member()?.live.firstAfter(memberId, time) ?? null,
+      others: () => {
+        const { memberId = '', members = [] } = member()?.status ?? {};
+        return members.filter(({ id }) => id !== memberId);
+      },
+      call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
+      onWarning: (text) => deps.onWarning(text),
+    }),
+    tests: {
+      list: () => deps.tests().api.list(),
+      run: (name, options) => deps.tests().api.run(name, options),
+      cancel: () => deps.tests().api.cancel(),
+      history: () => deps.tests().api.history(),
+      agent: agentOnDemand(deps.data),
+    },
+  };
+}
+
+/** Few pages take part in a test, so the agent is loaded on demand. A reload may interrupt that. */
+function agentOnDemand(data: SharedData<string>): Agent {
+  let agent: Agent | undefined;
+  return async (...call) => {
+    const loaded = await import('../../consistency/library/agent.ts').catch(messageOf);
+    if (typeof loaded === 'string') return { outcome: 'failed', code: 'unreachable', reason: loaded };
+    agent ??= loaded.createAgent(data);
+    return agent(...call);
+  };
+}
+
+/** The cluster for tests and lessons. They reach every member by its name, from this tab. */
+export function createPort(deps: ApiDeps, api: Tabraft): ClusterPort {
+  return createClusterPort({
+    api,
+    status: () => freshStatus(deps),
+    members: () => deps.member()?.members ?? [],
+    ownName: () => deps.member()?.ownName ?? null,
+    call: async (...call) => deps.member()?.call(...call) ?? NOTHING_SENT,
+    setRules: async (rules) => present(deps.member()).setRules(rules),
+    clearRules: async (ids) => present(deps.member()).clearRules(ids),
+    links: () => freshLinks(deps.member()),
+  });
+}
+
+/** Throws without a member. Fault rules belong to the page, so they remain while its node is crashed or stopped. */
+function present(member: LabHandle | null): LabHandle {
+  if (member === null) throw new Error(NO_NODE);
+  return member;
+}
+
+/** Returns the status after a new report from the node. */
+async function freshStatus(deps: ApiDeps): Promise<Status> {
+  await deps.member()?.refresh();
+  return deps.status();
+}
+
+/** Returns the counts after new reports from all nodes. */
+async function freshLinks(member: LabHandle | null): Promise<LinkCounters[]> {
+  await Promise.all([member?.refresh(), member?.refreshOthers()]);
+  return member?.links() ?? [];
+}

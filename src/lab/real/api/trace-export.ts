@@ -1,0 +1,89 @@
+import type { Remote } from 'comlink';
+import type { Tabraft, TracePage } from '../../model/api.ts';
+import { EVER, exportTrace, type Seen } from '../../../trace/merging/export.ts';
+import type { LabNodeApi } from '../../node/contract.ts';
+import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
+
+const PAGE_TIMEOUT_MS = 10_000;
+const FORMATS = ['jsonl', 'shiviz', 'text'];
+const SCOPES = ['node', 'cluster'];
+/**
+ * How much more of each trace to read before and after the span. Messages across its ends help to compare the clocks.
+ */
+const MARGIN_MS = 5000;
+
+export interface TraceDeps {
+  /** Throws if this tab runs no node. */
+  node(): Remote<LabNodeApi>;
+  /** The id of the member that this tab runs. */
+  self(): string;
+  /** The other members of the cluster. */
+  others(): readonly RemoteMember[];
+  /** The newest event before `time` that this page has seen from a node. Null: it has seen none. */
+  lastBefore(memberId: string, time: number): Seen | null;
+  /** The first event after `time` that this page has seen from a node. Null: it has seen none. */
+  firstAfter(memberId: string, time: number): Seen | null;
+  call(
+    member: RemoteMember,
+    method: 'trace.page',
+    args: readonly unknown[],
+    timeoutMs: number,
+  ): Promise<RemoteCallOutcome>;
+  /** Tells the person about a problem that does not stop the export. */
+  onWarning(text: string): void;
+}
+
+type PageOf = (after: number) => Promise<TracePage>;
+
+/** Implements `tabraft.trace.export`. `ownPage` reads this tab's node. This module is loaded on demand. */
+export async function exportTraces(
+  deps: TraceDeps,
+  ownPage: PageOf,
+  ...[format, scope = 'node', span = EVER]: Parameters<Tabraft['trace']['export']>
+): Promise<string> {
+  if (!FORMATS.includes(format)) throw new TypeError(`format: expected one of ${FORMATS.join(', ')}`);
+  if (!SCOPES.includes(scope)) throw new TypeError('scope: expected node or cluster');
+  if (!(span.from <= span.to)) throw new TypeError('span: expected { from, to }, where from is not after to');
+  const before = (memberId: string): Seen | null => deps.lastBefore(memberId, span.from - MARGIN_MS);
+  // An idle node may have no event in the span that this page has seen yet. Then an earlier one relates the clocks.
+  const seen = deps.firstAfter(deps.self(), span.from) ?? before(deps.self());
+  const read = async (memberId: string, pageOf: PageOf): Promise<string> =>
+    pagesFrom(
+      // Read that earlier event, too: the length of a sleep counts from the last event before it.
+      Math.max(0, (before(memberId)?.seq ?? 0) - 1),
+      deps.firstAfter(memberId, span.to + MARGIN_MS)?.seq ?? Number.POSITIVE_INFINITY,
+      pageOf,
+    );
+  const others = scope === 'node' ? [] : deps.others();
+  const texts = await Promise.all([
+    read(deps.self(), ownPage),
+    ...others.map((member) =>
+      read(member.id, async (after) => remotePage(deps, member, after)).catch((error: unknown) => {
+        deps.onWarning(`The trace of ${member.name} is missing from the export: ${String(error)}`);
+        return '';
+      }),
+    ),
+  ]);
+  return exportTrace(texts, format, span, seen);
+}
+
+/** Reads the events after number `first`, up to number `until` or to the event that is the newest now. */
+async function pagesFrom(first: number, until: number, pageOf: PageOf): Promise<string> {
+  const pages: string[] = [];
+  let end = until;
+  for (let after: number | null = first; after !== null;) {
+    const { lines, next, newest }: TracePage = await pageOf(after);
+    pages.push(lines);
+    end = Math.min(end, newest ?? end);
+    after = next !== null && next >= end ? null : next;
+  }
+  return pages.join('');
+}
+
+async function remotePage(deps: TraceDeps, member: RemoteMember, after: number): Promise<TracePage> {
+  const outcome = await deps.call(member, 'trace.page', [after], PAGE_TIMEOUT_MS);
+  if (outcome.kind !== 'answered') throw new Error(outcome.reason);
+  const { answer } = outcome;
+  if (answer === null || !('lines' in answer)) throw new Error('the answer is not a page of a trace');
+  return answer;
+}

@@ -1,0 +1,351 @@
+import { pathTo, replaceFragment } from '../site/address-bar.ts';
+import type { Pairing } from './pairing/pairing.ts';
+import {
+  DAMAGED_LINK,
+  fragmentOf,
+  offerIn,
+  parseFragment,
+  browserPlatform,
+  MemberTab,
+  TEXT,
+} from '../../cluster/lab.ts';
+import type { PageConfig } from '../../config/schema.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { Tabraft } from '../model/api.ts';
+import { invoke } from './api/cluster-port.ts';
+import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
+import { LabCallLog } from './call-log.ts';
+import { takeFounding } from './viewers/founding.ts';
+import type { Classroom } from './viewers/teacher.ts';
+import type { ClusterPort } from '../model/cluster-port.ts';
+import { InterruptedTest } from '../consistency/interrupted-test.ts';
+import { Tests } from '../consistency/page-tests.ts';
+import { StoragePersistence } from './persistence.ts';
+import { LabHandle, NO_NODE } from './tabs/lab-handle.ts';
+import { LessonPlayer } from '../lessons/player.ts';
+import type { StatesExcerpt } from '../node/contract.ts';
+import { NoticeLog } from './notice-log.ts';
+import type { OfflineCopy } from '../site/offline-copy.ts';
+import { buildPageView, statusOf } from './page-view.ts';
+import { Refresher } from './refresher.ts';
+import { PageVisibility } from './tabs/visibility.ts';
+import type { FollowCall, LessonAct, PageController, PageView } from '../model/view.ts';
+import { takeWorker } from './node-worker.ts';
+
+declare global {
+  interface Document {
+    /** The browser had discarded this tab, and has loaded it again. Only Chromium says so. */
+    readonly wasDiscarded?: boolean;
+  }
+}
+
+const MEMBER_KEY = 'tabraft.member';
+/** A page stays so long before it reloads, because it may have to pass the request on to other pages. */
+const RELOAD_DELAY_MS = 200;
+
+/** The lab's page: puts its parts together, and tells the components what to show. */
+export class LabController implements PageController {
+  view: PageView;
+  readonly api: Tabraft;
+  readonly callMember: ClusterPort['call'];
+  readonly carriedLink = takeCarriedLink();
+  readonly #tests: Tests;
+  readonly #lessons: LessonPlayer;
+  readonly #notices: NoticeLog;
+  #wasDiscarded = document.wasDiscarded === true;
+  readonly #sight = new PageVisibility(() => this.#member?.tell());
+  readonly #keeping = new StoragePersistence(() => this.#changed());
+  readonly #calls = new LabCallLog(() => this.#changed());
+  #showsHeartbeats = false;
+  readonly #listeners = new Set<() => void>();
+  /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
+  readonly #awaiting = new Set<() => void>();
+  readonly #refresher = new Refresher(() => {
+    this.view = this.#buildView();
+    if (this.#member?.canHearOthers !== true) this.#notices.onLinksClosed();
+    if (this.#notices.addFaults(this.view)) this.#changed();
+    for (const listener of this.#listeners) listener();
+  });
+
+  /**
+   * Finds this page's cluster, hands out the controller, and starts its node. Throws only if the page can show
+   * nothing but an error.
+   */
+  static async open(
+    config: PageConfig,
+    signalingUrl: string,
+    copy: Pick<OfflineCopy, 'view' | 'onChange'>,
+    onCreated: (controller: LabController) => void,
+    platform = browserPlatform(takeWorker),
+  ): Promise<void> {
+    const fragment = parseFragment(location.hash);
+    if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
+    const secret = fragment.kind === 'secret' ? fragment.secret : null;
+    const bootstrap = secret !== null && takeFounding(secret);
+    const setup = {
+      platform,
+      config,
+      app: null,
+      secret,
+      bootstrap,
+      codec: TEXT,
+      memoryKey: MEMBER_KEY,
+      outlivesStops: true,
+    };
+    await MemberTab.open(setup, async (tab: MemberTab<LabHandle, PageConfig>) => {
+      const controller = new LabController(config, signalingUrl, copy, tab);
+      onCreated(controller);
+      await controller.#start();
+    });
+  }
+
+  private constructor(
+    private readonly config: PageConfig,
+    private readonly signalingUrl: string,
+    private readonly copy: Pick<OfflineCopy, 'view' | 'onChange'>,
+    private readonly tab: MemberTab<LabHandle, PageConfig>,
+  ) {
+    this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);
+    const deps = this.#apiDeps();
+    this.api = createApi(deps);
+    const port = createPort(deps, this.api);
+    this.callMember = (...call) => port.call(...call);
+    this.#tests = this.#createTests(port);
+    this.#lessons = this.#createLessons(port);
+    addEventListener('pagehide', this.#tests.onPageHide);
+    addEventListener('pagehide', this.#lessons.onPageHide);
+    addEventListener('pagehide', () => this.#member?.live.remember());
+    this.view = this.#buildView();
+    document.addEventListener('visibilitychange', this.#look);
+    void this.#keeping.look();
+    if (this.#wasDiscarded)
+      this.#notify({ level: 'warning', text: 'The browser had discarded this tab to save memory.' });
+    copy.onChange = () => this.#changed();
+  }
+
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+    if (this.#member === null) throw new Error(NO_NODE);
+    return this.#member.excerpt(filter, limit, valueLength);
+  }
+
+  async pairing(): Promise<Pairing> {
+    if (this.#member === null) throw new Error(NO_NODE);
+    return this.#member.pairing();
+  }
+
+  async openClass(onChange: () => void): Promise<Classroom> {
+    const loaded = await import('./viewers/teacher.ts');
+    return loaded.Teacher.open({ config: this.config, signalingUrl: this.signalingUrl }, onChange);
+  }
+
+  async newCluster(): Promise<void> {
+    await this.tab.supervisor.foundAnother();
+  }
+
+  reloadAll(): void {
+    this.#member?.reloadOthers();
+    this.#reload();
+  }
+
+  #reload(): void {
+    if (this.#canReload) setTimeout(() => location.reload(), RELOAD_DELAY_MS);
+  }
+
+  /** The page must load again, and its node must find its data. */
+  get #canReload(): boolean {
+    const loads = this.copy.view.state === 'ready' || this.#member?.signaling.state !== 'lost';
+    return loads && this.config.storage.kind !== 'memory';
+  }
+
+  async keepData(): Promise<void> {
+    await this.#keeping.ask();
+  }
+
+  dismissDiscarded(): void {
+    this.#wasDiscarded = false;
+    this.#changed();
+  }
+
+  lesson(act: LessonAct): void {
+    this.#lessons.act(act);
+  }
+
+  /** A read changes no node's status, so its answer wakes the page. */
+  readonly follow: FollowCall = (call) => {
+    const onResult = this.#calls.follow(call);
+    return (result) => {
+      onResult(result);
+      this.#member?.live.wake();
+    };
+  };
+
+  showHeartbeats(isShown: boolean): void {
+    if (isShown === this.#showsHeartbeats) return;
+    this.#showsHeartbeats = isShown;
+    this.#member?.live.wake();
+  }
+
+  get #member(): LabHandle | null {
+    return this.tab.supervisor.run;
+  }
+
+  // ── Parts ─────────────────────────────────────────────────────────────────────────────────────
+
+  async #start(): Promise<void> {
+    let { keys } = this.tab.supervisor;
+    await this.tab.start({
+      onNamed: (secret) => replaceFragment(fragmentOf(secret)),
+      onChange: () => this.#changed(),
+      onNotice: (notice) => this.#notify(notice),
+      createHandle: (options) => {
+        // Watches and lock requests belong to one cluster.
+        if (options.keys !== keys) this.tab.data.end(null);
+        ({ keys } = options);
+        this.#notices.onLinksClosed();
+        const handle = new LabHandle(options, this.signalingUrl, {
+          onCall: (method, args) => invoke(this.api, method, args),
+          runningTest: () => this.#tests.running ?? this.#lessons.running,
+          showsHeartbeats: () => this.#showsHeartbeats,
+          sight: () => this.#sight.now,
+          canReload: () => this.#canReload,
+          onReload: () => this.#reload(),
+          onTestAbandoned: () => this.#healAfterTest(),
+        });
+        handle.setWatching(this.#isWatching);
+        return handle;
+      },
+    });
+  }
+
+  #apiDeps(): ApiDeps {
+    return {
+      config: this.config,
+      data: this.tab.data,
+      member: () => this.#member,
+      status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
+      view: () => this.#buildView(),
+      startedAt: () => this.tab.supervisor.startedAt,
+      isFounding: () => this.tab.supervisor.isFounding,
+      restart: (wipe) => this.tab.supervisor.restart(wipe),
+      startAnew: () => this.tab.supervisor.startAnew(),
+      isTesting: () => this.#isScripted,
+      tests: () => this.#tests,
+      onWarning: (text) => this.#notify({ level: 'warning', text }),
+      onChange: (listener) => {
+        this.#awaiting.add(listener);
+        return () => this.#awaiting.delete(listener);
+      },
+    };
+  }
+
+  #createTests(port: ClusterPort): Tests {
+    return new Tests({
+      port,
+      interrupted: new InterruptedTest(this.tab.setup.platform.tabStorage),
+      condition: () => this.#buildView(),
+      ruleIds: () => this.#ruleIds(),
+      testers: () => this.#testers(),
+      runningLesson: () => this.#lessons.running,
+      onChange: () => this.#changed(),
+      onRunning: () => this.#member?.tell(),
+    });
+  }
+
+  #createLessons(port: ClusterPort): LessonPlayer {
+    return new LessonPlayer({
+      stage: {
+        port,
+        follow: this.follow,
+        // The page's view follows a moment later, and a lesson's picture must have the answer that it has just got.
+        view: () => ({ ...this.view, live: { ...this.view.live, calls: this.#calls.list } }),
+        subscribe: (listener) => this.subscribe(listener),
+        transferLeadership: (name) => this.api.raft.transferLeadership(name),
+        limits: this.config.limits,
+        replaceVoterMs: this.config.timing.replaceVoterMs,
+      },
+      view: () => this.#buildView(),
+      ruleIds: () => this.#ruleIds(),
+      testers: () => this.#testers(),
+      onChange: () => this.#changed(),
+      onRunning: () => {
+        // A lesson's client begins with no earlier calls.
+        if (this.#lessons.running !== null) this.#calls.list = [];
+        this.#look();
+        this.#member?.live.wake();
+        this.#member?.tell();
+      },
+    });
+  }
+
+  // ── What the parts tell each other ────────────────────────────────────────────────────────────
+
+  /** A hidden page does not watch the nodes, unless a lesson does. */
+  get #isWatching(): boolean {
+    return document.visibilityState === 'visible' || this.#lessons.running !== null;
+  }
+
+  readonly #look = (): void => this.#member?.setWatching(this.#isWatching);
+
+  #notify(notice: NodeNotice): void {
+    this.#notices.add(notice);
+    this.#changed();
+  }
+
+  #changed(): void {
+    for (const check of this.#awaiting) check();
+    this.#refresher.changed();
+  }
+
+  #buildView(): PageView {
+    const { secret, clusterId } = this.tab.supervisor.keys;
+    return buildPageView(this.#member, {
+      clusterId,
+      signalingUrl: this.signalingUrl,
+      joinLink: `${location.origin}${pathTo(null)}${fragmentOf(secret)}`,
+      notices: [...this.#notices.notices],
+      offline: this.copy.view,
+      targetVoters: this.config.servers.length,
+      test: this.#tests.view,
+      lesson: this.#lessons.view,
+      isScripted: this.#isScripted,
+      canReloadAll: this.#canReload && !this.#isScripted,
+      keeping: this.#keeping.view,
+      wasDiscarded: this.#wasDiscarded,
+      calls: this.#calls.list,
+    });
+  }
+
+  get #isScripted(): boolean {
+    return (this.#tests.running ?? this.#lessons.running) !== null || this.#testers().length > 0;
+  }
+
+  #ruleIds(): string[] {
+    return (this.#member?.rules() ?? []).map(({ id }) => id);
+  }
+
+  /** The names of other members whose tabs run a test or a lesson. */
+  #testers(): string[] {
+    const testing = this.#member?.testers() ?? [];
+    const members = this.#member?.members ?? [];
+    return members.filter(({ id }) => testing.includes(id)).map(({ name }) => name);
+  }
+
+  #healAfterTest(): void {
+    for (const healing of [this.#tests.heal(), this.#lessons.heal()])
+      healing.catch((error: unknown) => this.#notify({ level: 'error', text: String(error) }));
+  }
+}
+
+/** A reload must not answer the other device's code again, so the address keeps only the cluster. */
+function takeCarriedLink(): string | null {
+  const { hash } = location;
+  const fragment = parseFragment(hash);
+  if (fragment.kind !== 'secret' || offerIn(hash) === null) return null;
+  replaceFragment(fragmentOf(fragment.secret));
+  return hash;
+}

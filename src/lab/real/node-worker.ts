@@ -1,0 +1,25 @@
+import { watchWorker, type NodeWorker } from '../../cluster/lab.ts';
+
+function startWorker(): NodeWorker {
+  // Bundlers recognise the worker only in exactly this form.
+  const worker = new Worker(new URL('../node/worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'tabraft',
+  });
+  return watchWorker(worker);
+}
+
+let ready: NodeWorker | null = null;
+
+/**
+ * Starts a worker while the page still reads its configuration. Later the page draws, which would delay the worker.
+ */
+export function prepareWorker(): void {
+  ready = startWorker();
+}
+
+export function takeWorker(): NodeWorker {
+  const taken = ready ?? startWorker();
+  ready = null;
+  return taken;
+}

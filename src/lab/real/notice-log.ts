@@ -1,0 +1,50 @@
+import type { PageConfig } from '../../config/schema.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import { logToConsole } from './console.ts';
+import { FaultNotices, type PresentFaults, type NewNotice } from '../model/fault-notices.ts';
+import { pageTime } from '../model/page-time.ts';
+import type { Notice } from '../model/view.ts';
+
+const MAX_NOTICES = 200;
+
+/** What the page has told its user, the newest last. The node's notices also go to the console. */
+export class NoticeLog {
+  notices: readonly Notice[] = [];
+  #next = 1;
+  readonly #faults = new FaultNotices();
+
+  constructor(
+    private readonly servers: PageConfig['servers'],
+    /** The name of this tab's member. */
+    private readonly name: () => string | null,
+  ) {}
+
+  add({ level, text }: NodeNotice): void {
+    this.#writeToConsole(level, text);
+    this.#keep({ level, text });
+  }
+
+  onLinksClosed(): void {
+    this.#faults.onLinksClosed();
+  }
+
+  /** Adds the faults that have begun or ended. Returns whether there were any. */
+  addFaults(now: PresentFaults): boolean {
+    const changes = this.#faults.take(now);
+    for (const change of changes) this.#keep(change);
+    return changes.length > 0;
+  }
+
+  #keep(added: NewNotice): void {
+    const notice = { ...added, id: this.#next, time: pageTime() };
+    this.#next += 1;
+    this.notices = [...this.notices, notice].slice(-MAX_NOTICES);
+  }
+
+  /** Each server of `config.json` has a log level, which applies to the member of that name. */
+  #writeToConsole(level: NodeNotice['level'], text: string): void {
+    const name = this.name();
+    const server = this.servers.find((candidate) => candidate.name === name) ?? this.servers[0];
+    logToConsole(server?.logLevel ?? 'info', level, `${name ?? 'tabraft'}: ${text}`);
+  }
+}

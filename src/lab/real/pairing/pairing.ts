@@ -1,0 +1,181 @@
+import { hasWebRtc } from '../../../cluster/lab.ts';
+import { CONNECT_TIMEOUT_MS, type Connection } from '../../../cluster/lab.ts';
+import { parseDescription, toSdp, type Description } from './description.ts';
+import { markOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
+import { fragmentWithOffer, offerIn, parseFragment } from '../../../cluster/lab.ts';
+import type { ClusterKeys } from '../../../cluster/lab.ts';
+
+/** Creates the connections whose signals the user carries. `Mesh` implements it. */
+export interface PairingHost {
+  /** This page's id. */
+  readonly self: string;
+  createCarried(initiator: boolean, carriedWithinMs: number): Connection;
+  adopt(page: string, connection: Connection): void;
+  giveUp(connection: Connection): void;
+}
+
+/** A code that the user must take to the other device. */
+export interface ShownCode {
+  readonly text: string;
+  readonly endsAtMs: number;
+  /** True once the other device is connected. False: the code has ended or was replaced. */
+  readonly connected: Promise<boolean>;
+}
+
+export type CodeProblem =
+  /** It is not a code, or a character is wrong. */
+  | 'damaged'
+  /** It belongs to another cluster. */
+  | 'foreign'
+  /** This page has made it. */
+  | 'own'
+  | 'ended'
+  /** It answers a code that this page does not show, or no longer. */
+  | 'stale'
+  /** This device has no network. */
+  | 'offline'
+  /** The devices do not reach each other. */
+  | 'unreachable';
+
+export type Entered =
+  | { readonly kind: 'connected' }
+  /** The code was an offer. The other device needs this answer. */
+  | { readonly kind: 'answer'; readonly code: ShownCode }
+  /** The code is an offer of another cluster. A page with this fragment joins that one. */
+  | { readonly kind: 'elsewhere'; readonly fragment: string }
+  | { readonly kind: 'refused'; readonly problem: CodeProblem };
+
+/** A user carries codes between two devices. Each code takes a minute, and the user may have to find a camera first. */
+const LIFETIME_MS = 10 * 60_000;
+/** How far the clocks of two devices may be apart. */
+const CLOCK_ERROR_MS = 2 * 60_000;
+/** Without a network interface, Chromium gathers candidates forever. */
+const DESCRIBE_TIMEOUT_MS = 5000;
+
+type MessageOf<K extends PairingMessage['kind']> = Extract<PairingMessage, { kind: K }>;
+
+interface Handshake {
+  readonly connection: Connection;
+  readonly connected: Promise<boolean>;
+  /** The page at the other end. The side that offers learns it from the answer. */
+  page: string | null;
+}
+
+interface Offer {
+  readonly handshake: Handshake;
+  /** Names the offer in its answer. */
+  readonly mark: string;
+  readonly code: ShownCode;
+}
+
+/**
+ * Connects two devices without a signaling server. One shows an offer, the other answers it with a code of its own, and
+ * the first one takes that code. From then on, the pages introduce each other's tabs.
+ */
+export class Pairing {
+  #offer: Promise<Offer | null> | null = null;
+  #answering: Connection | null = null;
+
+  constructor(
+    private readonly keys: ClusterKeys,
+    private readonly host: PairingHost,
+  ) {}
+
+  /** The code for another device. It stays the same until a device is connected or it ends. Null: no network. */
+  async offer(): Promise<ShownCode | null> {
+    const offer = await (this.#offer ??= this.#createOffer());
+    return offer?.code ?? null;
+  }
+
+  /** Accepts the code that the other device shows: the link with its offer, or the answer to this page's offer. */
+  async enter(text: string): Promise<Entered> {
+    const hash = text.slice(text.indexOf('#') + 1).trim();
+    const link = parseFragment(hash);
+    const isLink = link.kind === 'secret' || link.kind === 'invalid';
+    const code = isLink ? (offerIn(hash) ?? '') : hash;
+    if (link.kind === 'secret' && link.secret !== this.keys.secret && code !== '')
+      return { kind: 'elsewhere', fragment: fragmentWithOffer(link.secret, code) };
+    const message = await readCode(this.keys, code);
+    if (message.kind === 'damaged' || message.kind === 'foreign') return rejected(message.kind);
+    if (message.page === this.host.self) return rejected('own');
+    if (message.kind === 'answer') return this.#accept(message);
+    return message.endsAtMs + CLOCK_ERROR_MS < Date.now() ? rejected('ended') : this.#answer(message);
+  }
+
+  async #createOffer(): Promise<Offer | null> {
+    if (!hasWebRtc()) return null;
+    const handshake = this.#begin(true, null);
+    const { connected } = handshake;
+    void connected.then(() => (this.#offer = null));
+    const description = await describe(handshake);
+    if (description === null) return null;
+    const endsAtMs = Date.now() + LIFETIME_MS;
+    const text = await writeCode(this.keys, { kind: 'offer', page: this.host.self, endsAtMs, description });
+    return { handshake, mark: markOf(description), code: { text, endsAtMs, connected } };
+  }
+
+  async #answer({ page, endsAtMs, description }: MessageOf<'offer'>): Promise<Entered> {
+    if (!hasWebRtc()) return rejected('offline');
+    this.#answering?.close();
+    const handshake = this.#begin(false, page);
+    const { connection, connected } = handshake;
+    this.#answering = connection;
+    connection.signal({ type: 'offer', sdp: toSdp(description, true) });
+    const own = await describe(handshake);
+    if (own === null) return rejected('offline');
+    const answer = {
+      kind: 'answer',
+      page: this.host.self,
+      to: markOf(description),
+      description: own,
+    } as const;
+    return { kind: 'answer', code: { text: await writeCode(this.keys, answer), endsAtMs, connected } };
+  }
+
+  async #accept({ page, to, description }: MessageOf<'answer'>): Promise<Entered> {
+    const offer = await this.#offer;
+    if (offer?.mark !== to) return rejected('stale');
+    const { connection, connected } = offer.handshake;
+    offer.handshake.page = page;
+    connection.signal({ type: 'answer', sdp: toSdp(description, false) });
+    const timer = setTimeout(() => connection.close(), CONNECT_TIMEOUT_MS);
+    const isConnected = await connected;
+    clearTimeout(timer);
+    return isConnected ? { kind: 'connected' } : rejected('unreachable');
+  }
+
+  #begin(isOffer: boolean, page: string | null): Handshake {
+    const connection = this.host.createCarried(isOffer, LIFETIME_MS);
+    const connected = new Promise<boolean>((resolve) => {
+      connection.onOpen = () => {
+        if (handshake.page !== null) this.host.adopt(handshake.page, connection);
+        resolve(connection.isOpen);
+      };
+      connection.onClose = () => {
+        this.host.giveUp(connection);
+        resolve(false);
+      };
+    });
+    const handshake: Handshake = { connection, connected, page };
+    return handshake;
+  }
+}
+
+function rejected(problem: CodeProblem): Entered {
+  return { kind: 'refused', problem };
+}
+
+/** Null: the browser finds no network. */
+async function describe({ connection, connected }: Handshake): Promise<Description | null> {
+  const described = new Promise<Description | null>((resolve) => {
+    connection.onSignal = (data) => {
+      const description = 'sdp' in data ? parseDescription(data.sdp) : null;
+      if (description === null) connection.close();
+      resolve(description);
+    };
+  });
+  const timer = setTimeout(() => connection.close(), DESCRIBE_TIMEOUT_MS);
+  const result = await Promise.race([described, connected.then(() => null)]);
+  clearTimeout(timer);
+  return result;
+}

@@ -1,0 +1,157 @@
+import type { FaultRule } from '../../model/api.ts';
+import { MAX_RULE_ENTRIES, type RuleEntry } from './messages.ts';
+import { RollCall } from './roll-call.ts';
+import { isTransient } from '../../model/transient-rules.ts';
+
+/** How long a tab may take to confirm that new rules are in force. A frozen tab never does. */
+const CONFIRM_TIMEOUT_MS = 3000;
+
+export interface GossipDeps {
+  readonly self: string;
+  connectedPages(): readonly string[];
+  /** Also those that `send` reaches through others. */
+  allPages(): readonly string[];
+  send(page: string, entries: readonly RuleEntry[], token: number): void;
+  confirm(page: string, token: number): void;
+  /** Puts the rules in force in this tab. */
+  apply(rules: readonly FaultRule[]): Promise<void>;
+  onUnconfirmed(pages: readonly string[]): void;
+}
+
+/**
+ * The set of fault rules, replicated to all tabs over the control channels. It is a map of last-writer-wins
+ * registers by rule id, with cleared rules as tombstones. Merges in any order, and repeated ones, end in the same
+ * set, so a late or healed tab just gets everything. Each tab passes news on, so tabs that cannot reach each other
+ * get them through others.
+ */
+export class FaultGossip {
+  readonly #entries = new Map<string, RuleEntry>();
+  readonly #unconfirmed = new Map<number, RollCall>();
+  #nextToken = 1;
+  /** The other pages, as of the last `onPages`. */
+  #pages: readonly string[] = [];
+  #applied: Promise<void> = Promise.resolve();
+
+  constructor(
+    initial: readonly FaultRule[],
+    private readonly deps: GossipDeps,
+  ) {
+    for (const rule of initial) {
+      this.#entries.set(rule.id, { id: rule.id, version: 0, author: '0'.repeat(16), rule });
+    }
+  }
+
+  rules(): FaultRule[] {
+    return [...this.#entries.values()].flatMap(({ rule }) => (rule === null ? [] : [rule]));
+  }
+
+  /** Resolves once the rules are in force in every connected tab that answers. */
+  async set(rules: readonly FaultRule[]): Promise<void> {
+    await this.#write(rules.map((rule) => ({ id: rule.id, rule })));
+  }
+
+  /** Clears these rules, or all. Returns the ids of those that were in force. */
+  async clear(ids?: readonly string[]): Promise<string[]> {
+    const cleared = this.rules().filter((rule) => ids?.includes(rule.id) ?? true);
+    await this.#write(cleared.map(({ id }) => ({ id, rule: null })));
+    return cleared.map(({ id }) => id);
+  }
+
+  /** A page has come or gone. A page that has gone can no longer clear its transient rules itself. */
+  onPages(): void {
+    const pages = this.deps.allPages();
+    const gone = this.#pages.filter((page) => !pages.includes(page));
+    this.#pages = pages;
+    const left = [...this.#entries.values()].filter(
+      ({ id, author }) => isTransient(id) && gone.includes(author),
+    );
+    // This fails only if this tab's node does. Its next run gets the rules anew.
+    this.clear(left.map(({ id }) => id)).catch(() => undefined);
+  }
+
+  greet(page: string): void {
+    this.deps.send(page, [...this.#entries.values()], this.#takeToken());
+  }
+
+  async receive(page: string, entries: readonly RuleEntry[], token: number): Promise<void> {
+    const news = this.#merge(entries);
+    if (news.length > 0) {
+      this.#apply();
+      this.#passOn(page, news);
+    }
+    // Earlier rules may still be on their way to the node.
+    await this.#applied;
+    this.deps.confirm(page, token);
+  }
+
+  onConfirmed(page: string, token: number): void {
+    this.#unconfirmed.get(token)?.answered(page);
+  }
+
+  async #write(changes: readonly { id: string; rule: FaultRule | null }[]): Promise<void> {
+    if (changes.length === 0) return;
+    const version = Math.max(0, ...[...this.#entries.values()].map((entry) => entry.version)) + 1;
+    const entries = changes.map(({ id, rule }) => ({ id, version, author: this.deps.self, rule }));
+    this.#merge(entries);
+    this.#apply();
+    await Promise.all([this.#applied, this.#spread(entries)]);
+  }
+
+  /** Returns the entries that were new. */
+  #merge(entries: readonly RuleEntry[]): RuleEntry[] {
+    return entries.filter((entry) => {
+      const isNews = this.#isNewer(entry);
+      if (isNews) this.#put(entry);
+      return isNews;
+    });
+  }
+
+  /**
+   * Passes news on without waiting for answers: a tab that sets rules waits only for the tabs to which it is
+   * connected.
+   */
+  #passOn(from: string, news: readonly RuleEntry[]): void {
+    for (const page of this.deps.connectedPages()) {
+      if (page !== from) this.deps.send(page, news, this.#takeToken());
+    }
+  }
+
+  #apply(): void {
+    this.#applied = this.deps.apply(this.rules());
+    this.#applied.catch(() => undefined); // the caller that awaits it gets the error
+  }
+
+  async #spread(entries: readonly RuleEntry[]): Promise<void> {
+    const pages = this.deps.allPages();
+    const token = this.#takeToken();
+    const confirmed = new RollCall(pages, CONFIRM_TIMEOUT_MS);
+    this.#unconfirmed.set(token, confirmed);
+    for (const page of pages) this.deps.send(page, entries, token);
+    const missing = await confirmed.missing;
+    this.#unconfirmed.delete(token);
+    if (missing.length > 0) this.deps.onUnconfirmed(missing);
+  }
+
+  #isNewer(entry: RuleEntry): boolean {
+    const known = this.#entries.get(entry.id);
+    if (known === undefined) return true;
+    if (entry.version !== known.version) return entry.version > known.version;
+    if (entry.author !== known.author) return entry.author > known.author;
+    // Two tabs started with different configurations. Any order will do, if all tabs use the same.
+    return JSON.stringify(entry.rule) > JSON.stringify(known.rule);
+  }
+
+  /** Stores an entry. If there are too many, the oldest tombstones go first. */
+  #put(entry: RuleEntry): void {
+    this.#entries.set(entry.id, entry);
+    if (this.#entries.size <= MAX_RULE_ENTRIES) return;
+    const tombstones = [...this.#entries.values()].filter(({ rule }) => rule === null);
+    const [oldest] = tombstones.sort((a, b) => a.version - b.version);
+    this.#entries.delete(oldest?.id ?? entry.id);
+  }
+
+  #takeToken(): number {
+    this.#nextToken += 1;
+    return this.#nextToken;
+  }
+}

@@ -1,0 +1,488 @@
+import {
+  NodeHandle,
+  type PageMessages,
+  Mesh,
+  type KnownPeer,
+  nullIfGone,
+  type PageMesh,
+  type HandleOptions,
+} from '../../../cluster/lab.ts';
+import type { Pairing } from '../pairing/pairing.ts';
+import type { PageConfig } from '../../../config/schema.ts';
+import type { FaultRule } from '../../../faults/rule.ts';
+import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction } from '../../model/api.ts';
+import type { LabNodeApi, LabStatus, StatesExcerpt } from '../../node/contract.ts';
+import { activityOf } from '../../node/idle.ts';
+import { createIceServers } from '../../site/ice-servers.ts';
+import { describeDevice } from './device.ts';
+import type { TabSight } from './visibility.ts';
+import { FaultGossip } from './fault-gossip.ts';
+import { LastSeen } from './last-seen.ts';
+import { LiveFeed } from './live.ts';
+import { observedMembers } from './observed.ts';
+import {
+  isLabMessage,
+  parseLabMessage,
+  type CallResponse,
+  type CallMethod,
+  type TabDevice,
+  type LabMessage,
+} from './messages.ts';
+import {
+  linkCounters,
+  RemoteNodes,
+  type RemoteCallOutcome,
+  type RemoteNodeReport,
+  type RemoteMember,
+} from './remote-nodes.ts';
+
+export interface LabHandlers {
+  /** Another tab calls this page's `window.tabraft`. */
+  onCall(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
+  /** The consistency test or the lesson that this page runs. Null: none. */
+  runningTest(): string | null;
+  /** The page shows single heartbeats, or their counts. */
+  showsHeartbeats(): boolean;
+  /** What this page knows of its tab. */
+  sight(): TabSight;
+  /** A tab that ran a consistency test or a lesson closed before the end. */
+  onTestAbandoned(): void;
+  /** This page would come back from a reload with its data. */
+  canReload(): boolean;
+  onReload(): void;
+}
+
+/** If the worker is busy for longer, the page keeps the last report. */
+const WATCH_TIMEOUT_MS = 1000;
+const EXCERPT_TIMEOUT_MS = 5000;
+/** More frequent heartbeats would not fit into the answers that a resting page gets. */
+const MIN_HEARTBEAT_AT_REST_MS = 100;
+
+export const NO_NODE = 'This tab runs no node at the moment.';
+
+/**
+ * The lab's run of a member. Besides consensus, its pages spread fault rules, report how their nodes are, and make
+ * calls for each other.
+ */
+export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
+  /** What all nodes do, while this page watches them. */
+  readonly live: LiveFeed;
+  /** The node was crashed on purpose. */
+  hasCrashed = false;
+  /** After the crash, another tab has taken the member over. This page only watches. */
+  isTakenOver = false;
+  #hasVoted = false;
+  #isWatching = false;
+  /** Changes when something happens that this page learns without asking. */
+  #newsKey = '';
+  #gossip: FaultGossip | null = null;
+  #remotes: RemoteNodes | null = null;
+  #onMesh: (mesh: PageMesh | null) => void = () => undefined;
+  /** Resolves once this page looks for others. Null: it does not get so far. */
+  readonly #opened = new Promise<PageMesh | null>((resolve) => (this.#onMesh = resolve));
+  #pairing: Pairing | null = null;
+
+  constructor(
+    options: Omit<HandleOptions<PageConfig>, 'network'>,
+    signalingUrl: string,
+    private readonly handlers: LabHandlers,
+  ) {
+    const { config } = options;
+    const iceServers = createIceServers(config, (reason) => {
+      options.onNotice({
+        level: 'warning',
+        text: `config.json gives no new STUN and TURN servers: ${reason}`,
+      });
+    });
+    const { channel, signaling } = config;
+    super({ ...options, network: { signalingUrl, channel, iceServers, reconnectMs: signaling.reconnectMs } });
+    this.messages = this.#createMessages();
+    this.live = this.#createLive();
+  }
+
+  /** This page has seen the member as a voter, and it is a learner now. */
+  get isReplaced(): boolean {
+    return this.#hasVoted && this.status?.role === 'learner';
+  }
+
+  /** The members as this page knows them, which may be better than its node does. */
+  get members(): readonly MemberStatus[] {
+    return this.status === null ? [] : observedMembers(this.status, this.live.reports);
+  }
+
+  /** The name of the member that this tab runs, or can restart. */
+  get ownName(): string | null {
+    return this.isTakenOver ? null : (this.status?.name ?? null);
+  }
+
+  #isOwn(memberId: string): boolean {
+    return memberId === this.status?.memberId && !this.isTakenOver;
+  }
+
+  // ── Faults ────────────────────────────────────────────────────────────────────────────────────
+
+  rules(): FaultRule[] {
+    return this.#gossip?.rules() ?? [];
+  }
+
+  async setRules(rules: readonly FaultRule[]): Promise<void> {
+    await this.#spreading().set(rules);
+    this.options.onChange();
+  }
+
+  async clearRules(ids?: readonly string[]): Promise<string[]> {
+    const cleared = await this.#spreading().clear(ids);
+    this.options.onChange();
+    return cleared;
+  }
+
+  /** Throws without a mesh: rules apply in every tab or in none. */
+  #spreading(): FaultGossip {
+    if (this.#gossip === null || this.mesh === null) throw new Error(NO_NODE);
+    return this.#gossip;
+  }
+
+  /** Kills the worker as if the process had died. The page stays, and can restart the node. */
+  crash(): void {
+    this.hasCrashed = true;
+    this.terminate();
+    this.stoppedReason = 'It was crashed on purpose. Restart this node to bring it back.';
+    this.#remotes?.tell();
+    this.live.wake();
+    this.options.onChange();
+  }
+
+  // ── Other tabs ────────────────────────────────────────────────────────────────────────────────
+
+  /** The state of a member's node, as its page last reported it. Null: there is no report. */
+  stateOf(memberId: string): RemoteNodeReport['state'] | null {
+    if (this.#isOwn(memberId)) return this.#state;
+    return this.mesh === null ? null : (this.#remotes?.reportOf(memberId)?.state ?? null);
+  }
+
+  /** False before the node has started, and once this tab has closed its links. */
+  get canHearOthers(): boolean {
+    return this.mesh !== null;
+  }
+
+  /** The paths of the member's links that are not direct, as far as its tab has told. */
+  pathsOf(memberId: string): RemoteNodeReport['paths'] {
+    return this.#isOwn(memberId) ? this.#paths : (this.#remotes?.reportOf(memberId)?.paths ?? {});
+  }
+
+  /** The member's tab sleeps, as far as this page can know. */
+  isAsleep(memberId: string): boolean {
+    return this.#remotes?.isAsleep(memberId) ?? false;
+  }
+
+  /** The device of a member's page, as that page last reported it. */
+  deviceOf(memberId: string): TabDevice | null {
+    if (this.#isOwn(memberId)) return describeDevice(navigator);
+    return this.#remotes?.reportOf(memberId)?.device ?? null;
+  }
+
+  links(): LinkCounters[] {
+    const { status } = this;
+    if (status === null) return [];
+    const traffic = (memberId: string): readonly LinkTraffic[] =>
+      this.#isOwn(memberId) ? status.traffic : (this.#remotes?.reportOf(memberId)?.traffic ?? []);
+    return linkCounters(this.members, traffic);
+  }
+
+  async act(member: RemoteMember, action: NodeAction): Promise<void> {
+    if (this.#remotes === null) throw new Error(NO_NODE);
+    await this.#remotes.act(member, action);
+  }
+
+  async call(
+    member: RemoteMember,
+    method: CallMethod,
+    args: readonly unknown[],
+    timeoutMs: number,
+  ): Promise<RemoteCallOutcome> {
+    return this.#remotes?.call(member, method, args, timeoutMs) ?? { kind: 'unsent', reason: NO_NODE };
+  }
+
+  /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
+  between(name: string): RemoteMember | null {
+    const { members = [], links = [] } = this.status ?? {};
+    const id = members.find((member) => member.name === name)?.id;
+    const isPeer = this.peers().some(({ memberId }) => memberId === id);
+    if (isPeer || !this.#others().some(({ memberId }) => memberId === id)) return null;
+    const voters = members.filter(({ kind, reachable }) => kind === 'voter' && reachable);
+    return voters.find((voter) => links.some(({ memberId }) => memberId === voter.id)) ?? null;
+  }
+
+  /** The members whose tabs run a consistency test or a lesson. */
+  testers(): string[] {
+    return this.#remotes?.testers() ?? [];
+  }
+
+  /** Sends this node's report to the other tabs at once. */
+  tell(): void {
+    this.#remotes?.tell();
+  }
+
+  /** Without the signaling server, the tabs of other devices would not find this one again. So they stay. */
+  reloadOthers(): void {
+    for (const { page, memberId, isLocal } of this.#knownPeers) {
+      const canReload = memberId !== null && this.#remotes?.reportOf(memberId)?.canReload === true;
+      if (canReload && (isLocal || this.signaling.state === 'connected'))
+        this.mesh?.send(page, { type: 'reload' });
+    }
+  }
+
+  /** This page watches all nodes only while somebody looks at it or a lesson runs. */
+  setWatching(isWatching: boolean): void {
+    this.#isWatching = isWatching;
+    this.live.setWatching(isWatching);
+    this.#remotes?.setWatching(isWatching);
+    this.node.setSeen(isWatching).catch(nullIfGone);
+  }
+
+  /** Connects devices without a signaling server. */
+  async pairing(): Promise<Pairing> {
+    // Few pages connect without a signaling server, so that code is loaded on demand.
+    const [mesh, { Pairing }] = await Promise.all([this.#opened, import('../pairing/pairing.ts')]);
+    if (!(mesh instanceof Mesh) || this.stoppedReason !== null) throw new Error(NO_NODE);
+    return (this.#pairing ??= new Pairing(this.options.keys, mesh));
+  }
+
+  /** Resolves once all other tabs have reported how their nodes are, or have taken too long. */
+  async refreshOthers(): Promise<void> {
+    await this.#remotes?.askNow();
+  }
+
+  /** A part of the state that this tab's node has applied. Throws if the node does not answer. */
+  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+    if (this.stoppedReason !== null) throw new Error(NO_NODE);
+    const asked = this.node.excerpt(filter, limit, valueLength);
+    const excerpt = await this.within(EXCERPT_TIMEOUT_MS, asked);
+    if (excerpt === null) throw new Error('The node does not answer; its worker is busy, or hangs.');
+    return excerpt;
+  }
+
+  protected override onChange(): void {
+    const { status } = this;
+    this.#hasVoted ||=
+      status?.members.some(({ id, kind }) => id === status.memberId && kind === 'voter') ?? false;
+    if (status !== null) this.#remotes?.tellNews(this.#state);
+    this.#wakeAtNews();
+    this.options.onChange();
+  }
+
+  #wakeAtNews(): void {
+    const { status } = this;
+    if (status === null || !this.#isWatching) return;
+    const { role, term, leader, members, detail } = status;
+    const others = this.#drawn().map(({ memberId }) => memberId);
+    const key = JSON.stringify([this.#state, role, term, leader, members, others, activityOf(detail)]);
+    if (key !== this.#newsKey) this.live.wake();
+    this.#newsKey = key;
+  }
+
+  /** Under a fault rule or without a quorum, this tab's node may not notice what happens to the others. */
+  get #isOutOfTouch(): boolean {
+    return this.#state !== 'running' || this.status?.hasQuorum !== true || this.rules().length > 0;
+  }
+
+  #needsQuickPace(): boolean {
+    const isWanted = this.handlers.showsHeartbeats() || this.handlers.runningTest() !== null;
+    return (
+      this.#isOutOfTouch || isWanted || this.options.config.timing.heartbeatMs < MIN_HEARTBEAT_AT_REST_MS
+    );
+  }
+
+  #createMessages(): PageMessages {
+    return {
+      gatesLinks: true,
+      onOpen: (mesh) => this.#open(mesh),
+      onPeers: () => {
+        this.#remotes?.onPages();
+        this.#gossip?.onPages();
+        this.live.keep(this.#others().map((other) => other.memberId));
+      },
+      onConnected: (page) => {
+        this.#gossip?.greet(page);
+        this.#remotes?.greet(page);
+      },
+      onGreeted: (_page, memberId) => {
+        if (this.hasCrashed && !this.isTakenOver && memberId === this.memberId) this.#giveMemberUp();
+      },
+      onMessage: (page, value, use) => {
+        if (!isLabMessage(value)) return false;
+        const message = parseLabMessage(value);
+        if (message === null) this.onRejected('control', `a control message of ${page} does not parse`);
+        else this.#onMessage(page, message, use);
+        return true;
+      },
+      onClose: () => {
+        this.#onMesh(null);
+        this.live.close();
+        this.#remotes?.tellNews(this.#state);
+        this.#remotes?.close();
+      },
+    };
+  }
+
+  #open(mesh: PageMesh): void {
+    this.#onMesh(mesh);
+    this.#remotes = new RemoteNodes({
+      connectedPages: () => mesh.knownPeers().map(({ page }) => page),
+      pageOf: (id) => mesh.knownPeers().find(({ memberId }) => memberId === id)?.page ?? null,
+      send: (page, message) => mesh.send(page, message),
+      refresh: () => this.refresh(),
+      isResting: () => this.live.isResting,
+      report: () => this.#report(),
+      invoke: (method, args) => this.handlers.onCall(method, args),
+      onTestAbandoned: () => this.handlers.onTestAbandoned(),
+    });
+    this.#remotes.setWatching(this.#isWatching);
+    const say = (page: string, message: LabMessage): boolean => mesh.send(page, message);
+    this.#gossip = new FaultGossip(this.options.config.proxy.rules, {
+      self: mesh.self,
+      connectedPages: () => mesh.connectedPages(),
+      allPages: () => mesh.knownPeers().map(({ page }) => page),
+      send: (page, entries, token) => say(page, { type: 'rules', token, entries: [...entries] }),
+      confirm: (page, token) => say(page, { type: 'rules-ack', token }),
+      apply: async (rules) => {
+        await this.node.setRules(rules).catch(nullIfGone); // the next run gets the rules
+        this.live.wake();
+        this.options.onChange();
+      },
+      onUnconfirmed: (pages) => {
+        const text = `${pages.length} of the tabs did not confirm the fault rules: they may be frozen.`;
+        this.options.onNotice({ level: 'warning', text });
+      },
+    });
+    this.node.setRules(this.#gossip.rules()).catch(nullIfGone);
+  }
+
+  #onMessage(page: string, message: LabMessage, use: () => void): void {
+    const memberId = this.#knownPeers.find((other) => other.page === page)?.memberId ?? null;
+    switch (message.type) {
+      case 'rules':
+        // Use the link only once the rules are in force here: nobody may hear a tab across a partition.
+        void this.#gossip?.receive(page, message.entries, message.token).then(use);
+        return;
+      case 'rules-ack':
+        this.#gossip?.onConfirmed(page, message.token);
+        return;
+      case 'reload':
+        this.handlers.onReload();
+        return;
+      case 'ask':
+        void this.#remotes?.onAsk(page);
+        return;
+      case 'report':
+        if (memberId !== null) this.#onNodeReport(page, memberId, message);
+        return;
+      case 'call':
+        void this.#remotes?.onCall(page, message);
+        return;
+      case 'answer':
+        this.#remotes?.onResponse(message);
+        return;
+      case 'watch':
+        void this.live.onWatch(page, message);
+        return;
+      case 'live':
+        if (memberId !== null) this.live.onLive(memberId, message);
+    }
+  }
+
+  #onNodeReport(page: string, memberId: string, report: RemoteNodeReport): void {
+    const before = this.#remotes?.reportOf(memberId);
+    this.#remotes?.onReport(page, memberId, report);
+    if (!this.#isWatching || (before?.state === report.state && before.test === report.test)) return;
+    this.live.wake();
+    this.options.onChange();
+  }
+
+  /**
+   * A crashed node leaves its member to the tab that opens next. If both pages spoke for it, others would get
+   * contradictory reports. So this page connects anew, under an id that is no member's.
+   */
+  #giveMemberUp(): void {
+    this.stoppedReason =
+      'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.';
+    this.isTakenOver = true;
+    this.reopenMesh(this.options.platform.createSecret());
+    this.live.setWatching(this.#isWatching);
+    this.options.onChange();
+  }
+
+  #createLive(): LiveFeed {
+    return new LiveFeed({
+      lastSeen: new LastSeen(this.options.platform.tabStorage, this.options.keys.clusterId),
+      isOutOfTouch: () => this.#isOutOfTouch,
+      snapshot: () => (this.stoppedReason === null ? this.status : null),
+      watch: (after, limit, known) =>
+        this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit, known).catch(nullIfGone)),
+      others: () => this.#drawn(),
+      needsQuickPace: () => this.#needsQuickPace(),
+      send: (page, message) => this.mesh?.send(page, message) ?? false,
+      onChange: () => this.options.onChange(),
+      onRejected: (reason) => this.onRejected('trace', reason),
+    });
+  }
+
+  /** The members whose tabs are other tabs of this browser. */
+  neighbours(): string[] {
+    const local = this.#knownPeers.filter(({ isLocal }) => isLocal);
+    return local.flatMap(({ memberId }) => memberId ?? []);
+  }
+
+  get #knownPeers(): readonly KnownPeer[] {
+    return this.mesh?.knownPeers() ?? [];
+  }
+
+  /** The members whose pages are connected, directly or through others. */
+  #others(): { page: string; memberId: string }[] {
+    return this.#knownPeers.flatMap(({ page, memberId }) => (memberId === null ? [] : [{ page, memberId }]));
+  }
+
+  otherObservers(): number {
+    return this.status?.isFull === true ? this.#others().length - this.#drawn().length : 0;
+  }
+
+  /** The diagram only counts other observers, of which there may be hundreds. */
+  #drawn(): { page: string; memberId: string }[] {
+    const { isFull = false, members = [] } = this.status ?? {};
+    const others = this.#others();
+    if (!isFull) return others;
+    const ids = new Set(members.map(({ id }) => id));
+    return others.filter(({ memberId }) => ids.has(memberId));
+  }
+
+  #report(): RemoteNodeReport {
+    const traffic = [...(this.status?.traffic ?? [])];
+    const device = describeDevice(navigator);
+    const test = this.handlers.runningTest();
+    const sight = this.handlers.sight();
+    const canReload = this.handlers.canReload();
+    return {
+      type: 'report',
+      state: this.#state,
+      traffic,
+      test,
+      device,
+      sight,
+      canReload,
+      paths: this.#paths,
+    };
+  }
+
+  get #paths(): RemoteNodeReport['paths'] {
+    return Object.fromEntries(
+      this.peers().flatMap(({ memberId, link }) =>
+        memberId === null || link === null || link.path === 'direct' ? [] : [[memberId, link.path]],
+      ),
+    );
+  }
+
+  get #state(): RemoteNodeReport['state'] {
+    if (this.stoppedReason !== null) return 'stopped';
+    return this.status?.paused === true ? 'paused' : 'running';
+  }
+}

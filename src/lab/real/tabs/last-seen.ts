@@ -1,0 +1,42 @@
+import * as v from 'valibot';
+import { Id } from '../../../cluster/lab.ts';
+import type { BriefEntry } from '../../node/contract.ts';
+import { stopped, type LiveNode } from '../../model/view.ts';
+import { BriefEntrySchema, LiveNodeSchema, Time } from './messages.ts';
+
+const KEY = 'tabraft.seen';
+
+const SeenSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    clusterId: v.string(),
+    nodes: v.array(v.object({ ...LiveNodeSchema, memberId: Id, at: Time, seq: v.number() })),
+    entries: v.array(BriefEntrySchema),
+  }),
+);
+
+interface Seen {
+  readonly nodes: readonly LiveNode[];
+  readonly entries: readonly BriefEntry[];
+}
+
+/** Keeps the nodes' last reports while the tab reloads or its node restarts. No node ever reads them. */
+export class LastSeen {
+  constructor(
+    private readonly storage: Pick<Storage, 'getItem' | 'setItem'>,
+    private readonly clusterId: string,
+  ) {}
+
+  /** Empty if the tab has kept nothing readable about this cluster. The disks are then unknown. */
+  load(): Seen {
+    const parsed = v.safeParse(SeenSchema, this.storage.getItem(KEY));
+    if (!parsed.success || parsed.output.clusterId !== this.clusterId) return { nodes: [], entries: [] };
+    const { nodes, entries } = parsed.output;
+    return { nodes: nodes.map((node) => ({ ...stopped(node), isRemembered: true })), entries };
+  }
+
+  save({ nodes, entries }: Seen): void {
+    this.storage.setItem(KEY, JSON.stringify({ clusterId: this.clusterId, nodes, entries }));
+  }
+}

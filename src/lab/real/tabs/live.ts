@@ -1,0 +1,414 @@
+import { AT_ONCE, WatchTurns } from './in-turn.ts';
+import type { KnownEntries } from './known-entries.ts';
+import type { LastSeen } from './last-seen.ts';
+import { withSeenCommits } from '../../model/seen-commits.ts';
+import type { LabMessage } from './messages.ts';
+import type { TimesAnswer, NodeTimes } from './node-times.ts';
+import { observedMembers } from './observed.ts';
+import { Pace } from './pace.ts';
+import type { TraceInvariants } from '../../../check/traces/trace-invariants.ts';
+import type { MemberId } from '../../../core/common/ids.ts';
+import { formatEvent, type TraceEvent } from '../../../trace/events/event.ts';
+import type { Seen } from '../../../trace/merging/export.ts';
+import type { parseTrace } from '../../../trace/events/lines.ts';
+import { isFrequent } from '../../../trace/events/sample.ts';
+import { deviceTime, pageTime } from '../../model/page-time.ts';
+import { stopped, type LiveNode, type LiveNodesView } from '../../model/view.ts';
+import type { KnownContent, LabStatus, WatchedByPages } from '../../node/contract.ts';
+import { activityOf, isIdleEvent, missesHeartbeats } from '../../node/idle.ts';
+
+/** At rest, the page waits at most this long for the other answers of a round, so that it renders once. */
+const GATHER_MS = 300;
+/** A node that has not answered within this time is asked again. */
+const RESPONSE_MS = 1000;
+/** Events that the page takes in a quick round, from all nodes together and from one. It gets a sample of the others. */
+const MAX_EVENTS = 240;
+const MAX_EVENTS_OF_ONE = 80;
+/** Events of all nodes that stay, for people who look back. */
+const MAX_KEPT = 20_000;
+/** How many are dropped at once, because it takes a look at all. */
+const SPARE = 1000;
+/** The length of the events in one message to another page, in characters. */
+const MAX_LINES_LENGTH = 60_000;
+
+type Live = LabMessage & { type: 'live' };
+type Watch = LabMessage & { type: 'watch' };
+type Report = Omit<LiveNode, 'seq'>;
+/** An event, or a node whose log may have changed because some of its events were missed. */
+type News = TraceEvent | MemberId;
+
+export interface LiveDeps {
+  /** Absent: the page remembers nothing from earlier runs. */
+  readonly lastSeen?: LastSeen;
+  /** Null: this tab runs no node now. */
+  snapshot(): LabStatus | null;
+  /** Asks this tab's node. Null: it does not answer. */
+  watch(after: number, limit: number, known: KnownContent | null): Promise<WatchedByPages | null>;
+  /** The other members that can be asked, and the pages that run them. */
+  others(): readonly { readonly page: string; readonly memberId: string }[];
+  send(page: string, message: LabMessage): boolean;
+  /** The page needs every event on time, or its own node may not notice what the others do. */
+  needsQuickPace(): boolean;
+  /** This tab's node may not notice what the others do. */
+  isOutOfTouch?(): boolean;
+  onChange(): void;
+  onRejected(reason: string): void;
+}
+
+/**
+ * Shows what all nodes do while this page watches them. The visible page asks the nodes in turn, because the timers
+ * of hidden pages hardly run. While nobody watches, nothing is sent and no node is asked. An idle cluster is asked
+ * less often, for the same events.
+ */
+export class LiveFeed {
+  #nodes = new Map<string, LiveNode>();
+  /** In the page's time. */
+  #events: readonly TraceEvent[] = [];
+  /**
+   * Events that are not sorted in yet. They come more often than people look, and adding one to thousands costs as
+   * much as adding many.
+   */
+  #newEvents: TraceEvent[] = [];
+  #skipped = 0;
+  /** Null: not loaded yet. A page that nobody looks at does not need it. */
+  #parse: typeof parseTrace | null = null;
+  /** Null: not loaded yet. */
+  #times: NodeTimes | null = null;
+  /** Null: not loaded yet. */
+  #entries: KnownEntries | null = null;
+  /** Null: not loaded yet. It judges the earlier events once it is. */
+  #invariants: TraceInvariants | null = null;
+  /** The events that `#invariants` has not judged yet. */
+  #unjudged: News[] = [];
+  #isLoading = false;
+  /** The number of the last event taken from each node. */
+  readonly #taken = new Map<string, number>();
+  /** When each node was asked that has not answered yet. Asking a slow node again would not make it faster. */
+  readonly #asked = new Map<string, number>();
+  readonly #turns = new WatchTurns();
+  readonly #pace = new Pace({ ask: (rounds) => this.#ask(rounds), mayRest: () => this.#mayRest() });
+  #gathering: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly deps: LiveDeps) {}
+
+  get view(): LiveNodesView {
+    return {
+      nodes: this.reports,
+      isObserved: true,
+      events: this.#allEvents(),
+      skipped: this.#skipped,
+      verdicts: this.#invariants?.verdicts() ?? [],
+      entries: this.#entries?.list ?? [],
+    };
+  }
+
+  /** The last report of each node. */
+  get reports(): LiveNode[] {
+    return [...this.#nodes.values()];
+  }
+
+  /** Keeps what the page has seen for its next run. */
+  remember(): void {
+    if (this.#entries !== null)
+      this.deps.lastSeen?.save({ nodes: this.reports, entries: this.#entries.list });
+  }
+
+  #allEvents(): readonly TraceEvent[] {
+    const added = this.#newEvents;
+    if (added.length > 0) {
+      this.#newEvents = [];
+      const before = this.#events;
+      const all = inOrder([...before, ...added], before.length);
+      this.#events = all.length > MAX_KEPT ? newest(all, MAX_KEPT - SPARE) : all;
+    }
+    return this.#events;
+  }
+
+  /** A node's newest known event before `time`, by the device's clock. Null: none is known. */
+  lastBefore(memberId: string, time: number): Seen | null {
+    const isBefore = (event: TraceEvent): boolean => deviceTime(event.time) < time;
+    return seenOf(this.#allEvents().findLast((event) => event.node === memberId && isBefore(event)));
+  }
+
+  /** The first known event after `time`, by the device's clock. Null: none is known. */
+  firstAfter(memberId: string, time: number): Seen | null {
+    const isAfter = (event: TraceEvent): boolean => deviceTime(event.time) > time;
+    return seenOf(this.#allEvents().find((event) => event.node === memberId && isAfter(event)));
+  }
+
+  /** Whether this page watches the nodes. */
+  setWatching(isWatching: boolean): void {
+    if (isWatching === this.#isWatching) return;
+    if (isWatching) {
+      this.#pace.start();
+      void this.#load();
+    } else {
+      this.#pace.stop();
+      this.remember();
+    }
+  }
+
+  get #isWatching(): boolean {
+    return this.#pace.state !== 'off';
+  }
+
+  /** The cluster is idle, and this page asks seldom. */
+  get isResting(): boolean {
+    return this.#pace.state === 'resting';
+  }
+
+  /** Something has happened that the nodes' reports will show. */
+  wake(): void {
+    this.#pace.wake();
+  }
+
+  /** Another page watches this tab's node, and has its events up to `after`. */
+  async onWatch(
+    page: string,
+    { after, askedAt, known, rounds, wantsMembers }: Omit<Watch, 'type'>,
+  ): Promise<void> {
+    const watched = await this.deps.watch(after, rounds * this.#limit, known);
+    const own = this.deps.snapshot();
+    if (watched === null || own === null) return;
+    const { lines, untold } = linesOf(watched.events);
+    const { role, term, leader, detail } = watched.state;
+    this.deps.send(page, {
+      type: 'live',
+      role,
+      term,
+      leader,
+      detail: mutable(detail),
+      ...(wantsMembers === true && { members: own.members }),
+      lines,
+      skipped: watched.skipped + untold,
+      after: watched.after,
+      last: watched.last,
+      askedAt,
+      now: watched.now,
+      content: watched.content,
+    });
+  }
+
+  onLive(memberId: string, { role, term, leader, detail, members, lines, askedAt, ...watched }: Live): void {
+    this.#asked.delete(memberId);
+    // This page no longer watches, or cannot read the answer yet. It will ask for the events again.
+    if (!this.#isWatching || this.#parse === null) return;
+    const { events, problem } = this.#parse(lines);
+    if (problem !== null) this.deps.onRejected(problem);
+    const node = { memberId, role, term, leader, detail, members, at: pageTime() };
+    this.#take(node, { events, ...watched }, askedAt);
+  }
+
+  /** Only these members' pages can be heard. Of the others, the diagram keeps the last report. */
+  keep(others: readonly string[]): void {
+    const snapshot = this.deps.snapshot();
+    const own = snapshot?.memberId;
+    const members = snapshot && observedMembers(snapshot, this.reports);
+    for (const [id, node] of this.#nodes) {
+      if (id === own || others.includes(id)) continue;
+      if (members?.some((member) => member.id === id) === false) {
+        this.#nodes.delete(id);
+        this.#entries?.forget(id);
+      } else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
+      this.#times?.forget(id as MemberId);
+      this.#asked.delete(id);
+    }
+  }
+
+  close(): void {
+    this.setWatching(false);
+  }
+
+  async #load(): Promise<void> {
+    if (this.#isLoading || this.#invariants !== null) return;
+    this.#isLoading = true;
+    try {
+      const { NodeTimes } = await import('./node-times.ts');
+      const { KnownEntries } = await import('./known-entries.ts');
+      this.#times = new NodeTimes();
+      const seen = this.deps.lastSeen?.load();
+      this.#nodes = new Map(seen?.nodes.map((node) => [node.memberId, node]));
+      this.#entries = new KnownEntries(seen?.entries);
+      ({ parseTrace: this.#parse } = await import('../../../trace/events/lines.ts'));
+      const loaded = await import('../../../check/traces/trace-invariants.ts');
+      const invariants = new loaded.TraceInvariants(true);
+      for (const one of this.#unjudged) judge(invariants, one);
+      this.#unjudged = [];
+      this.#invariants = invariants;
+      this.deps.onChange();
+    } catch (error) {
+      this.deps.onRejected(`a part of this page could not be loaded (${String(error)}); reload the page`);
+    } finally {
+      this.#isLoading = false;
+    }
+  }
+
+  /** Nodes that take turns are asked seldom enough already. */
+  #mayRest(): boolean {
+    return this.deps.others().length <= AT_ONCE && !this.deps.needsQuickPace();
+  }
+
+  #ask(rounds: number): void {
+    const own = this.deps.snapshot();
+    if (own !== null && this.#mayAsk(own.memberId)) void this.#askOwn(own.memberId, rounds);
+    const voters = own?.members.filter(({ kind }) => kind === 'voter');
+    // Without its node, this page does not know who votes.
+    const isVoter = ({ memberId }: { memberId: string }): boolean =>
+      voters?.some(({ id }) => id === memberId) ?? true;
+    for (const { page, memberId } of this.#turns.take(this.deps.others(), isVoter))
+      if (this.#mayAsk(memberId)) this.#askOther(page, memberId, rounds);
+  }
+
+  #askOther(page: string, memberId: string, rounds: number): void {
+    const after = this.#takenOf(memberId);
+    const known = this.#knownOf(memberId);
+    const wantsMembers = this.deps.isOutOfTouch?.() === true;
+    this.deps.send(page, {
+      type: 'watch',
+      after,
+      askedAt: pageTime(),
+      known,
+      rounds,
+      ...(wantsMembers && { wantsMembers }),
+    });
+  }
+
+  async #askOwn(memberId: string, rounds: number): Promise<void> {
+    const askedAt = pageTime();
+    const watched = await this.deps.watch(
+      this.#takenOf(memberId),
+      rounds * this.#limit,
+      this.#knownOf(memberId),
+    );
+    this.#asked.delete(memberId);
+    if (watched === null || this.deps.snapshot() === null || !this.#isWatching) return;
+    this.#take({ memberId, ...watched.state, at: pageTime() }, watched, askedAt);
+  }
+
+  #mayAsk(memberId: string): boolean {
+    const now = performance.now();
+    if (now - (this.#asked.get(memberId) ?? Number.NEGATIVE_INFINITY) < RESPONSE_MS) return false;
+    this.#asked.set(memberId, now);
+    return true;
+  }
+
+  /**
+   * The events that the page takes from one node. More members leave less for each: people could not follow more.
+   */
+  get #limit(): number {
+    const members = this.deps.snapshot()?.members.length ?? 1;
+    return Math.min(MAX_EVENTS_OF_ONE, Math.ceil(MAX_EVENTS / members));
+  }
+
+  #takenOf(memberId: string): number {
+    return this.#taken.get(memberId) ?? 0;
+  }
+
+  #knownOf(memberId: string): KnownContent {
+    return this.#entries?.knownOf(memberId) ?? { logEnd: null, lastWrite: null };
+  }
+
+  #take(told: Report, watched: Omit<WatchedByPages, 'state'>, askedAt: TimesAnswer['askedAt']): void {
+    const { skipped, after, last, now, content } = watched;
+    const logs = this.reports.map(({ detail }) => detail.log);
+    const node = { ...told, detail: withSeenCommits(told.detail, logs) };
+    const id = node.memberId as MemberId;
+    const taken = this.#takenOf(id);
+    // A late answer to a question that was repeated, or one that cannot be read yet.
+    if (after < taken || this.#times === null) return;
+    const events = this.#times.take(id, watched.events, { askedAt, heardAt: node.at, now });
+    const isQuiet = isIdle(this.#nodes.get(id), node, watched);
+    this.#nodes.set(id, { ...node, seq: last });
+    if (content !== null) this.#entries?.take(id, node.detail.log, content);
+    this.#skipped += skipped;
+    this.#taken.set(id, last);
+    const news = taken === after ? events : [id, ...events];
+    if (this.#invariants === null) this.#unjudged = [...this.#unjudged, ...news].slice(-MAX_KEPT);
+    else for (const one of news) judge(this.#invariants, one);
+    for (const event of events) this.#newEvents.push(event);
+    if (!isQuiet) this.#pace.wake();
+    if (this.isResting && this.#asked.size > 0)
+      this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
+    else this.#changed();
+  }
+
+  #changed(): void {
+    clearTimeout(this.#gathering);
+    this.#gathering = undefined;
+    this.deps.onChange();
+  }
+}
+
+/** Whether an answer has no news. A page of an earlier release counts as busy: it would drop events of a longer round. */
+function isIdle(before: Report | undefined, node: Report, watched: Omit<WatchedByPages, 'state'>): boolean {
+  const { content, skipped, events } = watched;
+  if (before === undefined || content === null || skipped > 0 || missesHeartbeats(node.detail)) return false;
+  return events.every(isIdleEvent) && keyOf(before) === keyOf(node);
+}
+
+function keyOf({ role, term, leader, detail }: Report): string {
+  return JSON.stringify([role, term, leader, activityOf(detail)]);
+}
+
+/** About so many events. Heartbeats and other messages make room first: people look back at elections and changes. */
+export function newest(events: readonly TraceEvent[], count: number): TraceEvent[] {
+  let tooMany = events.length - count;
+  const kept = events.filter((event) => {
+    if (tooMany === 0 || !isFrequent(event)) return true;
+    tooMany -= 1;
+    return false;
+  });
+  return kept.slice(-count);
+}
+
+function seenOf(event: TraceEvent | undefined): Seen | null {
+  return event === undefined ? null : { node: event.node, seq: event.seq, time: deviceTime(event.time) };
+}
+
+function judge(invariants: TraceInvariants, one: News): void {
+  if (typeof one === 'string') invariants.forget(one);
+  else invariants.feed(one);
+}
+
+/** As many events as fit into one message. Those that change a log, a term or a role go first. */
+function linesOf(events: readonly TraceEvent[]): { lines: string; untold: number } {
+  const all = events.map((event) => ({ line: `${formatEvent(event)}\n`, mayMiss: isFrequent(event) }));
+  const lengthOf = (some: typeof all): number => some.reduce((sum, { line }) => sum + line.length, 0);
+  let room = MAX_LINES_LENGTH - lengthOf(all.filter(({ mayMiss }) => !mayMiss));
+  const told = all.filter(({ line, mayMiss }) => {
+    if (!mayMiss) return true;
+    room -= line.length;
+    return room >= 0;
+  });
+  while (lengthOf(told) > MAX_LINES_LENGTH) told.pop();
+  return { lines: told.map(({ line }) => line).join(''), untold: all.length - told.length };
+}
+
+/**
+ * Sorts events by time. Those before `from` are sorted already, and the others almost: only the last few of each
+ * node are late.
+ */
+function inOrder(events: TraceEvent[], from: number): TraceEvent[] {
+  for (let at = Math.max(1, from); at < events.length; at += 1) {
+    const event = events[at];
+    if (event === undefined) continue;
+    let before = at - 1;
+    for (; before >= 0; before -= 1) {
+      const other = events[before];
+      if (other === undefined || other.time <= event.time) break;
+      events[before + 1] = other;
+    }
+    events[before + 1] = event;
+  }
+  return events;
+}
+
+/** The same detail with the types of the schema for control messages. */
+function mutable(detail: LiveNode['detail']): Live['detail'] {
+  const { log, progress } = detail;
+  return {
+    ...detail,
+    log: { ...log, terms: log.terms.map(([index, term]) => [index, term]) },
+    progress: progress.map((one) => ({ ...one })),
+  };
+}

@@ -1,0 +1,290 @@
+import * as v from 'valibot';
+import { Id } from '../../../cluster/lab.ts';
+import { parseFaultRule } from '../../../config/schema.ts';
+import type { FaultRule } from '../../../faults/rule.ts';
+import type { LinkTraffic, NodeAction } from '../../model/api.ts';
+import type { BriefEntry, LogSummary, NodeDetail } from '../../node/contract.ts';
+import type { LiveRole } from '../../node/live-role.ts';
+import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
+import { MAX_TIME_MS } from '../../../trace/events/fields.ts';
+import { ROUNDS_AT_REST } from './pace.ts';
+import { SIGHTS } from './visibility.ts';
+
+/**
+ * What the lab's pages say to each other, besides what all pages of a cluster do: fault rules, reports about their
+ * nodes, and calls of each other's `window.tabraft`. An app's page ignores these messages.
+ */
+
+/** A count, a version or a token. */
+const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+/** In milliseconds since the epoch, with a fraction. Pages of earlier releases do not send times. */
+export const Time = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
+export const MAX_RULE_ENTRIES = 1024;
+
+export const Rule = v.custom<FaultRule>((input) => parseFaultRule(input).ok, 'expected a fault rule');
+
+/** One rule in the replicated set. Null: it was cleared. The higher version wins, then the higher author. */
+const RuleEntrySchema = v.pipe(
+  v.object({
+    id: v.pipe(v.string(), v.maxLength(64)),
+    version: Version,
+    author: Id,
+    rule: v.nullable(Rule),
+  }),
+  // A rule under another id could never be cleared.
+  v.check(({ id, rule }) => rule === null || rule.id === id, 'expected the rule’s own id'),
+);
+export type RuleEntry = v.InferOutput<typeof RuleEntrySchema>;
+
+const ROLES = [
+  'follower',
+  'candidate',
+  'leader',
+  'learner',
+  'joining',
+  'stopped',
+] as const satisfies readonly LiveRole[];
+
+export const NODE_STATES = ['running', 'paused', 'stopped'] as const;
+/**
+ * The calls of `window.tabraft` that one page may ask of another. Those of `node` act on the node that the page
+ * runs.
+ */
+export const CALL_METHODS = [
+  'raft.get',
+  'raft.transact',
+  'raft.openSession',
+  'raft.removeMember',
+  'abd.get',
+  'abd.put',
+  'ping',
+  'trace.page',
+  'tests.agent',
+  'node.pause',
+  'node.resume',
+  'node.restart',
+  'node.crash',
+  'node.campaign',
+  'node.wipe',
+] as const satisfies readonly (
+  `${'raft' | 'abd'}.${string}` | 'ping' | 'trace.page' | 'tests.agent' | `node.${NodeAction}`
+)[];
+export type CallMethod = (typeof CALL_METHODS)[number];
+const MAX_ARGUMENTS = 4;
+const MAX_LINKS = 128;
+export const MAX_PROBLEM_LENGTH = 4096;
+/** One page of a trace, in characters. */
+const MAX_PAGE_LENGTH = 256 * 1024;
+
+const LinkTrafficSchema = v.object({
+  peer: Id,
+  sent: Version,
+  received: Version,
+  dropped: Version,
+  delayed: Version,
+  held: Version,
+  duplicated: Version,
+  reordered: Version,
+  lost: Version,
+}) satisfies v.GenericSchema<LinkTraffic>;
+
+/** Short and plain, because the words stand in a member's row beside what this page says itself. */
+const Words = v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9 ._+-]{0,23}$/));
+/** What a page says about its device. */
+const DeviceSchema = v.object({ browser: Words, system: Words });
+export type TabDevice = v.InferOutput<typeof DeviceSchema>;
+
+/** The result of the call. Null: it has none. */
+const AnswerSchema = v.nullable(
+  v.union([
+    v.object({ outcome: v.literal('ok'), value: v.nullable(v.string()) }),
+    v.object({ outcome: v.literal('ok'), index: Version, term: Version }),
+    v.object({ outcome: v.literal('ok'), session: Version }),
+    v.object({ outcome: v.picklist(['failed', 'unknown']), reason: v.string(), code: v.string() }),
+    v.object({ ok: v.literal(true), rttMs: v.number() }),
+    v.object({ ok: v.literal(false), reason: v.string() }),
+    v.object({
+      lines: v.pipe(v.string(), v.maxLength(MAX_PAGE_LENGTH)),
+      next: v.nullable(Version),
+      newest: v.exactOptional(Version),
+    }),
+  ]),
+);
+export type CallResponse = v.InferOutput<typeof AnswerSchema>;
+
+export const Name = v.pipe(v.string(), v.maxLength(64));
+const Index = Version;
+const MAX_TERM_RUNS = 64;
+const MAX_LINES_LENGTH = 64 * 1024;
+
+const LogSchema = v.object({
+  first: Index,
+  last: Index,
+  snapshotIndex: Index,
+  commitIndex: Index,
+  seenCommitted: v.optional(Index),
+  appliedIndex: Index,
+  durableIndex: Index,
+  terms: v.pipe(v.array(v.tuple([Index, Index])), v.maxLength(MAX_TERM_RUNS)),
+}) satisfies v.GenericSchema<LogSummary>;
+
+const Names = v.pipe(v.array(Name), v.maxLength(MAX_LINKS), v.readonly());
+const TAGGED = { value: v.nullable(Name), counter: Index, writer: Name };
+const MAX_REGISTERS = 16;
+
+const RegistersSchema = v.object({
+  held: v.pipe(v.array(v.object({ key: Name, ...TAGGED })), v.maxLength(MAX_REGISTERS), v.readonly()),
+  hasMore: v.boolean(),
+  operation: v.nullable(
+    v.object({
+      kind: v.picklist(['read', 'write']),
+      key: Name,
+      queried: Names,
+      storing: v.nullable(v.object(TAGGED)),
+      stored: Names,
+      outcome: v.nullable(v.picklist(['ok', 'failed', 'unknown'])),
+    }),
+  ),
+});
+
+export const Key = v.pipe(v.string(), v.maxLength(MAX_KEY_LENGTH));
+const POSITION = { index: Index, term: Index };
+const LastWriteSchema = v.nullable(v.object({ ...POSITION, key: v.nullable(Key) }));
+const ChangeSchema = v.object({ op: Name, key: Name, val: v.nullable(Name) });
+
+export const BriefEntrySchema = v.object({
+  ...POSITION,
+  kind: Name,
+  data: v.nullable(v.pipe(v.array(ChangeSchema), v.maxLength(MAX_CHANGES), v.readonly())),
+  run: v.optional(v.object({ by: v.picklist(['test', 'lesson']), from: Index })),
+}) satisfies v.GenericSchema<unknown, BriefEntry>;
+
+const KnownContentSchema = v.object({ logEnd: v.nullable(v.object(POSITION)), lastWrite: LastWriteSchema });
+const ContentSchema = v.object({
+  entries: v.pipe(v.array(BriefEntrySchema), v.maxLength(SHOWN_ENTRIES), v.readonly()),
+  lastWrite: LastWriteSchema,
+});
+
+const DetailSchema = v.object({
+  votedFor: v.nullable(Name),
+  timer: v.nullable(v.object({ elapsedMs: v.number(), timeoutMs: v.number() })),
+  log: LogSchema,
+  progress: v.pipe(
+    v.array(
+      v.object({
+        name: Name,
+        state: v.picklist(['probe', 'replicate', 'snapshot']),
+        matchIndex: Index,
+        nextIndex: Index,
+      }),
+    ),
+    v.maxLength(MAX_LINKS),
+  ),
+  campaign: v.optional(v.object({ isPreVote: v.boolean(), granted: Names })),
+  registers: v.optional(RegistersSchema),
+  copy: v.optional(v.object({ key: Key, value: v.nullable(Name) })),
+  restored: v.optional(
+    v.object({
+      entries: Index,
+      registers: Index,
+      unapplied: v.optional(v.object({ index: Index, value: v.optional(v.nullable(Name)) })),
+    }),
+  ),
+}) satisfies v.GenericSchema<unknown, NodeDetail>;
+
+const MemberSchema = v.object({ id: Id, name: Name, kind: v.picklist(['voter', 'learner']) });
+
+/** What a page tells of its node. */
+export const LiveNodeSchema = {
+  role: v.picklist(ROLES),
+  term: Version,
+  leader: v.nullable(Name),
+  detail: DetailSchema,
+  members: v.optional(v.pipe(v.array(MemberSchema), v.maxLength(MAX_LINKS), v.readonly())),
+};
+
+const LabMessageSchema = v.variant('type', [
+  /** The fault rules that the sender knows. The receiver returns `token` once they are in force. */
+  v.object({
+    type: v.literal('rules'),
+    token: Version,
+    entries: v.pipe(v.array(RuleEntrySchema), v.maxLength(MAX_RULE_ENTRIES)),
+  }),
+  v.object({ type: v.literal('rules-ack'), token: Version }),
+  /** Asks the receiver to reload its page. */
+  v.object({ type: v.literal('reload') }),
+  /** Asks for a report. */
+  v.object({ type: v.literal('ask') }),
+  /** How the sender's node is, and what happened to its messages. */
+  v.object({
+    type: v.literal('report'),
+    state: v.picklist(NODE_STATES),
+    traffic: v.pipe(v.array(LinkTrafficSchema), v.maxLength(MAX_LINKS)),
+    /** The consistency test or the lesson that the sender runs. */
+    test: v.nullable(v.pipe(v.string(), v.maxLength(64))),
+    /** Null: the page does not say. */
+    device: v.optional(v.nullable(DeviceSchema), null),
+    /** Null: the page does not say, because it runs an earlier version. */
+    sight: v.optional(v.nullable(v.picklist(SIGHTS)), null),
+    /** The sender takes a `reload`. Absent: it runs an earlier version. */
+    canReload: v.optional(v.boolean()),
+    /** The paths of the sender's links that are not direct, by member. */
+    paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
+  }),
+  /** The sender wants to see for a while what the receiver's node does. */
+  v.object({
+    type: v.literal('watch'),
+    after: Version,
+    /** When the sender asked, by its own clock. The answer returns it. */
+    askedAt: v.optional(v.nullable(Time), null),
+    /** Null: the sender runs an earlier version, which reads no content. */
+    known: v.optional(v.nullable(KnownContentSchema), null),
+    /** The sender's own node may not know the members, so the answer names them. */
+    wantsMembers: v.optional(v.boolean()),
+    /** The sender takes the events of so many quick rounds at once. */
+    rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(ROUNDS_AT_REST)), 1),
+  }),
+  /** What the sender's node does: its state, and some of its newest events as JSON lines. */
+  v.object({
+    type: v.literal('live'),
+    ...LiveNodeSchema,
+    /** Events after number `after`, up to `last`. */
+    lines: v.pipe(v.string(), v.maxLength(MAX_LINES_LENGTH)),
+    skipped: Version,
+    after: Version,
+    last: Version,
+    askedAt: v.optional(v.nullable(Time), null),
+    /** The time of the node's own clock after these events. */
+    now: v.optional(v.nullable(Time), null),
+    /** Null: one of the two pages runs an earlier version. */
+    content: v.optional(v.nullable(ContentSchema), null),
+  }),
+  /** Asks for a call. The answer returns `token`. */
+  v.object({
+    type: v.literal('call'),
+    token: Version,
+    method: v.picklist(CALL_METHODS),
+    args: v.pipe(v.array(v.unknown()), v.maxLength(MAX_ARGUMENTS)),
+  }),
+  v.object({
+    type: v.literal('answer'),
+    token: Version,
+    answer: AnswerSchema,
+    /** The error of the call, in place of an answer. */
+    problem: v.nullable(v.pipe(v.string(), v.maxLength(MAX_PROBLEM_LENGTH))),
+  }),
+]);
+export type LabMessage = v.InferOutput<typeof LabMessageSchema>;
+
+const TYPES: readonly unknown[] = LabMessageSchema.options.map(({ entries }) => entries.type.literal);
+
+/** False: only a later release can know the type of this message. */
+export function isLabMessage(value: object): boolean {
+  return 'type' in value && TYPES.includes(value.type);
+}
+
+/** Null: the value is none of these messages, or its fields are invalid. */
+export function parseLabMessage(value: object): LabMessage | null {
+  const result = v.safeParse(LabMessageSchema, value);
+  return result.success ? result.output : null;
+}

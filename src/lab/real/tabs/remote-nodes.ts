@@ -1,0 +1,251 @@
+import type { LinkCounters, LinkTraffic, NodeAction } from '../../model/api.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
+import { InTurn } from './in-turn.ts';
+import { RollCall } from './roll-call.ts';
+import { isAsleep, type TabSight } from './visibility.ts';
+import type { LabStatus } from '../../node/contract.ts';
+import { NO_TRAFFIC } from '../../node/traffic.ts';
+
+/** The time between two requests for reports. */
+const ASK_PERIOD_MS = 1000;
+/** In an idle cluster, only one of so many requests is made. */
+const PERIODS_AT_REST = 5;
+/** How long a caller who needs reports now waits for tabs that may be frozen. */
+const REPORT_TIMEOUT_MS = 1000;
+/** A restart may have to wait for a worker that hangs. */
+const ACT_TIMEOUT_MS = 10_000;
+
+export type RemoteNodeReport = Extract<LabMessage, { type: 'report' }>;
+
+export interface RemoteNodesDeps {
+  connectedPages(): readonly string[];
+  pageOf(memberId: string): string | null;
+  send(page: string, message: LabMessage): boolean;
+  /** Asks this page's own node for its state, and tells all pages what is new. Gives up after a while. */
+  refresh(): Promise<unknown>;
+  /** The cluster is idle, and nobody reads the counts of its messages. */
+  isResting(): boolean;
+  /** The report about this page's own node. */
+  report(): RemoteNodeReport;
+  /** Calls this page's own `window.tabraft`. */
+  invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
+  /** A page that ran a consistency test or a lesson closed before the end. */
+  onTestAbandoned(): void;
+}
+
+/** A member, with the name that people use. */
+export interface RemoteMember {
+  readonly id: string;
+  readonly name: string;
+}
+
+/**
+ * `unsent`: the call never left this page. `threw`: the other page refused it. `ended`, `silent`: the outcome is
+ * unknown, because the connection ended or no answer came in time.
+ */
+export type RemoteCallOutcome =
+  | { readonly kind: 'answered'; readonly answer: CallResponse }
+  | { readonly kind: 'threw' | 'unsent' | 'ended' | 'silent'; readonly reason: string };
+
+interface Calling {
+  readonly page: string;
+  readonly done: (outcome: RemoteCallOutcome) => void;
+}
+
+/**
+ * The pages report to each other how their nodes are, and make calls for each other, over the control channels. So
+ * any tab can pause, crash and restart any node, and use it as a client would, whatever the fault rules are.
+ */
+export class RemoteNodes {
+  readonly #reports = new Map<string, RemoteNodeReport>();
+  /** How the tabs stood whose pages are gone, by member. */
+  readonly #lastSights = new Map<string, TabSight | null>();
+  readonly #calling = new Map<number, Calling>();
+  readonly #awaiting = new Set<RollCall>();
+  readonly #turns = new InTurn();
+  #asking: ReturnType<typeof setInterval> | null = null;
+  /** The state that all connected pages were last told. */
+  #told: RemoteNodeReport['state'] | null = null;
+  #nextToken = 1;
+  #periods = 0;
+
+  constructor(private readonly deps: RemoteNodesDeps) {}
+
+  close(): void {
+    this.setWatching(false);
+    const reason = 'This tab has ended its own run meanwhile.';
+    for (const { done } of this.#calling.values()) done({ kind: 'ended', reason });
+  }
+
+  /**
+   * Whether this page watches the others. Only then does it ask for numbers that merely increase, so an unwatched
+   * cluster stays idle.
+   */
+  setWatching(isWatching: boolean): void {
+    if (isWatching === (this.#asking !== null)) return;
+    if (this.#asking !== null) clearInterval(this.#asking);
+    this.#asking = isWatching ? setInterval(() => this.#askSome(), ASK_PERIOD_MS) : null;
+    if (isWatching) this.#ask(this.deps.connectedPages());
+  }
+
+  /** Numbers that merely increase can wait. Pages and this page's node tell news by themselves. */
+  #askSome(): void {
+    this.#periods += 1;
+    if (this.deps.isResting() && this.#periods % PERIODS_AT_REST !== 0) return;
+    void this.deps.refresh();
+    this.#ask(this.#turns.take(this.deps.connectedPages()));
+  }
+
+  /** Asks pages for reports. Returns those that are connected. */
+  #ask(pages: readonly string[]): string[] {
+    return pages.filter((page) => this.deps.send(page, { type: 'ask' }));
+  }
+
+  /** Resolves once all other pages have reported, or have taken too long. */
+  async askNow(): Promise<void> {
+    const reports = new RollCall(this.#ask(this.deps.connectedPages()), REPORT_TIMEOUT_MS);
+    this.#awaiting.add(reports);
+    await reports.missing;
+    this.#awaiting.delete(reports);
+  }
+
+  /** Another page asks for a report. */
+  async onAsk(page: string): Promise<void> {
+    await this.deps.refresh();
+    this.deps.send(page, this.deps.report());
+  }
+
+  /** Sends this node's report to all other pages. */
+  tell(): void {
+    const report = this.deps.report();
+    this.#told = report.state;
+    for (const page of this.deps.connectedPages()) this.deps.send(page, report);
+  }
+
+  /** Sends this node's report to all other pages if its state is new to them. */
+  tellNews(state: RemoteNodeReport['state']): void {
+    if (state !== this.#told) this.tell();
+  }
+
+  /** Sends this node's report to a page that has just connected. */
+  greet(page: string): void {
+    this.deps.send(page, this.deps.report());
+  }
+
+  /** The newest report about a member whose page is connected. Null: there is none. */
+  reportOf(memberId: string): RemoteNodeReport | null {
+    return this.#reports.get(memberId) ?? null;
+  }
+
+  /** Its browser has frozen the member's tab, or has discarded it to save memory. Both wake when they are shown. */
+  isAsleep(memberId: string): boolean {
+    const report = this.reportOf(memberId);
+    return report === null ? isAsleep(this.#lastSights.get(memberId) ?? null) : report.sight === 'frozen';
+  }
+
+  /** The members whose tabs run a consistency test or a lesson. */
+  testers(): string[] {
+    return [...this.#reports].filter(([, { test }]) => test !== null).map(([memberId]) => memberId);
+  }
+
+  onReport(page: string, memberId: string, report: RemoteNodeReport): void {
+    this.#reports.set(memberId, report);
+    this.#lastSights.delete(memberId);
+    for (const reports of this.#awaiting) reports.answered(page);
+  }
+
+  /** Another tab asks for a call. The answer also reports a failure. */
+  async onCall(page: string, { token, method, args }: LabMessage & { type: 'call' }): Promise<void> {
+    const told = { type: 'answer', token } as const;
+    try {
+      const answer = await this.deps.invoke(method, args);
+      this.deps.send(page, { ...told, answer, problem: null });
+    } catch (error) {
+      this.deps.send(page, {
+        ...told,
+        answer: null,
+        problem: messageOf(error).slice(0, MAX_PROBLEM_LENGTH),
+      });
+    }
+    if (method.startsWith('node.')) await this.deps.refresh();
+  }
+
+  onResponse({ token, answer, problem }: LabMessage & { type: 'answer' }): void {
+    this.#calling
+      .get(token)
+      ?.done(problem === null ? { kind: 'answered', answer } : { kind: 'threw', reason: problem });
+  }
+
+  /** A page has connected or disconnected. */
+  onPages(): void {
+    const connected = this.deps.connectedPages();
+    for (const { page, done } of this.#calling.values()) {
+      if (connected.includes(page)) continue;
+      done({ kind: 'ended', reason: 'The connection to that tab was lost meanwhile. It may have done it.' });
+    }
+    // Drop the reports of pages that are gone: they are no longer true.
+    for (const [memberId, { test, state, sight }] of this.#reports) {
+      const page = this.deps.pageOf(memberId);
+      if (page !== null && connected.includes(page)) continue;
+      this.#reports.delete(memberId);
+      // A node that has stopped leaves the others, and its tab is awake.
+      this.#lastSights.set(memberId, state === 'stopped' ? null : sight);
+      if (test !== null) this.deps.onTestAbandoned();
+    }
+  }
+
+  /** Asks the member's tab to act on its node. Throws the reason if that fails. */
+  async act(member: RemoteMember, action: NodeAction): Promise<void> {
+    const outcome = await this.call(member, `node.${action}`, [], ACT_TIMEOUT_MS);
+    // A restarted or wiped node comes back over a new connection, so the end of the old one is the answer.
+    const endsConnection = action === 'restart' || action === 'wipe';
+    if (outcome.kind === 'answered' || (outcome.kind === 'ended' && endsConnection)) return;
+    throw new Error(outcome.reason);
+  }
+
+  async call(
+    { id, name }: RemoteMember,
+    method: CallMethod,
+    args: readonly unknown[],
+    timeoutMs: number,
+  ): Promise<RemoteCallOutcome> {
+    const unsent = { kind: 'unsent', reason: `There is no connection to the tab of ${name}.` } as const;
+    const page = this.deps.pageOf(id);
+    if (page === null) return unsent;
+    const token = this.#nextToken;
+    this.#nextToken += 1;
+    const outcome = await new Promise<RemoteCallOutcome>((resolve) => {
+      const silence = `The tab of ${name} did not answer: it may be frozen, or busy. It may still do it.`;
+      const timer = setTimeout(() => resolve({ kind: 'silent', reason: silence }), timeoutMs);
+      const done = (answered: RemoteCallOutcome): void => {
+        clearTimeout(timer);
+        resolve(answered);
+      };
+      this.#calling.set(token, { page, done });
+      if (!this.deps.send(page, { type: 'call', token, method, args: [...args] })) done(unsent);
+    });
+    this.#calling.delete(token);
+    return outcome;
+  }
+}
+
+/** The counts of each directed link between members, from the reports of both ends. */
+export function linkCounters(
+  members: LabStatus['members'],
+  traffic: (memberId: string) => readonly LinkTraffic[],
+): LinkCounters[] {
+  const between = (one: string, other: string): LinkTraffic | undefined =>
+    traffic(one).find(({ peer }) => peer === other);
+  return members.flatMap((from) =>
+    members
+      .filter((to) => to.id !== from.id)
+      .map((to) => {
+        const { sent, dropped, delayed, held, duplicated, reordered, lost } =
+          between(from.id, to.id) ?? NO_TRAFFIC;
+        const delivered = between(to.id, from.id)?.received ?? 0;
+        const route = { from: from.name, to: to.name };
+        return { ...route, sent, delivered, dropped, delayed, held, duplicated, reordered, lost };
+      }),
+  );
+}

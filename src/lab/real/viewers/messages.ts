@@ -1,0 +1,100 @@
+import * as v from 'valibot';
+import { Id } from '../../../cluster/lab.ts';
+import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
+import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';
+
+/**
+ * The messages between a teacher's page and its followers. Anybody with the link of the class can send them, so both
+ * sides parse what they receive.
+ */
+
+const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const Text = v.pipe(v.string(), v.maxLength(2000));
+const MAX_OPTIONS = 8;
+export const MAX_SCENE_ENTRIES = 128;
+export const MAX_SCENE_CALLS = 12;
+
+const Flag = v.exactOptional(v.boolean());
+const DetailsSchema = v.object({
+  votes: Flag,
+  voters: Flag,
+  indexes: Flag,
+  heartbeats: Flag,
+  noOps: Flag,
+  entries: v.exactOptional(v.pipe(v.array(Count), v.maxLength(MAX_SCENE_ENTRIES), v.readonly())),
+});
+
+/** The sentence of the lesson that the teacher looks at. */
+const LessonSceneSchema = v.object({
+  title: Text,
+  step: Count,
+  steps: Count,
+  text: Text,
+  /** Teachers of releases before 0.5.0 send none. */
+  shows: v.optional(DetailsSchema),
+  question: v.nullable(
+    v.object({
+      id: Text,
+      options: v.pipe(v.array(Text), v.maxLength(MAX_OPTIONS)),
+      /** How often each option was chosen. Null: the teacher has not gone on yet. */
+      tally: v.nullable(v.pipe(v.array(Count), v.maxLength(MAX_OPTIONS))),
+    }),
+  ),
+});
+export type LessonScene = v.InferOutput<typeof LessonSceneSchema>;
+
+/** A call of the teacher's client. Its times are by the teacher's clock. */
+const CallSchema = v.object({
+  at: v.nullable(Name),
+  algorithm: v.picklist(['raft', 'abd']),
+  kind: v.picklist(['write', 'read', 'local-read']),
+  key: Key,
+  value: v.nullable(Name),
+  askedAt: Time,
+  answer: v.nullable(v.object({ outcome: v.picklist(['ok', 'failed', 'unknown']), at: Time })),
+});
+
+const SceneSchema = v.object({
+  type: v.literal('scene'),
+  leader: v.nullable(Name),
+  members: v.pipe(
+    v.array(v.object({ id: Id, name: Name, kind: v.picklist(['voter', 'learner']), reachable: v.boolean() })),
+    v.maxLength(MAX_MEMBERS),
+  ),
+  nodes: v.pipe(
+    v.array(v.object({ name: Name, state: v.picklist([...NODE_STATES, 'gone', 'asleep']) })),
+    v.maxLength(MAX_MEMBERS),
+  ),
+  rules: v.pipe(v.array(Rule), v.maxLength(256)),
+  live: v.pipe(v.array(v.object({ memberId: Id, ...LiveNodeSchema })), v.maxLength(MAX_MEMBERS)),
+  /** Teachers of earlier releases send no entries and no calls. */
+  entries: v.optional(v.pipe(v.array(BriefEntrySchema), v.maxLength(MAX_SCENE_ENTRIES))),
+  calls: v.optional(v.pipe(v.array(CallSchema), v.maxLength(MAX_SCENE_CALLS))),
+  lesson: v.nullable(LessonSceneSchema),
+});
+/** What the teacher's page shows now. */
+export type ClassScene = v.InferOutput<typeof SceneSchema>;
+
+const ToFollowerSchema = v.variant('type', [
+  SceneSchema,
+  /** The follower leaves the class, and becomes a member of this group's cluster. `isFirst`: it founds the cluster. */
+  v.object({
+    type: v.literal('group'),
+    secret: v.pipe(v.string(), v.regex(/^[\w-]{22}$/)),
+    isFirst: v.boolean(),
+  }),
+]);
+export type ToFollower = v.InferOutput<typeof ToFollowerSchema>;
+
+const AnswerSchema = v.object({ type: v.literal('answer'), question: Text, option: Count });
+export type ViewerAnswer = v.InferOutput<typeof AnswerSchema>;
+
+export function parseToFollower(message: object): ToFollower | null {
+  const parsed = v.safeParse(ToFollowerSchema, message);
+  return parsed.success ? parsed.output : null;
+}
+
+export function parseAnswer(message: object): ViewerAnswer | null {
+  const parsed = v.safeParse(AnswerSchema, message);
+  return parsed.success ? parsed.output : null;
+}

@@ -1,0 +1,121 @@
+import { type Mesh, createSecret } from '../../../cluster/lab.ts';
+import { parseAnswer, type ViewerAnswer, type ClassScene } from './messages.ts';
+import { classFragment } from './link.ts';
+import { TeacherKey, type Signed } from './signature.ts';
+import { enterRoom, type ClassNetwork } from './room.ts';
+
+/** The picture changes ten times a second. People on phones see enough with this pause (milliseconds). */
+const PAUSE_MS = 300;
+const GROUP_SIZE = 3;
+
+export interface ClassView {
+  readonly link: string;
+  readonly followers: number;
+}
+
+/** What the teacher's page does with its class. */
+export interface Classroom {
+  readonly view: ClassView;
+  /** How often each option of the question was chosen. */
+  tally(question: string, options: number): number[];
+  /** Everybody sees this soon. */
+  show(scene: ClassScene): void;
+  /**
+   * Gives each three followers a cluster of their own. One or two who are left over join the last group. Returns how
+   * many groups there are.
+   */
+  formGroups(): number;
+  close(): void;
+}
+
+/** The teacher's side of a class: shows to others what this page shows, and counts their answers. */
+export class Teacher implements Classroom {
+  #mesh: Mesh | null = null;
+  #scene: ClassScene | null = null;
+  /** What was sent last, in its signed form and as text. */
+  #signed: Signed | null = null;
+  #sent = '';
+  #timer: ReturnType<typeof setTimeout> | null = null;
+  /** The last answer of each page. */
+  readonly #answers = new Map<string, ViewerAnswer>();
+
+  private constructor(
+    private readonly key: TeacherKey,
+    private readonly onChange: () => void,
+  ) {}
+
+  static async open(network: ClassNetwork, onChange: () => void): Promise<Teacher> {
+    const teacher = new Teacher(await TeacherKey.create(), onChange);
+    teacher.#mesh = await enterRoom(teacher.key.secret, 'teacher', network, {
+      onChange,
+      onConnected: (page) => {
+        if (teacher.#signed !== null) teacher.#mesh?.send(page, teacher.#signed);
+      },
+      onMessage: (page, message) => teacher.#onMessage(page, message),
+    });
+    return teacher;
+  }
+
+  get view(): ClassView {
+    const { origin, pathname, search } = location;
+    return {
+      link: `${origin}${pathname}${search}${classFragment(this.key.secret)}`,
+      followers: this.#pages.length,
+    };
+  }
+
+  get #pages(): readonly string[] {
+    return this.#mesh?.connectedPages() ?? [];
+  }
+
+  tally(question: string, options: number): number[] {
+    const counts = Array.from({ length: options }, () => 0);
+    for (const answer of this.#answers.values())
+      if (answer.question === question && answer.option < options)
+        counts[answer.option] = (counts[answer.option] ?? 0) + 1;
+    return counts;
+  }
+
+  show(scene: ClassScene): void {
+    this.#scene = scene;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null;
+      void this.#send();
+    }, PAUSE_MS);
+  }
+
+  async #send(): Promise<void> {
+    const text = JSON.stringify(this.#scene);
+    if (this.#scene === null || text === this.#sent) return;
+    this.#sent = text;
+    const signed = await this.key.sign(this.#scene);
+    this.#signed = signed;
+    for (const page of this.#pages) this.#mesh?.send(page, signed);
+  }
+
+  formGroups(): number {
+    const pages = this.#pages;
+    const groups = Math.max(1, Math.floor(pages.length / GROUP_SIZE));
+    const secrets = Array.from({ length: groups }, () => createSecret());
+    for (const [at, page] of pages.entries()) {
+      const group = Math.min(groups - 1, Math.floor(at / GROUP_SIZE));
+      const secret = secrets[group] ?? '';
+      const message = { type: 'group', secret, isFirst: at === group * GROUP_SIZE };
+      void this.key.sign(message, page).then((signed) => this.#mesh?.send(page, signed));
+    }
+    return pages.length === 0 ? 0 : groups;
+  }
+
+  close(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#mesh?.close();
+  }
+
+  #onMessage(page: string, message: object): boolean {
+    const answer = parseAnswer(message);
+    if (answer === null) return false;
+    this.#answers.set(page, answer);
+    this.onChange();
+    return true;
+  }
+}

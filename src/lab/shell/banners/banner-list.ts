@@ -1,0 +1,122 @@
+import { LitElement, css, html, nothing } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { repeat } from 'lit/directives/repeat.js';
+import { controls } from '../../common/look/controls.ts';
+import { icon } from '../../common/look/icons.ts';
+import type { PageView } from '../../model/view.ts';
+import type { Banner } from './banner.ts';
+import { bannerStyles, bannerView } from './banner-view.ts';
+import { bannersOf } from './banners.ts';
+import * as words from '../texts/banners.ts';
+
+const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const;
+/** A join or an election usually ends within this time. */
+export const PATIENCE_MS = 3000;
+
+/** The wait before the banner of a state that usually passes. */
+type Patience =
+  | { readonly kind: 'idle' }
+  | { readonly kind: 'waiting'; readonly timer: ReturnType<typeof setTimeout> }
+  | { readonly kind: 'over' };
+
+/** The states that need an explanation, one box each. */
+@customElement('tabraft-banner-list')
+export class BannerList extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  #banners: readonly Banner[] = [];
+  /** The keys of the banners that the person has closed. Each is forgotten when its state ends. */
+  #closed: readonly string[] = [];
+  #patience: Patience = { kind: 'idle' };
+
+  static override readonly styles = [
+    controls,
+    bannerStyles,
+    css`
+      :host {
+        display: grid;
+        gap: var(--gap-2);
+      }
+      :host([hidden]) {
+        display: none;
+      }
+      wa-callout {
+        position: relative;
+        padding: var(--gap-3) var(--gap-4);
+      }
+      wa-callout:has(.close) strong {
+        padding-inline-end: var(--gap-5);
+      }
+      .close {
+        position: absolute;
+        inset-block-start: var(--gap-1);
+        inset-inline-end: var(--gap-1);
+      }
+    `,
+  ];
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#endWait();
+  }
+
+  override willUpdate(): void {
+    const banners = this.view === null ? [] : bannersOf(this.view);
+    if (banners.some(({ isPassing }) => isPassing)) this.#wait();
+    else this.#endWait();
+    this.#closed = this.#closed.filter((key) => banners.map(keyOf).includes(key));
+    this.#banners = banners
+      .filter(({ isPassing = false }) => !isPassing || this.#patience.kind === 'over')
+      .filter((banner) => !this.#closed.includes(keyOf(banner)));
+    this.hidden = this.#banners.length === 0;
+  }
+
+  #wait(): void {
+    if (this.#patience.kind !== 'idle') return;
+    const timer = setTimeout(() => {
+      this.#patience = { kind: 'over' };
+      this.requestUpdate();
+    }, PATIENCE_MS);
+    this.#patience = { kind: 'waiting', timer };
+  }
+
+  #endWait(): void {
+    if (this.#patience.kind === 'waiting') clearTimeout(this.#patience.timer);
+    this.#patience = { kind: 'idle' };
+  }
+
+  override render(): unknown {
+    return repeat(
+      this.#banners,
+      ({ id }) => id,
+      (banner) => this.#renderBanner(banner),
+    );
+  }
+
+  #renderBanner(banner: Banner): unknown {
+    const { level, action, isClosable = action === null } = banner;
+    return html`<wa-callout variant=${VARIANTS[level]}>
+      ${bannerView(banner)} ${isClosable ? this.#closeButton(banner) : nothing}
+    </wa-callout>`;
+  }
+
+  #closeButton(banner: Banner): unknown {
+    const close = (): void => {
+      this.#closed = [...this.#closed, keyOf(banner)];
+      this.requestUpdate();
+    };
+    return html`<wa-button class="close" appearance="plain" size="s" @click=${close}
+      >${icon('failed')}<span class="hidden-text">${words.hide}</span></wa-button
+    >`;
+  }
+}
+
+/** One id can stand for states of different gravity, such as little space and none. Their titles differ. */
+function keyOf({ id, title }: Banner): string {
+  return `${id} ${title}`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-banner-list': BannerList;
+  }
+}

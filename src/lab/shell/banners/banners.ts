@@ -1,0 +1,150 @@
+import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../../cluster/lab.ts';
+import { openTab } from '../../model/texts/actions.ts';
+import { hasEnded, type PageView } from '../../model/view.ts';
+import type { Banner, BannerOffer } from './banner.ts';
+import { isBrokenOnPurpose, quorumBanner } from './quorum-banner.ts';
+import * as text from '../texts/banners.ts';
+
+const RELOAD: BannerOffer = { label: text.reload, action: { kind: 'reload' } };
+const RESTART: BannerOffer = { label: text.restartNode, action: { kind: 'restart' } };
+const JOIN_AGAIN: BannerOffer = { label: text.joinAsAnother, action: { kind: 'restart' } };
+const OPEN_TAB: BannerOffer = { label: openTab, action: { kind: 'open-tab' } };
+
+const PAUSED = warning('paused', text.paused, { label: text.resumeNode, action: { kind: 'resume' } });
+const REMOVED = warning('removed', text.removed, { label: text.rejoin, action: { kind: 'rejoin' } });
+const DISCARDED = info('discarded', text.discarded, {
+  label: text.dismiss,
+  action: { kind: 'dismiss-discarded' },
+});
+
+/** The browser keeps this page from tabs on other devices. */
+const BLOCKED: Readonly<Record<NonNullable<PageView['blockedBy']>, Banner>> = {
+  prompt: warning('network-prompt', text.networkPrompt),
+  denied: warning('network-denied', text.networkDenied),
+  'no-webrtc': warning('no-webrtc', text.noWebRtc),
+};
+
+const UPDATES: Readonly<Record<NonNullable<PageView['offline']['update']>, Banner>> = {
+  version: info('new-version', text.newVersion, RELOAD),
+  configuration: info('new-configuration', text.newConfiguration, RELOAD),
+};
+
+/**
+ * What the person should know and could do about it, the most serious first. States that the stage shows and mends
+ * have no banner.
+ */
+export function bannersOf(view: PageView): Banner[] {
+  if (hasEnded(view.phase)) return phaseBanners(view);
+  // The lesson itself explains what it has broken.
+  const isInLesson = view.lesson !== null && view.lesson.now.kind !== 'over';
+  return [
+    ...(view.paused && !isOnStage(view) ? [PAUSED] : []),
+    ...phaseBanners(view).filter(({ id }) => !(isInLesson && id === 'no-quorum')),
+    ...spaceBanners(view),
+    ...signalingBanners(view),
+    ...(view.blockedBy === null ? [] : [BLOCKED[view.blockedBy]]),
+    // A reload would end a test or a lesson.
+    ...(view.offline.update === null || isInLesson || view.test?.report === null
+      ? []
+      : [UPDATES[view.offline.update]]),
+  ];
+}
+
+/** The states in which everything works. They get a small mark in the header, and no banner. */
+export function marksOf(view: PageView): Banner[] {
+  const { phase, status, signaling } = view;
+  if (hasEnded(phase)) return [];
+  const isObserver = phase === 'ready' && status.role === 'observer';
+  return [
+    ...(signaling.state === 'lost' ? [serverLost(view)] : []),
+    ...(isObserver ? [info('observer', text.observer(status.members.length))] : []),
+    ...(view.isReplaced ? [info('replaced', text.replaced)] : []),
+    ...(view.wasDiscarded ? [DISCARDED] : []),
+  ];
+}
+
+/** Only a member has a card, with the button that resumes or restarts it. */
+function isOnStage({ status }: PageView): boolean {
+  return status.members.some(({ id }) => id === status.memberId);
+}
+
+function phaseBanners(view: PageView): Banner[] {
+  switch (view.phase) {
+    case 'starting':
+    case 'alone':
+    case 'ready':
+      return [];
+    case 'joining':
+      return [{ ...joining(view), isPassing: !view.isRefused }];
+    case 'no-quorum':
+      return isBrokenOnPurpose(view) ? [] : [{ ...quorumBanner(view), isPassing: true }];
+    case 'stopped':
+      return [stopped(view)];
+    case 'crashed':
+      if (view.isTakenOver === true) return [info('taken-over', text.takenOver, JOIN_AGAIN)];
+      return isOnStage(view) ? [] : [warning('crashed', text.crashed(view.phaseDetail), RESTART)];
+    case 'removed':
+      return [REMOVED];
+  }
+}
+
+function joining({ phaseDetail, isRefused, isSupplied, joinLink }: PageView): Banner {
+  if (isRefused) return warning('joining', text.noRoom(phaseDetail));
+  if (isSupplied) return info('joining', text.receiving(phaseDetail));
+  // The secret of a link that lost its case is that of another cluster, which nobody has.
+  const fragment = parseFragment(new URL(joinLink).hash);
+  const isDoubtful = fragment.kind === 'secret' && mayHaveLostItsCase(fragment.secret);
+  return info('joining', isDoubtful ? text.doubtfulLink(phaseDetail) : text.joining(phaseDetail));
+}
+
+function stopped({ status, phaseDetail, stopCode }: PageView): Banner {
+  const reason = status.stoppedReason ?? phaseDetail ?? text.unknownReason;
+  if (stopCode === 'newer-version') return warning('outdated', text.outdated(reason), RELOAD);
+  // Wiping loses nothing only if a majority of the voters has the data without this one.
+  const voters = status.members.filter(({ kind }) => kind === 'voter');
+  const { length: left } = voters.filter(({ id, reachable }) => reachable && id !== status.memberId);
+  const words =
+    status.room === 'short'
+      ? text.stoppedWithoutSpace(reason)
+      : text.stopped(reason, 2 * left > voters.length);
+  return { id: 'stopped', level: 'error', ...words, action: RELOAD };
+}
+
+/** This browser or that of another member has little space left for this site. */
+function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
+  if (room === 'short') return [warning('space', text.noSpace)];
+  if (fullMembers !== undefined) return [warning('space-elsewhere', text.noSpaceElsewhere(fullMembers))];
+  return room === 'low' ? [warning('space', text.littleSpace)] : [];
+}
+
+function signalingBanners(view: PageView): Banner[] {
+  const { state, detail } = view.signaling;
+  if (state === 'refused') return [warning('signaling-refused', text.signalingRefused(detail))];
+  if (state === 'full') return [warning('cluster-full', text.clusterFull(detail))];
+  // The lost server may be why this tab finds no cluster.
+  if (state === 'lost' && view.phase === 'joining')
+    return [{ ...serverLost(view), isClosable: true, isPassing: true }];
+  return [];
+}
+
+function serverLost({ phase, signaling: { detail, url } }: PageView): Banner {
+  const isMember = phase === 'ready' || phase === 'no-quorum';
+  // A certificate that the browser no longer takes looks like a lost server. The browser does not tell them apart.
+  return hasOwnCertificate(url)
+    ? warning('signaling-lost', text.certificateForgotten(detail, isMember), OPEN_TAB)
+    : warning('signaling-lost', text.signalingLost(detail, isMember));
+}
+
+/** No public authority confirms a name of a local network, so its server has made its own certificate. */
+function hasOwnCertificate(url: string): boolean {
+  const { protocol, hostname } = new URL(url);
+  return protocol === 'wss:' && isLocalHost(hostname);
+}
+
+function info(id: string, words: text.Words, action: BannerOffer | null = null): Banner {
+  return { id, level: 'info', ...words, action };
+}
+
+function warning(id: string, words: text.Words, action: BannerOffer | null = null): Banner {
+  return { id, level: 'warning', ...words, action };
+}

@@ -1,0 +1,57 @@
+import { LitElement, html } from 'lit';
+import { customElement, property, state } from 'lit/decorators.js';
+import { controls } from '../../common/look/controls.ts';
+import { hearsNoLeader, type PageView } from '../../model/view.ts';
+import * as text from '../texts/announcer.ts';
+import * as ownNode from '../texts/own-node.ts';
+import { statusText } from '../texts/status.ts';
+
+/** Tells screen readers of this tab's node, of elections and of changes of faults. */
+@customElement('tabraft-announcer')
+export class LiveAnnouncer extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  @state() private text = '';
+
+  #leader: string | null = null;
+  #rules: readonly string[] = [];
+
+  static override readonly styles = [controls];
+
+  override willUpdate(): void {
+    const { view } = this;
+    if (view === null) return;
+    const said = [this.#election(view), this.#faults(view)].filter((sentence) => sentence !== null);
+    if (said.length > 0) this.text = said.join(' ');
+  }
+
+  override render(): unknown {
+    const { view } = this;
+    return html`<div class="hidden-text">
+      <p>${ownNode.thisNodeIs} ${view?.status.name ?? ownNode.noName}</p>
+      <p role="status" aria-label=${ownNode.state} aria-atomic="true">
+        ${view && (view.simulated?.seatText ?? statusText(view, hearsNoLeader(view)))}
+      </p>
+      <p role="status" aria-label=${text.subject}>${this.text}</p>
+    </div>`;
+  }
+
+  #election({ status: { leader, term } }: PageView): string | null {
+    if (leader === this.#leader) return null;
+    this.#leader = leader;
+    return leader === null ? text.noLeader : text.leads(leader, term);
+  }
+
+  #faults({ rules }: PageView): string | null {
+    const ids = rules.map(({ id }) => id);
+    const before = this.#rules;
+    if (ids.length === before.length && ids.every((id) => before.includes(id))) return null;
+    this.#rules = ids;
+    return ids.length === 0 ? text.noRules : text.rules(ids.length);
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-announcer': LiveAnnouncer;
+  }
+}

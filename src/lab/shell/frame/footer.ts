@@ -1,0 +1,76 @@
+import { LitElement, css, html } from 'lit';
+import { customElement, property } from 'lit/decorators.js';
+import { version } from '../../../../package.json';
+import { controls } from '../../common/look/controls.ts';
+import { formatCount } from '../../model/texts/format.ts';
+import type { OfflineView, PageView } from '../../model/view.ts';
+import * as text from '../texts/footer.ts';
+
+const OFFLINE: Readonly<Record<OfflineView['state'], string>> = {
+  preparing: text.preparing,
+  ready: text.ready,
+  impossible: text.impossible,
+};
+
+/** The quiet foot of the panel: the server, offline use, what was lost, and the version. */
+@customElement('tabraft-footer')
+export class Footer extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      footer {
+        display: flex;
+        flex-wrap: wrap;
+        gap: 0 var(--gap-3);
+        padding-block: var(--gap-3);
+        font-size: 0.75rem;
+        line-height: 1.6;
+        overflow-wrap: anywhere;
+      }
+      .server {
+        flex-basis: 100%;
+      }
+      .counter + .counter::before {
+        content: '· ';
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    return html`<footer class="soft">
+      ${this.view === null ? null : this.#renderState(this.view)}
+      <span class="version">${text.release.replace('{version}', version)}</span>
+    </footer>`;
+  }
+
+  #renderState({ signaling, offline, status }: PageView): unknown {
+    const counters = Object.entries(status.counters).filter(([, count]) => count > 0);
+    return html`
+      <span class="server">
+        ${text.signaling} ${signaling.state} · ${signaling.url}
+        ${signaling.state === 'connected' ? null : signaling.detail}
+      </span>
+      <span>${text.offlineUse} ${OFFLINE[offline.state]} ${offline.detail}</span>
+      <span>
+        ${
+          counters.length === 0
+            ? text.nothingLost
+            : counters.map(
+                ([what, count]) =>
+                  html`<span class="counter"
+                    >${what.replaceAll('-', ' ')} <span class="number">${formatCount(count)}</span></span
+                  > `,
+              )
+        }
+      </span>
+    `;
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-footer': Footer;
+  }
+}

@@ -1,0 +1,95 @@
+import { LitElement, html, nothing, svg } from 'lit';
+import { customElement, property, query } from 'lit/decorators.js';
+import { ActionEvent } from '../../common/action.ts';
+import { controls } from '../../common/look/controls.ts';
+import { icon } from '../../common/look/icons.ts';
+import type { PageView } from '../../model/view.ts';
+import { GoToEvent } from '../../common/go-to.ts';
+import { styles } from './header-styles.ts';
+import { popoverStyles } from '../../common/look/popover-styles.ts';
+import * as text from '../texts/header.ts';
+import './theme-switch.ts';
+import { SIMULATED_VIEWS, viewOf, VIEWS } from '../sections/views.ts';
+
+/** The bar at the top of the page: the views, the kind of cluster, and a menu with the rest. */
+@customElement('tabraft-header')
+export class Header extends LitElement {
+  @property({ attribute: false }) view: PageView | null = null;
+  /** The id of the place that shows. */
+  @property({ attribute: false }) here = '';
+  @query('#menu') private readonly menu?: HTMLElement;
+
+  static override readonly styles = [controls, popoverStyles, styles];
+
+  override render(): unknown {
+    const { view } = this;
+    return html`<div class="bar">${BRAND} ${view === null ? nothing : this.#controls(view)}</div>`;
+  }
+
+  #controls(view: PageView): unknown {
+    const isSimulated = view.simulated !== undefined;
+    return html`
+      ${this.#nav(isSimulated)}
+      ${isSimulated ? nothing : html`<tabraft-status-mark .view=${view}></tabraft-status-mark>`}
+      ${this.#kinds(isSimulated)}
+      <button class="more" popovertarget="menu" aria-label=${text.menu}>${icon('menu')}</button>
+      <div id="menu" popover role="group" aria-label=${text.menu}>
+        ${this.#kinds(isSimulated)}
+        ${isSimulated ? nothing : html`<button class="present" @click=${this.#present}>${text.present}</button>`}
+        <tabraft-theme-switch></tabraft-theme-switch>
+      </div>
+    `;
+  }
+
+  #nav(isSimulated: boolean): unknown {
+    const views = isSimulated ? SIMULATED_VIEWS : VIEWS;
+    const current = viewOf(this.here, views);
+    return html`<nav aria-label=${text.views}>
+      ${views.map(
+        (view) =>
+          html`<button
+            aria-current=${view === current ? 'page' : nothing}
+            @click=${() => this.dispatchEvent(new GoToEvent(view.places[0].id))}
+          >
+            ${view.label}
+          </button>`,
+      )}
+    </nav>`;
+  }
+
+  #kinds(isSimulated: boolean): unknown {
+    return html`<div class="kinds" role="group" aria-label=${text.kind}>
+      ${this.#kind(text.real, 'show-real', !isSimulated)}
+      ${this.#kind(text.simulated, 'simulate', isSimulated)}
+    </div>`;
+  }
+
+  #kind(label: string, kind: 'simulate' | 'show-real', isShown: boolean): unknown {
+    if (isShown)
+      return html`<span aria-current="true">${label}<span class="hidden-text">${text.shown}</span></span>`;
+    const show = (): void => {
+      this.menu?.hidePopover();
+      this.dispatchEvent(new ActionEvent({ kind }));
+    };
+    return html`<button @click=${show}>${label}</button>`;
+  }
+
+  readonly #present = (): void => {
+    this.menu?.hidePopover();
+    this.dispatchEvent(new Event('present'));
+  };
+}
+
+/** Three tabs, tied together. */
+const BRAND = html`<h1>
+  ${svg`<svg viewBox="0 0 24 24" aria-hidden="true">
+    <path d="M2.5 4.5h5v15h-5zM9.5 4.5h5v15h-5zM16.5 4.5h5v15h-5zM1 9h22M1 15h22" />
+  </svg>`}
+  tabraft
+</h1>`;
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-header': Header;
+  }
+}

@@ -1,0 +1,123 @@
+import { addressedView, pathTo, replaceView } from '../site/address-bar.ts';
+import { challengeNamedBy } from '../simulated/challenges/catalog.ts';
+import '../play/challenges.ts';
+import type { ActionEvent } from '../common/action.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import { LabApp } from './app.ts';
+import { destinationOf, viewName } from './sections/view-name.ts';
+import type { SimulateWish } from '../model/simulation.ts';
+import { SimulatedController } from '../simulated/controller.ts';
+import '../play/free-play.ts';
+import { keep, restore, type KeptRun } from '../simulated/kept-run.ts';
+import '../play/rule-switches.ts';
+import * as text from '../simulated/texts/player.ts';
+import '../play/time-bar.ts';
+
+/** The page draws its words this often. The diagram moves with every frame. */
+const REFRESH_MS = 80;
+/** A longer time between two frames is not made up. */
+const MAX_FRAME_MS = 100;
+
+interface Page {
+  readonly app: LabApp;
+  readonly controller: SimulatedController;
+}
+
+let shown: Page | null = null;
+
+/** Shows the simulated cluster in place of the real one, whose node keeps running. */
+export async function showSimulated(real: LabApp, { lesson, place, link }: SimulateWish): Promise<void> {
+  const isNew = shown === null;
+  const page = (shown ??= createPage(real));
+  const { app, controller } = page;
+  const kept = isNew ? keptRunOf(page, link) : null;
+  const addressed = destinationOf(addressedView());
+  if (isNew && real.controller === null) {
+    document.title = text.title;
+    startAt(app, place ?? (addressed.isSimulated ? addressed.place : 'play'));
+  }
+  if (kept !== null && lesson === undefined) controller.report(restore(controller, kept));
+  else if (link !== undefined) controller.report(openLink(page, link, addressed.isSimulated));
+  const wanted = lesson === undefined ? place : 'lessons';
+  app.arriveAt(wanted ?? app.here);
+  if (!real.hidden) await swap(real, app);
+  if (wanted !== undefined) app.showPlace(wanted);
+  if (lesson !== undefined) {
+    // A lesson gives the focus to its button, unless something else has it.
+    app.blur();
+    controller.lesson({ do: 'begin', name: lesson });
+  }
+}
+
+/** Shows the real cluster again. */
+export async function showReal(real: LabApp, place: string): Promise<void> {
+  // A page that was opened by the link to a moment has no node yet.
+  if (real.controller === null) {
+    location.assign(pathTo(null));
+    return;
+  }
+  real.arriveAt(place);
+  if (shown !== null) await swap(shown.app, real);
+}
+
+/** The first view of a link takes the link's own entry in the history, so that one Back leaves it. */
+function startAt(app: LabApp, place: string): void {
+  replaceView(viewName({ isSimulated: true, place }));
+  app.here = place;
+}
+
+async function openLink({ app, controller }: Page, link: string, namesView: boolean): Promise<void> {
+  await controller.perform({ do: 'open', link });
+  if (namesView || challengeNamedBy(controller.player.timeline.setup) === undefined) return;
+  startAt(app, 'challenges');
+  app.showPlace('challenges');
+}
+
+/** Keeps the page's run from now on. Returns the run from before the reload, unless a newly opened link replaces it. */
+function keptRunOf({ app, controller }: Page, link: string | undefined): KeptRun | null {
+  const { before } = new TabMemory(app, 'simulated-run', () => ({ run: keep(controller), link }));
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  const isNewLink = link !== undefined && (link !== before.link || navigation?.type === 'navigate');
+  return isNewLink ? null : (before.run ?? null);
+}
+
+function createPage(real: LabApp): Page {
+  const controller = new SimulatedController(location.origin + location.pathname);
+  const app = new LabApp(true);
+  app.controller = controller;
+  app.hidden = true;
+  controller.playback.subscribe(() => app.requestUpdate());
+  app.addEventListener('tabraft-action', ({ detail }: ActionEvent) => {
+    if (detail.kind === 'show-real') void showReal(real, real.here);
+  });
+  real.after(app);
+  runFrames(app, controller);
+  return { app, controller };
+}
+
+/** The pressed button is gone, so the focus goes to the top of the other page. */
+async function swap(from: LabApp, to: LabApp): Promise<void> {
+  from.hidden = true;
+  to.hidden = false;
+  to.requestUpdate();
+  await to.updateComplete;
+  to.tabIndex = -1;
+  to.focus({ preventScroll: true });
+  scrollTo(0, 0);
+}
+
+/** Virtual time stands still while the page or the simulated cluster is hidden. */
+function runFrames(app: LabApp, controller: SimulatedController): void {
+  let last = performance.now();
+  let refreshedAt = 0;
+  const onFrame = (now: number): void => {
+    if (!app.hidden) void controller.player.onFrame(Math.min(MAX_FRAME_MS, Math.max(0, now - last)));
+    last = now;
+    if (now - refreshedAt >= REFRESH_MS) {
+      refreshedAt = now;
+      controller.refresh();
+    }
+    requestAnimationFrame(onFrame);
+  };
+  requestAnimationFrame(onFrame);
+}

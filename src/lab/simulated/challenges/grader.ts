@@ -1,0 +1,142 @@
+import { operationsOf } from '../../../check/history/history.ts';
+import { checkOperations, type Verdict } from '../../../check/linearizability.ts';
+import { snapshotIndex } from '../../../core/raft/state.ts';
+import type { SimNode } from '../../../sim/nodes/node.ts';
+import type { SteeredCall } from '../../../sim/steered/calls.ts';
+import type { Act } from '../../../sim/steered/script.ts';
+import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
+import type { Challenge, ChallengeName, ChallengeCondition } from './catalog.ts';
+
+export interface Grade {
+  readonly name: ChallengeName;
+  readonly conditions: readonly { readonly id: ChallengeCondition; readonly isMet: boolean }[];
+  readonly isSolved: boolean;
+  /** The number of writes so far. */
+  readonly writes: number;
+}
+
+/** How often the checker may look at its clock. A real clock would make the grade depend on the machine. */
+const CHECKER_BUDGET = 100;
+
+/**
+ * Grades one run of a challenge. It looks after every event, so the grade does not depend on the pace. It must exist
+ * before the run's first event.
+ */
+export class Grader {
+  /** The conditions that have held at some moment. */
+  readonly #seen = new Set<ChallengeCondition>();
+  /** The terms whose leader has been examined. */
+  readonly #terms = new Set<number>();
+  #ofHistory: { readonly events: number; readonly met: readonly ChallengeCondition[] } | null = null;
+
+  constructor(
+    private readonly challenge: Challenge,
+    private readonly run: SteeredRun,
+  ) {
+    run.onStep = () => this.#look();
+  }
+
+  /** `acts`: those up to the present. */
+  grade(acts: readonly Act[]): Grade {
+    const { calls, violation } = this.run;
+    if (this.#ofHistory?.events !== calls.events)
+      this.#ofHistory = { events: calls.events, met: this.#judge() };
+    const met = new Set([...this.#seen, ...this.#ofHistory.met]);
+    if (violation === null) met.add('noViolation');
+    const conditions = this.challenge.conditions.map((id) => ({ id, isMet: met.has(id) }));
+    if (!acts.every(isRecordedInFull)) conditions.push({ id: 'singleCalls', isMet: false });
+    return {
+      name: this.challenge.name,
+      conditions,
+      isSolved: conditions.every(({ isMet }) => isMet),
+      writes: calls.all.filter(({ kind }) => kind === 'write').length,
+    };
+  }
+
+  #look(): void {
+    const nodes = this.run.world.members();
+    const leaders = nodes.filter(({ isUp, raft }) => isUp && raft.role === 'leader');
+    if (leaders.length > 1) this.#seen.add('twoLeaders');
+    for (const { id, raft } of leaders) {
+      const { log } = raft;
+      for (const { index, term } of this.run.calls.entries.values())
+        if (term < raft.term && index > snapshotIndex(raft) && log.termAt(index) !== term)
+          this.#seen.add('leaderLacksWrite');
+      if (this.#terms.has(raft.term)) continue;
+      this.#terms.add(raft.term);
+      // The new leader has already appended to the log with which it won.
+      let length = log.lastIndex;
+      while (log.termAt(length) === raft.term) length -= 1;
+      if (nodes.some((node) => node.id !== id && lengthOf(node) > length)) this.#seen.add('shorterLogWins');
+    }
+  }
+
+  #judge(): ChallengeCondition[] {
+    const calls = this.run.calls.all.filter(isLinearizableCall);
+    const ended = (kind: SteeredCall['kind'], outcome: string): SteeredCall[] =>
+      calls.filter((call) => call.kind === kind && call.answer?.outcome === outcome);
+    const reads = ended('read', 'ok');
+    const acknowledged = ended('write', 'ok');
+    const unknown = ended('write', 'unknown');
+    const verdict = this.#verdict();
+    // The write has happened if the history cannot be explained without it.
+    const hasHappened = (write: SteeredCall): boolean =>
+      reads.some(({ key, value }) => key === write.key && value === write.value) &&
+      this.#verdict(write) === 'not linearizable';
+    const holds = {
+      linearizable: verdict === 'linearizable',
+      notLinearizable: verdict === 'not linearizable',
+      acknowledged: acknowledged.length > 0,
+      staleRead: reads.some((read) => isStale(read, acknowledged, calls)),
+      unknownWrite: unknown.length > 0,
+      unknownIsRead: verdict === 'linearizable' && unknown.some(hasHappened),
+    };
+    return (Object.keys(holds) as (keyof typeof holds)[]).filter((id) => holds[id]);
+  }
+
+  #verdict(without?: SteeredCall): Verdict {
+    const history = operationsOf(
+      this.run.calls.history((call) => call !== without && isLinearizableCall(call)),
+    );
+    if (!history.ok) return 'unknown';
+    let looks = 0;
+    const limits = { timeLimitMs: CHECKER_BUDGET, explainLimitMs: 0, now: () => (looks += 1) };
+    return checkOperations(history.operations, limits).verdict;
+  }
+}
+
+/** A local read promises nothing. */
+function isLinearizableCall({ kind, algorithm }: SteeredCall): boolean {
+  return kind !== 'local-read' && algorithm === 'raft';
+}
+
+/** The history has one key for each call. It would misrepresent a transaction, and the checker would see false harm. */
+function isRecordedInFull(act: Act): boolean {
+  if (act[0] === 'write') return act[2].length === 1 && act[2][0]?.op === 'SET';
+  return act[0] !== 'read' || act[2].length === 1;
+}
+
+/** A crashed node has only what is on its disk. */
+function lengthOf({ isUp, raft, disk }: SimNode): number {
+  return isUp ? raft.log.lastIndex : (disk.image.entries.at(-1)?.index ?? snapshotIndex(raft));
+}
+
+/** Whether a write was acknowledged before the read began, and the read has returned an older value. */
+function isStale(
+  read: SteeredCall,
+  acknowledged: readonly SteeredCall[],
+  calls: readonly SteeredCall[],
+): boolean {
+  const sources = calls.filter(
+    (call) =>
+      call.kind === 'write' && call.key === read.key && call.value === read.value && !precedes(read, call),
+  );
+  return acknowledged.some(
+    (write) =>
+      write.key === read.key && precedes(write, read) && sources.every((source) => precedes(source, write)),
+  );
+}
+
+function precedes(call: SteeredCall, later: SteeredCall): boolean {
+  return call !== later && call.answer !== null && call.answer.ms <= later.askedMs;
+}

@@ -1,0 +1,99 @@
+import { buildCache, buildIn, pageCache } from './offline-contract.ts';
+import { ask } from './server.ts';
+
+/** In the cache of a build: all its files are there. */
+const COMPLETE = 'complete';
+/** A connection that hangs must not keep later attempts waiting. */
+const FILE_TIMEOUT_MS = 60_000;
+
+/** dist/build.json, which scripts/offline-build.ts writes. */
+interface BuildList {
+  readonly build: string;
+  /** The hash of each file, by its address within the folder. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/** The builds of the page that this browser keeps. */
+export class Builds {
+  /** `folder` is the address of the page's folder. */
+  constructor(private readonly folder: string) {}
+
+  /** The page of the newest build that is complete. */
+  async page(): Promise<Response | undefined> {
+    return find(this.folder, pageCache(this.folder));
+  }
+
+  /** A file of any build. The names of files contain a hash, so builds never disagree. */
+  async file(request: Request): Promise<Response | undefined> {
+    return find(request);
+  }
+
+  async isComplete(build: string): Promise<boolean> {
+    return (await find(this.#address(COMPLETE), buildCache(this.folder, build))) !== undefined;
+  }
+
+  /** Keeps the server's build. Rejects if a file is missing or of another build. */
+  async keepNewest(): Promise<void> {
+    await navigator.locks.request(`${pageCache(this.folder)} keep`, async () => {
+      const { build, files } = (await (await this.#get('build.json')).json()) as BuildList;
+      if (!(await this.isComplete(build))) await this.#keepFiles(build, files);
+      const page = await this.#get('');
+      const html = await page.text();
+      if (buildIn(html) !== build) throw new Error('The server has got another build meanwhile');
+      await this.#makeNewest(build, new Response(html, { headers: page.headers }));
+    });
+  }
+
+  async #keepFiles(build: string, files: BuildList['files']): Promise<void> {
+    const cacheName = buildCache(this.folder, build);
+    const cache = await caches.open(cacheName);
+    await Promise.all(
+      Object.entries(files).map(async ([path, integrity]) => {
+        // An earlier attempt may have ended half-way.
+        if ((await cache.match(this.#address(path))) !== undefined) return;
+        await cache.put(this.#address(path), await this.#get(path, { integrity }));
+      }),
+    ).catch(async (error: unknown) => {
+      if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
+      // The node needs the space more than the copy: it stops if it cannot write.
+      await caches.delete(cacheName);
+      throw new Error('This browser has no space left for this address', { cause: error });
+    });
+    await cache.put(this.#address(COMPLETE), new Response());
+  }
+
+  async #makeNewest(build: string, page: Response): Promise<void> {
+    const previous = buildIn((await (await this.page())?.text()) ?? '');
+    if (previous !== build) await this.#deleteUnused([build, previous ?? build]);
+    const cache = await caches.open(pageCache(this.folder));
+    await cache.put(this.folder, page);
+  }
+
+  /** Keeps the previous build for now: a tab may have just got its page, and not have its lock yet. */
+  async #deleteUnused(builds: readonly string[]): Promise<void> {
+    const { held = [] } = await navigator.locks.query();
+    const used = new Set([
+      ...held.map(({ name }) => name),
+      ...builds.map((build) => buildCache(this.folder, build)),
+    ]);
+    for (const name of await caches.keys())
+      if (name.startsWith(buildCache(this.folder, '')) && !used.has(name)) await caches.delete(name);
+  }
+
+  async #get(path: string, init?: RequestInit): Promise<Response> {
+    const signal = AbortSignal.timeout(FILE_TIMEOUT_MS);
+    const response = await ask(this.#address(path), { cache: 'no-cache', signal, ...init });
+    if (response?.ok === true) return response;
+    throw new Error(`The server does not answer with ${path === '' ? 'the page' : path}`);
+  }
+
+  #address(path: string): string {
+    return new URL(path, this.folder).href;
+  }
+}
+
+/** A cache that cannot be read must not keep the server's files from the page. */
+async function find(request: Request | string, cacheName?: string): Promise<Response | undefined> {
+  const options = { ignoreVary: true, ...(cacheName === undefined ? {} : { cacheName }) };
+  return caches.match(request, options).catch(() => undefined);
+}

@@ -1,0 +1,13 @@
+import { IceServers } from '../../cluster/lab.ts';
+import type { PageConfig } from '../../config/schema.ts';
+import { loadConfig } from './load-config.ts';
+
+/** The host may put new credentials into config.json before the old ones expire. */
+export function createIceServers(
+  { iceServers }: Pick<PageConfig, 'iceServers'>,
+  onFailure: (reason: string) => void,
+): IceServers {
+  const mayExpire = iceServers.some(({ credential }) => credential !== undefined);
+  const ask = async (): Promise<RTCIceServer[]> => (await loadConfig()).iceServers;
+  return new IceServers(iceServers.length === 0 ? null : iceServers, mayExpire ? ask : null, onFailure);
+}

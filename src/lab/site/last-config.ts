@@ -1,0 +1,56 @@
+import { parseConfig, type Config } from '../../config/schema.ts';
+import { UnreachableError } from './start-error.ts';
+import { pageCache } from './offline-contract.ts';
+import { newestBuild, patienceMs, within } from './server.ts';
+
+/**
+ * The server's configuration, or the last one that it gave to this browser if it does not answer. `fresh` rejects with
+ * an `UnreachableError` then.
+ */
+export async function freshOrLast(fresh: Promise<Config>): Promise<Config> {
+  // A late answer is for the next reload.
+  const remembering = fresh.then((config) => {
+    void remember(config);
+    return config;
+  });
+  // It may reject before this function looks at it.
+  remembering.catch(() => undefined);
+  const last = await remembered();
+  if (last === null) return remembering;
+  const reached = remembering.catch(async (error: unknown) => {
+    // A newer build may have options that this one refuses.
+    if (error instanceof UnreachableError || (await isOutdated())) return null;
+    throw error;
+  });
+  return (await within(patienceMs(location.hostname), reached)) ?? last;
+}
+
+async function isOutdated(): Promise<boolean> {
+  const newest = await newestBuild();
+  return newest !== null && newest !== document.documentElement.dataset['build'];
+}
+
+/** Servers at several addresses of one origin have configurations of their own. */
+function folder(): string {
+  return new URL('.', location.href).href;
+}
+
+/** In a cache, because a browser writes `localStorage` to its disk only after some time. */
+async function remember(config: Config): Promise<void> {
+  try {
+    const cache = await caches.open(pageCache(folder()));
+    await cache.put(`${folder()}config.json`, Response.json(config));
+  } catch {
+    // A browser that stores nothing for this page does not open it offline either.
+  }
+}
+
+async function remembered(): Promise<Config | null> {
+  try {
+    const stored = await caches.match(`${folder()}config.json`, { cacheName: pageCache(folder()) });
+    const checked = parseConfig(await stored?.json());
+    return checked.ok ? checked.config : null;
+  } catch {
+    return null;
+  }
+}

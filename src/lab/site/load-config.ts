@@ -1,0 +1,65 @@
+import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../../config/schema.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { decodeText, indexOfInvalid, INVALID_REASON } from '../../text/decode.ts';
+import { freshOrLast } from './last-config.ts';
+import { isGatewayError } from './server.ts';
+import { StartError, UnreachableError } from './start-error.ts';
+
+/**
+ * Returns the host’s configuration, or its last one if it does not answer, with what the page’s address overrides.
+ * Throws a `StartError`.
+ */
+export async function loadConfig(): Promise<PageConfig> {
+  const config = await freshOrLast(fetchConfig());
+  const overridden = applyUrlOverrides(config, new URLSearchParams(location.search));
+  if (!overridden.ok) throw new StartError('The page’s address is not valid', overridden.problems);
+  return overridden.config;
+}
+
+/** Reads `config.json` beside the page. A host without one gets the defaults. Throws a `StartError`. */
+async function fetchConfig(): Promise<Config> {
+  const response = await fetch('config.json', { cache: 'no-store' }).catch((error: unknown) => {
+    throw new UnreachableError('config.json cannot be loaded', [
+      `The server does not answer: ${messageOf(error)}`,
+    ]);
+  });
+  // A static host sends the file as it was saved.
+  const text = decodeText(new Uint8Array(await response.arrayBuffer()));
+  const parsed = parseConfig(isMissing(response, text) ? {} : await parseAnswer(response, text));
+  if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
+  if (parsed.config.signaling.turnSecret !== null)
+    throw new StartError('config.json is not valid', [
+      'signaling.turnSecret: this host shows it to everybody; only tabraft’s server keeps it',
+    ]);
+  return parsed.config;
+}
+
+/** Some hosts answer every path for which they have no file with their index.html. */
+function isMissing({ ok, status }: Response, text: string): boolean {
+  return status === 404 || status === 410 || (ok && text.trimStart().startsWith('<'));
+}
+
+async function parseAnswer({ ok, status, statusText }: Response, text: string): Promise<unknown> {
+  let json: unknown;
+  try {
+    // JSON.parse accepts the mark of invalid bytes within a text.
+    if (indexOfInvalid(text) !== -1) throw new SyntaxError(INVALID_REASON);
+    json = JSON.parse(text);
+  } catch (error) {
+    if (ok) {
+      // Loaded on demand, because it only describes errors.
+      const { jsonError } = await import('../../text/json.ts');
+      const problem = `It is not JSON: ${messageOf(jsonError(text) ?? error)}`;
+      throw new StartError('config.json is not valid', [problem]);
+    }
+  }
+  if (ok) return json;
+  // tabraft's own server lists the problems.
+  const { problems } = (json ?? {}) as { problems?: unknown };
+  if (!Array.isArray(problems)) {
+    const Problem = isGatewayError(status) ? UnreachableError : StartError;
+    throw new Problem('config.json cannot be loaded', [`The server answered ${status} ${statusText}`]);
+  }
+  const title = status === 403 ? 'The server does not know this address' : 'config.json is not valid';
+  throw new StartError(title, problems.map(String));
+}

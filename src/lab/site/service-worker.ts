@@ -1,0 +1,91 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import { Builds } from './builds.ts';
+import { buildIn, type KeepResponse } from './offline-contract.ts';
+import { ask, patienceMs, within } from './server.ts';
+
+// Opens the page without its server. docs/internals/lab.md has the design.
+
+/** The part of a service worker's scope that this script uses. TypeScript's library for pages does not have it. */
+interface ServiceWorkerScope {
+  readonly registration: ServiceWorkerRegistration;
+  readonly clients: { claim(): Promise<void> };
+  skipWaiting(): Promise<void>;
+  addEventListener(type: 'install', listener: () => void): void;
+  addEventListener(type: 'fetch', listener: (event: FetchEvent) => void): void;
+  addEventListener(type: 'message', listener: (event: LongMessageEvent) => void): void;
+}
+
+interface FetchEvent extends Event {
+  readonly request: Request;
+  respondWith(response: Promise<Response>): void;
+  waitUntil(work: Promise<unknown>): void;
+}
+
+interface LongMessageEvent extends MessageEvent {
+  waitUntil(work: Promise<unknown>): void;
+}
+
+const scope = self as unknown as ServiceWorkerScope;
+const folder = scope.registration.scope;
+const patience = patienceMs(new URL(folder).hostname);
+const builds = new Builds(folder);
+
+/** Files whose names tell their content: `assets/main-B2x.js`, `theme.js?0123abcd`. */
+const HASHED = /^(?:assets\/[^?]+|[\w.-]+\?[\da-f]{8})$/;
+const PAGE = /^(?:index\.html)?(?:\?.*)?$/;
+/** How long a tab waits for a new build before it opens with the one that the browser has. */
+const NEW_BUILD_MS = 3000;
+
+// The worker keeps no state of a build, so a new one can replace it under running tabs.
+scope.addEventListener('install', () => void scope.skipWaiting());
+
+scope.addEventListener('fetch', (event) => {
+  const { method, mode, url } = event.request;
+  if (method !== 'GET' || !url.startsWith(folder)) return;
+  const path = url.slice(folder.length).replace(/#.*/, '');
+  if (mode === 'navigate') {
+    if (PAGE.test(path)) event.respondWith(servePage(event));
+  } else if (HASHED.test(path)) {
+    event.respondWith(serveFile(event.request));
+  }
+});
+
+scope.addEventListener('message', (event) => {
+  const { type } = event.data as { type?: unknown };
+  // A newer page may ask for something else.
+  if (type === 'keep') event.waitUntil(keep().then((response) => event.ports[0]?.postMessage(response)));
+});
+
+async function serveFile(request: Request): Promise<Response> {
+  return (await builds.file(request)) ?? fetch(request);
+}
+
+/** The server's page, once the browser has all files of its build. Else the one that the browser has. */
+async function servePage(event: FetchEvent): Promise<Response> {
+  const { request } = event;
+  const kept = await builds.page();
+  if (kept === undefined) return fetch(request);
+  const response = await within(patience, ask(request));
+  if (response === null) return kept;
+  const build = response.ok ? buildIn(await response.clone().text()) : null;
+  // Null: a login page, an error, the dev server, or another program at this address.
+  if (build === null || (await builds.isComplete(build))) return response;
+  const keeping = builds.keepNewest().then(
+    () => builds.page(),
+    // The browser has no room for the build, or the host alters files. The server's page works as without this worker.
+    () => within(patience, ask(request)),
+  );
+  event.waitUntil(keeping);
+  return (await within(Math.max(patience, NEW_BUILD_MS), keeping)) ?? kept;
+}
+
+async function keep(): Promise<KeepResponse> {
+  try {
+    // A first visit, or a reload that passed the worker by, is not yet under its control.
+    await scope.clients.claim();
+    await builds.keepNewest();
+    return { isReady: true, problem: null };
+  } catch (error) {
+    return { isReady: (await builds.page()) !== undefined, problem: messageOf(error) };
+  }
+}

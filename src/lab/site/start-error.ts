@@ -1,0 +1,23 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import type { Fatal } from '../shell/frame/fatal-error.ts';
+
+/** The page cannot start. It has a title, and a line for each problem. */
+export class StartError extends Error {
+  constructor(
+    readonly title: string,
+    readonly problems: string[],
+    readonly advice?: string,
+  ) {
+    super(problems.join('\n'));
+  }
+}
+
+/** The server is stopped, or cannot be reached. */
+export class UnreachableError extends StartError {}
+
+/** What the page shows instead of the cluster. */
+export function fatalOf(error: unknown): Fatal {
+  if (!(error instanceof StartError)) return { title: 'This tab cannot start', problems: [messageOf(error)] };
+  const { title, problems, advice } = error;
+  return { title, problems, ...(advice === undefined ? {} : { advice }) };
+}

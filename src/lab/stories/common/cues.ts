@@ -1,0 +1,96 @@
+import type { FaultRule } from '../../../faults/rule.ts';
+import { findNode } from '../../../sim/steered/actor.ts';
+import type { Act } from '../../../sim/steered/script.ts';
+import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
+
+/**
+ * A fault, a timeout or a client's call. A number is a wait in virtual milliseconds. No cue looks at the state of a node,
+ * so only the rule can make two runs differ.
+ */
+export type Cue = number | ((run: SteeredRun) => Promise<void>);
+
+/** A message takes 100 ms, and a disk this long. All waits of the stories follow from these two. */
+export const DISK_MS = 20;
+/** From a timeout until the candidate has its votes, but nobody has its no-op. */
+export const VOTES_MS = 300;
+/** From a timeout until all followers know that the new leader's no-op is committed. */
+export const ELECTION_MS = 700;
+/** From a write until the leader has committed it, but no follower knows that. */
+export const COMMIT_MS = 250;
+/** From a call until it is answered, and the followers know of its commit. */
+export const CALL_MS = 450;
+/** A heartbeat reaches a node, which then repairs its log and finishes its calls. */
+export const REPAIR_MS = 1100;
+/** Long enough to see a crash or a restart. */
+export const GLANCE_MS = 150;
+/** Longer than any story. */
+const NEVER_MS = 60_000;
+
+type Fault = Omit<FaultRule, 'id'>;
+
+function act(what: Act): Cue {
+  return (run) => run.perform(what);
+}
+
+export const timeOut = (name: string): Cue => act(['campaign', name]);
+export const crash = (name: string): Cue => act(['crash', name]);
+export const restart = (name: string): Cue => act(['restart', name]);
+export const read = (at: string): Cue => act(['read', at, ['x'], NEVER_MS]);
+export const localRead = (at: string): Cue => act(['local-read', at, ['x']]);
+
+export function write(at: string, key: string, value: number, timeoutMs = NEVER_MS): Cue {
+  return act(['write', at, [{ op: 'SET', key, val: String(value) }], timeoutMs]);
+}
+
+/** Replaces all faults of the network. Without arguments, it heals the network. */
+export function network(...faults: (Fault | Fault[])[]): Cue {
+  const rules = faults.flat().map((fault, place) => ({ ...fault, id: `story:${place}` }));
+  return async (run) => {
+    await run.perform(['clear-rules', run.actor.rules.map(({ id }) => id)]);
+    await run.perform(['set-rules', rules]);
+  };
+}
+
+/** Each letter of a group is a member: `cut('AB', 'C')`. */
+export function cut(group: string, others: string): Fault[] {
+  return [drop(group, others), drop(others, group)];
+}
+
+export function drop(from: string, to: string, ...messages: string[]): Fault {
+  return { kind: 'drop', from: from.split(''), to: to.split(''), ...(messages.length > 0 && { messages }) };
+}
+
+/** Loses the messages of a member that are in flight. A crash alone would let them arrive. */
+export function loseMessagesOf(name: string): Cue {
+  return async (run) => {
+    const sender = nodeOf(run, name).id;
+    const flights = [...run.world.network.flights.values()].filter(({ message }) => message.from === sender);
+    for (const { id } of flights) await run.perform(['drop', id]);
+  };
+}
+
+/** No write that begins on a slow disk ends within the story. */
+export function disk(name: string, speed: 'slow' | 'normal'): Cue {
+  return (run) => {
+    nodeOf(run, name).disk.slowMs = speed === 'slow' ? NEVER_MS : 0;
+    return Promise.resolve();
+  };
+}
+
+/** Asks for one change that gives the votes of some members to others. Each letter is a member. */
+export function moveVotes(at: string, from: string, to: string): Cue {
+  return (run) => {
+    const { process, driver } = nodeOf(run, at);
+    const each = (names: string, kind: 'promote' | 'demote') =>
+      names.split('').map((name) => ({ kind, id: nodeOf(run, name).id }));
+    const changes = [...each(to, 'promote'), ...each(from, 'demote')];
+    process.run(() => driver.request({ kind: 'change', changes }, NEVER_MS, () => undefined));
+    return run.world.settle();
+  };
+}
+
+function nodeOf({ world }: SteeredRun, name: string): NonNullable<ReturnType<typeof findNode>> {
+  const node = findNode(world, name);
+  if (node === undefined) throw new Error(`The story has no member ${name}.`);
+  return node;
+}

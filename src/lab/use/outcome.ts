@@ -1,0 +1,64 @@
+import { html, nothing, type TemplateResult } from 'lit';
+import { ActionEvent } from '../common/action.ts';
+import { formatMs } from '../model/texts/format.ts';
+import { icon } from '../common/look/icons.ts';
+import { label } from '../common/look/label.ts';
+import { describeOperation, describeOutcome, describeTag } from './texts/operation.ts';
+import type { OperationRecord } from './operation.ts';
+import { RevealEvent } from '../common/reveal.ts';
+import * as text from '../common/texts/outcome.ts';
+
+export const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
+/** How an operation ended: an icon, the word, its result, and the time that it took. */
+export function outcomeView({ operation, result, at }: OperationRecord): TemplateResult {
+  if (result === null) return html`<span class="mark soft">${icon('running')}${text.running}</span>`;
+  const { outcome } = result.outcome;
+  // ABD returns the counter of its tag as `index`.
+  const isAbd = 'algorithm' in operation && operation.algorithm === 'abd';
+  const detail =
+    isAbd && 'index' in result.outcome
+      ? describeTag(result.outcome.index, at ?? null)
+      : describeOutcome(result.outcome);
+  return html`<strong class="mark ${TONES[outcome]}" title=${text.meanings[outcome]}
+      >${icon(outcome)}${outcome}</strong
+    >
+    <span class="detail">${detail}</span>
+    <span class="number soft">${formatMs(result.durationMs)}</span>`;
+}
+
+/** The reason why an operation ended as unknown, or a button that asks for it. Registers have no log, and so no story. */
+export function whyView(record: OperationRecord): unknown {
+  const { id, operation, result, story } = record;
+  const isTold = !('algorithm' in operation) || operation.algorithm === 'raft';
+  if (result?.outcome.outcome !== 'unknown' || !isTold) return nothing;
+  const ask = ({ currentTarget }: Event): void => {
+    currentTarget?.dispatchEvent(new ActionEvent({ kind: 'explain', id }));
+  };
+  if (story === undefined)
+    return html`<wa-button appearance="outlined" size="s" @click=${ask}
+      >${label(text.why, text.whyOf(describeOperation(operation)))}</wa-button
+    >`;
+  const { event, sentences } = story;
+  const show = ({ currentTarget }: Event): void => {
+    if (event !== null) currentTarget?.dispatchEvent(new RevealEvent(event));
+  };
+  return html`<p class="story">${sentences.join(' ')}</p>
+    <wa-button appearance="plain" size="s" @click=${ask}>${text.askAgain}</wa-button>
+    ${
+      event === null
+        ? nothing
+        : html`<wa-button appearance="plain" size="s" @click=${show}>${text.showInTimeline}</wa-button>`
+    }`;
+}
+
+/** The outcome of the last operation, which screen readers announce. Its place stays while there is none. */
+export function latestOutcome(record: OperationRecord | null, hint: string): TemplateResult {
+  return html`<p class="latest small" role="status" aria-label=${text.latest} aria-atomic="true">
+    ${record === null ? html`<span class="soft">${hint}</span>` : outcomeView(record)}
+    ${
+      record?.result?.outcome.outcome === 'unknown' && record.operation.kind !== 'get'
+        ? html`<span class="soft">${text.readKeys}</span>`
+        : nothing
+    }
+  </p>`;
+}

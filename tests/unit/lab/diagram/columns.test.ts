@@ -1,0 +1,110 @@
+import { describe, expect, test } from 'vitest';
+import type { LogEntryView } from '../../../../src/lab/model/api.ts';
+import { labelsOf, type EntryLabel } from '../../../../src/lab/common/entry-label.ts';
+import {
+  bandsOf,
+  columnsOf,
+  rangeOf,
+  widthOf,
+  type LogColumn,
+} from '../../../../src/lab/diagram/findings/columns.ts';
+import type { LogSummary } from '../../../../src/lab/node/contract.ts';
+import { logOf, noOp, written } from './support.ts';
+
+const isShown = ({ kind }: EntryLabel): boolean => kind === 'write';
+
+/** In `kinds`, each character is an entry: `w` a write, `.` one of the cluster's own, and `?` an unknown one. */
+function entriesOf(kinds: string): LogEntryView[] {
+  return kinds
+    .split('')
+    .flatMap((kind, at) => (kind === '?' ? [] : kind === 'w' ? written(at + 1, 'x', '1') : noOp(at + 1)));
+}
+
+/** A fold of own entries is in round brackets, and any other in square ones. */
+function spelled(columns: readonly LogColumn[]): string {
+  const spell = (column: LogColumn): string =>
+    column.kind === 'entry'
+      ? rangeOf(column)
+      : column.isOwn
+        ? `(${rangeOf(column)})`
+        : `[${rangeOf(column)}]`;
+  return columns.map(spell).join(' ');
+}
+
+describe('the columns of the logs', () => {
+  test.each([
+    ['an empty log has none', '', [], 50, ''],
+    ['a new cluster has one fold', '......', [], 50, '(1–6)'],
+    ['each run of own entries is one fold', '...ww.w..', [], 50, '(1–3) 4 5 (6) 7 (8–9)'],
+    ['own entries push no write out of a small room', `.w${'.'.repeat(40)}`, [], 11, '(1) 2 (3–42)'],
+    ['the oldest writes are folded if the room is full', '.wwwww', [], 12, '[1–4] 5 6'],
+    ['unknown entries are not called the cluster’s own', '??.w', [], 50, '[1–3] 4'],
+    ['nor is a fold whose first entry is unknown', '?.w', [], 50, '[1–2] 3'],
+    ['a wanted entry is never folded', '......w', [3], 50, '(1–2) 3 (4–6) 7'],
+    ['wanted entries are drawn even without room', 'wwwww', [0, 2, 9, 1], 1, '1 2 [3–5]'],
+  ])('%s', (_, kinds, wanted, room, expected) => {
+    const logs = [logOf(kinds.length), logOf(Math.min(1, kinds.length)), null];
+    expect(spelled(columnsOf(logs, labelsOf(entriesOf(kinds)), { wanted, isShown }, room))).toBe(expected);
+  });
+
+  test('stand side by side within the room, however long the log is', () => {
+    const entries = Array.from({ length: 40 }, (_, back) => written(1_000_000 - back, 'colour', 'blue'));
+    const columns = columnsOf([logOf(1_000_000)], labelsOf(entries), { wanted: [], isShown }, 30);
+    expect(spelled(columns)).toBe('[1–999997] 999998 999999 1000000');
+    expect(columns.map(({ left }) => left)).toEqual(columns.map((_, at) => widthOf(columns.slice(0, at))));
+    expect(widthOf(columns)).toBeLessThanOrEqual(30);
+  });
+
+  test('show the cluster’s own entries where two logs conflict', () => {
+    const logs = [1, 2].map((term) => logOf(1, { terms: [[1, term]] }));
+    const labelOf = labelsOf([noOp(1, 1), noOp(1, 2)]);
+    expect(spelled(columnsOf(logs, labelOf, { wanted: [], isShown }, 50))).toBe('1');
+  });
+
+  test('do not call a fold the cluster’s own if one log has a write there', () => {
+    const logs = [noOp(1), written(1, 'x', '1')].map((entry) => logOf(1, { entries: [entry] }));
+    expect(spelled(columnsOf(logs, labelsOf([]), { wanted: [], isShown }, 0))).toBe('[1]');
+  });
+
+  test('show their own writes for two logs with the same index and term', () => {
+    const logs = ['1', '2'].map((val) => logOf(1, { entries: [written(1, 'x', val)] }));
+    const [column] = columnsOf(logs, labelsOf([written(1, 'x', '1')]), { wanted: [], isShown }, 50);
+    expect(column?.kind === 'entry' && column.boxes.map(({ label }) => label.text)).toEqual(['x=1', 'x=2']);
+  });
+});
+
+describe('terms', () => {
+  const termsOf = (...runs: [number, number][]): Partial<LogSummary> => ({ terms: runs });
+  const entries = [
+    noOp(1, 1),
+    noOp(2),
+    written(3, 'x', '1'),
+    noOp(4),
+    noOp(5),
+    noOp(5, 3),
+    written(6, 'x', '2', 3),
+  ];
+  const logs = [logOf(5, termsOf([1, 1], [2, 2])), logOf(6, termsOf([1, 1], [2, 2], [5, 3]))];
+  const columns = columnsOf(logs, labelsOf(entries), { wanted: [], isShown }, 50);
+
+  test('that conflict are never folded', () => {
+    expect(spelled(columns)).toBe('(1–2) 3 (4) 5 6');
+  });
+
+  test('have a band only above columns that are of one term in all logs', () => {
+    const covered = bandsOf(columns, logs).map(({ term, left, width }) => [
+      term,
+      spelled(columns.filter((column) => column.left >= left && column.left < left + width - 0.01)),
+    ]);
+    expect(covered).toEqual([
+      [2, '3 (4)'],
+      [3, '6'],
+    ]);
+  });
+});
+
+test('a test’s entries fold into one named cell, even if the first log lacks them', () => {
+  const entries = [written(1, 'x', '1'), { ...written(9, 'k', '1'), run: { by: 'test', from: 2 } as const }];
+  const columns = columnsOf([logOf(1), logOf(9)], labelsOf(entries), { wanted: [], isShown }, 50);
+  expect(columns.at(-1)).toMatchObject({ kind: 'fold', from: 2, to: 9, scripts: ['test'] });
+});

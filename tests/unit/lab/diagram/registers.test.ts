@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { spokenRegisters } from '../../../../src/lab/diagram/stage/rows/registers.ts';
+import type { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
+import { elected, responseOf, runFor } from '../simulated/support.ts';
+
+const rowsOf = ({ view }: SimulatedController): string[] => view.live.nodes.map(spokenRegisters);
+
+test('the picture of ABD follows a write, a read, and a read that writes back', async () => {
+  const controller = await elected();
+  const { abd, faults } = controller.api;
+  const run = async (call: Promise<unknown>): Promise<string[]> => {
+    await responseOf(controller, call);
+    await runFor(controller, 500);
+    return rowsOf(controller);
+  };
+  await faults.preset('isolate', 'C');
+  const held = 'x is 1, with the tag 1·A';
+  expect(await run(abd.put('x', '1'))).toEqual([
+    `${held}. 1 query (write x): A B. 2 store 1·A: A B → ok`,
+    held,
+    '',
+  ]);
+  expect((await run(abd.get('x')))[0]).toBe(`${held}. 1 query (read x): A B. 2 store: not needed → ok`);
+
+  await faults.clear();
+  await faults.preset('isolate', 'B');
+  expect(await run(abd.get('x'))).toEqual([
+    `${held}. 1 query (read x): A C. 2 store 1·A: A C → ok`,
+    held,
+    held,
+  ]);
+});
+
+test('the registers of a test and of a finished lesson leave the user’s in view', async () => {
+  const controller = await elected();
+  const { abd } = controller.api;
+  for (const key of ['x', 'lesson:x', ...Array.from({ length: 8 }, (_, at) => `test-4f9k2a-${at}`)])
+    await responseOf(controller, abd.put(key, '1'));
+  await responseOf(controller, abd.put('lesson:x', null));
+  await runFor(controller, 500);
+  expect(rowsOf(controller)[1]).toBe('x is 1, with the tag 1·A');
+});

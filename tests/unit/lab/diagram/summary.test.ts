@@ -1,0 +1,184 @@
+import { expect, test } from 'vitest';
+import type { FaultRule } from '../../../../src/lab/model/api.ts';
+import { faultOf } from '../../../../src/lab/diagram/findings/link-faults.ts';
+import { summaryOf } from '../../../../src/lab/diagram/findings/summary.ts';
+import { faultsOfLink } from '../../../../src/lab/diagram/texts/stage/link-faults.ts';
+import { sentenceFor } from '../../../../src/lab/diagram/stage/top/sentence.ts';
+import { both, drawn, logOf, momentWith, type Member } from './support.ts';
+
+function sentence(
+  members: Record<string, Member>,
+  rules: FaultRule[] = [],
+  seats = 3,
+  isAbd = false,
+): string {
+  const cluster = drawn(momentWith(members, rules));
+  const summary = summaryOf({ ...cluster, seats, algorithm: isAbd ? 'abd' : 'raft' });
+  const { head, tail } = sentenceFor(summary, cluster.figures, 'A');
+  return `${head} ${tail}`;
+}
+
+const leader = { role: 'leader' } as const;
+const crashed = { state: 'stopped' } as const;
+const back = { restored: { entries: 3, registers: 0 } };
+const healthy = { A: leader, B: {}, C: {} };
+const x = (value: string) => ({ copy: { key: 'x', value } });
+
+test.each<[string, Record<string, Member>, FaultRule[]?]>([
+  ['A is alone. Three tabs can lose one, and go on.', { A: leader }],
+  ['A leads. Only the leader votes, until another tab joins.', { A: leader, B: { kind: 'learner' } }],
+  ['A leads. All three copies agree.', healthy],
+  ['A leads. All three copies agree.', { ...healthy, B: back }],
+  [
+    'All are back, with their data. B leads. All three copies agree.',
+    { A: back, B: { ...back, ...leader }, C: back },
+  ],
+  [
+    'A is back, with its data. B and C are not heard. Writes here wait for B or C.',
+    { A: back, B: { state: 'gone' }, C: { state: 'gone' } },
+  ],
+  [
+    'B and C have crashed. Nobody leads. Nobody can write: that takes two of three. D and E are learners, without a vote.',
+    { A: {}, B: crashed, C: crashed, D: { kind: 'learner' }, E: { kind: 'learner' } },
+  ],
+  ['A leads. Both copies agree.', { A: leader, B: {} }],
+  ['A leads. Some copies are behind.', { ...healthy, C: { log: logOf(2) } }],
+  ['A leads. Some copies are behind.', { ...healthy, C: { log: logOf(3, { commitIndex: 2 }) } }],
+  ['A leads. The copies differ.', { A: { ...leader, ...x('1') }, B: x('1'), C: x('2') }],
+  ['A leads. The copies differ.', { A: leader, B: x('1'), C: x('2') }],
+  [
+    'A leads. All three copies agree.',
+    { A: { ...leader, ...x('1') }, B: {}, C: { copy: { key: 'y', value: '2' } } },
+  ],
+  ['D has crashed. A leads. A majority can write.', { ...healthy, D: { ...crashed, kind: 'learner' } }],
+  [
+    'A has crashed. C leads. Two of three can still write.',
+    { A: { ...leader, ...crashed }, B: {}, C: leader },
+  ],
+  [
+    'A has crashed. Nobody leads. Writes wait until a majority elects a leader.',
+    { A: { ...leader, ...crashed }, B: {}, C: {} },
+  ],
+  [
+    'A is paused. B asks for votes. Writes wait until a majority elects a leader.',
+    { A: { ...leader, state: 'paused' }, B: { role: 'candidate' }, C: {} },
+  ],
+  [
+    'B and C have crashed. A leads without a majority. Nobody can write: that takes two of three.',
+    { A: leader, B: crashed, C: crashed },
+  ],
+  [
+    'B has crashed. C is not heard. A leads without a majority. Nobody can write: that takes two of three.',
+    { A: leader, B: crashed, C: { state: 'gone' } },
+  ],
+  ['A has crashed. Nobody leads. Nobody can write.', { A: crashed }],
+  [
+    'Four members are not heard. Writes here wait for two more voters.',
+    { A: {}, B: { state: 'asleep' }, C: { state: 'gone' }, D: { state: 'gone' }, E: { state: 'gone' } },
+  ],
+  [
+    'A is cut off. A leads without a majority. Writes wait until a majority elects a leader.',
+    healthy,
+    both('A', 'BC'),
+  ],
+  [
+    'A has crashed. C is cut off. Nobody leads. Nobody can write: that takes two of three.',
+    { A: crashed, B: {}, C: {} },
+    [
+      { id: 'isolate:C:out', kind: 'drop', from: 'C' },
+      { id: 'isolate:C:in', kind: 'drop', to: 'C' },
+    ],
+  ],
+  [
+    'A is cut off. B and A claim to lead. Two of three can still write.',
+    { A: leader, B: { ...leader, term: 3 }, C: { term: 3 } },
+    both('A', 'BC'),
+  ],
+  [
+    'A leads without a majority. Writes wait until a majority elects a leader.',
+    { A: leader, B: { term: 3 }, C: { term: 3 } },
+  ],
+  [
+    'A, B and C are cut off. A leads without a majority. Nobody can write: that takes two of three.',
+    healthy,
+    [{ id: 'all', kind: 'drop' }],
+  ],
+  ['The link A–B is cut. A leads. Two of three can still write.', healthy, both('A', 'B')],
+  ['The link B–C is cut. A leads. All three copies agree.', healthy, both('B', 'C')],
+  [
+    'C has crashed. The link A–B is cut. A leads without a majority. Nobody can write: that takes two of three.',
+    { ...healthy, C: crashed },
+    both('A', 'B'),
+  ],
+  [
+    'The link A–B is faulty. A leads. Two of three can still write.',
+    healthy,
+    [{ id: 'back', kind: 'drop', from: 'B', to: 'A' }],
+  ],
+  [
+    'Two links are slow. A leads. All three copies agree.',
+    healthy,
+    both('A', 'BC', { kind: 'delay', delayMs: [9, 9] }),
+  ],
+  [
+    'The link A–B is lossy. A leads. All three copies agree.',
+    healthy,
+    both('A', 'B', { kind: 'drop', probability: 0.3 }),
+  ],
+  [
+    'The link A–B is faulty. A leads. Two of three can still write.',
+    healthy,
+    both('A', 'B', { kind: 'hold' }),
+  ],
+  [
+    'Two links are faulty. A leads without a majority. Nobody can write: that takes two of three.',
+    healthy,
+    both('A', 'BC', { kind: 'drop', messages: ['appendRequest'] }),
+  ],
+])('the stage says: %s', (expected, members, rules) => {
+  expect(sentence(members, rules)).toBe(expected);
+});
+
+test('the stage offers no further tabs to a cluster that wants none', () => {
+  expect(sentence({ A: leader }, [], 1)).toBe('A is alone. It has the only copy.');
+  expect(sentence({ A: leader }, [], 2)).toBe('A is alone. Another tab would keep a copy.');
+});
+
+test('ABD needs a majority, and no leader', () => {
+  const abd = (members: Record<string, Member>): string => sentence(members, [], 3, true);
+  expect(abd({ A: {}, B: {}, C: {} })).toBe('ABD needs no leader. Any majority can read and write.');
+  expect(abd({ A: crashed, B: {}, C: {} })).toBe(
+    'A has crashed. ABD needs no leader. Two of three can still write.',
+  );
+  expect(abd({ A: crashed, B: crashed, C: {} })).toMatch(/Nobody can write: that takes two of three\.$/);
+});
+
+test.each<[string, FaultRule[]]>([
+  ['', both('A', 'C')],
+  ['cut', both('A', 'B')],
+  ['cut B→A', [{ id: 'x', kind: 'drop', from: 'B' }]],
+  ['held back', both('A', 'B', { kind: 'hold' })],
+  ['mixed up', both('A', 'B', { kind: 'reorder' })],
+  [
+    'slow: 500 ms',
+    [
+      ...both('A', 'B', { kind: 'delay', delayMs: [300, 600] }),
+      { id: 'x', kind: 'delay', delayMs: [50, 50] },
+    ],
+  ],
+  [
+    'loses 75 %',
+    [...both('A', 'B', { kind: 'drop', probability: 0.5 }), { id: 'x', kind: 'drop', probability: 0.5 }],
+  ],
+  ['no entries A→B', [{ id: 'x', kind: 'drop', from: 'A', messages: ['appendRequest'] }]],
+  ['drops some', both('A', 'B', { kind: 'drop', messages: ['appendRequest', 'timeoutNow'] })],
+  [
+    'cut A→B\nheld back B→A',
+    [
+      { id: 'x', kind: 'drop', from: 'A' },
+      { id: 'y', kind: 'hold' },
+    ],
+  ],
+])('the link between A and B says %j', (expected, rules) => {
+  expect(faultsOfLink(['A', 'B'], faultOf(rules, 'A', 'B'), faultOf(rules, 'B', 'A'))).toBe(expected);
+});

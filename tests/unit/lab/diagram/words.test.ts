@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
+import { topicsIn } from '../../../../src/lab/classroom/texts/stage/topics.ts';
+import { namedIn } from '../../../../src/lab/diagram/texts/ring/named.ts';
+
+test('a label shows the last change of a key, and marks the key of a lesson', () => {
+  const data = ['padding', '1'].map((val) => ({ op: 'SET', key: 'lesson:x', val }));
+  expect(labelsOf([{ index: 1, term: 1, kind: 'transaction', data }])(1, 1).text).toBe('†x=1');
+});
+
+describe('a sentence', () => {
+  test('names members, indexes, terms, writes, the client and an algorithm', () => {
+    const sentence =
+      'With ABD, not Raft, the client asks B (not AB): are entries 3, 4 and 6, or Entry 9 of term 2, x=1?';
+    expect(namedIn(sentence, ['A', 'B'])).toEqual({
+      members: ['B'],
+      indexes: [3, 4, 6, 9],
+      terms: [2],
+      writes: ['x=1'],
+      isClient: true,
+      algorithm: 'abd',
+    });
+    expect(namedIn('Raft took 3 ms.', ['A'])).toMatchObject({
+      indexes: [],
+      isClient: false,
+      algorithm: 'raft',
+    });
+  });
+
+  test.each([
+    ['B has voted for A.', 'votes'],
+    ['The old voters are A and B.', 'voters'],
+    ['B lowers its commit index.', 'indexes'],
+    ['Heartbeats are late.', 'heartbeats'],
+    ['A appends its no-op.', 'noOps'],
+  ])('"%s" switches on only the %s', (sentence, topic) => {
+    expect(Object.entries(topicsIn(sentence)).filter(([, isOn]) => isOn)).toEqual([[topic, true]]);
+  });
+
+  test('of a lesson never begins with the article "A", which would mark that member', () => {
+    const folder = 'src/lab/lessons/texts/lessons/scripts';
+    const texts = readdirSync(folder).map((file) => readFileSync(`${folder}/${file}`, 'utf8'));
+    expect(texts.join('').match(/(?:['`]|[.?!] )A [a-z]+/g)).toBeNull();
+  });
+});

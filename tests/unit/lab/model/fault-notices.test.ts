@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { isolation } from '../../../../src/faults/presets.ts';
+import type { FaultRule } from '../../../../src/lab/model/api.ts';
+import { FaultNotices } from '../../../../src/lab/model/fault-notices.ts';
+import type { ShownNodeState } from '../../../../src/lab/model/view.ts';
+import { elected } from '../simulated/support.ts';
+
+/** The new notices for these rules and this state of B. */
+function told(notices: FaultNotices, rules: FaultRule[], state: ShownNodeState = 'running'): string[] {
+  const nodes = [
+    { name: 'A', state: 'running' as const },
+    { name: 'B', state },
+  ];
+  return notices.take({ rules, nodes }).map(({ level, text }) => `${level}: ${text}`);
+}
+
+test('an isolation begins and ends once, even if this node restarts in between', () => {
+  const notices = new FaultNotices();
+  expect(told(notices, isolation('B'))).toEqual(['warning: A fault began: the isolation of B.']);
+  expect(notices.take({ rules: [], nodes: [] })).toEqual([]);
+  expect(told(notices, isolation('B'))).toEqual([]);
+  expect(told(notices, [])).toEqual(['info: A fault ended: the isolation of B.']);
+});
+
+test.each<Partial<FaultRule>>([
+  { probability: 0.5 },
+  { messages: ['heartbeat'] },
+  { kind: 'hold' },
+  { to: 'A' },
+])('rules with %j are no isolation', (change) => {
+  const rules: FaultRule[] = [
+    { id: 'in', kind: 'drop', to: 'B' },
+    { id: 'out', kind: 'drop', from: 'B', ...change },
+  ];
+  expect(told(new FaultNotices(), rules)).toEqual([
+    expect.stringMatching(/began: drop everything to B; .* from B/),
+  ]);
+});
+
+test('each change of a member is reported, but not its first connection', () => {
+  const notices = new FaultNotices();
+  const states = ['gone', 'running', 'paused', 'stopped', 'stopped', 'running', 'gone'] as const;
+  expect(states.flatMap((state) => told(notices, [], state))).toEqual([
+    'warning: B was paused.',
+    'warning: B went down.',
+    'info: B came back.',
+    'warning: B went out of reach.',
+  ]);
+});
+
+test('a simulated cluster lists an isolation', async () => {
+  const controller = await elected();
+  await controller.api.faults.preset('isolate', 'C');
+  await controller.perform({ do: 'pause' });
+  const faults = controller.view.notices.filter(({ isFault }) => isFault === true);
+  expect(faults.map(({ text }) => text)).toEqual(['A fault began: the isolation of C.']);
+});
+
+test('a restart of this tab’s node is no fault of the other members', () => {
+  const notices = new FaultNotices();
+  told(notices, []);
+  notices.onLinksClosed();
+  expect([...told(notices, [], 'gone'), ...told(notices, [])]).toEqual([]);
+});

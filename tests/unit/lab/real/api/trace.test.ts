@@ -1,0 +1,122 @@
+import { describe, expect, it } from 'vitest';
+import { createTrace } from '../../../../../src/lab/real/api/trace.ts';
+import type { TraceDeps } from '../../../../../src/lab/real/api/trace-export.ts';
+import { formatEvent, RUN_LENGTH } from '../../../../../src/trace/events/event.ts';
+import { parseTrace } from '../../../../../src/trace/events/lines.ts';
+import { id } from '../../../../support/core-cluster.ts';
+
+const BEGIN = Date.UTC(2026, 10, 28);
+const PAGE = 10;
+const PAGES = 100;
+
+/** A node that has done something once a second, and gives away ten events at a time. */
+function nodeOf(name: string, asked: string[]) {
+  const lines = Array.from({ length: PAGE * PAGES }, (_, at) => {
+    const seq = RUN_LENGTH + at + 1;
+    const header = { seq, node: id(name), name, time: BEGIN + 1000 * at, clock: { [id(name)]: seq } };
+    return `${formatEvent({ ...header, kind: 'campaign' })}\n`;
+  });
+  return (after: number) => {
+    asked.push(name);
+    const first = Math.max(0, after - RUN_LENGTH);
+    const page = lines.slice(first, first + PAGE);
+    return { lines: page.join(''), next: page.length === 0 ? null : RUN_LENGTH + first + page.length };
+  };
+}
+
+/** `known`: of this time and later the page has seen what the nodes did. */
+function setup(known: number) {
+  const asked: string[] = [];
+  const own = nodeOf('A', asked);
+  const other = nodeOf('B', asked);
+  const deps: TraceDeps = {
+    node: () => ({ tracePage: (after: number) => Promise.resolve(own(after)) }) as never,
+    self: () => id('A'),
+    others: () => [{ id: id('B'), name: 'B' }],
+    lastBefore: (member, time) => {
+      const at = Math.ceil((time - BEGIN) / 1000) - 1;
+      const event = { node: id(member.slice(7, 8)), seq: RUN_LENGTH + at + 1, time: BEGIN + 1000 * at };
+      return time < known ? null : event;
+    },
+    firstAfter: (member, time) => {
+      const at = Math.floor((time - BEGIN) / 1000) + 1;
+      const event = { node: id(member.slice(7, 8)), seq: RUN_LENGTH + at + 1, time: BEGIN + 1000 * at };
+      return time < known ? null : event;
+    },
+    call: (_member, _method, [after]) =>
+      Promise.resolve({ kind: 'answered', answer: other(after as number) }),
+    onWarning: (text) => asked.push(text),
+  };
+  return { trace: createTrace(deps), asked, deps };
+}
+
+describe('a part of a trace', () => {
+  const span = { from: BEGIN + 500_000, to: BEGIN + 503_000 };
+
+  it('is what happened in that time, and little else is read', async () => {
+    const { trace, asked } = setup(BEGIN);
+    const { events } = parseTrace(await trace.export('jsonl', 'cluster', span));
+    const times = events.filter(({ name }) => name === 'B').map(({ time }) => (time - BEGIN) / 1000);
+    expect(times).toEqual([500, 501, 502, 503]);
+    expect(events).toHaveLength(8);
+    expect(asked.filter((name) => name === 'A').length).toBeLessThanOrEqual(3);
+    expect(asked.filter((name) => name === 'B').length).toBeLessThanOrEqual(3);
+  });
+
+  it('is read from the begin where the page has seen nothing from before it', async () => {
+    const { trace, asked } = setup(BEGIN + 600_000);
+    const { events } = parseTrace(await trace.export('jsonl', 'node', span));
+    expect(events).toHaveLength(4);
+    expect(asked.length).toBeGreaterThan(PAGES / 2);
+  });
+
+  it('is all of it where none is asked for, and none where the times are in no order', async () => {
+    const { trace } = setup(BEGIN);
+    expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(2 * PAGE * PAGES);
+    const backwards = trace.export('jsonl', 'node', { from: span.to, to: span.from });
+    await expect(backwards).rejects.toThrow('span: expected { from, to }, where from is not after to');
+  });
+});
+
+it('an export ends although the nodes record faster than it reads', async () => {
+  const { deps } = setup(BEGIN);
+  const runningAhead = (name: string) => (after: number) => ({
+    ...nodeOf(name, [])(after),
+    newest: Math.max(after, RUN_LENGTH) + 3 * PAGE,
+  });
+  const trace = createTrace({
+    ...deps,
+    node: () => ({ tracePage: (after: number) => Promise.resolve(runningAhead('A')(after)) }) as never,
+    call: (_member, _method, [after]) =>
+      Promise.resolve({ kind: 'answered', answer: runningAhead('B')(after as number) }),
+  });
+  expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(2 * 3 * PAGE);
+});
+
+describe('a lone node whose device slept for an hour', () => {
+  const HOUR_MS = 3_600_000;
+  const details = [{ kind: 'campaign' }, { kind: 'gap', ms: HOUR_MS + 1000 }, { kind: 'campaign' }] as const;
+  const events = details.map((detail, at) => {
+    const seq = RUN_LENGTH + at + 1;
+    return { seq, node: id('A'), name: 'A', time: BEGIN + 1000 * at, clock: { [id('A')]: seq }, ...detail };
+  });
+  const tracePage = (after: number) => {
+    const lines = events.filter(({ seq }) => seq > after).map((event) => `${formatEvent(event)}\n`);
+    return Promise.resolve({ lines: lines.join(''), next: null });
+  };
+
+  it.each([
+    ['once', 0],
+    ['for the second time', HOUR_MS],
+  ])('%s exports its last seconds before the page has seen them', async (_, earlierMs) => {
+    const trace = createTrace({
+      ...setup(BEGIN).deps,
+      node: () => ({ tracePage }) as never,
+      lastBefore: () => ({ node: id('A'), seq: RUN_LENGTH + 1, time: BEGIN + earlierMs }),
+      firstAfter: () => null,
+    });
+    const now = BEGIN + earlierMs + HOUR_MS + 2500;
+    const exported = parseTrace(await trace.export('jsonl', 'node', { from: now - 5000, to: now }));
+    expect(exported.events.map(({ kind }) => kind)).toEqual(['gap', 'campaign']);
+  });
+});

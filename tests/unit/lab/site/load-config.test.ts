@@ -1,0 +1,120 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { loadConfig } from '../../../../src/lab/site/load-config.ts';
+import { saved, SAVED_AS } from '../../../support/saved-text.ts';
+
+afterEach(() => vi.unstubAllGlobals());
+
+/** As in a page whose host answers so when it is asked for config.json. */
+function answering(status: number, body: string | Uint8Array<ArrayBuffer>, search = ''): void {
+  vi.stubGlobal('location', { search });
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response(body, { status, statusText: 'Some Status' })));
+}
+
+const PAGE = '\n<!doctype html><title>a page</title>';
+const defaults = { timing: { heartbeatMs: 100 }, signaling: { url: null } };
+
+describe('the page', () => {
+  test.each([
+    ['has no config.json', 404, PAGE],
+    ['answers every path with its page', 200, PAGE],
+  ])('takes the defaults where the host %s', async (_name, status, body) => {
+    answering(status, body);
+    expect(await loadConfig()).toMatchObject(defaults);
+    answering(status, body, '?heartbeatMs=50');
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 50 } });
+  });
+
+  test('takes what the host has', async () => {
+    answering(200, '{"timing":{"heartbeatMs":60}}');
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+  });
+
+  test.each(SAVED_AS)('takes what a static host has, saved as %s', async (how) => {
+    answering(200, new Uint8Array(saved('{\n"timing": { "heartbeatMs": 60 }}\n', how)));
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+  });
+
+  test.each([
+    ['what has an error', 200, '{"a":\n}', 'config.json is not valid', 'line 2, column 1: expected a value'],
+    ['what is not JSON', 200, '{"timing":', 'config.json is not valid', 'It is not JSON: '],
+    ['a wrong value', 200, '{"servers":[]}', 'config.json is not valid', 'servers: expected a list'],
+    [
+      'a secret that everybody can read',
+      200,
+      '{"signaling":{"turnSecret":"shared"}}',
+      'config.json is not valid',
+      'signaling.turnSecret: this host shows it to everybody',
+    ],
+    ['what the server found', 500, '{"problems":["servers: no"]}', 'config.json is not valid', 'servers: no'],
+    [
+      'a proxy without a server',
+      502,
+      PAGE,
+      'config.json cannot be loaded',
+      'The server answered 502 Some Status',
+    ],
+    ['a name of others', 403, '{"problems":["x"]}', 'The server does not know this address', 'x'],
+  ])('says why it does not start: %s', async (_name, status, body, title, problem) => {
+    answering(status, body);
+    await expect(loadConfig()).rejects.toMatchObject({
+      title,
+      problems: [expect.stringContaining(problem)],
+    });
+  });
+
+  test('says so where no server responds', async () => {
+    answering(200, '{}');
+    vi.stubGlobal('fetch', () => Promise.reject(new TypeError('Failed to fetch')));
+    await expect(loadConfig()).rejects.toMatchObject({ title: 'config.json cannot be loaded' });
+  });
+});
+
+describe('a browser that has had a configuration from this server', () => {
+  const HEARTBEAT = '{"timing":{"heartbeatMs":60}}';
+
+  /** As in a page of build `old` that has loaded once. */
+  async function afterOneVisit(): Promise<void> {
+    const stored = new Map<string, Response>();
+    const put = (address: string, response: Response): Promise<void> => {
+      stored.set(address, response);
+      return Promise.resolve();
+    };
+    vi.stubGlobal('caches', {
+      open: () => Promise.resolve({ put }),
+      match: (address: string) => Promise.resolve(stored.get(address)?.clone()),
+    });
+    vi.stubGlobal('document', { documentElement: { dataset: { build: 'old' } } });
+    const href = 'https://example.org/tabraft/';
+    vi.stubGlobal('location', { search: '', hostname: 'example.org', href });
+    respond({ 'config.json': HEARTBEAT });
+    await loadConfig();
+    await vi.waitFor(() => expect(stored.has(`${href}config.json`)).toBe(true));
+  }
+
+  function respond(files: Readonly<Record<string, string>>): void {
+    vi.stubGlobal('fetch', (path: string) => {
+      const body = files[path];
+      return body === undefined
+        ? Promise.reject(new TypeError('Failed'))
+        : Promise.resolve(new Response(body));
+    });
+  }
+
+  test('starts with it while the server does not respond', async () => {
+    await afterOneVisit();
+    respond({});
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+  });
+
+  test('starts with it in an old build that does not know a new option', async () => {
+    await afterOneVisit();
+    respond({ 'config.json': '{"new":1}', 'build.json': '{"build":"new"}' });
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+  });
+
+  test('still learns what is wrong with a new one', async () => {
+    await afterOneVisit();
+    respond({ 'config.json': '{"new":1}', 'build.json': '{"build":"old"}' });
+    await expect(loadConfig()).rejects.toMatchObject({ title: 'config.json is not valid' });
+  });
+});
