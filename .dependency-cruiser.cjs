@@ -24,7 +24,8 @@ const seam = (name, users, comment) => ({
 
 /**
  * The children of each folder, from the bottom up. A child imports only the children before it, and no file of its parent.
- * The lab is grouped by its features instead. `tests/unit/folders.test.ts` keeps this table complete.
+ * A folder `texts` counts as one, because translations fix the paths within it.
+ * `tests/unit/folders.test.ts` keeps this table complete.
  */
 const LAYERS = {
   signaling: 'protocol requests options redis server site',
@@ -37,6 +38,31 @@ const LAYERS = {
   'src/cluster/guests/server': 'session',
   'src/cluster/mesh': 'messages paths remote topology',
   'src/core': 'common kv raft abd session',
+  'src/lab': [
+    'node', // the node's extension
+    'model playback consistency lessons', // the model of a cluster
+    'site real simulated', // its two sources
+    'common diagram', // shared parts, and the stage
+    'use learn inspect start play stories invite classroom', // the features
+    'shell',
+  ].join(' '),
+  'src/lab/classroom': 'texts',
+  'src/lab/common': 'texts look',
+  'src/lab/consistency': 'common library tests',
+  'src/lab/diagram': 'layout findings texts stage',
+  'src/lab/diagram/stage': 'common top rows menus traffic client below',
+  'src/lab/inspect': 'common texts logs faults curves timeline tests',
+  'src/lab/invite': 'texts',
+  'src/lab/learn': 'texts',
+  'src/lab/lessons': 'texts common scripts',
+  'src/lab/model': 'texts',
+  'src/lab/play': 'texts',
+  'src/lab/real': 'pairing tabs viewers api',
+  'src/lab/shell': 'texts sections banners frame',
+  'src/lab/simulated': 'texts challenges',
+  'src/lab/start': 'texts',
+  'src/lab/stories': 'texts common plots',
+  'src/lab/use': 'texts',
   'src/node': 'replica space contract platform operations copies network',
   'src/runtime': 'round-trips driver session calls departures',
   'src/sim':
@@ -61,6 +87,7 @@ const layered = (folder, children) =>
 const CORE = '^src/core/';
 const CONFIG = '^src/config/(node-config|option-names|parse-url|ticks)\\.ts$';
 const TEXT = '^src/text/';
+const TEXTS = '^src/lab/[^/]+/texts/';
 const BASE = '^src/base/';
 const PROTOCOL = '^signaling/protocol/';
 
@@ -158,6 +185,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/lab/' },
       to: { path: '^(src/tools|signaling|tests|scripts)/', pathNot: PROTOCOL },
+    },
+    {
+      name: 'texts-are-only-texts',
+      comment: 'A translation copies the texts. A move or a change of the code must not break that copy.',
+      severity: 'error',
+      from: { path: TEXTS },
+      to: { pathNot: [TEXTS, '^node_modules/lit/'], dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'server-stands-alone',

@@ -81,10 +81,13 @@ export default tseslint.config(
     },
   },
   {
-    files: [
-      'src/lab/{shell,common,diagram,start,learn,use,inspect,invite,classroom,challenges,simulated,stories}/**/*.ts',
+    files: ['src/lab/*/**/*.ts'],
+    // The messages of a node, of the tests and of the page's start stay English.
+    ignores: [
+      'src/lab/*/texts/**',
+      'src/lab/{node,consistency,site,real,texts-*}/**',
+      'src/lab/classroom/page.ts',
     ],
-    ignores: ['src/lab/*/texts/**', 'src/lab/classroom/{follower,link,messages,page,signature,teacher}.ts'],
     plugins: { lab: { rules: { 'texts-apart': textsApart } } },
     rules: { 'lab/texts-apart': 'error' },
   },

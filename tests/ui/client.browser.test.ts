@@ -1,11 +1,12 @@
 import { afterEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
+import type { PageController } from '../../src/lab/model/page-controller.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/play/free-play.ts';
 import { FIRST_SETUP } from '../../src/lab/simulated/player.ts';
-import type { PageController, PageView } from '../../src/lab/model/view.ts';
+import type { PageView } from '../../src/lab/model/view.ts';
 import './all-views.ts';
 import { FakeController, readyView } from './fake-controller.ts';
 import { button } from './stage-page.ts';

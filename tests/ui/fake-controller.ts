@@ -11,8 +11,9 @@ import type {
 } from '../../src/lab/model/api.ts';
 import { ClusterError } from '../../src/cluster/api/cluster-error.ts';
 import type { Lock } from '../../src/cluster/index.ts';
-import type { Entered, ShownCode } from '../../src/lab/real/pairing/pairing.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
+import type { PageController } from '../../src/lab/model/page-controller.ts';
+import type { Entered, ShownCode } from '../../src/lab/model/pairing.ts';
 import { formatEvent } from '../../src/trace/events/event.ts';
 import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
 import { courseOf } from '../../src/lab/model/course.ts';
@@ -23,7 +24,6 @@ import type {
   LessonView,
   LiveNode,
   Notice,
-  PageController,
   PageView,
   TestView,
 } from '../../src/lab/model/view.ts';

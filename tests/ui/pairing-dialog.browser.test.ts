@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { CodeProblem, Entered, ShownCode } from '../../src/lab/real/pairing/pairing.ts';
+import type { CodeProblem, Entered, ShownCode } from '../../src/lab/model/pairing.ts';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';

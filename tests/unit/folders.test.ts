@@ -13,7 +13,13 @@ const entries = ['src', 'signaling']
     name: entry.name,
     isFolder: entry.isDirectory(),
   }))
-  .filter(({ parent }) => !`${parent}/`.startsWith('src/lab/'));
+  // Translations fix the paths of texts, and a translation itself may be in the lab's folder.
+  .filter(({ parent, name }) => !/^src\/lab\/([^/]+\/texts\/|texts-)/.test(`${parent}/${name}`));
+
+test('the top level of the lab has only its entry', () => {
+  const files = entries.filter(({ parent, isFolder }) => parent === 'src/lab' && !isFolder);
+  expect(files.map(({ name }) => name)).toEqual(['main.ts']);
+});
 
 test('a folder fits one glance, except that of Raft', () => {
   const files = new Map<string, number>();

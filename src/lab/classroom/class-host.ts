@@ -1,7 +1,8 @@
 import type { ReactiveControllerHost } from 'lit';
+import type { Classroom, ClassView } from '../model/classroom.ts';
+import type { PageController } from '../model/page-controller.ts';
 import { questionOf, sceneOf, type ClassQuestion } from './scene.ts';
-import type { Classroom, ClassView } from '../real/viewers/teacher.ts';
-import type { PageController, PageView } from '../model/view.ts';
+import type { PageView } from '../model/view.ts';
 
 /** Shows this page to a class. It is loaded when somebody opens one. */
 export class ClassHost {

@@ -1,8 +1,8 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import type { ClassScene } from '../model/classroom.ts';
 import type { Trouble } from '../real/viewers/follower.ts';
 import { detailsOf } from './lesson-details.ts';
-import type { ClassScene } from '../real/viewers/messages.ts';
 import { pictureOf } from './scene.ts';
 import * as text from './texts/follow.ts';
 import { controls } from '../common/look/controls.ts';

@@ -1,7 +1,7 @@
 import { namedIn } from '../diagram/texts/ring/named.ts';
+import type { LessonScene } from '../model/classroom.ts';
 import { topicsIn } from './texts/stage/topics.ts';
 import type { StageDetails } from '../model/view.ts';
-import type { LessonScene } from '../real/viewers/messages.ts';
 
 /** The details of the teacher's sentence. An older page states none, so its words are searched for them. */
 export function detailsOf(lesson: LessonScene | null): StageDetails | undefined {

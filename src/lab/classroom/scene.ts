@@ -1,14 +1,10 @@
 import { LESSONS } from '../lessons/common/catalog.ts';
 import { screensOf } from '../lessons/screens.ts';
+import type { LessonScene, ClassScene } from '../model/classroom.ts';
 import type { BriefEntry } from '../node/contract.ts';
 import { MAX_KEY_LENGTH, shortenEntry, shortenValue, SHOWN_ENTRIES } from '../node/shorten.ts';
 import type { ClientCall, LessonView, LiveNodesView, PageView, Picture } from '../model/view.ts';
-import {
-  MAX_SCENE_CALLS,
-  MAX_SCENE_ENTRIES,
-  type LessonScene,
-  type ClassScene,
-} from '../real/viewers/messages.ts';
+import { MAX_SCENE_CALLS, MAX_SCENE_ENTRIES } from '../real/viewers/messages.ts';
 
 /** A question of a lesson, which the class answers with the reader. */
 export interface ClassQuestion {

@@ -1,5 +1,5 @@
 import type { FaultRule, NodeAction, TestRunOptions } from '../model/api.ts';
-import type { PageOperation } from '../use/operation.ts';
+import type { PageOperation } from '../model/operation.ts';
 import type { Steer } from '../model/simulation.ts';
 import type { LessonAct } from '../model/view.ts';
 

@@ -1,6 +1,7 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { LogEntryView } from '../model/api.ts';
 import { LESSON_KEY, type ScriptRun } from '../../base/script-keys.ts';
+import type { KnownEntry } from '../node/contract.ts';
 import * as text from './texts/entry-label.ts';
 
 /**
@@ -16,10 +17,6 @@ export interface EntryLabel {
   readonly text: string;
   /** The run that ends with a scripted entry. */
   readonly run?: ScriptRun;
-}
-
-export interface KnownEntry extends LogEntryView {
-  readonly run?: ScriptRun | undefined;
 }
 
 /** `term`: null if it is not known. `own`: the entries of the log in question, if they are known. */

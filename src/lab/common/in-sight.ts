@@ -25,3 +25,6 @@ export class InSight implements ReactiveController {
     this.value = false;
   }
 }
+
+/** The time between two redraws of a list that is out of sight, and of everything in a hidden page. */
+export const SELDOM_MS = 10_000;

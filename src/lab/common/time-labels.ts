@@ -5,3 +5,15 @@ import { formatTime } from '../model/texts/format.ts';
 export function timeOfDay(at: number): string {
   return formatTime(deviceTime(at));
 }
+
+/** A time as precise as a step of this many milliseconds needs it. */
+export function timeLabel(at: number, stepMs: number): string {
+  const time = deviceTime(at);
+  const date = new Date(time);
+  const two = (value: number): string => String(value).padStart(2, '0');
+  const seconds = `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
+  if (stepMs >= 1000) return seconds;
+  const micros = Math.round((((time % 1000) + 1000) % 1000) * 1000);
+  const fraction = String(Math.min(micros, 999_999)).padStart(6, '0');
+  return `${seconds}.${fraction.slice(0, stepMs >= 1 ? 3 : 6)}`;
+}

@@ -3,11 +3,11 @@ import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { describeTraceEvent, Names } from '../../trace/events/describe.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
+import { timeLabel } from '../common/time-labels.ts';
 import * as text from './texts/search.ts';
 import { controls } from '../common/look/controls.ts';
 import type { Playback } from '../playback/playback.ts';
 import { RevealEvent } from '../common/reveal.ts';
-import { timeLabel } from './timeline/scale.ts';
 
 const MAX_FOUND = 12;
 

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
-import type { ClassView } from '../real/viewers/teacher.ts';
+import type { ClassView } from '../model/classroom.ts';
 import * as text from './texts/class-panel.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';

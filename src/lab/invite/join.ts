@@ -5,11 +5,11 @@ import { messageOf } from '../../core/common/error-text.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon, type IconName } from '../common/look/icons.ts';
+import type { OpenPairing } from '../model/pairing.ts';
 import { opensHereOnly } from './join-link.ts';
 import type { PairingDialog } from './pairing-dialog.ts';
 import './qr-dialog.ts';
 import type { QrDialog } from './qr-dialog.ts';
-import type { OpenPairing } from '../model/view.ts';
 import * as text from './texts/join.ts';
 import * as views from '../common/texts/views.ts';
 

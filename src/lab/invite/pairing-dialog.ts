@@ -1,8 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import type { Entered, ShownCode } from '../real/pairing/pairing.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { OpenPairing } from '../model/view.ts';
+import type { Entered, ShownCode, OpenPairing } from '../model/pairing.ts';
 import { ActionEvent } from '../common/action.ts';
 import './code-scanner.ts';
 import type { ScannedEvent } from './code-scanner.ts';

@@ -8,12 +8,14 @@ import type { Role } from '../../node/contract/contract.ts';
 import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
 import type { Span } from '../../trace/merging/export.ts';
 import type { TracePage } from '../../trace/log/log.ts';
+import type { LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
 export type { FaultKind, FaultRule } from '../../faults/rule.ts';
 export type { Role } from '../../node/contract/contract.ts';
 export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
 export type { Span } from '../../trace/merging/export.ts';
 export type { TracePage } from '../../trace/log/log.ts';
+export type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
 export type Algorithm = 'raft' | 'abd';
 
@@ -35,17 +37,6 @@ export interface PeerStatus {
   /** How the link gets to the other tab. Null: it is not open yet. */
   path: PathKind | null;
   roundTripMs: number | null;
-}
-
-/**
- * Where the quorum registers are, as far as this node has applied the log. Members are named by their display names.
- */
-export interface RegisterStatus {
-  /** 0: there are no registers yet. */
-  epoch: number;
-  replicas: string[];
-  /** The replicas that hold everything from earlier epochs. */
-  ready: string[];
 }
 
 export interface Status {
@@ -93,22 +84,6 @@ export interface LabInstruction {
   val: string | null;
 }
 
-/**
- * Messages between this node and one member, named by its id. All counts but `received` are for messages to that
- * member.
- */
-export interface LinkTraffic {
-  peer: string;
-  sent: number;
-  received: number;
-  dropped: number;
-  delayed: number;
-  held: number;
-  duplicated: number;
-  reordered: number;
-  lost: number;
-}
-
 /** The fate of the messages from one member to another since both nodes started. */
 export interface LinkCounters {
   from: string;
@@ -122,13 +97,6 @@ export interface LinkCounters {
   reordered: number;
   /** There was no channel, or no room. */
   lost: number;
-}
-
-export interface LogEntryView {
-  index: number;
-  term: number;
-  kind: string;
-  data: unknown;
 }
 
 export interface StatesResult {
@@ -189,8 +157,6 @@ export interface TestRunOptions {
   /** For the nemesis: the kinds of faults. Absent: all that a tab can cause. */
   faults?: string[];
 }
-
-export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: string };
 
 /** `crash`: kills the worker in the middle of its work. It stays dead until `restart`. */
 export type NodeAction = 'pause' | 'resume' | 'restart' | 'crash' | 'campaign' | 'wipe';

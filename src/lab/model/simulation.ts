@@ -1,6 +1,6 @@
 import type { Act, Setup } from '../../sim/steered/script.ts';
 import type { Milestone } from '../../sim/steered/steered-run.ts';
-import type { Grade } from '../simulated/challenges/grader.ts';
+import type { Grade } from './grade.ts';
 
 /** What a page with a simulated cluster has beside the usual view and controller. */
 

@@ -4,25 +4,20 @@ import type {
   LinkCounters,
   LogEntryView,
   Status,
-  Tabraft,
   TestObstacle,
   TestReport,
   Algorithm,
 } from './api.ts';
 import { whyNotStartAnew } from '../../cluster/lab.ts';
-import type { Pairing } from '../real/pairing/pairing.ts';
 import type { CheckResult } from '../../check/linearizability.ts';
 import type { Course } from './course.ts';
-import type { ClusterPort } from './cluster-port.ts';
 import type { OpenWrite } from './open-write.ts';
 import type { TraceVerdict } from '../../check/traces/trace-invariants.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
-import type { Classroom } from '../real/viewers/teacher.ts';
-import type { PersistenceView } from '../real/persistence.ts';
-import type { SimulatedView, Steer } from './simulation.ts';
+import type { SimulatedView } from './simulation.ts';
 import { pageTime } from './page-time.ts';
 import type { LiveRole } from '../node/live-role.ts';
-import type { NodeDetail, StatesExcerpt } from '../node/contract.ts';
+import type { NodeDetail } from '../node/contract.ts';
 
 /**
  * What the whole page says about this node, worst first:
@@ -350,44 +345,13 @@ export interface Said {
   readonly picture: Picture | null;
 }
 
-export type OpenPairing = () => Promise<Pick<Pairing, 'offer' | 'enter'>>;
-
-/** What components may ask for. Only the controller behind it talks to the worker. */
-export interface PageController {
-  readonly view: PageView;
-  /** Calls back after changes of `view`, at most ten times a second. Returns a function that ends this. */
-  subscribe(listener: () => void): () => void;
-  readonly api: Tabraft;
+/** How long the browser keeps what it has stored for this page. */
+export interface PersistenceView {
   /**
-   * The first `limit` keys of this tab's node that contain `filter`, each with at most `valueLength` characters of
-   * its value. Rejects if the node does not answer.
+   * `unknown`: the browser has not said, or does not say. `evictable`: it may delete the data when space runs short.
+   * `refused`: the same, though the person has asked it to keep the data. `kept`: only the person deletes it.
    */
-  excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
-  /** Connects this tab to another device without a signaling server. Rejects if the tab runs no node. */
-  readonly pairing: OpenPairing;
-  /** The link by which this page was opened, if it carries another device's code. */
-  readonly carriedLink: string | null;
-  /** Lets others follow this page. `onChange`: somebody has come, gone or answered. */
-  openClass(onChange: () => void): Promise<Classroom>;
-  /** Calls `window.tabraft` in the tab of a member. Absent: the nodes are simulated. */
-  readonly callMember?: ClusterPort['call'];
-  /** Reloads this tab, and all others that would come back with their data. Absent: the nodes are simulated. */
-  reloadAll?(): void;
-  /** Leaves this cluster, and creates another one. */
-  newCluster(): Promise<void>;
-  /** Asks the browser to keep what this tab has stored. The view shows the answer. */
-  keepData(): Promise<void>;
-  /** The person has read that the tab was discarded. */
-  dismissDiscarded(): void;
-  /** Acts for the reader of a lesson. The view shows the result. */
-  lesson(act: LessonAct): void;
-  /** Shows a call of the page's client in the diagram. Absent: the cluster records all calls itself. */
-  readonly follow?: FollowCall;
-  /**
-   * Says whether the page shows single heartbeats or their counts. Otherwise those of an idle cluster come up to 750 ms
-   * late. Absent: they always come on time.
-   */
-  showHeartbeats?(isShown: boolean): void;
-  /** Absent: the nodes are real tabs. */
-  steer?(steer: Steer): void;
+  readonly state: 'unknown' | 'evictable' | 'refused' | 'kept';
+  /** Safari deletes what a site has stored after seven days without a visit, except for installed pages. */
+  readonly isDeletedUnused: boolean;
 }

@@ -6,7 +6,6 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import type { TracePage } from '../../trace/log/log.ts';
 import type { ScriptRun } from '../../base/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
-import type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../model/api.ts';
 
 /** What the lab's page and its worker say to each other, besides what every node offers. */
 
@@ -258,4 +257,44 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
    * call with that number as `awaited` waits on.
    */
   takeSnapshot(timeoutMs: number, awaited: number | null): Promise<Failure | number | null>;
+}
+
+/**
+ * Messages between this node and one member, named by its id. All counts but `received` are for messages to that
+ * member.
+ */
+export interface LinkTraffic {
+  peer: string;
+  sent: number;
+  received: number;
+  dropped: number;
+  delayed: number;
+  held: number;
+  duplicated: number;
+  reordered: number;
+  lost: number;
+}
+
+export interface LogEntryView {
+  index: number;
+  term: number;
+  kind: string;
+  data: unknown;
+}
+
+export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: string };
+
+/**
+ * Where the quorum registers are, as far as this node has applied the log. Members are named by their display names.
+ */
+export interface RegisterStatus {
+  /** 0: there are no registers yet. */
+  epoch: number;
+  replicas: string[];
+  /** The replicas that hold everything from earlier epochs. */
+  ready: string[];
+}
+
+export interface KnownEntry extends LogEntryView {
+  readonly run?: ScriptRun | undefined;
 }

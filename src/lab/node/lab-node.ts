@@ -21,7 +21,6 @@ import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
 import type { StorageError } from '../../storage/common/storage.ts';
 import type { Stamp, Tracer } from '../../trace/log/tracer.ts';
-import type { LogEntryView, PingResult, RegisterStatus } from '../model/api.ts';
 import { CapturedStates } from './captured-states.ts';
 import type {
   KnownContent,
@@ -30,6 +29,9 @@ import type {
   StatesCapture,
   StatesExcerpt,
   StatesPage,
+  LogEntryView,
+  PingResult,
+  RegisterStatus,
 } from './contract.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';

@@ -1,9 +1,9 @@
-import type { LogEntryView } from '../model/api.ts';
 import { decodeEpochCommand } from '../../core/abd/epochs.ts';
 import { DecodeError } from '../../core/common/bytes.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope } from '../../core/session/envelope.ts';
+import type { LogEntryView } from './contract.ts';
 
 /** A log entry as plain data, with its command decoded. */
 export function describeEntry({ index, term, payload }: LogEntry): LogEntryView {

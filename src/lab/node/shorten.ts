@@ -1,6 +1,5 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
-import type { KnownEntry } from '../common/entry-label.ts';
-import type { BriefChange, BriefEntry } from './contract.ts';
+import type { BriefChange, BriefEntry, KnownEntry } from './contract.ts';
 
 /** Of a key or a value, in UTF-16 code units. A box of a log shows fewer. */
 export const MAX_TEXT_LENGTH = 32;

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { FaultCount } from '../../faults/proxy.ts';
 import { ACT_OF } from '../../instruments/proxy-acts.ts';
-import type { LinkTraffic } from '../model/api.ts';
+import type { LinkTraffic } from './contract.ts';
 
 type Counters = Record<Exclude<keyof LinkTraffic, 'peer'>, number>;
 

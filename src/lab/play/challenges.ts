@@ -4,13 +4,13 @@ import { keyed } from 'lit/directives/keyed.js';
 import { controls } from '../common/look/controls.ts';
 import { hueOf } from '../common/names.ts';
 import * as views from '../common/texts/views.ts';
+import type { Grade } from '../model/grade.ts';
 import type { SimulatedView } from '../model/simulation.ts';
 import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
 import * as time from './texts/time-bar.ts';
 import type { ClientCall, PageView } from '../model/view.ts';
 import { challengeNamedBy, CHALLENGES } from '../simulated/challenges/catalog.ts';
-import type { Grade } from '../simulated/challenges/grader.ts';
 import { KEY, movesAt, nextValue } from './moves.ts';
 import * as text from './texts/challenges.ts';
 

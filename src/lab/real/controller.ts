@@ -1,3 +1,5 @@
+import type { Classroom } from '../model/classroom.ts';
+import type { PageController } from '../model/page-controller.ts';
 import { pathTo, replaceFragment } from '../site/address-bar.ts';
 import type { Pairing } from './pairing/pairing.ts';
 import {
@@ -16,7 +18,6 @@ import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
 import { LabCallLog } from './call-log.ts';
 import { takeFounding } from './viewers/founding.ts';
-import type { Classroom } from './viewers/teacher.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { InterruptedTest } from '../consistency/interrupted-test.ts';
 import { Tests } from '../consistency/page-tests.ts';
@@ -29,7 +30,7 @@ import type { OfflineCopy } from '../site/offline-copy.ts';
 import { buildPageView, statusOf } from './page-view.ts';
 import { Refresher } from './refresher.ts';
 import { PageVisibility } from './tabs/visibility.ts';
-import type { FollowCall, LessonAct, PageController, PageView } from '../model/view.ts';
+import type { FollowCall, LessonAct, PageView } from '../model/view.ts';
 import { takeWorker } from './node-worker.ts';
 
 declare global {

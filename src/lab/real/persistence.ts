@@ -1,15 +1,5 @@
+import type { PersistenceView } from '../model/view.ts';
 import { describeDevice } from './tabs/device.ts';
-
-/** How long the browser keeps what it has stored for this page. */
-export interface PersistenceView {
-  /**
-   * `unknown`: the browser has not said, or does not say. `evictable`: it may delete the data when space runs short.
-   * `refused`: the same, though the person has asked it to keep the data. `kept`: only the person deletes it.
-   */
-  readonly state: 'unknown' | 'evictable' | 'refused' | 'kept';
-  /** Safari deletes what a site has stored after seven days without a visit, except for installed pages. */
-  readonly isDeletedUnused: boolean;
-}
 
 /** Asks the browser to keep the data of this page when space runs short. */
 export class StoragePersistence {

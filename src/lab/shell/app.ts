@@ -2,6 +2,9 @@ import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
+import type { PageController } from '../model/page-controller.ts';
+import type { OpenPairing } from '../model/pairing.ts';
+import type { Fatal } from '../site/start-error.ts';
 import './frame/announcer.ts';
 import { styles } from './app-styles.ts';
 import { ChosenAlgorithm } from './chosen-algorithm.ts';
@@ -9,7 +12,6 @@ import '../diagram/cluster.ts';
 import type { ConfirmDialog } from './frame/confirm-dialog.ts';
 import { showInTabStrip } from './frame/document-face.ts';
 import './frame/fatal-error.ts';
-import type { Fatal } from './frame/fatal-error.ts';
 import './frame/footer.ts';
 import { ArrivedEvent } from '../common/go-to.ts';
 import './frame/header.ts';
@@ -33,13 +35,7 @@ import { TabMemory } from '../common/tab-memory.ts';
 import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../model/page-time.ts';
 import * as text from './texts/app.ts';
-import {
-  canStartAnew,
-  type OpenPairing,
-  type PageController,
-  type PageView,
-  type TimelineSpan,
-} from '../model/view.ts';
+import { canStartAnew, type PageView, type TimelineSpan } from '../model/view.ts';
 import { firstPlace, PRESENT, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './sections/views.ts';
 import { whenVisible } from '../common/when-visible.ts';
 

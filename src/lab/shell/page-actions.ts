@@ -1,9 +1,9 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { TestRunOptions } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { PageController } from '../model/view.ts';
 import { isAsked, type Action, type PageCommand } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
+import type { PageController } from '../model/page-controller.ts';
 import type { Confirmation } from './texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
 import { OperationRecords } from '../use/operation-records.ts';

@@ -1,8 +1,9 @@
 import { isolationRules, type PageCommand } from '../common/action.ts';
 import { saveText } from '../common/save.ts';
 import * as text from '../common/texts/action.ts';
+import type { PageController } from '../model/page-controller.ts';
 import { isHeldByLesson, isOfLesson } from '../model/rule-prefix.ts';
-import type { PageController, PageView } from '../model/view.ts';
+import type { PageView } from '../model/view.ts';
 
 /** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */
 export async function perform(command: PageCommand, controller: PageController): Promise<string | null> {

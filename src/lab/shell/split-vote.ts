@@ -1,5 +1,5 @@
+import type { PageController } from '../model/page-controller.ts';
 import { TRANSIENT, transientIsolation } from '../model/transient-rules.ts';
-import type { PageController } from '../model/view.ts';
 import { isAway, stateOf } from '../model/view.ts';
 import * as text from './texts/split-vote.ts';
 

@@ -1,5 +1,5 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
-import type { PageController } from '../model/view.ts';
+import type { PageController } from '../model/page-controller.ts';
 
 /** Follows one page controller while its host is connected. */
 export class ViewSubscription implements ReactiveController {

@@ -1,5 +1,4 @@
 import { messageOf } from '../../core/common/error-text.ts';
-import type { Fatal } from '../shell/frame/fatal-error.ts';
 
 /** The page cannot start. It has a title, and a line for each problem. */
 export class StartError extends Error {
@@ -20,4 +19,12 @@ export function fatalOf(error: unknown): Fatal {
   if (!(error instanceof StartError)) return { title: 'This tab cannot start', problems: [messageOf(error)] };
   const { title, problems, advice } = error;
   return { title, problems, ...(advice === undefined ? {} : { advice }) };
+}
+
+/** Why the page could not start. */
+export interface Fatal {
+  title: string;
+  problems: string[];
+  /** What to do about it, if that is not obvious. */
+  advice?: string;
 }

@@ -3,7 +3,7 @@ import type { LogEntryView, TestReport } from '../model/api.ts';
 import { scriptOf } from '../../base/script-keys.ts';
 import { countOf } from '../consistency/report.ts';
 import { RULE_PREFIX } from '../consistency/common/catalog.ts';
-import { cellAt } from '../inspect/logs/grid.ts';
+import { cellAt } from '../model/cells.ts';
 import { isOfLesson } from '../model/rule-prefix.ts';
 import { isAway, type LiveNode, type PageView } from '../model/view.ts';
 

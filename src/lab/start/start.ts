@@ -4,7 +4,7 @@ import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import { openingLink } from '../learn/opening-link.ts';
 import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
-import type { OperationRecord } from '../use/operation.ts';
+import type { OperationRecord } from '../model/operation.ts';
 import type { PageView } from '../model/view.ts';
 import './client.ts';
 import { NO_PROGRESS, type TourProgress } from './progress.ts';

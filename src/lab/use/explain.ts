@@ -6,9 +6,10 @@ import { storyOf } from '../../trace/story/story.ts';
 import type { TraceStory, Telling } from '../../trace/story/telling.ts';
 import { storyOfTries } from '../../trace/story/tried-story.ts';
 import { timeOfDay } from '../common/time-labels.ts';
+import type { OperationRecord } from '../model/operation.ts';
+import type { PageController } from '../model/page-controller.ts';
 import { deviceTime } from '../model/page-time.ts';
-import { timeOf, type PageController } from '../model/view.ts';
-import type { OperationRecord } from './operation.ts';
+import { timeOf } from '../model/view.ts';
 import * as text from './texts/explain.ts';
 
 /** What was in force when an operation began may have begun this long before it. */

@@ -1,7 +1,7 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { PageController } from '../model/view.ts';
+import type { PageController } from '../model/page-controller.ts';
 
 /** The shortest time between two looks at the locks while entries are applied. */
 const REFRESH_MS = 400;

@@ -3,8 +3,8 @@ import { customElement, property } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { controls } from '../common/look/controls.ts';
 import { timeOfDay } from '../common/time-labels.ts';
+import type { OperationRecord } from '../model/operation.ts';
 import { describeOperation } from './texts/operation.ts';
-import type { OperationRecord } from './operation.ts';
 import { outcomeView, whyView } from './outcome.ts';
 import * as text from './texts/operation-history.ts';
 

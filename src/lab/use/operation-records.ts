@@ -1,7 +1,9 @@
 import type { ReactiveControllerHost } from 'lit';
+import type { PageOperation, OperationRecord } from '../model/operation.ts';
+import type { PageController } from '../model/page-controller.ts';
 import { pageTime } from '../model/page-time.ts';
-import { timeOf, type ClientCall, type PageController } from '../model/view.ts';
-import { runOperation, type PageOperation, type OperationRecord } from './operation.ts';
+import { timeOf, type ClientCall } from '../model/view.ts';
+import { runOperation } from './operation.ts';
 import { clientFor } from './page-client.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/operation-records.ts';

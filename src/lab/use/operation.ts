@@ -1,52 +1,11 @@
 import { ClusterError } from '../../cluster/lab.ts';
-import type { Written } from '../../cluster/index.ts';
-import type {
-  Algorithm,
-  Consistency,
-  LabInstruction,
-  ReadResult,
-  Tabraft,
-  WriteResult,
-} from '../model/api.ts';
+import type { Algorithm, Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { TraceStory } from '../../trace/story/telling.ts';
+import type { PageOperation, PageOutcome } from '../model/operation.ts';
 import { transientIsolation } from '../model/transient-rules.ts';
 import { onlyMembers } from './texts/operation-records.ts';
 
 export type { Algorithm };
-
-/** The operations of the key-value section. */
-export type PageOperation =
-  | { kind: 'get'; algorithm: Algorithm; key: string; consistency: Consistency }
-  /** `isEphemeral`: the key goes with this tab. `isCutOff`: no other tab is reached until the write has ended. */
-  | {
-      kind: 'put';
-      algorithm: Algorithm;
-      key: string;
-      value: string | null;
-      isEphemeral?: boolean;
-      isCutOff?: boolean;
-    }
-  | { kind: 'cas'; key: string; expected: string | null; value: string | null }
-  | { kind: 'delete'; algorithm: Algorithm; key: string }
-  | { kind: 'transaction'; instructions: LabInstruction[] };
-
-export type PageOutcome = ReadResult | WriteResult | ({ readonly outcome: 'ok' } & Written);
-
-/** One operation of this page's user. It runs while `result` is null. */
-export interface OperationRecord {
-  id: number;
-  operation: PageOperation;
-  /** Milliseconds since the epoch. */
-  startedAt: number;
-  result: { outcome: PageOutcome; durationMs: number } | null;
-  /** The name of the member that took it. Absent or null: this tab's node did. */
-  at?: string | null;
-  /** Whom this tab followed when it was asked, by name. */
-  lead?: { leader: string | null; term: number };
-  /** Why it ended as unknown. Absent: nobody has asked yet. */
-  story?: TraceStory;
-}
 
 export type Algorithms = Pick<Tabraft, 'raft' | 'abd' | 'cluster' | 'faults' | 'status'>;
 

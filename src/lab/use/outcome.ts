@@ -1,10 +1,10 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { ActionEvent } from '../common/action.ts';
+import type { OperationRecord } from '../model/operation.ts';
 import { formatMs } from '../model/texts/format.ts';
 import { icon } from '../common/look/icons.ts';
 import { label } from '../common/look/label.ts';
 import { describeOperation, describeOutcome, describeTag } from './texts/operation.ts';
-import type { OperationRecord } from './operation.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import * as text from '../common/texts/outcome.ts';
 

@@ -1,7 +1,9 @@
 import type { LabInstruction, ReadResult, WriteResult } from '../model/api.ts';
 import type { Method } from '../model/endpoint.ts';
-import type { PageController, PageView } from '../model/view.ts';
-import type { Algorithms, PageOperation } from './operation.ts';
+import type { PageOperation } from '../model/operation.ts';
+import type { PageController } from '../model/page-controller.ts';
+import type { PageView } from '../model/view.ts';
+import type { Algorithms } from './operation.ts';
 
 /** The node that takes an operation of the page's user. */
 interface PageClient {

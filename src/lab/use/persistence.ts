@@ -1,9 +1,9 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { PersistenceView } from '../real/persistence.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
+import type { PersistenceView } from '../model/view.ts';
 import * as text from './texts/keeping.ts';
 
 /** How long the browser keeps this tab's copy, and what the person can do about it. */

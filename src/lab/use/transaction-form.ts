@@ -6,7 +6,7 @@ import type { LabInstruction } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
-import type { OperationRecord } from './operation.ts';
+import type { OperationRecord } from '../model/operation.ts';
 import { latestOutcome } from './outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from './texts/transaction-form.ts';

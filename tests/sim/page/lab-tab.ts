@@ -1,12 +1,12 @@
 import json from '../../../config.json' with { type: 'json' };
 import { applyUrlOverrides, parseConfig, type PageConfig } from '../../../src/config/schema.ts';
 import type { PageCommand } from '../../../src/lab/common/action.ts';
+import type { PageOperation, PageOutcome } from '../../../src/lab/model/operation.ts';
 import { LabController } from '../../../src/lab/real/controller.ts';
 import type { LabNodeApi, LabStatus } from '../../../src/lab/node/contract.ts';
 import { createLabWorker } from '../../../src/lab/node/lab-worker.ts';
 import { perform } from '../../../src/lab/shell/perform.ts';
 import { OperationRecords } from '../../../src/lab/use/operation-records.ts';
-import type { PageOperation, PageOutcome } from '../../../src/lab/use/operation.ts';
 import type { WorkerPlatform } from '../../../src/node/platform/platform.ts';
 import type { Thread } from '../../../src/sim/platform/device/thread.ts';
 import { SimTab } from '../../../src/sim/platform/tab.ts';

@@ -1,6 +1,6 @@
 import type { EntryLabel, LabelOf } from '../../common/entry-label.ts';
 import type { ScriptKind } from '../../../base/script-keys.ts';
-import { cellAt, type Cell } from '../../inspect/logs/grid.ts';
+import { cellAt, type Cell } from '../../model/cells.ts';
 import type { LogSummary } from '../../node/contract.ts';
 
 /** Widths in em: of a character of a label, of a digit of an index, and of what a cell has besides. */

@@ -1,8 +1,8 @@
 import type { MessageType } from '../../../core/message.ts';
 import type { MessageFacts, TraceEvent } from '../../../trace/events/event.ts';
+import { cellAt } from '../../model/cells.ts';
 import { momentAt } from '../../playback/moment-at.ts';
 import type { Moments } from '../../playback/moments.ts';
-import { cellAt } from '../../inspect/logs/grid.ts';
 import type { LiveNode } from '../../model/view.ts';
 import type { Flight } from '../../playback/flights.ts';
 

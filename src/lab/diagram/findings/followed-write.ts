@@ -1,5 +1,5 @@
+import { cellAt } from '../../model/cells.ts';
 import type { Moment } from '../../playback/moments.ts';
-import { cellAt } from '../../inspect/logs/grid.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import type { ClientCall, LiveNode } from '../../model/view.ts';
 

@@ -1,6 +1,6 @@
 import type { Algorithm, FaultRule } from '../../model/api.ts';
 import { isolationRules } from '../../common/action.ts';
-import { cellAt } from '../../inspect/logs/grid.ts';
+import { cellAt } from '../../model/cells.ts';
 import type { LiveNode } from '../../model/view.ts';
 import { leadersAmong, type Figure } from '../layout/figures.ts';
 import type { DrawnLink } from '../layout/links.ts';

@@ -6,13 +6,14 @@ import { InSight } from '../../common/in-sight.ts';
 import { Palette } from '../../common/look/palette.ts';
 import { timeOfDay } from '../../common/time-labels.ts';
 import { pageTime } from '../../model/page-time.ts';
+import type { Latency } from '../common/findings.ts';
 import * as text from '../texts/curves/curves.ts';
 import * as views from '../../common/texts/views.ts';
 import type { LiveNodesView } from '../../model/view.ts';
 import type { Playback } from '../../playback/playback.ts';
 import { answerStyles, panelAnswer, panelHeading } from '../common/panel-answer.ts';
 import type { Line, Plot } from './plot.ts';
-import { CurveCollector, type CurveSeries as CurveData, type Latency } from './series.ts';
+import { CurveCollector, type CurveSeries as CurveData } from './series.ts';
 
 const PERIOD_MS = 1000;
 const HEIGHT = 130;

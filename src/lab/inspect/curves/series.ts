@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import type { LiveNode, LiveNodesView } from '../../model/view.ts';
+import type { Latency } from '../common/findings.ts';
 
 /** The time that the curves show, in seconds. */
 const SHOWN_S = 120;
@@ -23,13 +24,6 @@ export interface CurveSeries {
   readonly throughput: readonly (number | null)[];
   /** How many entries the slowest follower was behind the leader's log, at worst. */
   readonly lag: readonly (number | null)[];
-}
-
-/** The commit latencies of all seconds that the curves show. */
-export interface Latency {
-  readonly commits: number;
-  readonly medianMs: number;
-  readonly worstMs: number;
 }
 
 /** Collects the curves from the events of all nodes. It leaves gaps where events are missing. */

@@ -1,23 +1,7 @@
 import type { FaultRule, LinkCounters } from '../../model/api.ts';
 import { linkState } from '../../../faults/rules.ts';
 import { TRANSIENT } from '../../model/transient-rules.ts';
-
-/** What a rule does, without its links. */
-export interface FaultEffect {
-  readonly kind: FaultRule['kind'];
-  readonly messages: FaultRule['messages'];
-  readonly probability: number;
-  readonly delayMs: FaultRule['delayMs'];
-}
-
-/** Links that suffer the same effects. An empty side stands for all members. */
-export interface FaultPart {
-  readonly from: readonly string[];
-  readonly to: readonly string[];
-  /** The opposite direction suffers them too. */
-  readonly isMutual: boolean;
-  readonly effects: readonly FaultEffect[];
-}
+import type { FaultEffect, FaultPart } from '../common/findings.ts';
 
 /** The rules that one action has set, such as both directions of an isolation. */
 export interface NetworkFault {

@@ -1,14 +1,7 @@
+import { cellAt } from '../../model/cells.ts';
 import type { LogSummary } from '../../node/contract.ts';
-import { cellAt, type LogRow } from './grid.ts';
-
-/** How the logs that this page knows relate to each other. */
-export type Comparison =
-  | { readonly kind: 'unknown' }
-  /** These two members have entries of different terms at one index. */
-  | { readonly kind: 'conflict'; readonly names: readonly [string, string] }
-  /** The shortest of these logs lacks `entries` entries of the longest log. */
-  | { readonly kind: 'behind'; readonly names: readonly string[]; readonly entries: number }
-  | { readonly kind: 'level'; readonly names: readonly string[]; readonly last: number };
+import type { Comparison } from '../common/findings.ts';
+import type { LogRow } from './grid.ts';
 
 export function compareLogs(rows: readonly LogRow[]): Comparison {
   const known = rows.flatMap(({ name, log }) => (log === null ? [] : { name, log }));

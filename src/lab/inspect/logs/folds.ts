@@ -1,12 +1,8 @@
 import type { LogEntryView } from '../../model/api.ts';
 import { labelsOf } from '../../common/entry-label.ts';
-import { cellAt, type LogRow } from './grid.ts';
-
-/** The entries of one column, both ends included. */
-export interface IndexRun {
-  readonly from: number;
-  readonly to: number;
-}
+import { cellAt } from '../../model/cells.ts';
+import type { IndexRun } from '../common/findings.ts';
+import type { LogRow } from './grid.ts';
 
 /**
  * The runs of the cluster's own entries, oldest first. In each log, all entries of a run have one term and one state.

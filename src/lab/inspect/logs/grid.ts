@@ -1,22 +1,6 @@
 import type { MemberStatus, Role } from '../../model/api.ts';
 import type { LogSummary } from '../../node/contract.ts';
-import { committedUpTo, termAt } from '../../model/seen-commits.ts';
 import { isInPreVote, type LiveNode } from '../../model/view.ts';
-
-/**
- * How far an entry has got on one member.
- *
- * - `compacted`: its effect is in the snapshot, and the entry itself is gone.
- * - `stored`: it is on this member's disk, but not known to be committed.
- * - `volatile`: it is not on the disk yet, whether it is committed or not.
- */
-export type CellKind = 'none' | 'compacted' | 'applied' | 'committed' | 'stored' | 'volatile';
-
-export interface Cell {
-  readonly kind: CellKind;
-  /** Null: there is no entry, or the member does not report terms that far back. */
-  readonly term: number | null;
-}
 
 /** One member's log, and what the leader knows of it. */
 export interface LogRow {
@@ -42,18 +26,6 @@ const MARGIN_COLUMNS = 6;
 const MAX_COLUMNS = 250_000;
 /** Columns are dropped in groups of this size, because all later columns move then. */
 const DROPPED_COLUMNS = 50_000;
-
-export function cellAt(log: LogSummary | null, index: number): Cell {
-  if (log === null || index < 1 || index > log.last) return { kind: 'none', term: null };
-  if (index < log.first) return { kind: 'compacted', term: null };
-  return { kind: kindOf(log, index), term: termAt(log, index) };
-}
-
-function kindOf(log: LogSummary, index: number): CellKind {
-  if (index > log.durableIndex) return 'volatile';
-  if (index <= log.appliedIndex) return 'applied';
-  return index <= committedUpTo(log) ? 'committed' : 'stored';
-}
 
 export function logRows(members: readonly MemberStatus[], nodes: readonly LiveNode[]): LogRow[] {
   const leader = leaderAmong(nodes);

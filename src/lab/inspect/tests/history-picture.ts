@@ -5,10 +5,10 @@ import type { HistoryOperation } from '../../../check/history/history.ts';
 import type { CheckResult, KeyResult } from '../../../check/linearizability.ts';
 import { drawKey, ordersOf, PICTURE_STYLE } from '../../../check/picture.ts';
 import type { TraceStory } from '../../../trace/story/telling.ts';
+import { timeLabel } from '../../common/time-labels.ts';
 import * as text from '../texts/history-picture.ts';
 import { controls } from '../../common/look/controls.ts';
 import { RevealEvent, SearchForEvent, WhyEvent } from '../../common/reveal.ts';
-import { timeLabel } from '../timeline/scale.ts';
 import { nearestOperation, type FoundOperation } from './nearest-operation.ts';
 
 const MARKS = { linearizable: '✓', 'not linearizable': '✗', unknown: '?' } as const;

@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../model/api.ts';
 import { formatCount, plural } from '../../model/texts/format.ts';
-import type { FaultEffect, FaultPart } from '../faults/network-faults.ts';
+import type { FaultEffect, FaultPart } from '../common/findings.ts';
 
 export const healAll = 'Heal all';
 export const healAllFaults = 'Heal all faults';

@@ -3,10 +3,10 @@ import { describeTraceEvent, type NameOf } from '../../../trace/events/describe.
 import { countOf, runOf, type TraceEvent } from '../../../trace/events/event.ts';
 import { storyOfResult } from '../../../trace/story/story.ts';
 import type { TraceStory } from '../../../trace/story/telling.ts';
+import { timeLabel } from '../../common/time-labels.ts';
 import './event-entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { relationTo } from './groups.ts';
-import { timeLabel } from './scale.ts';
 import * as text from '../texts/timeline/event-details.ts';
 
 /** The chosen event in words, with its entry in the log, and the events on which it depends. */

@@ -5,16 +5,15 @@ import { repeat } from 'lit/directives/repeat.js';
 import { describeTraceEvent, Names } from '../../../trace/events/describe.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import { controls } from '../../common/look/controls.ts';
-import { InSight } from '../../common/in-sight.ts';
+import { InSight, SELDOM_MS } from '../../common/in-sight.ts';
 import { label } from '../../common/look/label.ts';
 import '../../common/look/library.ts';
 import { Resized } from '../../common/resized.ts';
-import { SELDOM_MS } from '../../shell/sections/section-views.ts';
+import { timeLabel } from '../../common/time-labels.ts';
 import { deviceTime } from '../../model/page-time.ts';
 import { styles } from './event-log-styles.ts';
 import { relationTo, type Group, type Relation } from './groups.ts';
 import { countNewer, keyOf, placeAt, placeOf, rowsOf } from './rows.ts';
-import { timeLabel } from './scale.ts';
 import * as text from '../texts/timeline/event-log.ts';
 
 /** How often the list takes new events. It answers the reader at once. */

@@ -1,5 +1,6 @@
 import type { EventKind, TraceEvent } from '../../../trace/events/event.ts';
 import { flightKind } from '../../playback/flights.ts';
+import type { Landmark } from '../common/findings.ts';
 
 /** The subjects of events. The reader can leave each out of the picture. */
 export const GROUPS = [
@@ -69,8 +70,7 @@ export const LANDMARKS = {
   election: (event: TraceEvent) =>
     event.kind === 'quorum-lost' || (event.kind === 'role' && event.role !== 'follower'),
   error: ({ kind }: TraceEvent) => kind === 'error' || kind === 'refused',
-} as const satisfies Record<string, (event: TraceEvent) => boolean>;
-export type Landmark = keyof typeof LANDMARKS;
+} as const satisfies Record<Landmark, (event: TraceEvent) => boolean>;
 
 /** The `relation` of one event to another: which may have influenced which (Lamport 1978). */
 export type Relation = 'self' | 'past' | 'future' | 'concurrent';

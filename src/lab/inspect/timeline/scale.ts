@@ -1,5 +1,5 @@
+import { timeLabel } from '../../common/time-labels.ts';
 import type { Span } from '../../model/api.ts';
-import { deviceTime } from '../../model/page-time.ts';
 
 /** The shortest visible span. On one machine a real message takes some hundredths of a millisecond. */
 const MIN_SPAN_MS = 0.5;
@@ -58,18 +58,6 @@ function roundStep(leastMs: number): number {
     for (const step of STEPS) if (step * decade >= leastMs) return step * decade;
     decade *= 10;
   }
-}
-
-/** A time as precise as a step of this many milliseconds needs it. */
-export function timeLabel(at: number, stepMs: number): string {
-  const time = deviceTime(at);
-  const date = new Date(time);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const seconds = `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
-  if (stepMs >= 1000) return seconds;
-  const micros = Math.round((((time % 1000) + 1000) % 1000) * 1000);
-  const fraction = String(Math.min(micros, 999_999)).padStart(6, '0');
-  return `${seconds}.${fraction.slice(0, stepMs >= 1 ? 3 : 6)}`;
 }
 
 /** The length of a span, in a suitable unit. */

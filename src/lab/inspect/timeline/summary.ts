@@ -1,15 +1,7 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import type { Span } from '../../model/api.ts';
+import type { SpanSummary } from '../common/findings.ts';
 import { placeAt, rowsOf, type Filter } from './rows.ts';
-
-/** The main events of the picture. */
-export interface SpanSummary {
-  /** The winners of elections, the newest last. */
-  readonly elected: readonly string[];
-  /** The highest index that a member has committed. Null: the picture has no commit. */
-  readonly commitIndex: number | null;
-  readonly lostMessages: number;
-}
 
 /** Counts only what the filter shows. `events` are in the order of time. */
 export function summaryOf(events: readonly TraceEvent[], { from, to }: Span, filter: Filter): SpanSummary {

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
-import { groupOf, LANDMARKS, type Landmark } from './groups.ts';
+import type { Landmark } from '../common/findings.ts';
+import { groupOf, LANDMARKS } from './groups.ts';
 import type { Lane } from './model.ts';
 import type { Filter } from './rows.ts';
 

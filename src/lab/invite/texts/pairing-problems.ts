@@ -1,4 +1,4 @@
-import type { CodeProblem } from '../../real/pairing/pairing.ts';
+import type { CodeProblem } from '../../model/pairing.ts';
 
 /** What is wrong with another device's code, and what to do about it. */
 export const PROBLEMS: Readonly<Record<CodeProblem, string>> = {

@@ -1,6 +1,4 @@
-import type { ShownNodeState } from '../view.ts';
-
-const STATES: Readonly<Record<ShownNodeState, string>> = {
+const STATES = {
   running: 'came back',
   paused: 'was paused',
   stopped: 'went down',
@@ -8,7 +6,7 @@ const STATES: Readonly<Record<ShownNodeState, string>> = {
   gone: 'went out of reach',
 };
 
-export function became(name: string, state: ShownNodeState): string {
+export function became(name: string, state: keyof typeof STATES): string {
   return `${name} ${STATES[state]}.`;
 }
 

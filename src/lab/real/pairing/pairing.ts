@@ -1,5 +1,6 @@
 import { hasWebRtc } from '../../../cluster/lab.ts';
 import { CONNECT_TIMEOUT_MS, type Connection } from '../../../cluster/lab.ts';
+import type { ShownCode, CodeProblem, Entered, CodeExchange } from '../../model/pairing.ts';
 import { parseDescription, toSdp, type Description } from './description.ts';
 import { markOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
 import { fragmentWithOffer, offerIn, parseFragment } from '../../../cluster/lab.ts';
@@ -13,37 +14,6 @@ export interface PairingHost {
   adopt(page: string, connection: Connection): void;
   giveUp(connection: Connection): void;
 }
-
-/** A code that the user must take to the other device. */
-export interface ShownCode {
-  readonly text: string;
-  readonly endsAtMs: number;
-  /** True once the other device is connected. False: the code has ended or was replaced. */
-  readonly connected: Promise<boolean>;
-}
-
-export type CodeProblem =
-  /** It is not a code, or a character is wrong. */
-  | 'damaged'
-  /** It belongs to another cluster. */
-  | 'foreign'
-  /** This page has made it. */
-  | 'own'
-  | 'ended'
-  /** It answers a code that this page does not show, or no longer. */
-  | 'stale'
-  /** This device has no network. */
-  | 'offline'
-  /** The devices do not reach each other. */
-  | 'unreachable';
-
-export type Entered =
-  | { readonly kind: 'connected' }
-  /** The code was an offer. The other device needs this answer. */
-  | { readonly kind: 'answer'; readonly code: ShownCode }
-  /** The code is an offer of another cluster. A page with this fragment joins that one. */
-  | { readonly kind: 'elsewhere'; readonly fragment: string }
-  | { readonly kind: 'refused'; readonly problem: CodeProblem };
 
 /** A user carries codes between two devices. Each code takes a minute, and the user may have to find a camera first. */
 const LIFETIME_MS = 10 * 60_000;
@@ -72,7 +42,7 @@ interface Offer {
  * Connects two devices without a signaling server. One shows an offer, the other answers it with a code of its own, and
  * the first one takes that code. From then on, the pages introduce each other's tabs.
  */
-export class Pairing {
+export class Pairing implements CodeExchange {
   #offer: Promise<Offer | null> | null = null;
   #answering: Connection | null = null;
 

@@ -1,5 +1,6 @@
 import type { Mesh } from '../../../cluster/lab.ts';
-import { parseToFollower, type ClassScene, type ToFollower } from './messages.ts';
+import type { ClassScene } from '../../model/classroom.ts';
+import { parseToFollower, type ToFollower } from './messages.ts';
 import { parseSigned, TeacherVerifier, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';
 

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { Id } from '../../../cluster/lab.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
+import type { ClassScene } from '../../model/classroom.ts';
 import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';
 
 /**
@@ -24,24 +25,20 @@ const DetailsSchema = v.object({
   entries: v.exactOptional(v.pipe(v.array(Count), v.maxLength(MAX_SCENE_ENTRIES), v.readonly())),
 });
 
-/** The sentence of the lesson that the teacher looks at. */
 const LessonSceneSchema = v.object({
   title: Text,
   step: Count,
   steps: Count,
   text: Text,
-  /** Teachers of releases before 0.5.0 send none. */
   shows: v.optional(DetailsSchema),
   question: v.nullable(
     v.object({
       id: Text,
       options: v.pipe(v.array(Text), v.maxLength(MAX_OPTIONS)),
-      /** How often each option was chosen. Null: the teacher has not gone on yet. */
       tally: v.nullable(v.pipe(v.array(Count), v.maxLength(MAX_OPTIONS))),
     }),
   ),
 });
-export type LessonScene = v.InferOutput<typeof LessonSceneSchema>;
 
 /** A call of the teacher's client. Its times are by the teacher's clock. */
 const CallSchema = v.object({
@@ -67,13 +64,10 @@ const SceneSchema = v.object({
   ),
   rules: v.pipe(v.array(Rule), v.maxLength(256)),
   live: v.pipe(v.array(v.object({ memberId: Id, ...LiveNodeSchema })), v.maxLength(MAX_MEMBERS)),
-  /** Teachers of earlier releases send no entries and no calls. */
   entries: v.optional(v.pipe(v.array(BriefEntrySchema), v.maxLength(MAX_SCENE_ENTRIES))),
   calls: v.optional(v.pipe(v.array(CallSchema), v.maxLength(MAX_SCENE_CALLS))),
   lesson: v.nullable(LessonSceneSchema),
-});
-/** What the teacher's page shows now. */
-export type ClassScene = v.InferOutput<typeof SceneSchema>;
+}) satisfies v.GenericSchema<unknown, ClassScene>;
 
 const ToFollowerSchema = v.variant('type', [
   SceneSchema,

@@ -1,5 +1,6 @@
 import { type Mesh, createSecret } from '../../../cluster/lab.ts';
-import { parseAnswer, type ViewerAnswer, type ClassScene } from './messages.ts';
+import type { ClassScene, ClassView, Classroom } from '../../model/classroom.ts';
+import { parseAnswer, type ViewerAnswer } from './messages.ts';
 import { classFragment } from './link.ts';
 import { TeacherKey, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';
@@ -7,26 +8,6 @@ import { enterRoom, type ClassNetwork } from './room.ts';
 /** The picture changes ten times a second. People on phones see enough with this pause (milliseconds). */
 const PAUSE_MS = 300;
 const GROUP_SIZE = 3;
-
-export interface ClassView {
-  readonly link: string;
-  readonly followers: number;
-}
-
-/** What the teacher's page does with its class. */
-export interface Classroom {
-  readonly view: ClassView;
-  /** How often each option of the question was chosen. */
-  tally(question: string, options: number): number[];
-  /** Everybody sees this soon. */
-  show(scene: ClassScene): void;
-  /**
-   * Gives each three followers a cluster of their own. One or two who are left over join the last group. Returns how
-   * many groups there are.
-   */
-  formGroups(): number;
-  close(): void;
-}
 
 /** The teacher's side of a class: shows to others what this page shows, and counts their answers. */
 export class Teacher implements Classroom {

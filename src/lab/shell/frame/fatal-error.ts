@@ -2,15 +2,8 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
+import type { Fatal } from '../../site/start-error.ts';
 import * as text from '../texts/fatal-error.ts';
-
-/** Why the page could not start. */
-export interface Fatal {
-  title: string;
-  problems: string[];
-  /** What to do about it, if that is not obvious. */
-  advice?: string;
-}
 
 @customElement('tabraft-fatal-error')
 export class FatalError extends LitElement {

@@ -1,5 +1,6 @@
 import type { LitElement, ReactiveController } from 'lit';
 import { FEW_TABS } from '../../../cluster/lab.ts';
+import { SELDOM_MS } from '../../common/in-sight.ts';
 import { SectionsWithin } from './sections-within.ts';
 import type { PageView } from '../../model/view.ts';
 
@@ -7,8 +8,6 @@ import type { PageView } from '../../model/view.ts';
 const UNSEEN_MS = 1000;
 /** For lists that may grow by hundreds of lines a second. They cost the most, and nobody can read faster. */
 const LISTS_MS = 300;
-/** For lists out of sight, and for everything in a hidden page. */
-export const SELDOM_MS = 10_000;
 /** Sections within this margin count as visible, because the reader may scroll to them soon. */
 const MARGIN = '20%';
 

@@ -1,9 +1,6 @@
 import type { Setup } from '../../../sim/steered/script.ts';
 import { APPEND_BYTES } from '../../../sim/steered/steered-run.ts';
-import type { challenges, conditions } from '../../play/texts/challenges.ts';
-
-export type ChallengeName = keyof typeof challenges;
-export type ChallengeCondition = keyof typeof conditions;
+import type { ChallengeName, ChallengeCondition } from '../../model/grade.ts';
 
 export interface Challenge {
   readonly name: ChallengeName;

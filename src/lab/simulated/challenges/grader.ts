@@ -5,15 +5,8 @@ import type { SimNode } from '../../../sim/nodes/node.ts';
 import type { SteeredCall } from '../../../sim/steered/calls.ts';
 import type { Act } from '../../../sim/steered/script.ts';
 import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
-import type { Challenge, ChallengeName, ChallengeCondition } from './catalog.ts';
-
-export interface Grade {
-  readonly name: ChallengeName;
-  readonly conditions: readonly { readonly id: ChallengeCondition; readonly isMet: boolean }[];
-  readonly isSolved: boolean;
-  /** The number of writes so far. */
-  readonly writes: number;
-}
+import type { ChallengeCondition, Grade } from '../../model/grade.ts';
+import type { Challenge } from './catalog.ts';
 
 /** How often the checker may look at its clock. A real clock would make the grade depend on the machine. */
 const CHECKER_BUDGET = 100;

@@ -1,4 +1,4 @@
-import type { PageOperation, PageOutcome } from '../operation.ts';
+import type { PageOperation, PageOutcome } from '../../model/operation.ts';
 import { formatCount, formatValue, plural } from '../../model/texts/format.ts';
 
 /** The operation in a line: `cas x: "1" → "2"`. */

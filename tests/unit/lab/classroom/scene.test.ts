@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { parseToFollower, type ClassScene } from '../../../../src/lab/real/viewers/messages.ts';
+import type { ClassScene } from '../../../../src/lab/model/classroom.ts';
+import { parseToFollower } from '../../../../src/lab/real/viewers/messages.ts';
 import { pictureOf, sceneOf } from '../../../../src/lab/classroom/scene.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import type { LiveNodesView } from '../../../../src/lab/model/view.ts';

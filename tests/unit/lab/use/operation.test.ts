@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { runOperation, type PageOperation } from '../../../../src/lab/use/operation.ts';
+import type { PageOperation } from '../../../../src/lab/model/operation.ts';
+import { runOperation } from '../../../../src/lab/use/operation.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
 const CUT_OFF: PageOperation = { kind: 'put', algorithm: 'raft', key: 'x', value: '1', isCutOff: true };

@@ -1,6 +1,6 @@
 import { labelsOf, writeLabel } from '../../../common/entry-label.ts';
+import { cellAt } from '../../../model/cells.ts';
 import type { Moment } from '../../../playback/moments.ts';
-import { cellAt } from '../../../inspect/logs/grid.ts';
 import { pageTime } from '../../../model/page-time.ts';
 import type { ClientCall, LiveNode, LiveNodesView } from '../../../model/view.ts';
 import { FollowedWrite, type Shown, type DrawnWrite } from '../../findings/followed-write.ts';

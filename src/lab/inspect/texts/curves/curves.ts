@@ -1,5 +1,5 @@
-import type { Latency } from '../../curves/series.ts';
 import { formatMs, plural } from '../../../model/texts/format.ts';
+import type { Latency } from '../../common/findings.ts';
 
 export const noCommit = 'No recent commit was measured.';
 export const howToMeasure = 'Write a value under Use to measure one.';

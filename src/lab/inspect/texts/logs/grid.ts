@@ -1,5 +1,5 @@
-import type { IndexRun } from '../../logs/folds.ts';
-import type { Cell, CellKind } from '../../logs/grid.ts';
+import type { Cell, CellKind } from '../../../model/cells.ts';
+import type { IndexRun } from '../../common/findings.ts';
 
 const KINDS: Readonly<Record<CellKind, string>> = {
   none: 'no entry',

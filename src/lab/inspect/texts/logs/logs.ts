@@ -1,6 +1,6 @@
-import type { Comparison } from '../../logs/comparison.ts';
-import type { CellKind } from '../../logs/grid.ts';
+import type { CellKind } from '../../../model/cells.ts';
 import { formatCount } from '../../../model/texts/format.ts';
+import type { Comparison } from '../../common/findings.ts';
 export { noMembers } from '../../../diagram/texts/members.ts';
 
 export const everyEntry = 'Every entry and index';

@@ -1,5 +1,4 @@
-import type { Landmark } from '../../timeline/groups.ts';
-import type { SpanSummary } from '../../timeline/summary.ts';
+import type { SpanSummary, Landmark } from '../../common/findings.ts';
 import { formatCount, plural } from '../../../model/texts/format.ts';
 export { timeline } from '../../../common/texts/views.ts';
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../../../../../src/lab/model/api.ts';
 import {
-  cellAt,
   columnsInSight,
   lastIndexOf,
   logRows,
@@ -11,6 +10,7 @@ import { compareLogs } from '../../../../../src/lab/inspect/logs/comparison.ts';
 import { columnOf, foldsOf, runAt } from '../../../../../src/lab/inspect/logs/folds.ts';
 import { comparison } from '../../../../../src/lab/inspect/texts/logs/logs.ts';
 import { cellText } from '../../../../../src/lab/inspect/texts/logs/grid.ts';
+import { cellAt } from '../../../../../src/lab/model/cells.ts';
 import type { LiveNode } from '../../../../../src/lab/model/view.ts';
 
 const member = (name: string): MemberStatus => ({ id: `id-${name}`, name, kind: 'voter', reachable: true });

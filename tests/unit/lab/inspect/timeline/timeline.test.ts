@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { timeLabel } from '../../../../../src/lab/common/time-labels.ts';
 import type { TraceDetail, TraceEvent } from '../../../../../src/trace/events/event.ts';
 import { firstAt } from '../../../../../src/base/first-at.ts';
 import {
@@ -13,14 +14,7 @@ import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts'
 import { summaryOf } from '../../../../../src/lab/inspect/timeline/summary.ts';
 import { summary } from '../../../../../src/lab/inspect/texts/timeline/timeline.ts';
 import { LANE_HEIGHT, Layout, stopBefore } from '../../../../../src/lab/inspect/timeline/paint.ts';
-import {
-  centred,
-  pan,
-  spanOf,
-  ticks,
-  timeLabel,
-  zoom,
-} from '../../../../../src/lab/inspect/timeline/scale.ts';
+import { centred, pan, spanOf, ticks, zoom } from '../../../../../src/lab/inspect/timeline/scale.ts';
 import { EVENT_KINDS } from '../../../../../src/trace/events/event.ts';
 import { A, B, eventOf } from '../../../../support/trace-events.ts';
 

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Connection } from '../../../../../src/cluster/mesh/paths/connection.ts';
+import type { Entered, ShownCode } from '../../../../../src/lab/model/pairing.ts';
 import { toSdp } from '../../../../../src/lab/real/pairing/description.ts';
 import { fragmentWithOffer } from '../../../../../src/cluster/net/fragment.ts';
-import { Pairing, type Entered, type ShownCode } from '../../../../../src/lab/real/pairing/pairing.ts';
+import { Pairing } from '../../../../../src/lab/real/pairing/pairing.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/cluster/net/secret.ts';
 import { createId } from '../../../../../src/base/base64url.ts';
 

@@ -1,9 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  CHALLENGES,
-  type ChallengeName,
-  type ChallengeCondition,
-} from '../../../../../src/lab/simulated/challenges/catalog.ts';
+import type { ChallengeName, ChallengeCondition } from '../../../../../src/lab/model/grade.ts';
+import { CHALLENGES } from '../../../../../src/lab/simulated/challenges/catalog.ts';
 import { Grader } from '../../../../../src/lab/simulated/challenges/grader.ts';
 import { movesAt } from '../../../../../src/lab/play/moves.ts';
 import { SimulatedController } from '../../../../../src/lab/simulated/controller.ts';
