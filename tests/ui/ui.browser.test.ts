@@ -17,7 +17,7 @@ import type { Timeline } from '../../src/lab/inspect/timeline/timeline.ts';
 import { documentTitle } from '../../src/lab/shell/texts/status.ts';
 import '../../src/lab/common/look/theme.css';
 import { applyTheme, chooseTheme, THEME_KEY, type Theme } from '../../src/lab/common/look/theme.ts';
-import { VIEWS } from '../../src/lab/shell/sections/views.ts';
+import { sectionsOf } from '../../src/lab/shell/sections/views.ts';
 import { whenVisible } from '../../src/lab/common/when-visible.ts';
 import type { ShownNodeState, PageView } from '../../src/lab/model/view.ts';
 import {
@@ -1159,7 +1159,7 @@ describe('the promises', () => {
 describe('the places', () => {
   test('fit on two screens, until something is unfolded', async () => {
     await page.viewport(1280, 800);
-    for (const { id: place } of VIEWS.flatMap(({ places }) => places)) {
+    for (const { id: place } of sectionsOf(false)) {
       await goTo(place);
       await untilPainted();
       expect(document.documentElement.scrollHeight, place).toBeLessThanOrEqual(1600);

@@ -28,22 +28,20 @@ import type { EventPlace } from '../common/reveal.ts';
 import { saveText } from '../common/save.ts';
 import './sections/section-nav.ts';
 import { SectionViews } from './sections/section-views.ts';
-import type { FilterKeysEvent } from '../use/states-table.ts';
 import type { TimelineSection } from '../inspect/timeline/section.ts';
 import type { ExportRangeEvent } from '../inspect/timeline/timeline.ts';
 import { TabMemory } from '../common/tab-memory.ts';
+import type { PageParts } from './sections/section.ts';
+import type { SectionId } from './sections/sections.ts';
 import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../model/page-time.ts';
 import * as text from './texts/app.ts';
-import { canStartAnew, type PageView, type TimelineSpan } from '../model/view.ts';
-import { firstPlace, PRESENT, SIMULATED_VIEWS, viewOf, VIEWS, type View } from './sections/views.ts';
+import type { PageView, TimelineSpan } from '../model/view.ts';
+import { PRESENT, viewOf, sectionNamed, sectionsOf, type View } from './sections/views.ts';
 import { whenVisible } from '../common/when-visible.ts';
 
-const SECTIONS = '.columns [id]';
-/** These sections grow with everything that the cluster does. */
-const LISTS = ['timeline', 'logs', 'promises'];
-/** These places show single heartbeats, or their counts. */
-const WITH_HEARTBEATS = ['timeline', 'faults'];
+/** The elements of the sections, and the stage. */
+const REDRAWN = '.columns [id]';
 
 /** A place that shows less than this is scrolled into sight. */
 const MIN_SHOWN_PX = 160;
@@ -65,7 +63,8 @@ export class LabApp extends LitElement {
 
   readonly #own = { playback: new Playback(), moments: new Moments() };
   readonly #algorithm = new ChosenAlgorithm(this, this.isSimulated ? 'simulated-algorithm' : 'algorithm');
-  readonly #views = new SectionViews(this, SECTIONS, LISTS);
+  readonly #sections = sectionsOf(this.isSimulated);
+  readonly #views = new SectionViews(this, REDRAWN, this.#sections);
   readonly #states = new LocalStates(
     this,
     () => this.controller,
@@ -80,15 +79,14 @@ export class LabApp extends LitElement {
   readonly #memory = new TabMemory(this, this.isSimulated ? 'simulated-place' : 'place', () => ({
     here: this.here,
   }));
-  /** The id of the place that shows. */
-  @state() here: string = this.#memory.before.here ?? firstPlace(this.isSimulated);
+  /** The section that shows. */
+  @state() here: SectionId = sectionNamed(this.#memory.before.here, this.isSimulated);
   #recorded: PageView | null = null;
   readonly #actions = new PageActions(this, this.#locks, {
     controller: () => this.controller,
     isSimulated: this.isSimulated,
     ask: async (question) => (await this.dialog?.ask(question)) === true,
   });
-  /** What the search looks for, besides what the person types. */
   @state() private wanted = '';
   /** The screen of the lesson that shows. Null: none does. */
   @state() private said: TurnToEvent['detail'] = null;
@@ -121,8 +119,8 @@ export class LabApp extends LitElement {
     return this.controller?.moments ?? this.#own.moments;
   }
 
-  get #shownView(): View {
-    return viewOf(this.here, this.isSimulated ? SIMULATED_VIEWS : VIEWS);
+  get #shownView(): View | undefined {
+    return viewOf(this.here, this.isSimulated);
   }
 
   override render(): unknown {
@@ -150,13 +148,18 @@ export class LabApp extends LitElement {
   }
 
   async #load(
-    part: () => Promise<unknown> = () => Promise.all([this.#shownView.load(), import('./later.ts')]),
+    part: () => Promise<unknown> = () => Promise.all([this.#loadView(), import('./later.ts')]),
   ): Promise<void> {
     try {
       await part();
     } catch (error) {
       this.#actions.tell({ level: 'error', text: text.notLoaded(messageOf(error)) });
     }
+  }
+
+  #loadView(): Promise<unknown> {
+    const sections = this.#shownView?.sections ?? [];
+    return Promise.all(sections.flatMap(({ load }) => load?.() ?? []));
   }
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
@@ -174,12 +177,12 @@ export class LabApp extends LitElement {
     if (view === undefined) return;
     this.#actions.class?.show(view, this.said?.at ?? 0);
     const showsDetails = this.renderRoot.querySelector('tabraft-cluster')?.showsDetails === true;
-    this.controller?.showHeartbeats?.(showsDetails || WITH_HEARTBEATS.includes(this.here));
+    const shown = this.#sections.find(({ id }) => id === this.here);
+    this.controller?.showHeartbeats?.(showsDetails || shown?.showsHeartbeats === true);
     if (!this.isSimulated) showInTabStrip(view);
   }
 
   #renderPage(current: PageView): unknown {
-    const view = (id: string): PageView => this.#views.of(id, current);
     return html`
       <main class="page" ?data-task=${this.#hasTask(current)}>
         <button class="skip" @click=${this.#skip}>${text.skip}</button>
@@ -190,10 +193,10 @@ export class LabApp extends LitElement {
           @present=${() => this.showPlace(PRESENT)}
         ></tabraft-header>
         ${this.#renderFatal()}
-        <div class="columns" data-view=${this.#shownView.id}>
+        <div class="columns" data-view=${this.#shownView?.id ?? nothing}>
           <tabraft-cluster
             id="cluster"
-            .view=${view('cluster')}
+            .view=${this.#views.of('cluster', current)}
             .algorithm=${this.#algorithm.of(current)}
             .said=${this.here === 'lessons' && current.lesson !== null ? this.said : null}
             .playback=${this.#playback}
@@ -201,7 +204,7 @@ export class LabApp extends LitElement {
           ></tabraft-cluster>
           <div class="panel">
             <div class="scroller">
-              <div class="place">${this.#nav()} ${this.#places(current, view)}</div>
+              <div class="place">${this.#nav()} ${this.#renderSections(current)}</div>
               <tabraft-footer .view=${this.isSimulated ? null : current}></tabraft-footer>
             </div>
             <tabraft-report-bar
@@ -235,85 +238,32 @@ export class LabApp extends LitElement {
   }
 
   #nav(): unknown {
-    const { places } = this.#shownView;
-    if (places.length === 1) return nothing;
-    return html`<tabraft-section-nav .places=${places} .here=${this.here}></tabraft-section-nav>`;
+    const sections = this.#shownView?.sections ?? [];
+    if (sections.length < 2) return nothing;
+    return html`<tabraft-section-nav .places=${sections} .here=${this.here}></tabraft-section-nav>`;
   }
 
-  /** All places stay in the document, so that each keeps what a person has typed and chosen there. */
-  #places(current: PageView, view: (id: string) => PageView): unknown {
-    const isElsewhere = (id: string): boolean => id !== this.here;
-    return html`
-      ${this.isSimulated ? nothing : html`<tabraft-start id="start" ?hidden=${isElsewhere('start')} .view=${view('start')} .algorithm=${this.#algorithm.of(current)} .records=${this.#actions.operations.list} .progress=${this.#tour?.progress}></tabraft-start>`}
-      <tabraft-lessons
-        id="lessons"
-        ?hidden=${isElsewhere('lessons')}
-        .view=${view('lessons')}
-        .tally=${this.#actions.class?.tally ?? null}
-      ></tabraft-lessons>
-      <tabraft-data
-        id="data"
-        ?hidden=${isElsewhere('data')}
-        .records=${this.#actions.operations.list}
-        .states=${this.#states.view}
-        .algorithm=${this.#algorithm.of(current)}
-        .locks=${this.isSimulated ? null : this.#locks.view}
-        .keeping=${this.isSimulated ? null : current.keeping}
-        @tabraft-filter-keys=${({ detail }: FilterKeysEvent) => this.#states.setFilter(detail)}
-      ></tabraft-data>
-      <tabraft-timeline-section
-        id="timeline"
-        ?hidden=${isElsewhere('timeline')}
-        .view=${view('timeline')}
-        .playback=${this.#playback}
-        .moments=${this.#moments}
-        .read=${this.#readEntry}
-        @tabraft-export-range=${this.#exportRange}
-      >
-        <tabraft-search
-          .events=${current.live.events}
-          .playback=${this.#playback}
-          .wanted=${this.wanted}
-        ></tabraft-search>
-      </tabraft-timeline-section>
-      <tabraft-logs
-        id="logs"
-        ?hidden=${isElsewhere('logs')}
-        .view=${view('logs')}
-        .moments=${this.#moments}
-        .at=${this.#playback.mode === 'live' || isElsewhere('logs') ? null : this.#playback.at}
-        .read=${this.#readEntry}
-      ></tabraft-logs>
-      <tabraft-faults id="faults" ?hidden=${isElsewhere('faults')} .view=${view('faults')}></tabraft-faults>
-      <tabraft-tests id="tests" ?hidden=${isElsewhere('tests')} .view=${view('tests')}></tabraft-tests>
-      <tabraft-curves
-        id="curves"
-        ?hidden=${isElsewhere('curves')}
-        .live=${view('curves').live}
-        .playback=${this.#playback}
-      ></tabraft-curves>
-      <tabraft-promises
-        id="promises"
-        ?hidden=${isElsewhere('promises')}
-        .live=${view('promises').live}
-        .test=${view('promises').test}
-      ></tabraft-promises>
-      <tabraft-notice-list
-        id="events"
-        ?hidden=${isElsewhere('events')}
-        .notices=${view('events').notices}
-      ></tabraft-notice-list>
-      ${current.simulated ? html`<tabraft-free-play id="play" ?hidden=${isElsewhere('play')} .view=${view('play')} .records=${this.#actions.operations.list} .algorithm=${this.#algorithm.of(current)}></tabraft-free-play><tabraft-challenges id="challenges" ?hidden=${isElsewhere('challenges')} .view=${view('challenges')}></tabraft-challenges><tabraft-rule-switches id="rules" ?hidden=${isElsewhere('rules')} .setup=${current.simulated.setup}></tabraft-rule-switches>` : nothing}
-      <tabraft-join
-        id="join"
-        ?hidden=${isElsewhere('join')}
-        .link=${view('join').joinLink}
-        .canStartAnew=${canStartAnew(view('join'))}
-        .pairing=${this.#pairing}
-        .carriedLink=${this.controller?.carriedLink ?? null}
-        ><tabraft-class-panel slot="class" .view=${this.#actions.class?.view ?? null}></tabraft-class-panel
-      ></tabraft-join>
-    `;
+  /** All sections stay in the document, so that each keeps what a person has typed and chosen there. */
+  #renderSections(current: PageView): unknown {
+    const parts: PageParts = {
+      current,
+      algorithm: this.#algorithm.of(current),
+      playback: this.#playback,
+      moments: this.#moments,
+      records: this.#actions.operations.list,
+      states: this.#states,
+      locks: this.#locks,
+      tour: this.#tour,
+      classroom: this.#actions.class,
+      wanted: this.wanted,
+      carriedLink: this.controller?.carriedLink ?? null,
+      pairing: this.#pairing,
+      readEntry: this.#readEntry,
+      exportRange: this.#exportRange,
+    };
+    return this.#sections.map(({ id, render }) =>
+      render({ id, isHidden: id !== this.here, view: this.#views.of(id, current) }, parts),
+    );
   }
 
   #renderFatal(): unknown {
@@ -326,7 +276,7 @@ export class LabApp extends LitElement {
   arriveAt(place: string): void {
     this.isPresenting = place === PRESENT;
     if (this.isPresenting) void this.#loadPresent();
-    else this.here = place;
+    else this.here = sectionNamed(place, this.isSimulated);
     this.dispatchEvent(new ArrivedEvent({ isSimulated: this.isSimulated, place }));
   }
 
@@ -345,7 +295,7 @@ export class LabApp extends LitElement {
 
   readonly #skip = (): Promise<void> =>
     this.#load(async () => {
-      const [{ focusFirstControl }] = await Promise.all([import('./later.ts'), this.#shownView.load()]);
+      const [{ focusFirstControl }] = await Promise.all([import('./later.ts'), this.#loadView()]);
       focusFirstControl(this.renderRoot.querySelector(`#${this.here}`));
     });
 

@@ -12,6 +12,7 @@ import { keep, restore, type KeptRun } from '../simulated/kept-run.ts';
 import '../play/rule-switches.ts';
 import * as text from '../simulated/texts/player.ts';
 import '../play/time-bar.ts';
+import { sectionNamed } from './sections/views.ts';
 
 /** The page draws its words this often. The diagram moves with every frame. */
 const REFRESH_MS = 80;
@@ -63,7 +64,7 @@ export async function showReal(real: LabApp, place: string): Promise<void> {
 /** The first view of a link takes the link's own entry in the history, so that one Back leaves it. */
 function startAt(app: LabApp, place: string): void {
   replaceView(viewName({ isSimulated: true, place }));
-  app.here = place;
+  app.here = sectionNamed(place, true);
 }
 
 async function openLink({ app, controller }: Page, link: string, namesView: boolean): Promise<void> {

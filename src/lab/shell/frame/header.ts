@@ -9,7 +9,7 @@ import { styles } from './header-styles.ts';
 import { popoverStyles } from '../../common/look/popover-styles.ts';
 import * as text from '../texts/header.ts';
 import './theme-switch.ts';
-import { SIMULATED_VIEWS, viewOf, VIEWS } from '../sections/views.ts';
+import { viewOf, viewsOf } from '../sections/views.ts';
 
 /** The bar at the top of the page: the views, the kind of cluster, and a menu with the rest. */
 @customElement('tabraft-header')
@@ -42,14 +42,14 @@ export class Header extends LitElement {
   }
 
   #nav(isSimulated: boolean): unknown {
-    const views = isSimulated ? SIMULATED_VIEWS : VIEWS;
-    const current = viewOf(this.here, views);
+    const views = viewsOf(isSimulated);
+    const current = viewOf(this.here, isSimulated);
     return html`<nav aria-label=${text.views}>
       ${views.map(
         (view) =>
           html`<button
             aria-current=${view === current ? 'page' : nothing}
-            @click=${() => this.dispatchEvent(new GoToEvent(view.places[0].id))}
+            @click=${() => this.dispatchEvent(new GoToEvent(view.sections[0].id))}
           >
             ${view.label}
           </button>`,

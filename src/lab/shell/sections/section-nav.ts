@@ -2,13 +2,13 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { GoToEvent } from '../../common/go-to.ts';
-import type { ViewPlace } from './views.ts';
+import type { Section } from './section.ts';
 import * as text from '../texts/section-nav.ts';
 
 /** Leads to the places of a view that has several. */
 @customElement('tabraft-section-nav')
 export class SectionNav extends LitElement {
-  @property({ attribute: false }) places: readonly ViewPlace[] = [];
+  @property({ attribute: false }) places: readonly Section[] = [];
   /** The id of the place that shows. */
   @property({ attribute: false }) here = '';
 

@@ -1,8 +1,10 @@
 import type { LitElement, ReactiveController } from 'lit';
 import { FEW_TABS } from '../../../cluster/lab.ts';
 import { SELDOM_MS } from '../../common/in-sight.ts';
+import type { Section } from './section.ts';
 import { SectionsWithin } from './sections-within.ts';
 import type { PageView } from '../../model/view.ts';
+import type { SectionId } from './sections.ts';
 
 /** How old a section out of sight may be. A screen reader may still come to it. */
 const UNSEEN_MS = 1000;
@@ -27,15 +29,13 @@ export class SectionViews implements ReactiveController {
   readonly #inSight: SectionsWithin;
   #renewal: { readonly at: number; readonly timer: ReturnType<typeof setTimeout> } | null = null;
 
-  /**
-   * `sections`: a selector for the sections in the host, each with an id. `lists`: the ids of those that are lists.
-   */
+  /** `selector` finds the elements in the host, each with an id. */
   constructor(
     private readonly host: LitElement,
-    sections: string,
-    private readonly lists: readonly string[],
+    selector: string,
+    private readonly sections: readonly Section[],
   ) {
-    this.#inSight = new SectionsWithin(host, sections, MARGIN);
+    this.#inSight = new SectionsWithin(host, selector, MARGIN);
     host.addController(this);
   }
 
@@ -71,7 +71,7 @@ export class SectionViews implements ReactiveController {
   }
 
   /** Shows the newest view with the host's next update. */
-  renew(id: string): void {
+  renew(id: SectionId): void {
     this.#shown.delete(id);
     this.host.requestUpdate();
   }
@@ -83,7 +83,7 @@ export class SectionViews implements ReactiveController {
 
   #periodOf(id: string): number {
     if (document.hidden) return SELDOM_MS;
-    const isList = this.lists.includes(id);
+    const isList = this.sections.some((section) => section.id === id && section.isList === true);
     if (!this.isInSight(id)) return isList ? SELDOM_MS : UNSEEN_MS;
     return isList ? LISTS_MS : 0;
   }

@@ -1,5 +1,5 @@
 import type { Destination } from '../../common/go-to.ts';
-import { firstPlace, PRESENT, SIMULATED_VIEWS, VIEWS } from './views.ts';
+import { firstPlace, PRESENT, sectionsOf } from './views.ts';
 
 const SIMULATED = 'simulated-';
 
@@ -12,7 +12,7 @@ export function viewName({ isSimulated, place }: Destination): string | null {
 /** An unknown name leads to the first place, because it may come from another release. */
 export function destinationOf(name: string | null): Destination {
   const isSimulated = name?.startsWith(SIMULATED) === true;
-  const ids = (isSimulated ? SIMULATED_VIEWS : VIEWS).flatMap(({ places }) => places.map(({ id }) => id));
+  const ids = sectionsOf(isSimulated).map(({ id }) => id);
   if (!isSimulated) ids.push(PRESENT);
   const named = ids.find((place) => viewName({ isSimulated, place }) === name);
   return { isSimulated, place: named ?? firstPlace(isSimulated) };

@@ -1,87 +1,57 @@
 import * as text from '../../common/texts/views.ts';
-/** What the page shows beside the picture of the cluster, and in which view. */
+import { VIEW_IDS, type ClusterKind, type Section, type ViewId } from './section.ts';
+import { SECTIONS, type SectionId } from './sections.ts';
 
-export interface ViewPlace {
-  readonly id: string;
+/** A button of the header. One of its sections shows at a time. */
+export interface View {
+  readonly id: ViewId;
   readonly label: string;
-}
-
-export interface View extends ViewPlace {
-  /** One of them shows at a time. */
-  readonly places: readonly [ViewPlace, ...ViewPlace[]];
-  /** Loads the components of its places. */
-  readonly load: () => Promise<unknown>;
+  readonly sections: readonly [Section, ...Section[]];
 }
 
 /** The place that covers the whole page, for a projector. It belongs to no view. */
 export const PRESENT = 'present';
 
-const START: View = {
-  id: 'start',
-  label: text.start,
-  places: [{ id: 'start', label: text.start }],
-  load: () => import('../../start/start.ts'),
+const LABELS: Readonly<Record<ViewId, string>> = {
+  start: text.start,
+  learn: text.learn,
+  use: text.use,
+  inspect: text.inspect,
+  invite: text.invite,
+  play: text.play,
 };
 
-const LEARN: View = {
-  id: 'learn',
-  label: text.learn,
-  places: [{ id: 'lessons', label: text.lessons }],
-  load: () => import('../../learn/learn.ts'),
-};
+const REAL_VIEWS = viewsWithSections('real');
+const SIMULATED_VIEWS = viewsWithSections('simulated');
 
-/** In the order of the page and of the Tab key. */
-export const VIEWS: readonly View[] = [
-  START,
-  LEARN,
-  {
-    id: 'use',
-    label: text.use,
-    places: [{ id: 'data', label: text.data }],
-    load: () => import('../../use/use.ts'),
-  },
-  {
-    id: 'inspect',
-    label: text.inspect,
-    places: [
-      { id: 'timeline', label: text.timeline },
-      { id: 'logs', label: text.logs },
-      { id: 'faults', label: text.faults },
-      { id: 'tests', label: text.tests },
-      { id: 'curves', label: text.curves },
-      { id: 'promises', label: text.promises },
-      { id: 'events', label: text.events },
-    ],
-    load: () => import('../../inspect/inspect.ts'),
-  },
-  {
-    id: 'invite',
-    label: text.invite,
-    places: [{ id: 'join', label: text.join }],
-    load: () => import('../../invite/invite.ts'),
-  },
-];
-
-/** A simulated cluster has no tour, no other devices to invite, and no tabs to test. */
-export const SIMULATED_VIEWS: readonly View[] = VIEWS.filter((view) => view !== START).map((view) =>
-  view.id === 'invite'
-    ? {
-        id: 'play',
-        label: text.play,
-        places: [
-          { id: 'play', label: text.freePlay },
-          { id: 'challenges', label: text.challenges },
-          { id: 'rules', label: text.whyRules },
-        ],
-        load: () => Promise.resolve(),
-      }
-    : { ...view, places: view.places.filter(({ id }) => id !== 'tests') as [ViewPlace] },
-);
-
-export function firstPlace(isSimulated: boolean): string {
-  return (isSimulated ? LEARN : START).places[0].id;
+function viewsWithSections(kind: ClusterKind): View[] {
+  return VIEW_IDS.flatMap((id) => {
+    const [first, ...others] = SECTIONS.filter(
+      ({ inView, only = kind }: Section) => inView === id && only === kind,
+    );
+    return first === undefined ? [] : { id, label: LABELS[id], sections: [first, ...others] };
+  });
 }
 
-export function viewOf(place: string, views = VIEWS): View {
-  return views.find(({ places }) => places.some(({ id }) => id === place)) ?? LEARN;
+export function viewsOf(isSimulated: boolean): readonly View[] {
+  return isSimulated ? SIMULATED_VIEWS : REAL_VIEWS;
+}
+
+export function sectionsOf(isSimulated: boolean): Section[] {
+  return viewsOf(isSimulated).flatMap(({ sections }) => sections);
+}
+
+export function firstPlace(isSimulated: boolean): SectionId {
+  return isSimulated ? 'lessons' : 'start';
+}
+
+/** An unknown name leads to the first section, because it may come from another release. */
+export function sectionNamed(name: string | undefined, isSimulated: boolean): SectionId {
+  const isKnown = sectionsOf(isSimulated).some(({ id }) => id === name);
+  return isKnown ? (name as SectionId) : firstPlace(isSimulated);
+}
+
+/** Undefined: this kind of cluster has no such section. */
+export function viewOf(section: string, isSimulated: boolean): View | undefined {
+  return viewsOf(isSimulated).find(({ sections }) => sections.some(({ id }) => id === section));
 }
