@@ -10,6 +10,7 @@ import type { Playback } from '../../playback/playback.ts';
 import { whenVisible } from '../../common/when-visible.ts';
 import { timeOf, type Picture, type StageDetails } from '../../model/view.ts';
 import type { Flight } from '../../playback/flights.ts';
+import { cardStyles } from './common/card-styles.ts';
 import { boxOf, cardOf } from './common/card.ts';
 import { figuresOf, type Figure } from '../layout/figures.ts';
 import { drawnLinks, type DrawnLink } from '../layout/links.ts';
@@ -57,7 +58,7 @@ export class Stage extends LitElement {
     this.room = { width: entry.contentRect.width / em, height: entry.contentRect.height / em };
   });
 
-  static override readonly styles = [controls, styles];
+  static override readonly styles = [controls, styles, cardStyles];
 
   override connectedCallback(): void {
     super.connectedCallback();

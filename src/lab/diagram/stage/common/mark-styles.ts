@@ -1,0 +1,41 @@
+import { css } from 'lit';
+
+/** Red marks belong to a violation. Yellow ones are what a sentence names. */
+export const markStyles = css`
+  .stage {
+    --glow: light-dark(#ffd95e, #8a6d00);
+  }
+  .card.named {
+    --halo: 0 0 0 0.35em var(--glow);
+  }
+  .box.named:not(.marked),
+  .calls .named {
+    box-shadow: 0 0 0 0.22em var(--glow);
+  }
+  .term.named,
+  .indexes .named {
+    border-radius: 0.3em;
+    background: var(--glow);
+    color: var(--ink);
+  }
+  .card.marked,
+  .badge.marked,
+  .box.marked {
+    outline: 2px solid var(--bad);
+    outline-offset: 1px;
+  }
+  .card.marked:not(:focus-visible) {
+    outline-width: 3px;
+    outline-offset: 3px;
+  }
+  mark.term {
+    border-radius: 0.3em;
+    background: var(--bad);
+    color: var(--surface);
+  }
+  /* The stage shows another moment than the present. */
+  .past .logs {
+    border-style: dashed;
+    border-color: var(--line-strong);
+  }
+`;

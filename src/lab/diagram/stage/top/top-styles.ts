@@ -1,0 +1,66 @@
+import { css } from 'lit';
+
+export const topStyles = css`
+  .top {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) 6.2em;
+    align-items: start;
+    gap: 0.6em;
+  }
+  .top .tool {
+    justify-self: end;
+  }
+  .top:has(.reload) {
+    grid-template-columns: minmax(0, 1fr) 9.6em;
+  }
+  .say strong {
+    display: block;
+    font-size: 1.45em;
+    font-weight: 650;
+    letter-spacing: -0.012em;
+  }
+  .say span {
+    display: block;
+    margin-block-start: 0.1em;
+    font-size: 1.05em;
+  }
+  @container (width < 34rem) {
+    .say :is(strong, span) {
+      display: inline;
+      font-size: 1.12em;
+    }
+    .top {
+      grid-template-columns: minmax(0, 1fr) 5.6em;
+      gap: 0.2em;
+    }
+  }
+  @container (width < 28rem) {
+    .top .reload {
+      padding: 0.25em 0.4em;
+      white-space: normal;
+    }
+    .top:has(.reload) {
+      grid-template-columns: minmax(0, 1fr) 5.6em;
+    }
+  }
+  .tool,
+  .remedy button {
+    min-block-size: max(24px, 2.1em);
+    padding-inline: 0.8em;
+    border: 1px solid var(--line-strong);
+    border-radius: 0.55em;
+    background: var(--surface);
+    font-size: 0.93em;
+    font-weight: 600;
+    white-space: nowrap;
+  }
+  .tool:hover {
+    border-color: var(--ink);
+  }
+  .tool[aria-pressed='true'],
+  .remedy button {
+    border-color: var(--ink);
+    background: var(--ink);
+    color: var(--surface);
+  }
+`;
