@@ -39,6 +39,7 @@ const LAYERS = {
   'src/cluster/mesh': 'messages paths remote topology',
   'src/core': 'common kv raft abd session',
   'src/lab': [
+    'translation', // only a translated page has it
     'node', // the node's extension
     'model playback consistency lessons', // the model of a cluster
     'site real simulated', // its two sources
@@ -71,7 +72,7 @@ const LAYERS = {
   'src/sim/scenarios': 'tabs days copies guests waits',
   'src/storage': 'common indexeddb wal',
   'src/testing': 'contract history page conductor playwright simulated',
-  'src/tools': 'drive keep cli',
+  'src/tools': 'common drive keep cli',
   'src/tools/cli': 'home',
   'src/trace': 'events log merging recording story',
 };

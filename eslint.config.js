@@ -1,6 +1,6 @@
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
-import { textsApart } from './scripts/texts-apart.mjs';
+import { textsApart } from './scripts/texts/texts-apart.mjs';
 
 /** These idioms only shape lines. A true swap needs a comment that disables the rule. */
 const ONE_STATEMENT_A_LINE = [
@@ -96,8 +96,8 @@ export default tseslint.config(
       'signaling/**/*.ts',
       'src/tools/cli/**/*.ts',
       '{bench,mutate,mutate/coverage}/main.ts',
-      'scripts/screenshots.ts',
-      'scripts/**/*.mjs',
+      'scripts/screenshots/main.ts',
+      '{scripts,src/tools/common}/**/*.mjs',
     ],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
     rules: { 'no-console': 'off' },

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
-import { keepFormerBuilds } from './scripts/former-builds.ts';
-import { offlineBuild } from './scripts/offline-build.ts';
-import { slimPeer } from './scripts/slim-peer.mjs';
-import { translation } from './scripts/translation.ts';
+import { keepFormerBuilds } from './scripts/page/former-builds.ts';
+import { offlineBuild } from './scripts/page/offline-build.ts';
+import { slimPeer } from './scripts/package/slim-peer.mjs';
+import { translation } from './scripts/texts/translation.ts';
 import { startServices } from './signaling/site/services.ts';
 
 /** In `npm run dev`, what `npm start` serves beside the page: signaling, configuration, health. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
-import { ROOT } from '../scripts/setup.mjs';
+import { ROOT } from '../scripts/setup/setup.mjs';
 import tabraft from '../src/bindings/vite.ts';
 import { LIBRARY_ENTRY } from './earlier.ts';
 

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../scripts/setup.mjs';
-import { UsageError } from '../scripts/usage-error.mjs';
+import { ROOT } from '../scripts/setup/setup.mjs';
+import { UsageError } from '../src/tools/common/usage-error.mjs';
 
 /** A commit to compare this checkout with. */
 export interface Commit {

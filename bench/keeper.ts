@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
-import { ROOT } from '../scripts/setup.mjs';
+import { ROOT } from '../scripts/setup/setup.mjs';
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { KeeperProcess } from './keeper-process.ts';
 import { proportionalBytesOf, reportedUnder, type ProcessUse } from './processes.ts';

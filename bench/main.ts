@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ROOT } from '../scripts/setup.mjs';
+import { ROOT } from '../scripts/setup/setup.mjs';
 import { messageOf } from '../src/core/common/error-text.ts';
 import { parseJson } from '../src/text/json.ts';
 import { readWhole } from '../src/tools/cli/read-text.ts';

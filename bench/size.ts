@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ROOT } from '../scripts/setup.mjs';
+import { ROOT } from '../scripts/setup/setup.mjs';
 import { rowOf, type Benchmark } from './benchmark.ts';
 
 interface Sizes {

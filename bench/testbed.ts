@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../scripts/browser.mjs';
-import { ROOT } from '../scripts/setup.mjs';
+import { ROOT } from '../scripts/setup/setup.mjs';
 import type * as Files from '../signaling/site/app-files.ts';
 import type * as Server from '../signaling/http.ts';
 import type { Config } from '../src/config/schema.ts';

@@ -1,3 +1,8 @@
-export { BROWSER_ARGS, findFirefox, findHeadlessShell, FIREFOX_PREFS } from './system-browsers.mjs';
+export {
+  BROWSER_ARGS,
+  findFirefox,
+  findHeadlessShell,
+  FIREFOX_PREFS,
+} from '../src/tools/common/system-browsers.mjs';
 export declare function findBrowser(): string | undefined;
 export declare function findOrInstallBrowser(): string;

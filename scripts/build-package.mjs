@@ -11,9 +11,9 @@
 import { rmSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { build as buildPage, ROOT } from './setup.mjs';
-import { hasSideEffects } from './side-effects.mjs';
-import { slimPeer } from './slim-peer.mjs';
+import { build as buildPage, ROOT } from './setup/setup.mjs';
+import { hasSideEffects } from './package/side-effects.mjs';
+import { slimPeer } from './package/slim-peer.mjs';
 
 /** The modules for Node. They share common code. */
 const MODULES = {
@@ -53,9 +53,9 @@ async function buildModules() {
   // Imported on demand, because an installation without development packages also runs this script.
   const { rolldown } = await import('rolldown');
   const { dts } = await import('rolldown-plugin-dts');
-  const { buildLibrary, builtLibrary } = await import('./build-library.mjs');
-  const { packageHome, writeTimeline } = await import('./build-tools.mjs');
-  const { buildKits } = await import('./build-kits.mjs');
+  const { buildLibrary, builtLibrary } = await import('./package/build-library.mjs');
+  const { packageHome, writeTimeline } = await import('./package/build-tools.mjs');
+  const { buildKits } = await import('./package/build-kits.mjs');
   const outDir = join(ROOT, 'lib');
   rmSync(outDir, { recursive: true, force: true });
   const { dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));

@@ -6,8 +6,8 @@ import { join, posix } from 'node:path';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
-import { buildLibrary } from './build-library.mjs';
-import { reportUsageError, USAGE_STATUS } from './usage-error.mjs';
+import { buildLibrary } from './package/build-library.mjs';
+import { reportUsageError, USAGE_STATUS } from '../src/tools/common/usage-error.mjs';
 
 const KB = 1024;
 /**

@@ -3,8 +3,8 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeFailure, playwrightFailures, vitestFailures } from './failures.mjs';
-import { build, ROOT, setUp } from './setup.mjs';
+import { describeFailure, playwrightFailures, vitestFailures } from './testing/failures.mjs';
+import { build, ROOT, setUp } from './setup/setup.mjs';
 
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import WebSocket from 'ws';
-import { ROOT } from '../../scripts/setup.mjs';
+import { ROOT } from '../../scripts/setup/setup.mjs';
 import { writeCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
 
 export type ForwarderKind = 'bare' | 'relay';

@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
-import type * as Library from '../../scripts/build-library.mjs';
-import { ROOT } from '../../scripts/setup.mjs';
+import type * as Library from '../../scripts/package/build-library.mjs';
+import { ROOT } from '../../scripts/setup/setup.mjs';
 import { pluginOf } from '../build.ts';
 
 const HERE = join(ROOT, 'bench/peers');
@@ -25,7 +25,7 @@ export type ComparedApp = keyof typeof ENTRIES;
  */
 export async function buildComparedApps(root: string, outDir: string): Promise<void> {
   const library = `${outDir}-library`;
-  const script = pathToFileURL(join(root, 'scripts/build-library.mjs')).href;
+  const script = pathToFileURL(join(root, 'scripts/package/build-library.mjs')).href;
   await ((await import(script)) as typeof Library).buildLibrary(library);
   for (const [app, entry] of Object.entries(ENTRIES))
     await build({

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../../scripts/setup.mjs';
+import { ROOT } from '../../scripts/setup/setup.mjs';
 
 const FOLDER = 'bench/peers/products';
 /** Has the peers' own package file, and all code that imports them. That code is JavaScript, because `tsc` must pass without them. */

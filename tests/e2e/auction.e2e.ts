@@ -2,7 +2,7 @@ import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { build, preview } from 'vite';
-import { installPackage } from '../../scripts/install-package.mjs';
+import { installPackage } from '../../scripts/testing/install-package.mjs';
 import type * as GuestModule from '../../src/cluster/guest.ts';
 import { placeExample } from './support/example-builds.ts';
 import { expect } from './support/fixtures.ts';

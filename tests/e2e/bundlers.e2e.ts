@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { build as esbuild } from 'esbuild';
 import sirv from 'sirv';
 import { build as vite, createServer as createViteServer, type InlineConfig } from 'vite';
-import { installPackage } from '../../scripts/install-package.mjs';
+import { installPackage } from '../../scripts/testing/install-package.mjs';
 import type plugin from '../../src/bindings/vite.ts';
 import { buildWithWebpack } from './support/example-builds.ts';
 import { firefoxPath, test as base } from './support/firefox.ts';

@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JSONReport, JSONReportTestResult } from '@playwright/test/reporter';
-import { buildKitScripts } from '../../scripts/build-kits.mjs';
-import { installPackage } from '../../scripts/install-package.mjs';
+import { buildKitScripts } from '../../scripts/package/build-kits.mjs';
+import { installPackage } from '../../scripts/testing/install-package.mjs';
 import { WORKER_PATH } from '../../src/testing/playwright/bridge.ts';
 import { findFreePort } from '../support/free-port.ts';
 import { placeExample } from './support/example-builds.ts';

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { buildKitScripts } from '../../scripts/build-kits.mjs';
+import { buildKitScripts } from '../../scripts/package/build-kits.mjs';
 import { playwrightTestOf } from '../../src/lab/inspect/tests/scripts.ts';
 import { Pages } from '../../src/testing/playwright/pages.ts';
 import { expect, ROOT, test } from './support/fixtures.ts';

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { BrowserContext, Page } from '@playwright/test';
 import sirv from 'sirv';
 import { createServer as createViteServer } from 'vite';
-import { installPackage } from '../../scripts/install-package.mjs';
+import { installPackage } from '../../scripts/testing/install-package.mjs';
 import type * as Signaling from '../../signaling/index.ts';
 import { TEST_HOOK, type TestHook } from '../../src/cluster/open/test-hook.ts';
 import { BUILDS, placeExample } from './support/example-builds.ts';

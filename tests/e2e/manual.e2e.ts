@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { codeBlocksOf } from '../../scripts/code-blocks.mjs';
-import { installPackage, type InstalledPackage } from '../../scripts/install-package.mjs';
+import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
+import { installPackage, type InstalledPackage } from '../../scripts/testing/install-package.mjs';
 import { brokenLinks } from '../support/links.ts';
 import { placeExample } from './support/example-builds.ts';
 import { expect, ROOT, test } from './support/fixtures.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { ROOT } from '../../scripts/setup.mjs';
+import { ROOT } from '../../scripts/setup/setup.mjs';
 import { RELEASE_COMMITS, type Version } from './releases.ts';
 
 /** A copy of the repository without its history cannot build earlier releases. */

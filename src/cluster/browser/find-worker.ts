@@ -70,7 +70,7 @@ function workerFrom(source: WorkerSource | null): Worker {
 }
 
 function bundledWorker(): Worker {
-  // Bundlers find the file only in exactly this form. scripts/build-library.mjs puts the name of the built file there.
+  // Bundlers find the file only in exactly this form. scripts/package/build-library.mjs puts the name of the built file there.
   return new Worker(new URL('../../node/worker.ts', import.meta.url), { type: 'module', name: 'tabraft' });
 }
 

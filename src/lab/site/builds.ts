@@ -6,7 +6,7 @@ const COMPLETE = 'complete';
 /** A connection that hangs must not keep later attempts waiting. */
 const FILE_TIMEOUT_MS = 60_000;
 
-/** dist/build.json, which scripts/offline-build.ts writes. */
+/** dist/build.json, which scripts/page/offline-build.ts writes. */
 interface BuildList {
   readonly build: string;
   /** The hash of each file, by its address within the folder. */

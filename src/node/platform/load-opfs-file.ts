@@ -3,7 +3,7 @@ import type * as Opfs from '../../storage/opfs-storage.ts';
 import { StorageError } from '../../storage/common/storage.ts';
 
 /**
- * Replaces `load-opfs.ts` in the package's worker (scripts/build-library.mjs). The file that it loads imports nothing,
+ * Replaces `load-opfs.ts` in the package's worker (scripts/package/build-library.mjs). The file that it loads imports nothing,
  * because an app's bundler renames and rewrites the worker.
  */
 export async function loadOpfs(): Promise<typeof Opfs> {

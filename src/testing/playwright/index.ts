@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { createTest, type TabraftTest } from './fixtures.ts';
 
-/** scripts/build-kits.mjs puts these files beside the built module. */
+/** scripts/package/build-kits.mjs puts these files beside the built module. */
 const beside = (name: string): string => fileURLToPath(new URL(`playwright/${name}`, import.meta.url));
 
 /** Playwright's `test`, with the fixture `tabraft`. */

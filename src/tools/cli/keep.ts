@@ -1,8 +1,8 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { chmod, mkdir, readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { endWithNpmShell } from '../../../scripts/npm-shell.mjs';
-import { findHeadlessShell } from '../../../scripts/system-browsers.mjs';
+import { endWithNpmShell } from '../common/npm-shell.mjs';
+import { findHeadlessShell } from '../common/system-browsers.mjs';
 import { systemClock } from '../../base/clock.ts';
 import { loadPlaywright } from '../drive/playwright.ts';
 import { RoomBackups } from '../keep/backups.ts';

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { resolve } from 'node:path';
-import { endWithNpmShell } from '../../../scripts/npm-shell.mjs';
-import { commandLine, installedCommand, runCommand } from '../../../scripts/start-options.mjs';
-import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
+import { endWithNpmShell } from '../common/npm-shell.mjs';
+import { commandLine, installedCommand, runCommand } from '../common/start-options.mjs';
+import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
 import { PAGE_DIR } from './home/package.ts';
 
 // The `tabraft` command of the installed package: it runs a tool, or else the server. scripts/build-package.mjs builds

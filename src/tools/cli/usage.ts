@@ -1,4 +1,4 @@
-import { reportUsageError, USAGE_STATUS, UsageError } from '../../../scripts/usage-error.mjs';
+import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
 import { messageOf } from '../../core/common/error-text.ts';
 import { HOME } from './home/checkout.ts';
 

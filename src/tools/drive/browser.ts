@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Browser, CDPSession, Page } from 'playwright';
-import { BROWSER_ARGS } from '../../../scripts/system-browsers.mjs';
+import { BROWSER_ARGS } from '../common/system-browsers.mjs';
 import type { Status } from '../../lab/model/api.ts';
 import { startBrowser } from './browser-process.ts';
 import { loadPlaywright } from './playwright.ts';

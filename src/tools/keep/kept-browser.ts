@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrowserContext, BrowserType, CDPSession } from 'playwright';
-import { BROWSER_ARGS } from '../../../scripts/system-browsers.mjs';
+import { BROWSER_ARGS } from '../common/system-browsers.mjs';
 import { SANDBOX_FAILURE } from '../drive/browser-process.ts';
 import { killTreeOf } from '../drive/process-tree.ts';
 import { answerOf } from './deadline.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
 import sirv from 'sirv';
-import { buildLibrary } from '../../../scripts/build-library.mjs';
+import { buildLibrary } from '../../../scripts/package/build-library.mjs';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import type * as Library from '../../../src/cluster/index.ts';
 import type { Cluster, ClusterOptions, ClusterStatus } from '../../../src/cluster/index.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mergeTests } from '@playwright/test';
-import { buildKitScripts } from '../../../scripts/build-kits.mjs';
+import { buildKitScripts } from '../../../scripts/package/build-kits.mjs';
 import { createTest } from '../../../src/testing/playwright/fixtures.ts';
 import type { KitScripts } from '../../../src/testing/playwright/pages.ts';
 import { test as base } from './firefox.ts';

@@ -4,7 +4,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
-import type { buildLibrary } from '../../../scripts/build-library.mjs';
+import type { buildLibrary } from '../../../scripts/package/build-library.mjs';
 import { withSources } from '../../support/release-sources.ts';
 import { RELEASE_COMMITS, type Version } from '../../support/releases.ts';
 import { ROOT } from './fixtures.ts';

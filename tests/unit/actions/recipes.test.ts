@@ -1,6 +1,6 @@
 import { compileFunction } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { codeBlocksOf } from '../../../scripts/code-blocks.mjs';
+import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import type { Cluster } from '../../../src/cluster/index.ts';
 import { inTabs } from '../../support/sim-tabs.ts';

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { keepFormerBuilds } from '../../../scripts/former-builds.ts';
+import { keepFormerBuilds } from '../../../scripts/page/former-builds.ts';
 
 const DAY_MS = 24 * 3_600_000;
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transform } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
-import { buildLibrary } from '../../../scripts/build-library.mjs';
+import { buildLibrary } from '../../../scripts/package/build-library.mjs';
 
 /** Safari parses both only from 16.4. A build cannot rewrite a lookbehind. */
 const STATIC_BLOCK_OR_LOOKBEHIND = /\bstatic\s*\{|\(\?<[=!]/g;

@@ -4,8 +4,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { waitsFor } from '../../../scripts/npm-shell.mjs';
-import { ROOT } from '../../../scripts/setup.mjs';
+import { waitsFor } from '../../../src/tools/common/npm-shell.mjs';
+import { ROOT } from '../../../scripts/setup/setup.mjs';
 
 test.each([
   ['tabraft', true],

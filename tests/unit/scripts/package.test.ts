@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import vite from '../../../node_modules/vite/package.json' with { type: 'json' };
 import own from '../../../package.json' with { type: 'json' };
-import { isSupportedNode } from '../../../scripts/setup.mjs';
+import { isSupportedNode } from '../../../scripts/setup/setup.mjs';
 
 test('the package asks for the versions of Node that Vite, which builds it, accepts', () => {
   expect(own.engines).toEqual(vite.engines);

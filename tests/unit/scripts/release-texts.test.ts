@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { build, normalizePath, type Plugin } from 'vite';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/setup.mjs';
-import { englishModules, translation } from '../../../scripts/translation.ts';
+import { ROOT } from '../../../scripts/setup/setup.mjs';
+import { englishModules, translation } from '../../../scripts/texts/translation.ts';
 import { hasReleases, withSources } from '../../support/release-sources.ts';
 
 /** The exports of each module, by its path below `texts`. */

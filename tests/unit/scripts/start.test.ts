@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readStartOptions } from '../../../scripts/start-options.mjs';
+import { readStartOptions } from '../../../src/tools/common/start-options.mjs';
 import { reachOf, urlOf } from '../../../signaling/site/addresses.ts';
 import { runSource } from '../../e2e/support/command.ts';
 

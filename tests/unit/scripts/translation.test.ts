@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/setup.mjs';
-import { englishModules, translation } from '../../../scripts/translation.ts';
+import { ROOT } from '../../../scripts/setup/setup.mjs';
+import { englishModules, translation } from '../../../scripts/texts/translation.ts';
 import { readyView } from '../../ui/fake-controller.ts';
 
 const TRANSLATION = {

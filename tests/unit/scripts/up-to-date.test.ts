@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { buildUnlessCurrent } from '../../../scripts/up-to-date.mjs';
+import { buildUnlessCurrent } from '../../../scripts/setup/up-to-date.mjs';
 
 function createProject() {
   const root = mkdtempSync(join(tmpdir(), 'tabraft-project-'));

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { codeBlocksOf } from '../../../scripts/code-blocks.mjs';
-import { readStartOptions } from '../../../scripts/start-options.mjs';
+import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
+import { readStartOptions } from '../../../src/tools/common/start-options.mjs';
 import { serveFolder } from '../../support/served-folder.ts';
 import { sendJoin } from '../../support/signaling-site.ts';
 

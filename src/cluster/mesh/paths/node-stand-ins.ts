@@ -1,6 +1,6 @@
 /**
  * Replaces the Node modules that simple-peer imports, which are three quarters of its prebuilt bundle.
- * scripts/slim-peer.mjs puts them into builds. They cover what `Connection` uses: events, signals and `send`.
+ * scripts/package/slim-peer.mjs puts them into builds. They cover what `Connection` uses: events, signals and `send`.
  */
 
 type Listener = (...values: unknown[]) => void;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { build, ROOT } from '../../../../scripts/setup.mjs';
+import { build, ROOT } from '../../../../scripts/setup/setup.mjs';
 import type { Home } from './home.ts';
 
 /** A checkout builds what a tool needs from the current sources. It loads Vite and Playwright only then. */
@@ -15,5 +15,5 @@ export const HOME: Home = {
     return join(ROOT, 'dist');
   },
   browser: async () => (await import('../../../../scripts/browser.mjs')).findOrInstallBrowser(),
-  timeline: async () => (await import('../../../../scripts/build-timeline.mjs')).buildTimeline(),
+  timeline: async () => (await import('../../../../scripts/package/build-timeline.mjs')).buildTimeline(),
 };

@@ -1,6 +1,6 @@
 /**
  * Where a tool runs: in a checkout of the project, or in the installed package. The tools import the `HOME` of
- * checkout.ts. scripts/build-tools.mjs replaces it with that of package.ts.
+ * checkout.ts. scripts/package/build-tools.mjs replaces it with that of package.ts.
  */
 export interface Home {
   /** The command that runs a tool, such as `npx tabraft sim --seeds 3`. */

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { findChromium } from '../../../../scripts/system-browsers.mjs';
-import { commandLine, installedCommand } from '../../../../scripts/start-options.mjs';
+import { findChromium } from '../../common/system-browsers.mjs';
+import { commandLine, installedCommand } from '../../common/start-options.mjs';
 import { loadPlaywright } from '../../drive/playwright.ts';
 import type { Home, TimelineFiles } from './home.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { englishModules } from '../../../../scripts/translation.ts';
+import { englishModules } from '../../../../scripts/texts/translation.ts';
 
 /** The diagram has cards, links and logs, whose entries are dashed or solid. It has none of these. */
 const NOT_DRAWN = /\b(?:ring|rows?|box(?:es)?|pale|filled|dots?|arrows?|scissors|legend)\b/gi;

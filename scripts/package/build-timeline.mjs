@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'vite';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 import { hasSideEffects } from './side-effects.mjs';
 
 /** Returns one script, its style, and the files that the script contains. */

@@ -1,7 +1,7 @@
 // Summarises the failed tests of a JSON report. .ci/run repeats these lines at the end of its log.
 
 import { stripVTControlCharacters } from 'node:util';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 const MAX_MESSAGE_LINES = 9;
 const MAX_FRAMES = 2;

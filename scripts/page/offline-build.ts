@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import type { Plugin } from 'vite';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 const SERVICE_WORKER = join(ROOT, 'src/lab/site/service-worker.ts');
 /** Files of `public/` that index.html loads. Their names have no hashes. */

@@ -2,11 +2,11 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { normalizePath, parseSync, type Plugin } from 'vite';
 import { RELEASED_IMPORTS } from './released-imports.ts';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 const LAB = normalizePath(join(ROOT, 'src/lab'));
 const BANNERS = normalizePath(join(ROOT, 'src/lab/shell/banners/banners.ts'));
-const FALLBACK = normalizePath(join(ROOT, 'scripts/translation-fallback.ts'));
+const FALLBACK = normalizePath(join(ROOT, 'src/lab/translation/fallback.ts'));
 /** The ids of generated modules start with these. The path of a texts module follows `MERGED`. */
 const MERGED = '\0translated:';
 const FORMER_BANNERS = '\0translated-banners';

@@ -6,7 +6,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const ROOT = fileURLToPath(new URL('..', import.meta.url));
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LOCK_FILE = join(ROOT, 'package-lock.json');
 /** Holds the hash of the lock file that node_modules was installed from. */
 const STAMP_FILE = join(ROOT, 'node_modules', '.tabraft-stamp');

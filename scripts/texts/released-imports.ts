@@ -6,10 +6,10 @@ export const RELEASED_IMPORTS: Readonly<Record<string, string>> = {
   'cluster/mesh/fragment.ts': 'src/cluster/net/fragment.ts',
   'cluster/mesh/network-permission.ts': 'src/cluster/net/network-permission.ts',
   'common/entry-label.ts': 'src/lab/common/entry-label.ts',
-  'core/level.ts': 'scripts/former-values.ts',
+  'core/level.ts': 'src/lab/translation/former-values.ts',
   'faults/rules.ts': 'src/faults/rules.ts',
   'lessons/rule-prefix.ts': 'src/lab/model/rule-prefix.ts',
   'package.json': 'package.json',
-  'page-time.ts': 'scripts/former-values.ts',
+  'page-time.ts': 'src/lab/translation/former-values.ts',
   'view.ts': 'src/lab/model/view.ts',
 };

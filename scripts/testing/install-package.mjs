@@ -1,6 +1,6 @@
 // Installs the package as its users do, from a tarball and from a git URL, for tests/e2e/package.e2e.ts.
 //
-//   node scripts/install-package.mjs
+//   node scripts/testing/install-package.mjs
 //
 // That test runs this script itself. The script needs the npm registry. If the tests have no network, as in a network
 // namespace, run the script before them.
@@ -13,7 +13,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { codeBlocksOf } from './code-blocks.mjs';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 const run = promisify(execFile);
 
@@ -52,7 +52,7 @@ export async function installPackage() {
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
     throw new Error(
-      `The package cannot be installed for its test. This needs git and the npm registry. If the tests have no network, run node scripts/install-package.mjs before them.\n${error.stderr || error.message}`,
+      `The package cannot be installed for its test. This needs git and the npm registry. If the tests have no network, run node scripts/testing/install-package.mjs before them.\n${error.stderr || error.message}`,
       { cause: error },
     );
   }

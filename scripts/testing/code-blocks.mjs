@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 /** A line with only a name in backticks labels the block below it as that file. */
 const BLOCK = /^(?:`(?<file>[\w.-]+)`\n\n)?```(?<language>\w+)\n(?<code>.*?)^```/gms;

@@ -1,7 +1,7 @@
 // Keeps the library's browser code out of the tools' bundles.
 
 import { relative } from 'node:path';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 const ONLY_EXPORTS = /^src\/(?:cluster|core|runtime|transport)\/|node_modules\/(?:simple-peer|idb)\//;
 

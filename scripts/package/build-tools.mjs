@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildTimeline } from './build-timeline.mjs';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 /** Makes the tools use the package's built files and commands instead of a checkout's. */
 export function packageHome() {

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { chromium, type BrowserContext, type Locator, type Page } from 'playwright';
-import { BROWSER_ARGS, findOrInstallBrowser } from './browser.mjs';
-import { build, ROOT } from './setup.mjs';
+import { BROWSER_ARGS, findOrInstallBrowser } from '../browser.mjs';
+import { build, ROOT } from '../setup/setup.mjs';
 import { gifOf } from './gif.ts';
 import { filmTabs, untilSaid } from './tab-film.ts';
-import { startServer } from '../signaling/http.ts';
-import { untilLoaded, untilReady } from '../src/tools/drive/browser.ts';
-import { exitStatusOf } from '../src/tools/cli/usage.ts';
+import { startServer } from '../../signaling/http.ts';
+import { untilLoaded, untilReady } from '../../src/tools/drive/browser.ts';
+import { exitStatusOf } from '../../src/tools/cli/usage.ts';
 
 const HELP = `Usage: npm run screenshots [-- --output DIR]
 

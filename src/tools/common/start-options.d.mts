@@ -1,4 +1,4 @@
-import type { CommandOptions } from '../signaling/main.ts';
+import type { CommandOptions } from '../../../signaling/main.ts';
 
 export interface StartOptions extends CommandOptions {
   help: boolean;

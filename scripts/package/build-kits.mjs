@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { builtLibrary } from './build-library.mjs';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 
 const COMMON = {
   checks: { pluginTimings: false },

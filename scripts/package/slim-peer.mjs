@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
-const STAND_INS = fileURLToPath(new URL('../src/cluster/mesh/paths/node-stand-ins.ts', import.meta.url));
+const STAND_INS = fileURLToPath(new URL('../../src/cluster/mesh/paths/node-stand-ins.ts', import.meta.url));
 
 /**
  * A plugin for Rolldown and Vite. Without it, a browser gets the prebuilt bundle, as in `npm run dev`.

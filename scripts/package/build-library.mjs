@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
-import { ROOT } from './setup.mjs';
+import { ROOT } from '../setup/setup.mjs';
 import { slimPeer } from './slim-peer.mjs';
 
 /** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
