@@ -1,4 +1,5 @@
 import { basename, dirname } from 'node:path';
+import { groupOf, GROUPS } from '../scripts/testing/groups.mjs';
 import type { Edit } from './edits.ts';
 import type { Sources } from './sources.ts';
 
@@ -14,20 +15,12 @@ export interface Test {
   readonly reaches: readonly string[];
 }
 
-/** These run only on request. */
-const LEFT_OUT = [
-  // These test other code than the library.
-  /^tests\/unit\/(docs\.|(check|lab|scripts|signaling|tools|trace)\/)/,
-  // These need jsdom, which the bundle's process lacks.
-  /^tests\/unit\/(bindings\/|testing\/virtual-timers-react\.)/,
-  // This replaces a module, which a bundle does not allow.
-  /^tests\/unit\/cluster\/app\/full-backup\./,
-  // These are long, and the tests of seeds run the same simulator one seed at a time.
-  /^tests\/sim\/(?!(day-)?seeds\.|tabs\.)/,
-];
-/** These tests may replace globals or timers. See `ISOLATED` in vitest.config.ts. */
-const ISOLATED =
-  /\/((browser|mesh|net)\/[\w/-]+|outside-browser|supervisor|claim|links|clock|private-files)\.test\.ts$/;
+/** The tests of other code than the library run only on request. */
+const OF_OTHER_CODE = /^tests\/unit\/(docs\.|(bindings|check|lab|scripts|signaling|tools|trace)\/)/;
+/** The process of a bundle lacks jsdom, and cannot replace a module. */
+const NEEDS_VITEST = /@vitest-environment|\bvi\.(mock|doMock)\(/;
+/** The other tests of the simulator are long, and these run it one seed at a time. */
+const BY_SEED = ['seeds', 'tabs'];
 /**
  * The tests run in stages, each in its own process, up to these totals of CPU time. Most edits fail in the first stage.
  */
@@ -35,18 +28,20 @@ const STAGES_MS = [1000, 6000, Infinity];
 
 /** The test files of a file or folder that run in Node. */
 export function testFilesIn(sources: Sources, path: string): string[] {
-  return sources.filesIn(path).filter((file) => /(?<!\.browser)\.test\.ts$/.test(file));
+  return sources.filesIn(path).filter((file) => file.endsWith('.test.ts') && groupOf(file) in GROUPS);
 }
 
 export function defaultTestFiles(sources: Sources): string[] {
-  return testFilesIn(sources, 'tests').filter((file) => !LEFT_OUT.some((pattern) => pattern.test(file)));
+  return testFilesIn(sources, 'tests')
+    .filter((file) => !OF_OTHER_CODE.test(file) && !NEEDS_VITEST.test(sources.text(file)))
+    .filter((file) => !file.startsWith('tests/sim/') || BY_SEED.includes(groupOf(file)));
 }
 
 /** Splits tests or files into groups, each of which can share one process. */
 export function processesOf<T extends { readonly file: string }>(tests: readonly T[]): T[][] {
   const groups = new Map<string, T[]>();
   for (const test of tests) {
-    const key = ISOLATED.test(test.file) ? test.file : '';
+    const key = GROUPS[groupOf(test.file)]?.sharesProcess === true ? '' : test.file;
     groups.set(key, [...(groups.get(key) ?? []), test]);
   }
   return [...groups.values()];
@@ -70,7 +65,7 @@ export function planOf(edit: Edit, tests: readonly Test[], sources: Sources, bud
 }
 
 function closeness(testFile: string, file: string, sources: Sources): number {
-  if (basename(testFile, '.test.ts').includes(basename(file, '.ts'))) return 100;
+  if (basename(testFile).replace(/\..*/, '').includes(basename(file, '.ts'))) return 100;
   if (sources.text(testFile).includes(`/${file}'`)) return 10;
   return testFile.includes(dirname(file).replace(/^src/, '')) ? 5 : 1;
 }

@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeFailure, playwrightFailures, vitestFailures } from './testing/failures.mjs';
 import { build, ROOT, setUp } from './setup/setup.mjs';
+import { GROUPS, groupsIn, QUICK_GROUPS } from './testing/groups.mjs';
 
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]
@@ -22,31 +23,26 @@ of the simulator, and the main tests in real tabs. This takes about five minutes
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
 
   test:quick  runs the unit tests of npm test and the simulator's mutants, without a browser
-  test:watch  runs the same tests, then the affected tests after each change, until Ctrl-C
+  test:watch  runs the same tests, then the affected tests after each change, also slow ones, until Ctrl-C
 
 After --unit, --e2e and --nemesis, and for test:quick and test:watch, further arguments go to the test runner,
 as in npm run test:quick -- tests/paper. The last line is "N passed, N failed", followed by ", N skipped" if
 tests were skipped. The exit status is 0 only if tests ran and none failed. CHROMIUM_PATH and FIREFOX_PATH
 set the browsers. Tests in Firefox are skipped if there is none.`;
 
-/** The groups of vitest.config.ts. */
-const projects = (...names) => names.map((name) => `--project=${name}`);
-const MAIN = projects('node', 'isolated');
+const projects = (names) => names.map((name) => `--project=${name}`);
+const MAIN = projects(groupsIn('main'));
 /** A run that names files also gets the slow tests among them. */
 const quick = (args) => [
-  ...MAIN,
-  ...projects(
-    'mutants',
-    ...(args.some((arg) => !arg.startsWith('-')) ? ['long', 'heavy', 'seeds', 'sweeps', 'tabs'] : []),
-  ),
+  ...projects(args.some((arg) => !arg.startsWith('-')) ? Object.keys(GROUPS) : QUICK_GROUPS),
   ...args,
 ];
 
 /** The arguments of each suite, for each way to run tests. */
 const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
-  '--rest': () => ({ unit: projects('long', 'heavy', 'browser'), e2e: ['--grep-invert=@main'] }),
-  '--sweeps': () => ({ unit: projects('mutants', 'seeds', 'sweeps', 'tabs') }),
+  '--rest': () => ({ unit: projects([...groupsIn('rest'), 'browser']), e2e: ['--grep-invert=@main'] }),
+  '--sweeps': () => ({ unit: projects(groupsIn('sweeps')) }),
   '--node': () => ({ unit: MAIN, e2e: ['package.e2e'] }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
@@ -90,7 +86,7 @@ else if (run === undefined || (run.length === 0 && rest.length > 0)) {
 /** Runs until Ctrl-C and counts nothing. */
 async function watch(args) {
   setUp();
-  const { code } = await runNode([join(ROOT, SUITES.unit.cli), 'watch', ...quick(args)], {});
+  const { code } = await runNode([join(ROOT, 'scripts/testing/watch.mjs'), ...args], {});
   process.exitCode = code ?? 0;
 }
 
