@@ -243,6 +243,13 @@ module.exports = {
       to: { path: '^(bench|mutate)/' },
     },
     {
+      name: 'scripts-are-not-shipped',
+      comment: 'The package replaces checkout.ts, which alone may build the page or install a browser.',
+      severity: 'error',
+      from: { path: '^(src|signaling)/', pathNot: '^src/tools/cli/home/checkout\\.ts$' },
+      to: { path: '^scripts/' },
+    },
+    {
       name: 'no-development-packages-in-the-server',
       comment: 'lib/ imports what the server imports, so it must be in `dependencies`. The page is bundled.',
       severity: 'error',

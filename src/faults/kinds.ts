@@ -1,5 +1,5 @@
 import { nextInteger, type Random } from '../core/common/random.ts';
-import { PRESETS } from './presets.ts';
+import { PRESETS, type Preset } from './presets.ts';
 import type { FaultRule } from './rule.ts';
 
 /** What can be done to a member: to its node and, if the browser is driven from outside, to its tab. */
@@ -68,15 +68,15 @@ function rules(name: string, choose: (run: FaultTarget, victim: string) => Fault
 }
 
 /** The names for a preset that takes one name or a choice of names. */
-function namesFor(preset: string, run: FaultTarget, victim: string): string[] {
+function namesFor({ name: preset, needsName }: Preset, run: FaultTarget, victim: string): string[] {
   const others = run.members.filter((name) => name !== victim);
-  if (['isolate', 'bridge', 'split', 'one-way'].includes(preset))
+  if (needsName === true)
     return preset === 'one-way' && run.pick([true, false]) ? [victim, run.pick(others)] : [victim];
   return preset === 'majorities-ring' ? [...run.voters] : [];
 }
 
-const presets: readonly NemesisKind[] = PRESETS.filter(({ name }) => name !== 'swizzle').map(({ name }) =>
-  rules(name, (run, victim) => run.preset(name, ...namesFor(name, run, victim))),
+const presets: readonly NemesisKind[] = PRESETS.filter(({ name }) => name !== 'swizzle').map((preset) =>
+  rules(preset.name, (run, victim) => run.preset(preset.name, ...namesFor(preset, run, victim))),
 );
 
 const SWIZZLE_STEP_MS = 200;

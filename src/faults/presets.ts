@@ -12,6 +12,8 @@ export interface Preset {
   /** Tells people what the preset does, and which names it takes. */
   readonly about: string;
   readonly usage: string;
+  /** It takes at least one name. The page and the nemesis choose a member for it. */
+  readonly needsName?: true;
   /** The preset's fault rules. A text instead says what is wrong with the names. */
   rules(input: PresetInput): FaultRule[] | string;
 }
@@ -60,6 +62,7 @@ const isolate: Preset = {
   name: 'isolate',
   about: 'cuts off each named member from all others, in both directions',
   usage: 'isolate NAME…',
+  needsName: true,
   rules({ names }) {
     if (names.length === 0) return 'expected the members to cut off';
     return names.flatMap(isolation);
@@ -71,6 +74,7 @@ const split: Preset = {
   about:
     'two groups that cannot talk to each other: the named members and the rest, or the names before and after a "|"',
   usage: 'split NAME… [| NAME…]',
+  needsName: true,
   rules({ names, members }) {
     const at = names.indexOf(GROUP_SEPARATOR);
     const one = at < 0 ? names : names.slice(0, at);
@@ -102,6 +106,7 @@ const bridge: Preset = {
   name: 'bridge',
   about: 'two halves that cannot talk to each other, only to the named member',
   usage: 'bridge NAME',
+  needsName: true,
   rules({ names: [name, ...more], members }) {
     if (name === undefined || more.length > 0) return 'expected the one member that both halves can reach';
     const others = but(members, name);
@@ -116,6 +121,7 @@ const oneWay: Preset = {
   about:
     'the first member hears the others, but they do not hear it: all others, or only those named after it',
   usage: 'one-way NAME [NAME…]',
+  needsName: true,
   rules({ names: [name, ...others] }) {
     if (name === undefined) return 'expected the member that the others must not hear';
     if (others.includes(name)) return 'expected other members after the first';

@@ -14,6 +14,7 @@ import { readWithoutQuorum } from './plots/read-without-quorum.ts';
 import { voteBeforeDurable } from './plots/vote-before-durable.ts';
 import type { Story } from './common/story.ts';
 import { rules } from '../simulated/texts/safety-rules.ts';
+import { openingTitle } from './texts/story-dialog.ts';
 
 const OF_RULES: Readonly<Record<keyof typeof rules, Story>> = {
   'vote-before-durable': voteBeforeDurable,
@@ -32,16 +33,17 @@ const OF_RULES: Readonly<Record<keyof typeof rules, Story>> = {
 };
 
 export interface Listing {
+  readonly title: string;
   readonly story: Story;
   /** Null: the story has one side, with all rules on. */
-  readonly rule: { readonly mutant: string; readonly rule: string; readonly source: string } | null;
+  readonly rule: { readonly mutant: string; readonly source: string } | null;
 }
 
-/** By name: `opening`, or the mutant that switches a rule off. */
+/** By the name in a link, after `#story=`. The story of a rule has the name of the mutant that switches it off. */
 export const STORIES: ReadonlyMap<string, Listing> = new Map<string, Listing>([
-  ['opening', { story: opening, rule: null }],
+  ['opening', { title: openingTitle, story: opening, rule: null }],
   ...(Object.keys(OF_RULES) as (keyof typeof rules)[]).map((mutant): [string, Listing] => [
     mutant,
-    { story: OF_RULES[mutant], rule: { mutant, ...rules[mutant] } },
+    { title: rules[mutant].rule, story: OF_RULES[mutant], rule: { mutant, source: rules[mutant].source } },
   ]),
 ]);

@@ -63,7 +63,7 @@ export class StoryDialog extends LitElement {
 
   override render(): unknown {
     const { show } = this;
-    const rule = STORIES.get(this.name)?.rule;
+    const listing = STORIES.get(this.name);
     return html`<dialog
       tabindex="-1"
       aria-labelledby="title"
@@ -72,8 +72,8 @@ export class StoryDialog extends LitElement {
     >
       <header>
         <h2 id="title">
-          ${show === null ? text.missingTitle : (rule?.rule ?? text.openingTitle)}
-          <span class="soft">${rule?.source}</span>
+          ${listing?.title ?? text.missingTitle}
+          <span class="soft">${listing?.rule?.source}</span>
         </h2>
         <wa-button size="s" appearance="outlined" @click=${() => this.dialog.close()}
           >${text.close}</wa-button
@@ -86,10 +86,7 @@ export class StoryDialog extends LitElement {
   #missing(): unknown {
     return html`<p class="sentence" role="alert">${text.missing(this.name)}</p>
       <ul>
-        ${[...STORIES].map(
-          ([name, { rule }]) =>
-            html`<li><a href="#story=${name}">${rule?.rule ?? text.openingTitle}</a></li>`,
-        )}
+        ${[...STORIES].map(([name, { title }]) => html`<li><a href="#story=${name}">${title}</a></li>`)}
       </ul>`;
   }
 

@@ -107,6 +107,11 @@ describe('presets', () => {
     expect(presetRules(preset, { names, members: ['A', 'B', 'C'] })).toContain(reason);
   });
 
+  it.each(PRESETS)('$name says whether it needs a name', (preset) => {
+    const isRefused = typeof preset.rules({ names: [], members: ['A', 'B', 'C'] }) === 'string';
+    expect(preset.needsName === true).toBe(isRefused);
+  });
+
   it('ids are different within a preset, so that none replaces another', () => {
     for (const { name } of PRESETS) {
       const rules = presetRules(name, {

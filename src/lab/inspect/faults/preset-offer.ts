@@ -34,10 +34,7 @@ function defaultNames(preset: Preset, nodes: PageView['nodes']): string[] {
       return running.slice(-1);
     case 'split':
       return running.slice(0, Math.floor(running.length / 2));
-    case 'bridge':
-    case 'one-way':
-      return running.slice(0, 1);
     default:
-      return [];
+      return preset.needsName === true ? running.slice(0, 1) : [];
   }
 }

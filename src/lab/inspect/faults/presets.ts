@@ -71,7 +71,7 @@ export class Presets extends LitElement {
         @click=${() => this.#take(preset, offer)}
       >
         ${presetPicture(preset, offer, members)}
-        <strong>${text.plainNames[preset.name]}</strong>
+        <strong>${text.plainNames[preset.name] ?? preset.name}</strong>
         <span class="soft">${offer.kind === 'impossible' ? need : preset.name}</span>
       </button>`;
     });
