@@ -63,6 +63,19 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
   });
 });
 
+test('a story shows its votes in any language', async ({ onTestFinished }) => {
+  for (const { words } of STORIES.get('forgets-vote')?.story ?? []) {
+    const english = { on: undefined, off: undefined, ...words };
+    onTestFinished(() => void Object.assign(words, english));
+    Object.assign(words, { tell: 'B stimmt ab.', on: 'Einmal.', off: 'Zweimal.' });
+  }
+  await page.viewport(1280, 800);
+  const dialog = await open('forgets-vote');
+  await userEvent.keyboard(` ${'{ArrowRight}'.repeat(10)}`);
+  const [stage] = all(dialog, 'tabraft-stage');
+  await expect.poll(() => stage?.shadowRoot?.querySelector('[data-name="B"] .term')?.textContent).toMatch(/vote.* A/);
+});
+
 /** Faster than a real key. */
 async function press(dialog: StoryDialog, key: string): Promise<void> {
   all(dialog, 'dialog')[0]?.dispatchEvent(new KeyboardEvent('keydown', { key }));

@@ -7,7 +7,10 @@ import { build, normalizePath, type Plugin } from 'vite';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
 import { englishModules, translation } from '../../../scripts/texts/translation.ts';
+import { NewerVersionError } from '../../../src/core/common/cluster-version.ts';
 import { hasReleases, withSources } from '../../support/release-sources.ts';
+import { RELEASE_COMMITS, type Version } from '../../support/releases.ts';
+import { readyView } from '../../ui/fake-controller.ts';
 
 /** The exports of each module, by its path below `texts`. */
 type Texts = Record<string, Record<string, unknown>>;
@@ -52,32 +55,73 @@ function signaturesOf(texts: Texts, names: Texts): string[] {
   );
 }
 
-describe.skipIf(!hasReleases()).each(['0.3.0', '0.4.0'] as const)(
+/** 0.0.1 had no translations. */
+const RELEASES = (Object.keys(RELEASE_COMMITS) as Version[]).filter((version) => version !== '0.0.1');
+
+/** These texts have got further parameters, for values that they computed themselves up to 0.4.0. */
+const FORMER_SIGNATURES: Record<string, string> = {
+  'ring/link.ts linkText: 5 parameters': 'ring/link.ts linkText: 3 parameters',
+  'status.ts statusText: 2 parameters': 'status.ts statusText: 1 parameters',
+};
+
+let english: Texts;
+
+beforeAll(async () => {
+  english = await loadTexts([]);
+}, 300_000);
+
+function call(texts: Texts, path: string, name: string, ...args: unknown[]): unknown {
+  return (texts[path]?.[name] as (...all: unknown[]) => unknown)(...args);
+}
+
+describe.skipIf(!hasReleases()).each(RELEASES)(
   'a copy of the texts of %s, as a translation',
   (release) => {
     let folder: string;
-    let english: Texts;
     let translated: Texts;
 
     beforeAll(async () => {
       folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
       await withSources(release, async (root) => {
-        for (const feature of await readdir(join(root, 'src/lab'))) {
+        // 0.1.0 has one folder of texts.
+        for (const feature of ['.', ...(await readdir(join(root, 'src/lab')))]) {
           const texts = join(root, 'src/lab', feature, 'texts');
           if (existsSync(texts)) await cp(texts, folder, { recursive: true });
         }
       });
-      english = await loadTexts([]);
       translated = await loadTexts([translation(folder)]);
     }, 300_000);
 
     afterAll(() => rm(folder, { recursive: true }));
 
     test('gives the page each text with the type and the parameters that it expects', () => {
-      expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english));
+      expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english).map((line) => FORMER_SIGNATURES[line] ?? line));
     });
 
-    // Only in 0.3.0 do these texts differ from today's.
+    test('gets the values that it imports from the code', () => {
+      const leaderless = { ...readyView(), phase: 'no-quorum', status: { ...readyView().status, role: 'follower' } };
+      const said = (texts: Texts): unknown[] => [
+        call(texts, 'format.ts', 'formatTime', 45_296_000),
+        call(texts, 'status.ts', 'statusText', leaderless, true),
+        call(texts, 'ring/link.ts', 'linkText', [{ id: 'x', kind: 'drop', from: 'A' }], 'A', 'B', 'cut', 'open'),
+        call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
+      ];
+      expect(said(translated)).toEqual(said(english));
+      expect(translated['footer.ts']?.['release']).toMatch(/^tabraft \d+\.\d+/);
+    });
+
+    if (release === '0.1.0')
+      test.each([
+        ['outdated', { phase: 'stopped', phaseDetail: new NewerVersionError().message }],
+        ['stopped', { phase: 'stopped', phaseDetail: 'The disk has failed.' }],
+        ['joining', { phase: 'joining' }],
+        ['no-quorum', { phase: 'no-quorum', rules: [{ id: 'lesson:x', kind: 'drop' }] }],
+        ['signaling-lost', { signaling: { state: 'lost', url: 'wss://table.test/', detail: null } }],
+      ])('builds its banner "%s" from today’s view', (id, change) => {
+        expect(call(translated, 'banners.ts', 'bannersOf', { ...readyView(), ...change })).toMatchObject([{ id }]);
+      });
+
+    // Only 0.3.0 has these texts in another wording than today's.
     if (release !== '0.3.0') return;
 
     test('shows its own texts, and English ones where it has none', () => {

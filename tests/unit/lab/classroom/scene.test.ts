@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { detailsOf } from '../../../../src/lab/classroom/lesson-details.ts';
 import type { ClassScene } from '../../../../src/lab/model/classroom.ts';
 import { parseToFollower } from '../../../../src/lab/real/viewers/messages.ts';
 import { pictureOf, sceneOf } from '../../../../src/lab/classroom/scene.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import type { LiveNodesView } from '../../../../src/lab/model/view.ts';
+import type { LiveNodesView, StageDetails } from '../../../../src/lab/model/view.ts';
 import { readyView } from '../../../ui/fake-controller.ts';
+import { stated } from '../details.ts';
 import { isolate, Played, SETTLE_MS, write } from '../node/played.ts';
 
 function sceneFrom(played: Played): ClassScene {
@@ -44,6 +46,23 @@ it('a scene stays small with many long writes, and has the end of each log', asy
 it('a follower draws the scene of a teacher of 0.3.0, which has no entries and no calls', async () => {
   const scene = { ...sceneFrom(await Played.start()), entries: undefined, calls: undefined };
   expect(received(scene)).toMatchObject({ nodes: { length: 3 }, entries: [], calls: [] });
+});
+
+it('a follower shows the details that the teacher states, and searches only the words of an older teacher', () => {
+  const sceneWith = (tell: string, shows?: StageDetails): ClassScene => {
+    const steps = [{ tell, shows, seen: null, span: null }];
+    const lesson = { name: 'figure-8', steps, now: { kind: 'busy', text: '' }, isAnswered: false } as const;
+    return sceneOf({ ...readyView(), lesson }, 0, null);
+  };
+  const shown = (scene: object): unknown[] => {
+    const { lesson } = parseToFollower(JSON.parse(JSON.stringify(scene)) as object) as ClassScene;
+    return [...stated(detailsOf(lesson))];
+  };
+  expect(shown(sceneWith('B stimmt ab, ohne Eintrag 3.', { votes: true, entries: [3] }))).toEqual(['votes', 3]);
+  const english = sceneWith('B votes, without entry 4.');
+  expect(shown(english)).toEqual([]);
+  expect(shown({ ...english, lesson: { ...english.lesson, shows: undefined } })).toEqual(['votes', 4]);
+  expect(shown({ ...english, lesson: null })).toEqual([]);
 });
 
 const NOOP = { index: 1, term: 1, kind: 'noop', data: null };

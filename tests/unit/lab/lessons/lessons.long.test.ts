@@ -15,10 +15,11 @@ import {
 import { findScript } from '../../../../src/lab/lessons/play.ts';
 import type { StageDeps } from '../../../../src/lab/lessons/common/stage.ts';
 import { pageTime } from '../../../../src/lab/model/page-time.ts';
-import type { LessonView, PageView } from '../../../../src/lab/model/view.ts';
+import type { LessonView, PageView, StageDetails } from '../../../../src/lab/model/view.ts';
 import { NodeCluster } from '../../../support/node-cluster.ts';
 import { useVirtualTime } from '../../../support/virtual-time.ts';
 import { liveNode, member, readyView } from '../../../ui/fake-controller.ts';
+import { mentionedIn, stated } from '../details.ts';
 
 /** Somebody who reads: told of every view, and able to press what is there. */
 interface Reader {
@@ -116,7 +117,12 @@ describe.concurrent('on three real nodes', () => {
 
   it.each(cases)('%s is seen to its end from tab %i, and leaves nothing behind', async (name, seat) => {
     await withNodes(seat, async (nodes) => {
-      const { run, view } = readerOf(name, portsOf(nodes), goOn);
+      const said: [string, StageDetails | undefined][] = [];
+      const { run, view } = readerOf(name, portsOf(nodes), (reader) => {
+        const { now } = reader.view();
+        if (now.kind === 'asking' && now.wrong !== null) said.push([now.wrong.text, now.wrong.shows]);
+        goOn(reader);
+      });
       await run.play(findScript(name));
       const { now, steps, isAnswered } = view();
       const told = steps.map(({ tell, seen }) => `${tell}\n  ${seen ?? '(not seen)'}`).join('\n');
@@ -126,6 +132,8 @@ describe.concurrent('on three real nodes', () => {
       expect(steps.map(({ seen }) => seen)).toEqual(
         SEEN[name].map((text): unknown => expect.stringMatching(text)),
       );
+      for (const step of steps) said.push([step.tell, step.shows], [step.seen ?? '', step.thenShows]);
+      for (const [words, shows] of said) expect(stated(shows), words).toEqual(mentionedIn(words));
       expect(nodes.rules).toEqual([]);
       expect(nodes.view.nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
     });

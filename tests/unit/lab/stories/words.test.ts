@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { englishModules } from '../../../../scripts/texts/translation.ts';
+import { STORIES } from '../../../../src/lab/stories/catalog.ts';
+import { mentionedIn, stated } from '../details.ts';
 
 /** The diagram has cards, links and logs, whose entries are dashed or solid. It has none of these. */
 const NOT_DRAWN = /\b(?:ring|rows?|box(?:es)?|pale|filled|dots?|arrows?|scissors|legend)\b/gi;
@@ -13,4 +15,9 @@ test('stories, lessons and challenges name no shape that the diagram lacks', () 
   );
   expect(NARRATION.length).toBeGreaterThan(20);
   expect(found).toEqual([]);
+});
+
+test.each([...STORIES])('the story %s shows each detail that its words mention', (_, { story }) => {
+  const all = story.flatMap(({ words: { tell, on = '', off = '' } }) => [tell, on, off]);
+  expect([...stated(story[0].shows)]).toEqual(expect.arrayContaining([...mentionedIn(all.join(' '))]));
 });
