@@ -25,7 +25,7 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['An idle member sends and receives', 'network', 'an idle follower: traffic'],
     ['The library and its worker, with gzip', 'size', 'library and worker together'],
     ['`tabraft/actions` adds', 'size', 'actions'],
-    ['A guest’s page needs only', 'size', 'guest'],
+    ['`tabraft/guest`, without the rest of the library', 'size', 'guest'],
   ],
 };
 

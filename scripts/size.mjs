@@ -16,7 +16,7 @@ const KB = 1024;
  * same commit.
  */
 const USUAL_KB = {
-  page: 114.3,
+  page: 120.0,
   worker: 106.4,
   both: 225.7,
   library: 88.2,

@@ -34,5 +34,5 @@ export const QUICK_GROUPS = [...groupsIn('main'), 'mutants'];
 
 /** The group that a test file's name states. It may also be `browser`. */
 export function groupOf(file) {
-  return /\.([\w-]+)\.test\.ts$/.exec(file)?.[1] ?? 'node';
+  return /\.([a-z]+)\.test\.ts$/.exec(file)?.[1] ?? 'node';
 }

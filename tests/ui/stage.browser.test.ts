@@ -182,12 +182,13 @@ describe('Details', () => {
   });
 
   test.each([
-    ['sentence', 390],
-    ['sentence', 1280],
-    ['context', 390],
-  ] as const)('is not needed for an entry that the %s names, at %i px', async (words, width) => {
+    ['Entry 4 opens a session.', 390],
+    ['Entry 4 opens a session.', 1280],
+    ['Eintrag 4 beginnt eine Sitzung.', 390],
+  ] as const)('is not needed for an entry that a story shows: %s At %i px', async (sentence, width) => {
     await resize(width, 844);
-    stage()[words] = 'Entry 4 opens a session.';
+    stage().sentence = sentence;
+    stage().shows = { entries: [4] };
     await show(agreeing());
     expect(['A', 'B', 'C'].map((name) => textOf(boxAt(name, 4)))).toEqual(['session', 'session', 'session']);
   });

@@ -73,7 +73,9 @@ test('a story shows its votes in any language', async ({ onTestFinished }) => {
   const dialog = await open('forgets-vote');
   await userEvent.keyboard(` ${'{ArrowRight}'.repeat(10)}`);
   const [stage] = all(dialog, 'tabraft-stage');
-  await expect.poll(() => stage?.shadowRoot?.querySelector('[data-name="B"] .term')?.textContent).toMatch(/vote.* A/);
+  await expect
+    .poll(() => stage?.shadowRoot?.querySelector('[data-name="B"] .term')?.textContent)
+    .toMatch(/vote.* A/);
 });
 
 /** Faster than a real key. */

@@ -16,7 +16,13 @@ const PATHS = [
 ].filter((path) => !path.includes('/node_modules/'));
 const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
-const EXAMPLES = ['src/lab/texts-de', 'src/lab/inspect/terms.ts', 'src/lab/inspect/texts/terms.ts', 'src/lab/stories/plots/second-term.ts', 'src/lab/stories/texts/plots/second-term.ts'];
+const EXAMPLES = [
+  'src/lab/texts-de',
+  'src/lab/inspect/terms.ts',
+  'src/lab/inspect/texts/terms.ts',
+  'src/lab/stories/plots/second-term.ts',
+  'src/lab/stories/texts/plots/second-term.ts',
+];
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
@@ -38,7 +44,9 @@ test('the paths that the docs name exist', () => {
 
 test('the source files that the docs name exist in some folder', () => {
   const files = /(?<![\w./*-])(\w[\w./-]*\.(?:ts|mjs))\b/g;
-  expect(missing(files, (file) => [...PATHS, ...EXAMPLES].some((path) => `/${path}`.endsWith(`/${file}`)))).toEqual([]);
+  expect(
+    missing(files, (file) => [...PATHS, ...EXAMPLES].some((path) => `/${path}`.endsWith(`/${file}`))),
+  ).toEqual([]);
 });
 
 test('the relative links of the docs lead to files and headings', () => {

@@ -14,7 +14,7 @@ export interface Entry<V> {
   readonly revision: number;
   /** The revision at which the key was created. */
   readonly createdRevision: number;
-  /** How often the key was set since its creation. */
+  /** How often the key was set since its creation. Writes that share a commit count once. */
   readonly version: number;
 }
 

@@ -4,6 +4,7 @@ import type { Classroom } from './classroom.ts';
 import type { ClusterPort } from './cluster-port.ts';
 import type { OpenPairing } from './pairing.ts';
 import type { Steer } from './simulation.ts';
+import type { FollowCall, LessonAct, PageView } from './view.ts';
 
 /** What components may ask for. Only the controller behind it talks to the worker. */
 export interface PageController {

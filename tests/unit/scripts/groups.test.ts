@@ -5,7 +5,12 @@ import { ROOT } from '../../../scripts/setup/setup.mjs';
 import { groupOf, GROUPS } from '../../../scripts/testing/groups.mjs';
 
 test('the suffix of a test file names its group', () => {
-  const files = ['a.b/clock.test.ts', 'clock.node.test.ts', 'clock.isolated.test.ts', 'sim/tabs.test.ts'];
+  const files = [
+    'paper/5.1-basics.test.ts',
+    'clock.node.test.ts',
+    'clock.isolated.test.ts',
+    'sim/tabs.test.ts',
+  ];
   expect(files.map(groupOf)).toEqual(['node', 'node', 'isolated', 'node']);
 });
 

@@ -74,64 +74,78 @@ function call(texts: Texts, path: string, name: string, ...args: unknown[]): unk
   return (texts[path]?.[name] as (...all: unknown[]) => unknown)(...args);
 }
 
-describe.skipIf(!hasReleases()).each(RELEASES)(
-  'a copy of the texts of %s, as a translation',
-  (release) => {
-    let folder: string;
-    let translated: Texts;
+describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a translation', (release) => {
+  let folder: string;
+  let translated: Texts;
 
-    beforeAll(async () => {
-      folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
-      await withSources(release, async (root) => {
-        // 0.1.0 has one folder of texts.
-        for (const feature of ['.', ...(await readdir(join(root, 'src/lab')))]) {
-          const texts = join(root, 'src/lab', feature, 'texts');
-          if (existsSync(texts)) await cp(texts, folder, { recursive: true });
-        }
-      });
-      translated = await loadTexts([translation(folder)]);
-    }, 300_000);
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
+    await withSources(release, async (root) => {
+      // 0.1.0 has one folder of texts.
+      for (const feature of ['.', ...(await readdir(join(root, 'src/lab')))]) {
+        const texts = join(root, 'src/lab', feature, 'texts');
+        if (existsSync(texts)) await cp(texts, folder, { recursive: true });
+      }
+    });
+    translated = await loadTexts([translation(folder)]);
+  }, 300_000);
 
-    afterAll(() => rm(folder, { recursive: true }));
+  afterAll(() => rm(folder, { recursive: true }));
 
-    test('gives the page each text with the type and the parameters that it expects', () => {
-      expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english).map((line) => FORMER_SIGNATURES[line] ?? line));
+  test('gives the page each text with the type and the parameters that it expects', () => {
+    expect(signaturesOf(translated, english)).toEqual(
+      signaturesOf(english, english).map((line) => FORMER_SIGNATURES[line] ?? line),
+    );
+  });
+
+  test('gets the values that it imports from the code', () => {
+    const leaderless = {
+      ...readyView(),
+      phase: 'no-quorum',
+      status: { ...readyView().status, role: 'follower' },
+    };
+    const said = (texts: Texts): unknown[] => [
+      call(texts, 'format.ts', 'formatTime', 45_296_000),
+      call(texts, 'status.ts', 'statusText', leaderless, true),
+      call(
+        texts,
+        'ring/link.ts',
+        'linkText',
+        [{ id: 'x', kind: 'drop', from: 'A' }],
+        'A',
+        'B',
+        'cut',
+        'open',
+      ),
+      call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
+    ];
+    expect(said(translated)).toEqual(said(english));
+    expect(translated['footer.ts']?.['release']).toMatch(/^tabraft \d+\.\d+/);
+  });
+
+  if (release === '0.1.0')
+    test.each([
+      ['outdated', { phase: 'stopped', phaseDetail: new NewerVersionError().message }],
+      ['stopped', { phase: 'stopped', phaseDetail: 'The disk has failed.' }],
+      ['joining', { phase: 'joining' }],
+      ['no-quorum', { phase: 'no-quorum', rules: [{ id: 'lesson:x', kind: 'drop' }] }],
+      ['signaling-lost', { signaling: { state: 'lost', url: 'wss://table.test/', detail: null } }],
+    ])('builds its banner "%s" from today’s view', (id, change) => {
+      expect(call(translated, 'banners.ts', 'bannersOf', { ...readyView(), ...change })).toMatchObject([
+        { id },
+      ]);
     });
 
-    test('gets the values that it imports from the code', () => {
-      const leaderless = { ...readyView(), phase: 'no-quorum', status: { ...readyView().status, role: 'follower' } };
-      const said = (texts: Texts): unknown[] => [
-        call(texts, 'format.ts', 'formatTime', 45_296_000),
-        call(texts, 'status.ts', 'statusText', leaderless, true),
-        call(texts, 'ring/link.ts', 'linkText', [{ id: 'x', kind: 'drop', from: 'A' }], 'A', 'B', 'cut', 'open'),
-        call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
-      ];
-      expect(said(translated)).toEqual(said(english));
-      expect(translated['footer.ts']?.['release']).toMatch(/^tabraft \d+\.\d+/);
+  // Only 0.3.0 has these texts in another wording than today's.
+  if (release !== '0.3.0') return;
+
+  test('shows its own texts, and English ones where it has none', () => {
+    const opening = translated['plots/opening.ts'];
+    expect(opening?.['oneServer']).toEqual({
+      tell: expect.stringContaining('two pale entries') as unknown,
     });
-
-    if (release === '0.1.0')
-      test.each([
-        ['outdated', { phase: 'stopped', phaseDetail: new NewerVersionError().message }],
-        ['stopped', { phase: 'stopped', phaseDetail: 'The disk has failed.' }],
-        ['joining', { phase: 'joining' }],
-        ['no-quorum', { phase: 'no-quorum', rules: [{ id: 'lesson:x', kind: 'drop' }] }],
-        ['signaling-lost', { signaling: { state: 'lost', url: 'wss://table.test/', detail: null } }],
-      ])('builds its banner "%s" from today’s view', (id, change) => {
-        expect(call(translated, 'banners.ts', 'bannersOf', { ...readyView(), ...change })).toMatchObject([{ id }]);
-      });
-
-    // Only 0.3.0 has these texts in another wording than today's.
-    if (release !== '0.3.0') return;
-
-    test('shows its own texts, and English ones where it has none', () => {
-      const opening = translated['plots/opening.ts'];
-      expect(opening?.['oneServer']).toEqual({
-        tell: expect.stringContaining('two pale entries') as unknown,
-      });
-      expect(translated['safety-rules.ts']?.['rules']).toMatchObject({
-        'leader-votes-again': { also: expect.stringContaining('§5.4.1') as unknown },
-      });
+    expect(translated['safety-rules.ts']?.['rules']).toMatchObject({
+      'leader-votes-again': { also: expect.stringContaining('§5.4.1') as unknown },
     });
-  },
-);
+  });
+});

@@ -58,7 +58,10 @@ it('a follower shows the details that the teacher states, and searches only the 
     const { lesson } = parseToFollower(JSON.parse(JSON.stringify(scene)) as object) as ClassScene;
     return [...stated(detailsOf(lesson))];
   };
-  expect(shown(sceneWith('B stimmt ab, ohne Eintrag 3.', { votes: true, entries: [3] }))).toEqual(['votes', 3]);
+  expect(shown(sceneWith('B stimmt ab, ohne Eintrag 3.', { votes: true, entries: [3] }))).toEqual([
+    'votes',
+    3,
+  ]);
   const english = sceneWith('B votes, without entry 4.');
   expect(shown(english)).toEqual([]);
   expect(shown({ ...english, lesson: { ...english.lesson, shows: undefined } })).toEqual(['votes', 4]);
