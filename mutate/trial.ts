@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFile
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { applyEdit, type Edit } from './edits.ts';
 import { runLimited, type Run } from './limited-process.ts';
 import { PROBE, withProbes } from './probes.ts';
@@ -40,6 +40,15 @@ const VITEST = `import { startVitest } from 'vitest/node';
   });
   await vitest.close();
   process.exit();`;
+
+/** A bundle imports each package at its start, also those of the lab's lazy parts. Node cannot import a style sheet. */
+const WITHOUT_STYLES: Plugin = {
+  name: 'without-styles',
+  setup(bundler) {
+    bundler.onResolve({ filter: /\.css(\?|$)/ }, ({ path }) => ({ path, namespace: 'styles' }));
+    bundler.onLoad({ filter: /./, namespace: 'styles' }, () => ({ contents: '', loader: 'text' }));
+  },
+};
 
 const NAME_OF = `const nameOf = (task) => (task.suite?.name ? nameOf(task.suite) + ' > ' : '') + task.name;`;
 
@@ -146,6 +155,7 @@ export class Trials {
       packages: 'external',
       logLevel: 'silent',
       plugins: [
+        WITHOUT_STYLES,
         {
           name: 'edit',
           setup: (bundler) =>
