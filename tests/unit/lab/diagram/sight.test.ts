@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import type { Choice } from '../../../../src/lab/diagram/stage/common/choice.ts';
+import type { StageHost } from '../../../../src/lab/diagram/stage/common/host.ts';
+import { sightOf } from '../../../../src/lab/diagram/stage/common/sight.ts';
+import type { Marks } from '../../../../src/lab/model/view.ts';
+import { momentOf } from '../../../../src/lab/playback/moments.ts';
+import { readyView } from '../../../ui/fake-controller.ts';
+import { stated } from '../details.ts';
+
+function shownBy(stage: Partial<StageHost>, marks?: Marks): unknown[] {
+  const view = readyView();
+  const picture = { ...view, live: { ...view.live, ...(marks && { marks }) } };
+  const plain = { seats: 3, room: { width: 56, height: 26 }, sentence: '', showsDetails: false };
+  const { shows } = sightOf({
+    host: { ...plain, ...stage } as StageHost,
+    choice: { algorithmFor: (inUse) => inUse } as Choice,
+    picture,
+    moment: momentOf(picture, 0),
+    calls: [],
+    isHeld: false,
+    isPast: false,
+    isSlowed: false,
+  });
+  return [...stated(shows)];
+}
+
+test('the words of a sentence switch on no detail', () => {
+  const sentence = 'The old voters vote. A heartbeat brings the commit index of the no-op, entry 2.';
+  expect(shownBy({ sentence })).toEqual([]);
+});
+
+test.each(['votes', 'voters', 'indexes', 'heartbeats', 'noOps'])('a story can show only the %s', (detail) => {
+  expect(shownBy({ shows: { [detail]: true, entries: [2] } })).toEqual([detail, 2]);
+});
+
+test('the button Details shows votes, indexes and heartbeats', () => {
+  expect(shownBy({ showsDetails: true })).toEqual(['votes', 'indexes', 'heartbeats']);
+});
+
+test('a violation shows the votes only if it is about them', () => {
+  expect(shownBy({}, { members: [], index: null, term: 2 })).toEqual(['votes']);
+  expect(shownBy({}, { members: [], index: 2, term: null })).toEqual([]);
+});
