@@ -7,8 +7,8 @@ export interface PresetInput {
   readonly members: readonly string[];
 }
 
-export interface Preset {
-  readonly name: string;
+export interface Preset<Name extends string = string> {
+  readonly name: Name;
   /** Tells people what the preset does, and which names it takes. */
   readonly about: string;
   readonly usage: string;
@@ -58,7 +58,7 @@ export function isolation(name: string): FaultRule[] {
   return around([name], (side, id) => ({ id: `isolate:${id}`, kind: 'drop', ...side }));
 }
 
-const isolate: Preset = {
+const isolate: Preset<'isolate'> = {
   name: 'isolate',
   about: 'cuts off each named member from all others, in both directions',
   usage: 'isolate NAME…',
@@ -69,7 +69,7 @@ const isolate: Preset = {
   },
 };
 
-const split: Preset = {
+const split: Preset<'split'> = {
   name: 'split',
   about:
     'two groups that cannot talk to each other: the named members and the rest, or the names before and after a "|"',
@@ -85,7 +85,7 @@ const split: Preset = {
   },
 };
 
-const majoritiesRing: Preset = {
+const majoritiesRing: Preset<'majorities-ring'> = {
   name: 'majorities-ring',
   about: 'every member hears from a majority, but no two members from the same one',
   usage: 'majorities-ring [NAME…]',
@@ -102,7 +102,7 @@ const majoritiesRing: Preset = {
   },
 };
 
-const bridge: Preset = {
+const bridge: Preset<'bridge'> = {
   name: 'bridge',
   about: 'two halves that cannot talk to each other, only to the named member',
   usage: 'bridge NAME',
@@ -116,7 +116,7 @@ const bridge: Preset = {
   },
 };
 
-const oneWay: Preset = {
+const oneWay: Preset<'one-way'> = {
   name: 'one-way',
   about:
     'the first member hears the others, but they do not hear it: all others, or only those named after it',
@@ -130,7 +130,7 @@ const oneWay: Preset = {
   },
 };
 
-const flaky: Preset = {
+const flaky: Preset<'flaky'> = {
   name: 'flaky',
   about: 'links lose a fifth of their messages, repeat a tenth and shuffle a fifth',
   usage: 'flaky [NAME…]',
@@ -141,7 +141,7 @@ const flaky: Preset = {
     ),
 };
 
-const slow: Preset = {
+const slow: Preset<'slow'> = {
   name: 'slow',
   about: 'links delay each message by 200 to 600 ms',
   usage: 'slow [NAME…]',
@@ -150,7 +150,7 @@ const slow: Preset = {
 };
 
 /** The page sets and clears these rules member by member (`swizzle` in its operations). */
-const swizzle: Preset = {
+const swizzle: Preset<'swizzle'> = {
   name: 'swizzle',
   about:
     'clogs the members one after the other, then frees them in another order; clogged messages arrive late',
@@ -161,16 +161,9 @@ const swizzle: Preset = {
   },
 };
 
-export const PRESETS: readonly Preset[] = [
-  isolate,
-  split,
-  majoritiesRing,
-  bridge,
-  oneWay,
-  flaky,
-  slow,
-  swizzle,
-];
+export const PRESETS = [isolate, split, majoritiesRing, bridge, oneWay, flaky, slow, swizzle] as const;
+
+export type PresetName = (typeof PRESETS)[number]['name'];
 
 /** The rules of a preset. A text instead says what is wrong. */
 export function presetRules(name: string, input: PresetInput): FaultRule[] | string {

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { PRESETS } from '../../src/faults/presets.ts';
 import type { MonitorReport } from '../../src/tools/cli/merge-files.ts';
 import { runClient, type ClientResult } from './support/client-command.ts';
 import { runCommand } from './support/command.ts';
@@ -10,14 +11,7 @@ import { buildMutants } from './support/mutant-build.ts';
 const SECONDS = Number(process.env['NEMESIS_SECONDS'] ?? 20);
 
 const EVERY_FAULT = [
-  'isolate',
-  'split',
-  'majorities-ring',
-  'bridge',
-  'one-way',
-  'flaky',
-  'slow',
-  'swizzle',
+  ...PRESETS.map(({ name }) => name),
   'hold',
   'pause',
   'crash',

@@ -1,5 +1,7 @@
 /** The calls that `tabraft/testing` and `tabraft/playwright` share: docs/testing/your-app.md. `T` is a tab. */
 
+import type { PresetName } from '../../faults/presets.ts';
+
 /** Which messages between the tabs a fault applies to. */
 export interface MessageFilter<T> {
   /** Absent: all tabs. */
@@ -27,8 +29,7 @@ export type Repeated<T, N extends number, R extends T[] = []> = number extends N
     ? R
     : Repeated<T, N, [...R, T]>;
 
-export type PresetName =
-  'isolate' | 'split' | 'majorities-ring' | 'bridge' | 'one-way' | 'flaky' | 'slow' | 'swizzle';
+export type { PresetName };
 
 /** `freeze`, `close-tab` and `crash-tab` exist only in simulated tabs, and `reload` only in real ones. */
 export type NemesisFault =

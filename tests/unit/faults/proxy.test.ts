@@ -68,7 +68,7 @@ describe('presets', () => {
   it('are rules that every tab accepts, even as part of a test or lesson, whatever the members’ names are', () => {
     const members = Array.from({ length: 9 }, (_, at) => `member-of-length${at + 1}`.slice(-16));
     for (const { name } of PRESETS) {
-      const named = { bridge: 1, 'one-way': 2, split: 4 }[name] ?? members.length;
+      const named = { bridge: 1, 'one-way': 2, split: 4 }[name as string] ?? members.length;
       const rules = presetRules(name, { names: members.slice(0, named), members });
       if (typeof rules === 'string') throw new Error(rules);
       expect(new Set(rules.map((rule) => rule.id)).size).toBe(rules.length);

@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ClusterError, listClusters, openCluster, type LogEvent } from '../../../src/cluster/index.ts';
+import { PRESETS } from '../../../src/faults/presets.ts';
 import { createTestNetwork, type NetworkOptions } from '../../../src/testing/index.ts';
 
 const APP = { app: 'test' };
@@ -147,7 +148,7 @@ describe('faults', () => {
       },
       { durationMs: 60_000 },
     );
-    expect(new Set(faults.map((what) => what.split(' ')[0])).size).toBe(13);
+    expect(new Set(faults.map((what) => what.split(' ')[0])).size).toBe(PRESETS.length + 5);
     await network.ready();
     expect((await network.verify()).operations).toBeGreaterThan(100);
   });

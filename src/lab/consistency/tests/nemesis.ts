@@ -1,5 +1,7 @@
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../faults/nemesis.ts';
+import { PRESETS } from '../../../faults/presets.ts';
+import type { FaultRule } from '../../../faults/rule.ts';
 import type { TestClient } from '../common/client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../common/test-run.ts';
@@ -19,20 +21,13 @@ const MIN_COMPLETED_PER_SECOND = 100 / 3;
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 const RETURN_TIMEOUT_VOTERS = 3;
 const EFFECTS = ['dropped', 'delayed', 'held', 'duplicated', 'reordered'] as const;
-/**
- * What the proxies must have counted if these kinds struck. A rule that holds all messages hides the effects of
- * others.
- */
-const EFFECTS_OF: Readonly<Record<string, readonly (typeof EFFECTS)[number][]>> = {
-  isolate: ['dropped'],
-  split: ['dropped'],
-  'majorities-ring': ['dropped'],
-  bridge: ['dropped'],
-  'one-way': ['dropped'],
-  flaky: ['dropped', 'duplicated', 'reordered'],
-  slow: ['delayed'],
-  hold: ['held'],
-  swizzle: ['held'],
+type Effect = (typeof EFFECTS)[number];
+const EFFECT_OF: Readonly<Record<FaultRule['kind'], Effect>> = {
+  drop: 'dropped',
+  delay: 'delayed',
+  hold: 'held',
+  duplicate: 'duplicated',
+  reorder: 'reordered',
 };
 /** A client gives up on a silent tab after this time. Its write is then unknown. */
 const PATIENCE = { attemptMs: 1000, totalMs: 6000 };
@@ -108,7 +103,7 @@ async function strikeAll(
 /** Which faults have struck, and what the proxies have counted. */
 class FaultsSeen {
   readonly #counts = new Map<string, number>();
-  readonly #effects = new Set<(typeof EFFECTS)[number]>();
+  readonly #effects = new Set<Effect>();
 
   constructor(private readonly run: TestRun) {}
 
@@ -120,8 +115,7 @@ class FaultsSeen {
   /** The kinds that have not struck, or whose effects no proxy has counted. */
   missing(kinds: readonly FaultKind[]): FaultKind[] {
     return kinds.filter(
-      ({ name }) =>
-        !this.#counts.has(name) || (EFFECTS_OF[name] ?? []).some((effect) => !this.#effects.has(effect)),
+      ({ name }) => !this.#counts.has(name) || effectsOf(name).some((effect) => !this.#effects.has(effect)),
     );
   }
 
@@ -200,4 +194,15 @@ class Workload {
       await client.put(key, chance > 0.97 ? null : value);
     }
   }
+}
+
+/**
+ * What the proxies must have counted if a fault has struck. A rule that holds all messages hides the effects of
+ * others.
+ */
+export function effectsOf(fault: string): Effect[] {
+  if (fault === 'hold') return ['held'];
+  const preset = PRESETS.find(({ name }) => name === fault);
+  const rules = preset?.rules({ names: preset.needsName === true ? ['A'] : [], members: ['A', 'B', 'C'] });
+  return Array.isArray(rules) ? [...new Set(rules.map(({ kind }) => EFFECT_OF[kind]))] : [];
 }

@@ -19,5 +19,7 @@ test('stories, lessons and challenges name no shape that the diagram lacks', () 
 
 test.each([...STORIES])('the story %s shows each detail that its words mention', (_, { story }) => {
   const all = story.flatMap(({ words: { tell, on = '', off = '' } }) => [tell, on, off]);
-  expect([...stated(story[0].shows)]).toEqual(expect.arrayContaining([...mentionedIn(all.join(' '))]));
+  expect([...stated(story[0].shows)], '`shows` of the first step; a number is one of its `entries`').toEqual(
+    expect.arrayContaining([...mentionedIn(all.join(' '))]),
+  );
 });
