@@ -7,7 +7,7 @@ import { Resized } from '../common/resized.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import { deviceTime } from '../model/page-time.ts';
 import type { Notice } from '../model/view.ts';
-import { answerStyles, panelAnswer, panelHeading } from './common/panel-answer.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../common/panel-answer.ts';
 import * as text from './texts/notice-list.ts';
 import * as views from '../common/texts/views.ts';
 

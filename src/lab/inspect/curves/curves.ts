@@ -11,7 +11,7 @@ import * as text from '../texts/curves/curves.ts';
 import * as views from '../../common/texts/views.ts';
 import type { LiveNodesView } from '../../model/view.ts';
 import type { Playback } from '../../playback/playback.ts';
-import { answerStyles, panelAnswer, panelHeading } from '../common/panel-answer.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../../common/panel-answer.ts';
 import type { Line, Plot } from './plot.ts';
 import { CurveCollector, type CurveSeries as CurveData } from './series.ts';
 

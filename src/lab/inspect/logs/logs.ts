@@ -8,7 +8,7 @@ import { cellAt, type Cell } from '../../model/cells.ts';
 import { momentAt } from '../../playback/moment-at.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { PageView } from '../../model/view.ts';
-import { answerStyles, panelAnswer, panelHeading } from '../common/panel-answer.ts';
+import { answerStyles, panelAnswer, panelHeading } from '../../common/panel-answer.ts';
 import { compareLogs } from './comparison.ts';
 import { entryContent, type ReadEntry } from './entry.ts';
 import { logRows, type LogRow } from './grid.ts';

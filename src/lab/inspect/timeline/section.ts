@@ -8,7 +8,7 @@ import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
 import { isAway, stateOf, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
-import { answerStyles, panelHeading } from '../common/panel-answer.ts';
+import { answerStyles, panelHeading } from '../../common/panel-answer.ts';
 import { firstRolesOf } from './first-roles.ts';
 import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';

@@ -11,7 +11,7 @@ import { Palette } from '../../common/look/palette.ts';
 import type { Landmark } from '../common/findings.ts';
 import { causeOf, eventDetails } from './event-details.ts';
 import type { ReadEntry } from '../logs/entry.ts';
-import { answerStyles, panelAnswer } from '../common/panel-answer.ts';
+import { answerStyles, panelAnswer } from '../../common/panel-answer.ts';
 import './event-log.ts';
 import type { ChooseEvent } from './event-log.ts';
 import { filters } from './filters.ts';
