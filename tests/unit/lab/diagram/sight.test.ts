@@ -12,8 +12,8 @@ function shownBy(stage: Partial<StageHost>, marks?: Marks): unknown[] {
   const picture = { ...view, live: { ...view.live, ...(marks && { marks }) } };
   const plain = { seats: 3, room: { width: 56, height: 26 }, sentence: '', showsDetails: false };
   const { shows } = sightOf({
-    host: { ...plain, ...stage } as StageHost,
-    choice: { algorithmFor: (inUse) => inUse } as Choice,
+    host: { ...plain, ...stage } as unknown as StageHost,
+    choice: { algorithmFor: () => 'raft' } as unknown as Choice,
     picture,
     moment: momentOf(picture, 0),
     calls: [],
