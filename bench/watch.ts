@@ -2,7 +2,7 @@ import type { AppTabs } from './app-tabs.ts';
 import type { WriteOptions } from './app/page.ts';
 import { interleave, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows } from './latency.ts';
-import { roundTrip, WRITE_BYTES } from './loads.ts';
+import { PAGE_REPLICATION, pageReplication, WRITE_BYTES } from './loads.ts';
 import { delaysOf, percentilesOf, type Percentiles } from './samples.ts';
 
 /** Longer than a tick of the leader. */
@@ -12,9 +12,10 @@ const MIN_DURATION_MS = 3000;
 
 export const watch: Benchmark = {
   name: 'watch',
-  about: 'from the end of a write in the leader’s tab until a watch in another tab reports the change',
+  about: 'from the call of `put` in the leader’s tab until a watch in another tab reports the change',
+  note: 'A follower can report a change before `put` resolves, because it and the leader are a majority of the three tabs.',
   run: async (context) => {
-    await using baseline = await context.testbed.openBaseline(2);
+    await using baseline = await context.testbed.openBaseline(3);
     await using tabs = await context.testbed.openApp();
     const { durationMs, isQuick } = context;
     const busy = { bytes: WRITE_BYTES, durationMs, pauseMs: 0 };
@@ -28,11 +29,10 @@ export const watch: Benchmark = {
       context.tell(what);
       const { baselines, values } = await interleave(
         context,
-        () => baseline.run(roundTrip(context)),
+        () => baseline.run(pageReplication(context)),
         () => delays(tabs, load),
       );
-      const halves = baselines.map(({ p50, p99 }) => ({ p50: p50 / 2, p99: p99 / 2 }));
-      rows.push(...latencyRows('watch', { what, values, baseline: 'half a round trip', baselines: halves }));
+      rows.push(...latencyRows('watch', { what, values, baseline: PAGE_REPLICATION, baselines }));
     }
     return rows;
   },
@@ -41,7 +41,7 @@ export const watch: Benchmark = {
 async function delays({ leader, follower }: AppTabs, load: WriteOptions): Promise<Percentiles> {
   await leader.bringToFront();
   await follower.evaluate(() => window.app.watch());
-  const committed = await leader.evaluate((what) => window.app.write(what), load);
+  const called = await leader.evaluate((what) => window.app.write(what), load);
   const told = await follower.evaluate(() => window.app.told());
-  return percentilesOf(delaysOf(committed, told));
+  return percentilesOf(delaysOf(called, told));
 }

@@ -203,19 +203,19 @@ const api = {
 
   elections: () => elections.counts,
 
-  /** Writes values, and then the one that ends a watch. Resolves with the time at which each write ended. */
+  /** Writes values, and then the one that ends a watch. Resolves with the time at which each write began. */
   async write({ bytes, durationMs, pauseMs }: WriteOptions): Promise<Times> {
     const value = valueOf('noise', bytes);
-    const committed: number[] = [];
+    const called: number[] = [];
     const end = now() + durationMs;
     while (now() < end) {
       // The pauses differ, so that the writes come at any point between two ticks of the leader.
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs * (1 + Math.random())));
+      called.push(now());
       await theCluster().put(KEY, value);
-      committed.push(now());
     }
     await theCluster().put(KEY, LAST);
-    return committed;
+    return called;
   },
 
   /** Watches the key of `write`. Resolves once the watch has begun. */
