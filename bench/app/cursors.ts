@@ -15,9 +15,12 @@ export async function openCursors(cluster: Cluster) {
   const links = new Set((await cluster.diagnose()).links.map(({ peer }) => peer));
   const linked: number[] = [];
   const forwarded: number[] = [];
-  channel.subscribe(({ tab, value }) =>
-    (links.has(tab) ? linked : forwarded).push(Date.now() - value.sentAt),
-  );
+  let takenAt = 0;
+  channel.subscribe(({ tab, value }) => {
+    // The run before has counted such a value as lost.
+    if (value.sentAt < takenAt) return;
+    (links.has(tab) ? linked : forwarded).push(Date.now() - value.sentAt);
+  });
   return {
     /** Sends `count` values at a fixed rate. A tab that falls behind catches up. */
     async move(count: number, everyMs: number): Promise<void> {
@@ -27,7 +30,10 @@ export async function openCursors(cluster: Cluster) {
         channel.send({ x: at, y: at, sentAt: Date.now() });
       }
     },
-    /** Returns what has arrived since the last call. */
-    take: (): Arrivals => ({ linked: linked.splice(0), forwarded: forwarded.splice(0) }),
+    /** Returns what was sent and has arrived since the last call. */
+    take(): Arrivals {
+      takenAt = Date.now();
+      return { linked: linked.splice(0), forwarded: forwarded.splice(0) };
+    },
   };
 }
