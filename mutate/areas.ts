@@ -46,6 +46,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     'src/core/raft/snapshot-sender.ts',
     'src/core/raft/snapshot-receiver.ts',
     'src/runtime/driver/snapshot-taker.ts',
+    'src/runtime/driver/snapshot-decoder.ts',
     'src/runtime/driver/snapshot-receiver.ts',
     ['src/runtime/driver/driver.ts', /^(#sendChunk|snapshotDeps)$/],
     'src/storage/common/chunks.ts',

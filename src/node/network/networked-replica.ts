@@ -129,6 +129,7 @@ export class NetworkedReplica<S = never> {
       storage,
       send,
       clock,
+      inShortTasks: parts.platform.inShortTasks,
       maxPausedMessages: MAX_PAUSED_MESSAGES,
       roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), maxMembers, maxChildren },

@@ -1,5 +1,5 @@
 import type { DeviceClock } from '../../base/clock.ts';
-import type { inShortTasks } from '../../storage/common/tasks.ts';
+import type { InShortTasks } from '../../storage/common/tasks.ts';
 import type { BroadcastNetwork } from '../../transport/broadcast.ts';
 import type { SharedSpace } from '../space/shared-space.ts';
 import type { deleteMember, listMembers, openMember } from './stores.ts';
@@ -29,5 +29,5 @@ export interface WorkerPlatform {
   watchSpace(...deps: ConstructorParameters<typeof SharedSpace>): WatchedSpace;
   /** Links to other workers that need no data channel. */
   openLocalLinks(name: string): LocalLinks;
-  readonly inShortTasks: typeof inShortTasks;
+  readonly inShortTasks: InShortTasks;
 }

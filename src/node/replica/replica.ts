@@ -23,6 +23,7 @@ import {
 } from '../../runtime/session/session.ts';
 import type { StateMachine } from '../../runtime/driver/state-machine.ts';
 import type { Storage, StoredState } from '../../storage/common/storage.ts';
+import type { InShortTasks } from '../../storage/common/tasks.ts';
 import { createOwnCalls, type OwnCalls } from './own-calls.ts';
 
 /** How long to wait for a new leader to open this node's session. */
@@ -43,6 +44,8 @@ export interface NodeParts {
   readonly storage: Storage;
   readonly clock: Clock;
   readonly random: Random;
+  /** Absent: long work runs in one task. */
+  readonly inShortTasks?: InShortTasks;
   /** How many messages a paused node keeps. Further messages are dropped, as by a full socket buffer. */
   readonly maxPausedMessages: number;
   /** Sends a message to another member. The message may be lost, delayed or duplicated. */
@@ -147,6 +150,7 @@ export function createReplica(parts: NodeParts): Replica {
       clock,
       storage: hooks.storage?.(storage) ?? storage,
       machine: hooks.machine?.(machine) ?? machine,
+      inShortTasks: parts.inShortTasks,
       send: parts.send,
       onEvent,
       onStep: (inputs, effects) => hooks.onStep?.(inputs, effects),

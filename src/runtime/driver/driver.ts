@@ -8,6 +8,7 @@ import { isSpaceScarce } from '../../core/raft/size-limit.ts';
 import { isSameSnapshot, type Raft } from '../../core/raft/state.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { StorageError, type Storage } from '../../storage/common/storage.ts';
+import type { InShortTasks } from '../../storage/common/tasks.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CommitIndexWriter } from './commit-index-writer.ts';
 import { Disk } from './disk.ts';
@@ -33,6 +34,8 @@ export interface DriverDeps {
   readonly clock: Clock;
   readonly storage: Storage;
   readonly machine: StateMachine;
+  /** Absent: long work runs in one task. */
+  readonly inShortTasks?: InShortTasks | undefined;
   /** Sends a message to a peer through the proxy. It may get lost. */
   send(message: RaftMessage): void;
   onEvent(event: DriverEvent): void;
@@ -100,6 +103,7 @@ export class Driver {
     });
     this.#receiver = new SnapshotReceiver({
       ...snapshotDeps,
+      inShortTasks: deps.inShortTasks,
       maxClusterVersion: raft.options.level,
       isComing: (metadata) =>
         this.#stopped === null &&

@@ -1,15 +1,13 @@
 import { concatenate } from '../../core/common/bytes.ts';
-import { versionOfSnapshot } from '../../core/common/cluster-version.ts';
 import type { Input } from '../../core/raft/interface.ts';
 import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
-import type { Restoring } from '../../core/session/restoring.ts';
 import type { StagingStorage } from '../../storage/common/storage.ts';
+import type { InShortTasks } from '../../storage/common/tasks.ts';
+import { SnapshotDecoder } from './snapshot-decoder.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /** A database takes more time for each record than for its bytes. But the node is blocked while it hands one over. */
 const MAX_JOINED_CHUNKS = 4;
-/** The start of a snapshot that has its cluster version. */
-const HEAD_BYTES = 16;
 
 export interface SnapshotReceiverDeps {
   readonly machine: Pick<StateMachine, 'restoring'>;
@@ -21,6 +19,8 @@ export interface SnapshotReceiverDeps {
   readonly maxClusterVersion: number;
   /** Whether the core still waits for this snapshot. */
   readonly isComing: (metadata: SnapshotMetadata) => boolean;
+  /** Absent: long work runs in one task. */
+  readonly inShortTasks?: InShortTasks | undefined;
   readonly feed: (input: Input) => void;
   readonly fail: (error: unknown) => void;
 }
@@ -33,14 +33,6 @@ interface Batch {
   bytes: number;
 }
 
-/** The state that the chunks so far contain. */
-interface Decoded {
-  readonly restoring: Restoring;
-  head: Uint8Array;
-  /** Null: all chunks so far were decoded. */
-  failure: { readonly error: unknown } | null;
-}
-
 /**
  * Stores the chunks of a large snapshot in order, and decodes them into a state beside the current one. Chunks that
  * arrive during a write go into the next one together (group commit).
@@ -51,7 +43,7 @@ export class SnapshotReceiver {
   #open: Batch | null = null;
   /** How much of a snapshot is stored without a gap. */
   #staged = { index: 0, bytes: 0 };
-  #decoded: Decoded | null = null;
+  #decoder: SnapshotDecoder | null = null;
 
   constructor(private readonly deps: SnapshotReceiverDeps) {}
 
@@ -60,7 +52,8 @@ export class SnapshotReceiver {
     const batch = this.#batchFor(metadata, offset, chunk.length);
     batch.chunks.push(chunk);
     batch.bytes += chunk.length;
-    this.#decode(offset, chunk);
+    if (offset === 0) this.#decoder = new SnapshotDecoder(this.deps.machine.restoring());
+    this.#decoder?.add(chunk);
   }
 
   /**
@@ -74,38 +67,20 @@ export class SnapshotReceiver {
   /** All chunks are durable, and match the snapshot's checksum. Throws `DecodeError`. */
   load(metadata: SnapshotMetadata): void {
     const { maxClusterVersion, isComing, feed } = this.deps;
-    if (this.#decoded === null || !isComing(metadata)) return;
-    const { head, failure } = this.#decoded;
-    const clusterVersion = versionOfSnapshot(head);
-    // The core stops a node that cannot read the cluster version.
-    if (failure !== null && clusterVersion <= maxClusterVersion) throw failure.error;
-    feed({ type: 'stateLoaded', metadata, level: clusterVersion });
+    if (this.#decoder === null || !isComing(metadata)) return;
+    feed({ type: 'stateLoaded', metadata, level: this.#decoder.end(maxClusterVersion) });
   }
 
   /** Gives the state machine the state that was loaded. */
   install(): void {
-    if (this.#decoded === null) throw new Error('The state of a snapshot is not loaded.');
-    this.#decoded.restoring.finish();
+    if (this.#decoder === null) throw new Error('The state of a snapshot is not loaded.');
+    this.#decoder.install();
     this.forget();
   }
 
   /** Drops the decoded state, because no snapshot is incoming. */
   forget(): void {
-    this.#decoded = null;
-  }
-
-  #decode(offset: number, chunk: Uint8Array): void {
-    if (offset === 0)
-      this.#decoded = { restoring: this.deps.machine.restoring(), head: new Uint8Array(), failure: null };
-    const decoded = this.#decoded;
-    if (decoded === null) return;
-    if (offset < HEAD_BYTES) decoded.head = concatenate([decoded.head, chunk.subarray(0, HEAD_BYTES)]);
-    try {
-      if (decoded.failure === null) decoded.restoring.add(chunk);
-    } catch (error) {
-      // The checksum is not verified yet. If the chunks do not match it, the leader sends them again.
-      decoded.failure = { error };
-    }
+    this.#decoder = null;
   }
 
   /** The open batch if the chunk continues it and fits. Otherwise a new one, which is written after all others. */
@@ -123,14 +98,18 @@ export class SnapshotReceiver {
 
   async #write(batch: Batch): Promise<void> {
     if (this.#open === batch) this.#open = null;
-    const { staging, isComing, feed } = this.deps;
+    const { staging, isComing, feed, inShortTasks } = this.deps;
     const { metadata, offset, chunks, bytes } = batch;
     // The storage may have discarded a snapshot that the core no longer waits for.
     if (staging === null || !isComing(metadata)) return;
     const { index } = metadata;
     // The earlier chunks were skipped, because another snapshot was incoming then. They will be sent again.
     if (offset > 0 && (this.#staged.index !== index || this.#staged.bytes !== offset)) return;
-    await staging.stage(index, offset, concatenate(chunks, bytes), true);
+    // The acknowledgement also waits for the decoder, so that the leader's window limits what it has left to do.
+    await Promise.all([
+      staging.stage(index, offset, concatenate(chunks, bytes), true),
+      this.#decoder?.decode(inShortTasks),
+    ]);
     this.#staged = { index, bytes: offset + bytes };
     feed({ type: 'partStaged', metadata, bytes: offset + bytes });
   }

@@ -17,6 +17,7 @@ function Stopwatch() {
 
 test('a component’s interval follows virtual time in jsdom', async () => {
   vi.stubGlobal('IS_REACT_ACT_ENVIRONMENT', true);
+  onTestFinished(() => void vi.unstubAllGlobals());
   const network = createTestNetwork({ virtualTimers: true });
   onTestFinished(() => network.close());
   const element = document.createElement('div');

@@ -11,6 +11,7 @@ import { readState } from '../../../../src/node/replica/load-state.ts';
 import { SnapshotReceiver } from '../../../../src/runtime/driver/snapshot-receiver.ts';
 import { SnapshotTaker, type SnapshotTakerDeps } from '../../../../src/runtime/driver/snapshot-taker.ts';
 import type { StagingStorage } from '../../../../src/storage/common/storage.ts';
+import type { InShortTasks } from '../../../../src/storage/common/tasks.ts';
 import { settled } from '../../../support/held-storage.ts';
 
 // What happens to a snapshot in chunks when the storage fails, or when it is no longer wanted.
@@ -108,7 +109,7 @@ describe('the taker of a snapshot', () => {
 const METADATA = { index: 9, bytes: 30 } as SnapshotMetadata;
 
 describe('the receiver of a snapshot', () => {
-  function rig(staging: Partial<StagingStorage> | null) {
+  function rig(staging: Partial<StagingStorage> | null, inShortTasks?: InShortTasks) {
     const fed: Input[] = [];
     const failures: unknown[] = [];
     const restoring = { add: vi.fn(), finish: vi.fn() };
@@ -118,6 +119,7 @@ describe('the receiver of a snapshot', () => {
       staging: staging as StagingStorage | null,
       chunkBytes: 10,
       maxClusterVersion: CLUSTER_VERSION,
+      inShortTasks,
       isComing: () => core.isComing,
       feed: (input) => fed.push(input),
       fail: (error) => failures.push(error),
@@ -198,6 +200,7 @@ describe('the receiver of a snapshot', () => {
       throw BROKEN;
     });
     arrive(receiver);
+    await receiver.settled();
     arrive(receiver);
     await receiver.settled();
     receiver.load(METADATA);
@@ -226,6 +229,47 @@ describe('the receiver of a snapshot', () => {
         Number(end === 'install'),
       ]);
     }
+  });
+
+  describe('in short tasks', () => {
+    const chunk = Uint8Array.from({ length: 40_000 }, (_, at) => Math.floor(at / 1000));
+
+    async function afterFirstTask() {
+      let proceed = (): void => undefined;
+      const parts = rig({ stage }, async (items, work) => {
+        for (const item of [...items]) {
+          work(item);
+          await new Promise<void>((resolve) => (proceed = resolve));
+        }
+      });
+      parts.receiver.stage(METADATA, 0, chunk);
+      await settled();
+      const runTasks = async (count: number) => {
+        for (let left = count; left > 0; left -= 1) {
+          proceed();
+          await settled();
+        }
+      };
+      const slices = () => parts.restoring.add.mock.calls.map(([slice]) => slice as Uint8Array);
+      return { ...parts, runTasks, slices };
+    }
+
+    it('decodes a chunk in slices, and acknowledges it after the last one', async () => {
+      const { fed, slices, runTasks } = await afterFirstTask();
+      expect([slices().length, fed]).toEqual([1, []]);
+      await runTasks(3);
+      expect(slices().map(({ length }) => length)).toEqual([16_384, 16_384, 7232]);
+      expect(concatenate(slices())).toEqual(chunk);
+      expect(fed).toEqual([{ type: 'partStaged', metadata: METADATA, bytes: chunk.length }]);
+    });
+
+    it('decodes each byte once if the core loads the state between two tasks', async () => {
+      const { receiver, slices, runTasks } = await afterFirstTask();
+      receiver.load(METADATA);
+      expect(concatenate(slices())).toEqual(chunk);
+      await runTasks(3);
+      expect(slices()).toHaveLength(3);
+    });
   });
 
   it('loads no state that is no longer coming', async () => {
