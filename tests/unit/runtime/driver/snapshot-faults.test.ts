@@ -217,6 +217,15 @@ describe('the receiver of a snapshot', () => {
     expect(fed).toEqual([{ type: 'stateLoaded', metadata: METADATA, level: CLUSTER_VERSION + 1 }]);
   });
 
+  it('throws for a state of its own cluster version that it cannot decode', () => {
+    const { receiver, restoring } = rig({ stage });
+    restoring.add.mockImplementation(() => {
+      throw BROKEN;
+    });
+    receiver.stage(METADATA, 0, encodeVersionOnlySnapshot(CLUSTER_VERSION));
+    expect(() => receiver.load(METADATA)).toThrow(BROKEN);
+  });
+
   it('installs a loaded state once, and none that was forgotten', () => {
     for (const end of ['install', 'forget'] as const) {
       const { receiver, restoring } = rig({ stage });
