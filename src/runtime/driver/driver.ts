@@ -68,6 +68,7 @@ export class Driver {
   readonly #commitIndexWriter: CommitIndexWriter;
   readonly #ticker: Ticker;
   #inputs: Input[] = [];
+  #lastChunkSent: Promise<void> = Promise.resolve();
   #isScheduled = false;
   #isPaused = false;
   #stopped: string | null = null;
@@ -364,7 +365,7 @@ export class Driver {
         this.#outbox.send(effect.message, effect.awaits);
         return;
       case 'sendPart':
-        void this.#sendChunk(effect).catch((error: unknown) => this.fail(error));
+        this.#lastChunkSent = this.#sendChunk(effect).catch((error: unknown) => this.fail(error));
         return;
       case 'apply':
         this.#apply(effect);
@@ -400,7 +401,11 @@ export class Driver {
 
   async #sendChunk({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
     const { index } = message.metadata;
-    const chunk = await this.deps.storage.staging?.read(index, message.offset, bytes);
+    // Reads may end in any order, but the receiver drops a chunk that comes before its turn.
+    const [chunk] = await Promise.all([
+      this.deps.storage.staging?.read(index, message.offset, bytes),
+      this.#lastChunkSent,
+    ]);
     // The storage may have deleted a snapshot that no member needs. A paused node resends its chunks later.
     if (chunk && this.#stopped === null && !this.#isPaused)
       this.#outbox.send({ ...message, part: chunk }, awaits);
