@@ -65,3 +65,6 @@ const { timeOrigin } = performance;
 
 /** Milliseconds since 1970, to the microsecond. Never runs backwards within one process. */
 export const wallClock = (): number => Math.round((timeOrigin + performance.now()) * 1000) / 1000;
+
+/** Calls `work` for each item in turn, and lets other tasks run in between. */
+export type InShortTasks = <T>(items: Iterable<T>, work: (item: T) => void) => Promise<void>;

@@ -1,5 +1,4 @@
-import type { DeviceClock } from '../../base/clock.ts';
-import type { InShortTasks } from '../../storage/common/tasks.ts';
+import type { DeviceClock, InShortTasks } from '../../base/clock.ts';
 import type { BroadcastNetwork } from '../../transport/broadcast.ts';
 import type { SharedSpace } from '../space/shared-space.ts';
 import type { deleteMember, listMembers, openMember } from './stores.ts';

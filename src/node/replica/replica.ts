@@ -9,7 +9,7 @@ import { SessionMachine, type InnerMachine } from '../../core/session/machine.ts
 import { uncompressedLength } from '../../core/session/envelope.ts';
 import { proposalOf, whyUnreadable } from '../../core/session/proposal.ts';
 import { ClientSessions } from '../../runtime/session/client-sessions.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock, InShortTasks } from '../../base/clock.ts';
 import { Driver, type DriverEvent } from '../../runtime/driver/driver.ts';
 import { Expiry } from '../../runtime/session/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../../runtime/calls/held-locks.ts';
@@ -23,7 +23,6 @@ import {
 } from '../../runtime/session/session.ts';
 import type { StateMachine } from '../../runtime/driver/state-machine.ts';
 import type { Storage, StoredState } from '../../storage/common/storage.ts';
-import type { InShortTasks } from '../../storage/common/tasks.ts';
 import { createOwnCalls, type OwnCalls } from './own-calls.ts';
 
 /** How long to wait for a new leader to open this node's session. */

@@ -1,7 +1,7 @@
 import { concatenate } from '../../core/common/bytes.ts';
 import { versionOfSnapshot } from '../../core/common/cluster-version.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
-import type { InShortTasks } from '../../storage/common/tasks.ts';
+import type { InShortTasks } from '../../base/clock.ts';
 
 /** The start of a snapshot that has its cluster version. */
 const HEAD_BYTES = 16;

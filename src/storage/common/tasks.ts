@@ -30,8 +30,6 @@ export async function nextTask(): Promise<void> {
 
 const SHORT_TASK_MS = 8;
 
-export type InShortTasks = typeof inShortTasks;
-
 /** Calls `work` for each item in turn, and lets other tasks run every few milliseconds. */
 export async function inShortTasks<T>(items: Iterable<T>, work: (item: T) => void): Promise<void> {
   let begun = performance.now();

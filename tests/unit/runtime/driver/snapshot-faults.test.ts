@@ -11,7 +11,7 @@ import { readState } from '../../../../src/node/replica/load-state.ts';
 import { SnapshotReceiver } from '../../../../src/runtime/driver/snapshot-receiver.ts';
 import { SnapshotTaker, type SnapshotTakerDeps } from '../../../../src/runtime/driver/snapshot-taker.ts';
 import type { StagingStorage } from '../../../../src/storage/common/storage.ts';
-import type { InShortTasks } from '../../../../src/storage/common/tasks.ts';
+import type { InShortTasks } from '../../../../src/base/clock.ts';
 import { settled } from '../../../support/held-storage.ts';
 
 // What happens to a snapshot in chunks when the storage fails, or when it is no longer wanted.
