@@ -55,6 +55,8 @@ export interface NodeParts {
   readonly registers?: RegisterPart;
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
+  /** Sends each chunk of a snapshot as soon as it is read, even before an earlier one. */
+  readonly reordersChunks?: boolean;
   readonly lockRules?: LockRules;
   readonly limits?: SessionLimits;
   /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
@@ -144,6 +146,7 @@ export function createReplica(parts: NodeParts): Replica {
       firstRequest: nextInteger(random, 1, 2 ** 40),
       maxPausedMessages,
       appliedIndex,
+      reordersChunks: parts.reordersChunks ?? false,
     },
     {
       clock,

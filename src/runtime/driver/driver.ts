@@ -27,6 +27,8 @@ export interface DriverOptions {
   readonly maxPausedMessages: number;
   /** The state machine has applied the entries up to this one before the node started. */
   readonly appliedIndex?: number;
+  /** Sends each chunk of a snapshot as soon as it is read, even before an earlier one. */
+  readonly reordersChunks?: boolean;
 }
 
 export interface DriverDeps {
@@ -403,7 +405,7 @@ export class Driver {
     // Reads may end in any order, but the receiver drops a chunk that comes before its turn.
     const [chunk] = await Promise.all([
       this.deps.storage.staging?.read(index, message.offset, bytes),
-      this.#lastChunkSent,
+      this.options.reordersChunks ? null : this.#lastChunkSent,
     ]);
     // The storage may have deleted a snapshot that no member needs. A paused node resends its chunks later.
     if (chunk && this.#stopped === null && !this.#isPaused)

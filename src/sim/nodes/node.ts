@@ -216,6 +216,8 @@ export class SimNode {
       state,
       storage,
       maxPausedMessages: 1000,
+      // Released seeds and their links replay only with this order.
+      reordersChunks: true,
       send: (message) => instrumented.by?.send(message),
       ...(registers === null ? {} : { registers }),
       ...(mutant?.rules === undefined ? {} : { rules: mutant.rules }),
