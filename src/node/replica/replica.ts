@@ -10,7 +10,7 @@ import { uncompressedLength } from '../../core/session/envelope.ts';
 import { proposalOf, whyUnreadable } from '../../core/session/proposal.ts';
 import { ClientSessions } from '../../runtime/session/client-sessions.ts';
 import type { Clock, InShortTasks } from '../../base/clock.ts';
-import { Driver, type DriverEvent } from '../../runtime/driver/driver.ts';
+import { Driver, type DriverEvent, type DriverOptions } from '../../runtime/driver/driver.ts';
 import { Expiry } from '../../runtime/session/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../../runtime/calls/held-locks.ts';
 import type { RegisterRouter } from '../../runtime/driver/register-router.ts';
@@ -124,6 +124,16 @@ function optionsOf({ options: { chunkBytes, ...others }, storage }: NodeParts): 
   return storage.staging === undefined || chunkBytes === undefined ? others : { ...others, chunkBytes };
 }
 
+function driverOptionsOf(parts: NodeParts, appliedIndex: number): DriverOptions {
+  return {
+    tickMs: parts.options.tickMs,
+    firstRequest: nextInteger(parts.random, 1, 2 ** 40),
+    maxPausedMessages: parts.maxPausedMessages,
+    appliedIndex,
+    reordersChunks: parts.reordersChunks ?? false,
+  };
+}
+
 export function createReplica(parts: NodeParts): Replica {
   const { clock, random, maxPausedMessages, storage } = parts;
   const options = optionsOf(parts);
@@ -139,36 +149,26 @@ export function createReplica(parts: NodeParts): Replica {
     hooks.onEvent?.(event);
     if (event.kind === 'leader' && event.leader !== null) session.prepare(SESSION_TIMEOUT_MS);
   };
-  const driver = new Driver(
-    raft,
-    {
-      tickMs: options.tickMs,
-      firstRequest: nextInteger(random, 1, 2 ** 40),
-      maxPausedMessages,
-      appliedIndex,
-      reordersChunks: parts.reordersChunks ?? false,
+  const driver = new Driver(raft, driverOptionsOf(parts, appliedIndex), {
+    clock,
+    storage: hooks.storage?.(storage) ?? storage,
+    machine: hooks.machine?.(machine) ?? machine,
+    inShortTasks: parts.inShortTasks,
+    send: parts.send,
+    onEvent,
+    onStep: (inputs, effects) => hooks.onStep?.(inputs, effects),
+    onTurn: () => {
+      registers?.onLog();
+      expiry.onTurn();
+      onTurn();
+      hooks.onTurn?.();
     },
-    {
-      clock,
-      storage: hooks.storage?.(storage) ?? storage,
-      machine: hooks.machine?.(machine) ?? machine,
-      inShortTasks: parts.inShortTasks,
-      send: parts.send,
-      onEvent,
-      onStep: (inputs, effects) => hooks.onStep?.(inputs, effects),
-      onTurn: () => {
-        registers?.onLog();
-        expiry.onTurn();
-        onTurn();
-        hooks.onTurn?.();
-      },
-      onStop: (reason) => {
-        registers?.stop(reason);
-        own.applied.respondToAll();
-        hooks.onStop?.(reason);
-      },
+    onStop: (reason) => {
+      registers?.stop(reason);
+      own.applied.respondToAll();
+      hooks.onStop?.(reason);
     },
-  );
+  });
   const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
   const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
   const request: Request = (operation, timeoutMs, onResult, onLost) =>
