@@ -135,7 +135,7 @@ function driverOptionsOf(parts: NodeParts, appliedIndex: number): DriverOptions 
 }
 
 export function createReplica(parts: NodeParts): Replica {
-  const { clock, random, maxPausedMessages, storage } = parts;
+  const { clock, storage } = parts;
   const options = optionsOf(parts);
   const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
   const { values, machine } = parts.state ?? createState();
