@@ -11,6 +11,8 @@ import { WebKit, webKitPath } from './support/webkit.ts';
 // it relies.
 
 const DYNAMIC = { quorum: 'dynamic' } as const;
+/** Without a goodbye, an ephemeral key would outlive its tab by at least 7.5 seconds. */
+const BEFORE_LEASE_ENDS = { timeout: 7000 };
 
 const databasesOf = (page: Page) =>
   page.evaluate(
@@ -93,8 +95,7 @@ test('the leader says goodbye as its tab closes, and a survivor of a lost majori
   const old = await third.page.evaluate(() => appCluster.invitation);
   await leader.page.evaluate(() => appCluster.put('here', 'yes', { ephemeral: true }));
   await leader.page.close();
-  // Without a goodbye, the key would outlive its tab by at least 7.5 seconds.
-  await expect.poll(() => second.page.evaluate(() => appCluster.get('here')), { timeout: 7000 }).toBeNull();
+  await expect.poll(() => second.page.evaluate(() => appCluster.get('here')), BEFORE_LEASE_ENDS).toBeNull();
   await second.expectToWrite();
 
   const fourth = new AppTab(await newPage());
@@ -108,6 +109,21 @@ test('the leader says goodbye as its tab closes, and a survivor of a lost majori
   await fourth.page.reload();
   expect(await fourth.open({ invitation: old })).toBe(await third.page.evaluate(() => appCluster.invitation));
   await fourth.until({ phase: 'ready', name: 'B' });
+});
+
+test('a goodbye arrives although the browser drops what the closing page sends over WebRTC', async ({
+  newPage,
+}) => {
+  const [host, visitor] = await gather([await newPage(), await newPage()]);
+  await visitor.untilPaths({ A: 'direct' });
+  await host.untilPaths({ B: 'direct' });
+  await visitor.page.evaluate(async () => {
+    await appCluster.put('here', 'yes', { ephemeral: true });
+    // The worker has its own prototype, so only the page's control messages are dropped.
+    RTCDataChannel.prototype.send = () => undefined;
+  });
+  await visitor.page.close();
+  await expect.poll(() => host.page.evaluate(() => appCluster.get('here')), BEFORE_LEASE_ENDS).toBeNull();
 });
 
 test('a sibling stands in for a crashed and for a frozen tab, and deletes the copy of the crashed one', async ({

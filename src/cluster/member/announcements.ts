@@ -76,7 +76,7 @@ export class Announcements {
     const before = this.#siblings?.stored ?? [];
     // These leases must not be ended in the history that replaces this one.
     if (status.copies?.isOutdated === true) {
-      this.#lease = null;
+      this.#setOwnLease(null);
       for (const member of before) this.forgetLease(member);
     }
     const siblings = status.voting?.siblings ?? null;
@@ -102,10 +102,16 @@ export class Announcements {
 
   setLease(lease: number): void {
     if (lease === this.#lease) return;
-    this.#lease = lease;
+    this.#setOwnLease(lease);
     const { platform, member, mesh } = this.deps;
     platform.browserStorage.setItem(this.#leaseKey(member), `${mesh.self} ${lease}`);
-    mesh.setLastWords(this.#goodbye());
+  }
+
+  /** The goodbye that the mesh has prepared names the lease too. */
+  #setOwnLease(lease: number | null): void {
+    if (lease === this.#lease) return;
+    this.#lease = lease;
+    this.deps.mesh.setLastWords(this.#goodbye());
   }
 
   forgetLease(member: string): void {

@@ -84,7 +84,7 @@ export class AppHandle extends NodeHandle {
     if (this.hasDeparted || this.messages === null) return;
     this.hasDeparted = true;
     this.abortLocks();
-    this.mesh?.leaveRoom(); // A frozen page would stay in the signaling room. This also says goodbye over the circuits.
+    this.mesh?.leaveRoom(); // A frozen page would stay in the signaling room. This also says goodbye through the server.
     void this.#sayGoodbye();
     this.terminate();
   }

@@ -15,6 +15,7 @@ import {
   type TopicMessage,
 } from './messages/messages.ts';
 import { Neighbourhood } from './topology/neighbourhood.ts';
+import { LastWords } from './remote/last-words.ts';
 import { Remote } from './remote/remote.ts';
 import type { LinkHost, LinkState, RemoteContext } from './remote/remote-context.ts';
 import { seal, unseal, type ClusterKeys } from '../net/secret.ts';
@@ -51,8 +52,8 @@ export interface MeshHandlers {
   /** The page has announced which member it runs. This is the first message on every connection. */
   onGreeted?(page: string, memberId: string): void;
   /**
-   * A message that is not about connections. `link` belongs to the connection that carried it. Null: a third page has
-   * forwarded it. False: this page does not know such messages.
+   * A message that is not about connections. `link` belongs to the connection that carried it. Null: a third page or the
+   * server has forwarded it. False: this page does not know such messages.
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
   onTopic?(page: string, message: TopicMessage): void;
@@ -106,13 +107,12 @@ export class Mesh {
   /** Null: this mesh has no signaling server. */
   readonly #signaling: SignalingClient | null;
   readonly #local: LocalNetwork;
+  readonly #lastWords: LastWords;
   readonly #context: RemoteContext;
   #signalingState: SignalingState = { state: 'connecting', detail: null };
   /** Sealing and unsealing are asynchronous. These promises keep signals in order in both directions. */
   #sealing = Promise.resolve();
   #unsealing = Promise.resolve();
-  /** The control message that ends each circuit in `leaveRoom`. */
-  #lastWords: string | null = null;
   /** Set while pages that the server no longer lists may still be reconnecting to it. */
   #cancelRejoining: (() => void) | undefined;
   #isDirectBlocked: (page: string) => boolean = () => false;
@@ -151,6 +151,11 @@ export class Mesh {
       onClose: (page, link) => this.#remotes.get(page)?.onLink(link, 'closed'),
       onRejected: () => handlers.onRejected('local', 'a message within this browser does not parse'),
     });
+    this.#lastWords = new LastWords({
+      keys: options.keys,
+      self: this.self,
+      relay: (page, payload) => this.#signaling?.relay(page, payload),
+    });
     this.#context = {
       web,
       self: this.self,
@@ -173,7 +178,8 @@ export class Mesh {
       },
       onRejected: (what, reason) => handlers.onRejected(what, reason),
       onConnected: (page) => {
-        if (this.#lastWords !== null) this.#remotes.get(page)?.circuit?.setLastWords(this.#lastWords);
+        const remote = this.#remotes.get(page);
+        if (remote !== undefined) this.#lastWords.prepare(remote);
         handlers.onConnected(page);
       },
       onDisturbed: () => this.#signaling?.check(),
@@ -233,10 +239,9 @@ export class Mesh {
     if (remote !== undefined) this.#forget(remote);
   }
 
-  /** Prepares the message that `leaveRoom` sends over each circuit. Other messages leave a circuit only in a later task. */
-  setLastWords(message: object): void {
-    this.#lastWords = JSON.stringify(message);
-    for (const { circuit } of this.#remotes.values()) circuit?.setLastWords(this.#lastWords);
+  /** Prepares the message that `leaveRoom` sends to each connected page, through the signaling server. */
+  setLastWords(message: Record<string, unknown>): void {
+    this.#lastWords.set(message, this.#remotes.values());
   }
 
   /** For tests of apps: this page uses no WebRTC with the pages for which the function returns true now. */
@@ -247,7 +252,7 @@ export class Mesh {
 
   /** The server no longer shows this page to newcomers. Circuits close, and other paths stay. */
   leaveRoom(): void {
-    for (const { circuit } of [...this.#remotes.values()]) circuit?.sayLastWords();
+    for (const remote of [...this.#remotes.values()]) this.#lastWords.say(remote);
     this.#signaling?.close();
   }
 
@@ -550,7 +555,8 @@ export class Mesh {
       const message = parseSignal(await unseal(this.options.keys, { from, to: this.self }, payload));
       await this.options.renewer?.renew(); // this page may respond with a connection
       if (message === null) this.handlers.onRejected('signal', `a signal from ${from} is forged or damaged`);
-      else this.#remote(from)?.onSignal(message);
+      else if (message.type !== 'last-words') this.#remote(from)?.onSignal(message);
+      else if (!this.#isClosed) this.#onForwarded(from, message.message);
     });
   }
 

@@ -98,8 +98,8 @@ const ControlSchema = v.variant('type', [
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** A type of message, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
-export type Readable = ControlMessage['type'] | 'departures' | 'fork';
+/** A type of message or signal, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
+export type Readable = ControlMessage['type'] | 'departures' | 'fork' | 'last-words';
 /** The message types that this release reads and release 0.0.1 does not. */
 export const CAPABILITIES: readonly Readable[] = [
   'part',
@@ -111,6 +111,7 @@ export const CAPABILITIES: readonly Readable[] = [
   'fork',
   'moved',
   'topic',
+  'last-words',
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
@@ -138,6 +139,8 @@ const SignalSchema = v.variant('type', [
   }),
   /** The side that does not dial asks the other one to dial. */
   v.object({ type: v.literal('dial-me') }),
+  /** The last message of a page that leaves (`last-words.ts`). */
+  v.object({ type: v.literal('last-words'), message: v.record(v.string(), v.unknown()) }),
 ]);
 export type SignalMessage = v.InferOutput<typeof SignalSchema>;
 

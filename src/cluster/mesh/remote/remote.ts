@@ -182,7 +182,7 @@ export class Remote {
     return this.#circuit?.isOpen === true ? this.#circuit : null;
   }
 
-  onSignal(message: SignalMessage): void {
+  onSignal(message: Exclude<SignalMessage, { type: 'last-words' }>): void {
     if (message.type === 'dial-me') {
       // The other side has no connection, even if this side still sees one.
       if (this.#dials && !this.#hasJustStarted) this.#dial();

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Mesh } from '../../../../src/cluster/mesh/mesh.ts';
 import { NodeHandle } from '../../../../src/cluster/supervisor/node-handle.ts';
 import { Adoption } from '../../../../src/node/copies/adoption.ts';
 import type { SimProfile } from '../../../../src/sim/platform/device/browser.ts';
@@ -76,6 +77,21 @@ describe('a disk that has gone back', () => {
       expect(ada.cluster.status).toMatchObject({ ...QUIET, name: 'C' });
       expect(bob.cluster.status).toMatchObject({ ...QUIET, name: 'B' });
       expect(votersIn(bob)).toBe('C');
+    }),
+  );
+
+  it(
+    'takes its lease out of the goodbye that it has prepared, because the other history may use that number',
+    inTabs(async (tabs) => {
+      const { backup, bobsTab } = await yesterday(tabs);
+      const prepared = vi.spyOn(Mesh.prototype, 'setLastWords');
+      const ada = await tabs.open(laptopWith(tabs, backup));
+      await ada.cluster.put('here', 'x', { ephemeral: true });
+      await tabs.open(bobsTab);
+      await tabs.until(() => isRenewing(ada));
+      const goodbyes = prepared.mock.calls.flat();
+      const leases = goodbyes.filter(({ page }) => page === goodbyes[0]?.['page']).map(({ lease }) => lease);
+      expect(leases).toEqual([null, expect.any(Number), null]);
     }),
   );
 

@@ -168,6 +168,19 @@ describe('a goodbye', () => {
     )(),
   );
 
+  it.each([0, 1])('of tab %i frees its ephemeral key at once, although its data channels lose it', (at) =>
+    inTabs(async (tabs) => {
+      const all = await tabs.gather('abc');
+      const { tab, cluster } = all[at] ?? expect.unreachable();
+      await cluster.put('here', 'v', { ephemeral: true });
+      await tabs.sleep(3000);
+      tabs.links.paths.blockDirect(tab.browser);
+      tab.closeWithGoodbye();
+      const isFree = async () => (await all[2].cluster.get('here')) === null;
+      expect(await timeOf(tabs, tabs.until(isFree))).toBeLessThan(1000);
+    })(),
+  );
+
   it(
     'that comes after its tab has reloaded changes nothing',
     inTabs(async (tabs) => {

@@ -19,7 +19,7 @@ beforeEach(async () => {
 });
 
 const KIB = 1024;
-const note = (number: number): object => ({ type: 'note', number });
+const note = (number: number) => ({ type: 'note', number });
 const numbersAt = ({ messages }: MeshPage): unknown[] =>
   messages.map(({ message }) => Reflect.get(message, 'number') as unknown);
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, number) => number);
