@@ -128,10 +128,14 @@ export const OWN_CAPABILITIES: Capabilities = {
 };
 
 const SignalSchema = v.variant('type', [
-  /** A part of one WebRTC handshake. The dialling side chooses the id `attempt`. */
+  /**
+   * A part of one WebRTC handshake. The dialling side chooses the id `attempt`. `startedAt` is when the sender began that
+   * attempt, by its own clock. Releases before 0.5.0 omit it.
+   */
   v.object({
     type: v.literal('signal'),
     attempt: Id,
+    startedAt: v.exactOptional(v.number()),
     data: v.custom<SignalData>(
       (input) => typeof input === 'object' && input !== null && 'type' in input,
       'expected a session description or a candidate',

@@ -69,6 +69,8 @@ export class Remote {
   /** When this page last asked the other one to dial, and to open a local path. */
   #askedAt = Number.NEGATIVE_INFINITY;
   #askedLocallyAt = Number.NEGATIVE_INFINITY;
+  /** When the other page began the newest attempt that this one has answered, by the other page's clock. */
+  #offeredAt = Number.NEGATIVE_INFINITY;
   /** When this page learned of the other one. */
   readonly #metAt: number;
   readonly #timers = new Map<Timer, () => void>();
@@ -190,8 +192,7 @@ export class Remote {
     }
     const { attempt, data } = message;
     const isKnown = [this.#attempt?.link, this.#connection?.link].includes(attempt);
-    if (!isKnown && !this.#dials && data.type === 'offer' && this.context.mayUseWebRtc(this.page))
-      this.#connect(false, attempt);
+    if (!isKnown && data.type === 'offer') this.#onOffer(attempt, message.startedAt);
     if (attempt === this.#attempt?.link) this.#attempt.signal(data);
     else if (attempt === this.#connection?.link) this.#connection.signal(data);
   }
@@ -346,6 +347,17 @@ export class Remote {
     else this.#fail();
   }
 
+  /**
+   * Signals travel through the server or through other tabs. So an abandoned offer may arrive after the one that replaced it.
+   * Only an attempt in progress is protected, because a test's fake clock can set the other page's time back.
+   */
+  #onOffer(attempt: string, startedAt = this.#offeredAt): void {
+    if (this.#dials || !this.context.mayUseWebRtc(this.page)) return;
+    if (this.#attempt !== null && startedAt < this.#offeredAt) return;
+    this.#offeredAt = startedAt;
+    this.#connect(false, attempt);
+  }
+
   #connect(initiator: boolean, link: string): void {
     const former = this.#attempt;
     this.#attempt = null;
@@ -357,9 +369,9 @@ export class Remote {
   }
 
   #ownConnection(connection: Connection): void {
-    const { link } = connection;
+    const { link, startedAt } = connection;
     connection.onSignal = (data) =>
-      this.context.sendSignal(this.page, { type: 'signal', attempt: link, data });
+      this.context.sendSignal(this.page, { type: 'signal', attempt: link, startedAt, data });
     connection.onDisturbed = (isDisturbed) => this.#onDisturbed(link, isDisturbed);
     connection.onPermission = (state) => this.#onPermission(state);
     connection.onRejected = (what, reason) => this.context.onRejected(what, reason);
