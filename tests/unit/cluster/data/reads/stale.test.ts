@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { withActions } from '../../../../../src/actions/index.ts';
+import { OrderedCalls } from '../../../../../src/runtime/calls/ordered-calls.ts';
+import { patch } from '../../../../../src/sim/scenarios/tabs/patch.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 import { frameOf, framesIn, VIEW_KINDS } from '../../../../support/view-frames.ts';
@@ -110,6 +112,11 @@ describe.each(VIEW_KINDS)('%s', (_, live) => {
       const [first] = await tabs.gather('a');
       await first.cluster.put('dish/1', 'salad');
       await tabs.sleep(1500);
+      // The majority's confirmation may arrive together with the copy. The view then has no stale frame.
+      const confirmLater = patch(OrderedCalls.prototype, 'read', (read) => (timeoutMs, done) => {
+        read(timeoutMs, (failure) => tabs.time.after(100, () => done(failure)));
+      });
+      onTestFinished(confirmLater());
       const { cluster } = await tabs.open(tabs.openTab(first.tab.browser));
       const frames = framesIn(live(cluster, DISHES));
       await tabs.sleep(3000);
