@@ -7,6 +7,7 @@ import { MAX_RUN_MS, type Act, type Script, type Setup } from '../../src/sim/ste
 import { SteeredTimeline } from '../../src/sim/steered/timeline.ts';
 
 const FREE: Setup = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null };
+const LOCKS: Setup = { kind: 'seed', seed: 39, nodes: null, algorithm: 'coordination', mutant: null };
 const nextTask = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 /** Everything that a person can see of the present, and what the nodes have on disk. */
@@ -218,6 +219,23 @@ describe('acts', () => {
     expect([...timeline.run.world.network.flights.values()].map(({ message }) => message.type)).toContain(
       'preVoteRequest',
     );
+  });
+
+  test('a paused node rejects a lock request without a violation, also if it resumes before its page knows', async () => {
+    const timeline = new SteeredTimeline(LOCKS);
+    const rejections = () => timeline.run.world.coordination?.coverage.get('error not-running') ?? 0;
+    await timeline.advance({ ms: 3831 });
+    await timeline.perform(['pause', 'C']);
+    while (rejections() === 0 && timeline.run.position[1] < 9000)
+      await timeline.advance({ events: timeline.run.position[0] + 1, ms: 9000 });
+    expect([rejections(), timeline.run.violation]).toEqual([1, null]);
+
+    const [events, ms] = timeline.run.position;
+    await timeline.seek({ events: events - 1, ms });
+    expect(rejections()).toBe(0);
+    await timeline.perform(['resume', 'C']);
+    await timeline.advance({ ms: 9000 });
+    expect([rejections(), timeline.run.violation]).toEqual([1, null]);
   });
 
   test('a run ends at its time limit', async () => {

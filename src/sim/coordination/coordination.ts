@@ -51,6 +51,8 @@ export class Coordination extends Referee {
   readonly #claims: LockClaims;
   readonly #tokens = new Tokens();
   readonly #pages = new Map<Process, NodePage>();
+  /** The pages whose node a person has paused. It then rejects calls, and its page may learn that after the pause. */
+  readonly #paused = new Set<NodePage>();
   /** For each node's state, the locks that its current entry has changed. */
   readonly #changed = new Map<object, Set<string>>();
   #hasPageRun = false;
@@ -79,7 +81,7 @@ export class Coordination extends Referee {
 
   /** `name` is unique to this run of the node. */
   onAssembled(name: string, assembled: AssembledParts): void {
-    const { values } = assembled.node;
+    const { values, driver } = assembled.node;
     this.oracle.follow(assembled.node);
     this.#claims.follow(assembled);
     const upgrade = values.upgrade.bind(values);
@@ -101,6 +103,11 @@ export class Coordination extends Referee {
     };
     const page = new NodePage(this.time, assembled, () => (this.#hasPageRun = true));
     this.#pages.set(assembled.process, page);
+    const pause = driver.pause.bind(driver);
+    driver.pause = () => {
+      this.#paused.add(page);
+      pause();
+    };
     // The clients need a cluster version with revisions and locks.
     const start = (): unknown => (values.hasRevisions ? this.#start(name, page) : page.after(POLL_MS, start));
     page.after(0, start);
@@ -169,7 +176,8 @@ export class Coordination extends Referee {
     const holder = new App(name, page, cluster, this);
     holder.stretch = (pauseMs) => this.#stretch(pauseMs);
     // Some seeds allow only one request in flight. And this page gets no new node when its member is removed.
-    holder.isFinal = ({ code }) => code === 'overloaded' || code === 'not-a-member';
+    holder.isFinal = ({ code }) =>
+      code === 'overloaded' || code === 'not-a-member' || (code === 'not-running' && this.#paused.has(page));
     const locks = new LockClient(holder, this.#tokens, (lock) => writeGuarded(holder, lock));
     locks.maxPending = 2;
   }
