@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
+import { findNode } from '../../src/sim/steered/actor.ts';
 import { linkOf, scriptIn } from '../../src/sim/steered/link.ts';
 import { MAX_RUN_MS, type Act, type Script, type Setup } from '../../src/sim/steered/script.ts';
 import { SteeredTimeline } from '../../src/sim/steered/timeline.ts';
@@ -237,6 +238,26 @@ describe('acts', () => {
     await timeline.advance({ ms: 9000 });
     expect([rejections(), timeline.run.violation]).toEqual([1, null]);
   });
+
+  test.for([
+    { code: 'not-running', wasPaused: false, violated: 'a lock request waits' },
+    { code: 'closed', wasPaused: true, violated: 'a lock request waits' },
+    { code: 'overloaded', wasPaused: false, violated: undefined },
+  ] as const)(
+    'a pause excuses no other rejection of a lock request: %o',
+    async ({ code, wasPaused, violated }) => {
+      const timeline = new SteeredTimeline(LOCKS);
+      const { world } = timeline.run;
+      await timeline.advance({ ms: 3831 });
+      if (wasPaused) await timeline.perform(['pause', 'C']);
+      const node = findNode(world, 'C');
+      if (node === undefined) throw new Error('There is no node C.');
+      node.lease.open = (_, done) => done({ outcome: 'failed', code, reason: 'The test rejects it.' });
+      await timeline.advance({ ms: 9000 });
+      expect(world.coordination?.coverage.get(`error ${code}`)).toBeGreaterThan(0);
+      expect(timeline.run.violation?.invariant).toBe(violated);
+    },
+  );
 
   test('a run ends at its time limit', async () => {
     const timeline = new SteeredTimeline(FREE);
