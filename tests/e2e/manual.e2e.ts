@@ -71,7 +71,8 @@ test('the code blocks in plain JavaScript call the package correctly', async () 
   const given = `declare const server: import('node:http').Server, cluster: import('tabraft').Cluster;
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
-    declare function show(what: unknown): void;`;
+    declare function show(what: unknown): void;
+    declare function showLink(link: string): void;`;
   expect(await errorsInBlocks(PLAIN_PAGES, 'js', given, PLAIN)).toBe('');
 });
 
