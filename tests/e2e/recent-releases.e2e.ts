@@ -12,6 +12,7 @@ const OLD = '/old';
 const RELEASES = [
   { release: '0.3.0', diagram: 'tabraft-ring' },
   { release: '0.4.0', diagram: 'tabraft-stage' },
+  { release: '0.5.0', diagram: 'tabraft-stage' },
 ] as const;
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');

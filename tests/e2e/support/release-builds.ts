@@ -55,6 +55,7 @@ const PAGE_BUILDERS = {
     }),
   '0.3.0': withOwnConfig,
   '0.4.0': withOwnConfig,
+  '0.5.0': withOwnConfig,
 } satisfies Partial<Record<Version, Builder>>;
 
 /** Builds the page of an earlier release. */
@@ -65,7 +66,9 @@ export function buildReleasePage(version: keyof typeof PAGE_BUILDERS, outDir: st
 /** Builds `index.js`, `worker.js` and the other modules of an earlier release. */
 export function buildReleaseLibrary(version: Exclude<Version, '0.0.1'>, outDir: string): Promise<void> {
   return copyBuild(version, 'library', outDir, async (root, folder) => {
-    const script = pathToFileURL(join(root, 'scripts/build-library.mjs')).href;
+    // Releases before 0.5.0 have all scripts in one folder.
+    const scripts = existsSync(join(root, 'scripts/package')) ? 'scripts/package' : 'scripts';
+    const script = pathToFileURL(join(root, scripts, 'build-library.mjs')).href;
     await ((await import(script)) as { buildLibrary: typeof buildLibrary }).buildLibrary(folder);
   });
 }

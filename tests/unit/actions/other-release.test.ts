@@ -15,11 +15,11 @@ it('the add-on rejects the cluster of an earlier release', () => {
   );
 });
 
-it.runIf(hasReleases())(
-  'the add-on of 0.4.0 calls and executes beside this one, and keeps its views',
-  async () => {
+it.runIf(hasReleases()).each(['0.4.0', '0.5.0'] as const)(
+  'the add-on of %s calls and executes beside this one, and keeps its views',
+  async (release) => {
     let code = '';
-    await withSources('0.4.0', async (folder) => {
+    await withSources(release, async (folder) => {
       const entryPoints = [join(folder, 'src/actions/index.ts')];
       const { outputFiles } = await build({ entryPoints, bundle: true, format: 'esm', write: false });
       code = outputFiles[0]?.text ?? '';

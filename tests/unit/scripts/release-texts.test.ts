@@ -93,8 +93,9 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
   afterAll(() => rm(folder, { recursive: true }));
 
   test('gives the page each text with the type and the parameters that it expects', () => {
+    const former = release < '0.5.0' ? FORMER_SIGNATURES : {};
     expect(signaturesOf(translated, english)).toEqual(
-      signaturesOf(english, english).map((line) => FORMER_SIGNATURES[line] ?? line),
+      signaturesOf(english, english).map((line) => former[line] ?? line),
     );
   });
 
@@ -120,7 +121,9 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
       call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
     ];
     expect(said(translated)).toEqual(said(english));
-    expect(translated['footer.ts']?.['release']).toMatch(/^tabraft \d+\.\d+/);
+    // From 0.5.0 on, the page inserts the version.
+    const footer = release < '0.5.0' ? /^tabraft \d+\.\d+/ : /^tabraft \{version\}$/;
+    expect(translated['footer.ts']?.['release']).toMatch(footer);
   });
 
   if (release === '0.1.0')

@@ -17,6 +17,7 @@ import * as v0_1_0 from '../../../fixtures/0.1.0/node.js';
 import * as v0_2_0 from '../../../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../../../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../../../fixtures/0.4.0/node.js';
+import * as v0_5_0 from '../../../fixtures/0.5.0/node.js';
 import { id, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
@@ -25,6 +26,7 @@ const RELEASES = {
   '0.2.0': v0_2_0,
   '0.3.0': v0_3_0,
   '0.4.0': v0_4_0,
+  '0.5.0': v0_5_0,
   current: { loadState, createReplica, openLogStorage },
 };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
@@ -162,6 +164,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ['0.2.0', 5],
     ['0.3.0', 6],
     ['0.4.0', 6],
+    ['0.5.0', 6],
   ] as const)(
     'of release %s on cluster version %i opens with its values and revisions',
     async (release, clusterVersion) => {
@@ -194,6 +197,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     [5, '0.2.0'],
     [6, '0.3.0'],
     [6, '0.4.0'],
+    [6, '0.5.0'],
   ] as const)('of cluster version %i opens in release %s', async (clusterVersion, release) => {
     const member = new Member(form);
     const node = await member.start('current', clusterVersion);
@@ -207,6 +211,7 @@ it.each([
   ['0.2.0', 5],
   ['0.3.0', 6],
   ['0.4.0', 6],
+  ['0.5.0', 6],
 ] as const)('a backup of release %s is restored', async (release, clusterVersion) => {
   const member = new Member('a log');
   const old = await member.start(release, clusterVersion);

@@ -1,0 +1,72 @@
+import { build, type Plugin } from 'esbuild';
+import type { openGuest } from '../../src/cluster/guest.ts';
+import type { openCluster } from '../../src/cluster/index.ts';
+import type { AppKind } from '../../src/node/app-node.ts';
+import type { WorkerPlatform } from '../../src/node/platform/platform.ts';
+import type { WorkerMain } from '../../src/node/worker-main.ts';
+import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
+import { SimTab } from '../../src/sim/platform/tab.ts';
+import { withSources } from './release-sources.ts';
+import type { SimTabs } from './sim-tabs.ts';
+
+const ENTRY = `
+  export { openCluster } from './src/cluster/index.ts';
+  export { openGuest } from './src/cluster/guest.ts';
+  export { APP_NODE } from './src/node/app-node.ts';
+  export { WorkerMain } from './src/node/worker-main.ts';`;
+
+/** Simulated tabs do not use simple-peer. It touches `localStorage` as it loads, and Node warns about that. */
+const WITHOUT_WEBRTC: Plugin = {
+  name: 'without-webrtc',
+  setup: (bundler) => bundler.onLoad({ filter: /simplepeer/ }, () => ({ contents: 'export default null' })),
+};
+
+export interface ReleaseCode {
+  readonly openCluster: typeof openCluster;
+  readonly openGuest: typeof openGuest;
+  readonly APP_NODE: AppKind;
+  readonly WorkerMain: typeof WorkerMain;
+}
+
+/** Builds the page's and the worker's code of a release from the repository's history. */
+export async function loadRelease(version: '0.4.0' | '0.5.0'): Promise<ReleaseCode> {
+  let code = '';
+  await withSources(version, async (resolveDir) => {
+    const { outputFiles } = await build({
+      stdin: { contents: ENTRY, resolveDir },
+      plugins: [WITHOUT_WEBRTC],
+      bundle: true,
+      format: 'esm',
+      write: false,
+    });
+    code = Buffer.from(outputFiles[0]?.text ?? '').toString('base64');
+  });
+  return (await import(`data:text/javascript;base64,${code}`)) as ReleaseCode;
+}
+
+/** Its page and its worker run an earlier release. Its connections are part of the simulated platform. */
+export class ReleaseTab extends SimTab {
+  constructor(
+    private readonly code: ReleaseCode,
+    tabs: SimTabs,
+    browser = new SimBrowser(tabs.time, tabs.options.diskMs),
+  ) {
+    super(tabs, browser);
+  }
+
+  override openCluster(options: unknown): Promise<never> {
+    return this.inPage(() => this.code.openCluster(options as never) as Promise<never>);
+  }
+
+  override openGuest(options: unknown): Promise<never> {
+    return this.inPage(() => this.code.openGuest(options as never) as Promise<never>);
+  }
+
+  protected override kindOf(): AppKind {
+    return this.code.APP_NODE;
+  }
+
+  protected override serve(platform: WorkerPlatform, kind: AppKind) {
+    return new this.code.WorkerMain(platform, kind, false).api;
+  }
+}

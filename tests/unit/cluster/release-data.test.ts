@@ -1,0 +1,112 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
+import { hasReleases } from '../../support/release-sources.ts';
+import { loadRelease, ReleaseTab, type ReleaseCode } from '../../support/release-tabs.ts';
+import { inTabs, keepersIn, votersIn, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
+
+const APP = { app: 'test', signaling: '/signaling' };
+
+let earlier: ReleaseCode;
+
+async function openEarlier(tabs: SimTabs, browser?: SimBrowser, isKeeper = false): Promise<OpenTab> {
+  const opened = await tabs.open(new ReleaseTab(earlier, tabs, browser), isKeeper);
+  await opened.cluster.ready();
+  await tabs.sleep(1000);
+  return opened;
+}
+
+/** The tabs store their commit index first. */
+async function close(tabs: SimTabs, ...open: Pick<OpenTab, 'tab'>[]): Promise<void> {
+  await tabs.sleep(1000);
+  for (const { tab } of open) tab.closeWithGoodbye();
+}
+
+describe.runIf(hasReleases())('what release 0.5.0 has stored', () => {
+  beforeAll(async () => {
+    earlier = await loadRelease('0.5.0');
+  }, 60_000);
+
+  it(
+    'a backup with invitations is restored, and its link keeps its rights',
+    inTabs(async (tabs) => {
+      const host = await openEarlier(tabs);
+      await host.cluster.put('dish', 'soup');
+      const invitation = await host.cluster.invite({ name: 'friends', read: ['dish'] });
+      const from = await host.cluster.export({ invitations: true });
+      expect(await tabs.time.holdFor(from.text())).toContain('"version":2');
+      await close(tabs, host);
+
+      const restored = await tabs.openTab().createCluster({ ...APP, from });
+      await restored.ready();
+      expect(await restored.invitations()).toMatchObject([{ name: 'friends' }]);
+      const guest = await tabs.openTab().openGuest({ ...APP, invitation });
+      expect(await guest.get('dish')).toMatchObject({ value: 'soup' });
+      await expect(guest.get('bill')).rejects.toMatchObject({ code: 'forbidden' });
+    }),
+  );
+
+  it(
+    'a guest keeps its id, and shows its cache while no member is open',
+    inTabs(async (tabs) => {
+      const host = await tabs.open();
+      await host.cluster.put('dish', 'soup');
+      const options = { ...APP, invitation: await host.cluster.invite({ read: ['dish'] }), cache: true };
+      const tab: OpenTab['tab'] = new ReleaseTab(earlier, tabs);
+      const before = await tab.openGuest(options);
+      const view = before.live({ key: 'dish' });
+      await tabs.until(() => view.getSnapshot().loaded);
+      await close(tabs, host, { tab });
+
+      const after = await tabs.openTab(tab.browser).openGuest(options);
+      expect(after.self.id).toBe(before.self.id);
+      expect(after.live({ key: 'dish' }).getSnapshot()).toMatchObject({
+        stale: true,
+        entries: [{ value: 'soup' }],
+      });
+    }),
+  );
+
+  it(
+    'the mark of a keeper names the absent keeper, which returns with its vote',
+    inTabs(async (tabs) => {
+      const person = await openEarlier(tabs);
+      const keeper = await openEarlier(tabs, undefined, true);
+      await tabs.until(() => votersIn(person) === 'B');
+      await close(tabs, person, keeper);
+
+      const reloaded = await tabs.open(tabs.openTab(person.tab.browser));
+      await tabs.until(() => reloaded.cluster.status.outage?.cause === 'keeper-away');
+      await tabs.open(tabs.openTab(keeper.tab.browser), true);
+      await reloaded.cluster.put('dish', 'soup');
+      expect([votersIn(reloaded), keepersIn(reloaded)]).toEqual(['B', 'B']);
+    }),
+  );
+
+  it.each([
+    ['an older copy catches up', [], { isForked: false, phase: 'ready' }, '0,1'],
+    ['two histories are a fork', ['2'], { isForked: true }, '0,2'],
+  ])('by the marks of histories, %s', (_, ownKeys, status, keys) =>
+    inTabs(async (tabs) => {
+      const ada = await openEarlier(tabs);
+      const bob = await openEarlier(tabs);
+      const { browser } = ada.tab;
+      await bob.cluster.put('0', 'x');
+      await close(tabs, ada);
+      const profile = browser.backUp();
+      const returned = await openEarlier(tabs, browser);
+      await bob.cluster.put('1', 'x');
+      await close(tabs, returned, bob);
+      browser.restore(profile);
+      const restored = await openEarlier(tabs, browser);
+      for (const key of ownKeys) await restored.cluster.put(key, 'x');
+      await close(tabs, restored);
+
+      const { cluster } = await tabs.open(tabs.openTab(browser));
+      await tabs.open(tabs.openTab(bob.tab.browser));
+      await tabs.sleep(10_000);
+      expect(cluster.status).toMatchObject(status);
+      const entries = await cluster.entries({}, { consistency: 'local' });
+      expect(entries.map(({ key }) => key).join()).toBe(keys);
+    })(),
+  );
+});
