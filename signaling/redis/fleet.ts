@@ -84,6 +84,15 @@ export class Fleet {
     return [...this.#servers.values()].filter(({ silences }) => silences <= MAX_SILENCES).length;
   }
 
+  /** See `Server.levels`. */
+  get levels(): Record<string, number> {
+    const places = [...this.#servers.values()].flatMap(({ rooms, parts }) => [...placesIn(rooms), ...parts]);
+    return {
+      'peers of other servers': places.length,
+      'lost connections to Redis': Number(!this.#bus.isReady),
+    };
+  }
+
   /** The peers of a room at other servers, with the time at which they joined. */
   peersOf(room: string): ReadonlyMap<string, number> {
     const peers = new Map<string, number>();

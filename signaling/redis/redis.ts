@@ -5,6 +5,8 @@ import { RedisConnection } from './redis-connection.ts';
 
 /** Passes texts and frames between servers. */
 export interface Bus {
+  /** The bus can publish, and listens. */
+  readonly isReady: boolean;
   /**
    * Rejects if the bus cannot be reached. It does not report whether a server listens: in Redis Cluster, the reply to
    * `PUBLISH` counts only the subscribers of one node.
@@ -67,6 +69,9 @@ export function openRedis(
     onError,
   });
   return {
+    get isReady() {
+      return publisher.isReady && listener.isReady;
+    },
     publish: async (channel, message) => publisher.publish(channel, message),
     close() {
       publisher.close();

@@ -37,6 +37,10 @@ export class Relay implements OwnRelay {
     };
   }
 
+  get redisBytes(): number {
+    return this.#redisBytes;
+  }
+
   /** Takes a frame of a page that has joined with circuits. It may overwrite the frame. */
   forward(sender: ClientConnection, { room, peer: from }: PeerPlace, frame: Buffer): JoinRejection | null {
     if (frame.length > MAX_CIRCUIT_FRAME_BYTES) return TOO_LARGE;

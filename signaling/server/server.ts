@@ -192,6 +192,18 @@ export class Server implements SignalingServer {
     };
   }
 
+  /** What the server holds for its clients. Each level returns to 0 once they have gone, and the tests check that. */
+  levels(): Record<string, number> {
+    return {
+      connections: this.#connections.size,
+      'addresses with connections': this.#perAddress.size,
+      rooms: this.#rooms.size,
+      'bytes that wait for receivers': this.counts.relay.queuedBytes,
+      'bytes that wait for Redis': this.#relay?.redisBytes ?? 0,
+      ...(!this.#isClosing && this.#rooms.fleet?.levels),
+    };
+  }
+
   metrics(): string {
     return this.counts.toMetrics(this.health(), this.#rooms.fleet?.size ?? 0);
   }

@@ -19,6 +19,10 @@ export class RedisServer {
     return this.#port;
   }
 
+  get isRunning(): boolean {
+    return this.#child !== null;
+  }
+
   /** Sends one command on a connection of its own. */
   async command(...words: string[]): Promise<unknown> {
     const client = await createClient({ url: this.url, RESP: 2 }).connect();

@@ -4,20 +4,50 @@ import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished } from 'vitest';
 import type WebSocket from 'ws';
 import { createSignalingServer, type SignalingOptions, type SignalingServer } from '../../signaling/index.ts';
+import type { Server } from '../../signaling/server/server.ts';
+import { ServerWatch } from './signaling-comeback.ts';
 import { type Received, SignalingPeer } from './signaling-peer.ts';
 
 export const ROOM = 'room-0123456789abcdef';
 
-/** Starts a signaling server for one test. */
-export async function startSite(options: SignalingOptions = {}): Promise<SignalingServer & { port: number }> {
-  const server = createServer().listen(0, '127.0.0.1');
-  const signaling = createSignalingServer({ ...options, server });
+export type Site = SignalingServer & { readonly port: number };
+
+/** The servers of the running test. Null: it has started none. */
+let current: { watch: ServerWatch; sites: Site[] } | null = null;
+
+function beginTest(): NonNullable<typeof current> {
+  const begun = { watch: new ServerWatch(), sites: [] as Site[] };
+  // The hooks of the clients come later, so they run before this one.
   onTestFinished(async () => {
-    await signaling.close();
-    server.close();
+    current = null;
+    try {
+      await begun.watch.expectComeback();
+    } finally {
+      for (const site of begun.sites) await site.close();
+    }
+  }, 120_000);
+  return begun;
+}
+
+/** Starts a signaling server for one test. The test fails unless the server works and is idle afterwards. */
+export async function startSite(options: SignalingOptions = {}): Promise<Site> {
+  const http = createServer().listen(0, '127.0.0.1');
+  current ??= beginTest();
+  const signaling = createSignalingServer({ ...options, server: http }) as Server;
+  await once(http, 'listening');
+  const watched = { http, signaling, hasRedis: options.redis !== undefined, isClosed: false };
+  const close = signaling.close.bind(signaling);
+  const site = Object.assign(signaling, {
+    port: (http.address() as AddressInfo).port,
+    close: async () => {
+      watched.isClosed = true;
+      await close();
+      http.close();
+    },
   });
-  await once(server, 'listening');
-  return Object.assign(signaling, { port: (server.address() as AddressInfo).port });
+  current.watch.add(watched);
+  current.sites.push(site);
+  return site;
 }
 
 interface JoinOptions extends WebSocket.ClientOptions {

@@ -1,16 +1,13 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { createClient } from '@redis/client';
-import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, type MockInstance, onTestFinished, test, vi } from 'vitest';
 import { MAX_PAYLOAD_CHARS } from '../../../../signaling/protocol/messages.ts';
 import type { SignalingLimits } from '../../../../signaling/options/options.ts';
-import { createSignalingServer, type SignalingServer } from '../../../../signaling/server/server.ts';
 import { GUEST, guestRoom, HOST, OTHER_GUEST } from '../../../support/guest-room.ts';
 import { startRedisCluster } from '../../../support/redis-cluster.ts';
 import { REDIS_SERVER, RedisServer } from '../../../support/redis-server.ts';
 import { type Received, SignalingPeer } from '../../../support/signaling-peer.ts';
-import { flood, joinRoom, sendJoin } from '../../../support/signaling-site.ts';
+import { flood, joinRoom, sendJoin, startSite, type Site } from '../../../support/signaling-site.ts';
 
 const ROOM = 'room-0123456789abcdef';
 const ALICE = 'alice-0123456789abcdef';
@@ -18,72 +15,53 @@ const BOB = 'bob-0123456789abcdef';
 const CAROL = 'carol-0123456789abcdef';
 const PAYLOAD = 'c2VhbGVk';
 
-interface Running {
-  readonly http: Server;
-  readonly signaling: SignalingServer;
-}
-
 describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => {
   let redis: RedisServer;
   let errors: MockInstance<typeof console.error>;
-  const running: Running[] = [];
-  const peers: SignalingPeer[] = [];
 
   beforeEach(async () => {
     errors = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     vi.spyOn(console, 'log').mockImplementation(() => undefined);
     redis = new RedisServer();
     await redis.start();
+    onTestFinished(async () => {
+      await redis.stop();
+      vi.restoreAllMocks();
+    });
   });
 
+  // The servers must then come back.
   afterEach(async () => {
-    for (const peer of peers.splice(0)) peer.socket.terminate();
-    for (const server of running.splice(0)) await stop(server);
-    await redis.stop();
-    vi.restoreAllMocks();
+    if (!redis.isRunning) await redis.start();
   });
 
-  async function start(
-    limits: Partial<SignalingLimits> = {},
-    { url } = redis,
-    relay = true,
-  ): Promise<Running> {
-    const http = createServer();
-    const signaling = createSignalingServer({ server: http, redis: url, limits, relay });
-    await once(http.listen(0, '127.0.0.1'), 'listening');
-    const server = { http, signaling };
-    running.push(server);
-    return server;
-  }
-
-  async function stop({ http, signaling }: Running): Promise<void> {
-    await signaling.close();
-    http.close();
+  function start(limits: Partial<SignalingLimits> = {}, { url } = redis, relay = true): Promise<Site> {
+    return startSite({ redis: url, limits, relay });
   }
 
   /** Starts servers and waits until each hears the others. */
-  async function startTwo(limits: Partial<SignalingLimits> = {}): Promise<[Running, Running]> {
-    const servers: [Running, Running] = [await start(limits), await start(limits)];
+  async function startTwo(limits: Partial<SignalingLimits> = {}): Promise<[Site, Site]> {
+    const servers: [Site, Site] = [await start(limits), await start(limits)];
     await linked(servers, 1);
     return servers;
   }
 
-  async function linked(servers: readonly Running[], others: number): Promise<void> {
-    for (const { signaling } of servers)
+  async function linked(servers: readonly Site[], others: number): Promise<void> {
+    for (const server of servers)
       await expect
-        .poll(() => signaling.metrics(), { timeout: 20_000 })
+        .poll(() => server.metrics(), { timeout: 20_000 })
         .toContain(`\ntabraft_other_servers ${others}\n`);
   }
 
-  async function open({ http }: Running): Promise<SignalingPeer> {
-    const peer = new SignalingPeer((http.address() as AddressInfo).port);
-    peers.push(peer);
+  async function open({ port }: Site): Promise<SignalingPeer> {
+    const peer = new SignalingPeer(port);
+    onTestFinished(() => peer.socket.terminate());
     await once(peer.socket, 'open');
     return peer;
   }
 
   /** Joins the room and waits until the peer has heard of these others, from whichever server. */
-  async function join(server: Running, id: string, others: readonly string[] = []): Promise<SignalingPeer> {
+  async function join(server: Site, id: string, others: readonly string[] = []): Promise<SignalingPeer> {
     const peer = await open(server);
     peer.send({ type: 'join', room: ROOM, peer: id });
     const first = await peer.next();
@@ -126,16 +104,15 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
 
   test('keep the rules of a room for guests', async () => {
     const [north, south] = await startTwo({ guestsPerRoom: 2, peersPerRoom: 1 });
-    const at = ({ http }: Running) => http.address() as AddressInfo;
-    const other = await joinRoom(at(north), OTHER_GUEST, guestRoom.asGuest);
-    const guest = await joinRoom(at(south), GUEST, guestRoom.asGuest);
-    const host = await joinRoom(at(north), HOST, guestRoom.asHost);
+    const other = await joinRoom(north, OTHER_GUEST, guestRoom.asGuest);
+    const guest = await joinRoom(south, GUEST, guestRoom.asGuest);
+    const host = await joinRoom(north, HOST, guestRoom.asHost);
     expect(await guest.next()).toEqual({ type: 'peer-joined', peer: HOST });
     guest.send(relay(OTHER_GUEST));
     expect(await guest.refusal()).toBe('no-such-peer');
     guest.sendFrame(OTHER_GUEST, 'sealed');
     expect(await guest.next()).toEqual({ type: 'frame', peer: OTHER_GUEST, payload: '' });
-    expect(await (await sendJoin(at(south), `${GUEST}3`, guestRoom.asGuest)).refusal()).toBe('room-full');
+    expect(await (await sendJoin(south, `${GUEST}3`, guestRoom.asGuest)).refusal()).toBe('room-full');
     guest.send(relay(HOST), { type: 'leave' });
     expect(await host.next()).toEqual(relayed(GUEST));
     expect(await host.next()).toEqual({ type: 'peer-left', peer: GUEST });
@@ -154,7 +131,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await alice.next()).toEqual(relayed(BOB));
     alice.send(relay(BOB));
     expect(await bob.next()).toEqual(relayed(ALICE));
-    expect(south.signaling.health().refused).toEqual({});
+    expect(south.health().refused).toEqual({});
   });
 
   test('reject a relay that Redis does not accept', async () => {
@@ -170,10 +147,10 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     const closing = { type: 'frame', peer: BOB, payload: '' };
 
     /** Alice and Bob join with circuits, and Alice hears of Bob. */
-    async function meet([north, south]: readonly [Running, Running], circuits = true) {
+    async function meet([north, south]: readonly [Site, Site], circuits = true) {
       await linked([north, south], 1);
-      const alice = await joinRoom(north.http.address() as AddressInfo, ALICE);
-      const bob = await joinRoom(south.http.address() as AddressInfo, BOB, { circuits });
+      const alice = await joinRoom(north, ALICE);
+      const bob = await joinRoom(south, BOB, { circuits });
       await alice.nextOf('peer-joined');
       // A message takes the same way as the news of Alice's join.
       alice.send(relay(BOB));
@@ -204,7 +181,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
       const [north, south] = await startTwo({ relayReceiverBufferBytes: 100_000 });
       const { alice, bob } = await meet([north, south]);
       bob.socket.pause();
-      const responses = await flood(alice, BOB, () => north.signaling.health().refused['peer-busy'] === 1);
+      const responses = await flood(alice, BOB, () => north.health().refused['peer-busy'] === 1);
       responses.push(...(await alice.drain()));
       expect(responses.slice(0, 2)).toMatchObject([closing, { code: 'peer-busy' }]);
     });
@@ -221,7 +198,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
       await redis.stop();
       alice.sendFrame(BOB, 'sealed');
       expect(await alice.next()).toEqual(closing);
-      expect(north.signaling.health().relay.drops).toEqual({ absent: 0, busy: 0, redis: 2 });
+      expect(north.health().relay.drops).toEqual({ absent: 0, busy: 0, redis: 2 });
     });
   });
 
@@ -264,7 +241,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await older.closed).toBe(4001);
 
     // The page connects to the other server while its own one stops.
-    await stop(south);
+    await south.close();
     for (const peer of [bob, newer]) expect(await peer.refusal()).toBe('shutting-down');
     const carol = await join(north, CAROL, [ALICE, BOB]);
     await join(north, ALICE, [BOB, CAROL]);
@@ -291,7 +268,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     await until(alice, { type: 'peer-joined', peer: CAROL });
     alice.send(relay(BOB));
     await until(bob, relayed(ALICE));
-    await stop(north);
+    await north.close();
     await until(bob, { type: 'peer-left', peer: ALICE });
     expect(errors).toHaveBeenCalledWith(
       expect.stringContaining('Redis cannot be reached, so this server does not introduce tabs'),
@@ -311,7 +288,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     await linked([north, south], 1);
     alice.send({ type: 'ping' });
     await until(alice, { type: 'pong' });
-    expect([north, south].map(({ signaling }) => signaling.health().peers)).toEqual([1, 0]);
+    expect([north, south].map((server) => server.health().peers)).toEqual([1, 0]);
   });
 
   test('ignore what no server says', async () => {

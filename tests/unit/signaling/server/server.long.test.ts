@@ -1,7 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import WebSocket from 'ws';
 import {
   MAX_PAYLOAD_CHARS,
@@ -10,8 +8,8 @@ import {
   type ServerMessage,
 } from '../../../../signaling/protocol/messages.ts';
 import type { SignalingLimits } from '../../../../signaling/options/options.ts';
-import { createSignalingServer, type SignalingServer } from '../../../../signaling/server/server.ts';
 import { SignalingPeer } from '../../../support/signaling-peer.ts';
+import { startSite, type Site } from '../../../support/signaling-site.ts';
 
 const ROOM = 'room-0123456789abcdef';
 const ALICE = 'alice-0123456789abcdef';
@@ -19,29 +17,17 @@ const BOB = 'bob-0123456789abcdef';
 const CAROL = 'carol-0123456789abcdef';
 const PAYLOAD = 'c2VhbGVk';
 
-let http: Server | undefined;
-let signaling: SignalingServer | undefined;
-const clients: SignalingPeer[] = [];
+let site: Site;
 
-afterEach(async () => {
-  for (const client of clients.splice(0)) client.socket.terminate();
-  await signaling?.close();
-  http?.close();
-});
-
-async function start(limits: Partial<SignalingLimits> = {}): Promise<SignalingServer> {
-  const server = createSignalingServer({ limits });
-  signaling = server;
-  http = createServer().listen(0, '127.0.0.1');
-  http.on('upgrade', (request, socket, head) => server.handleUpgrade(request, socket, head));
-  await new Promise((resolve) => http?.once('listening', resolve));
-  return server;
+async function start(limits: Partial<SignalingLimits> = {}): Promise<Site> {
+  site = await startSite({ limits });
+  return site;
 }
 
 async function open(options: WebSocket.ClientOptions = {}): Promise<SignalingPeer> {
-  const client = new SignalingPeer((http?.address() as AddressInfo).port, options);
-  clients.push(client);
-  await new Promise((resolve) => client.socket.once('open', resolve));
+  const client = new SignalingPeer(site.port, options);
+  onTestFinished(() => client.socket.terminate());
+  await once(client.socket, 'open');
   return client;
 }
 
@@ -296,7 +282,7 @@ describe('limits', () => {
 
 test('by default, a cluster may have 500 tabs, and a school with one address 1000', async () => {
   const server = await start();
-  const { port } = http?.address() as AddressInfo;
+  const { port } = server;
   const sockets: WebSocket[] = [];
   const joined = async (number: number, room: string): Promise<ServerMessage> => {
     const socket = new WebSocket(`ws://127.0.0.1:${port}/signaling`);

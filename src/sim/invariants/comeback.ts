@@ -1,0 +1,71 @@
+/**
+ * The last check of each seed, and of each test of the signaling server. A recovery may look complete, and still leave a
+ * timer running or a part of a quota taken. Only the next fault would show that, or the hundredth.
+ */
+
+import type { Replica } from '../../node/replica/replica.ts';
+
+export const COMES_BACK = 'everything comes back after the faults';
+
+/** How full a queue, a buffer or a quota is, or how many timers or listeners there are. */
+export interface Level {
+  readonly what: string;
+  readonly now: number;
+  /** The highest level of a system that has had no fault, and has nothing to do. Absent: 0. */
+  readonly idle?: number;
+}
+
+/** A system whose faults have ended. */
+export interface HealedSystem {
+  /** Does the system's usual work. It resolves with a description of each part that has failed. */
+  work(): Promise<readonly string[]>;
+  levels(): readonly Level[];
+  /** Lets a moment pass. False: the system has had enough time. */
+  pause(): Promise<boolean>;
+}
+
+/**
+ * The work must succeed, and then each level must fall to its idle one. The levels need not be there at the same moment,
+ * because an idle system still sends heartbeats. Returns what has not come back.
+ */
+export async function checkComeback(system: HealedSystem): Promise<readonly string[]> {
+  const failures = await system.work();
+  if (failures.length > 0) return failures;
+  let high = system.levels().filter(isHigh);
+  while (high.length > 0 && (await system.pause())) {
+    const names = new Set(high.map(({ what }) => what));
+    high = system.levels().filter((level) => names.has(level.what) && isHigh(level));
+  }
+  return high.map(({ what, now, idle = 0 }) => `${what}: ${now}, and ${idle} when idle`);
+}
+
+function isHigh({ now, idle = 0 }: Level): boolean {
+  return now > idle;
+}
+
+/** The queues and windows of a node. `present`: the ids of the nodes that run, because an append to any other stays in flight. */
+export function levelsOfReplica({ raft, session, locks }: Replica, present: ReadonlySet<string>): Level[] {
+  const followers = [...(raft.leadership?.progress ?? [])].flatMap(([id, progress]) =>
+    present.has(id) ? progress : [],
+  );
+  return [
+    { what: 'pending requests', now: raft.requests.size },
+    { what: 'pending commands', now: Math.max(0, session.lastSequence + 1 - session.lowestPending) },
+    { what: 'lock requests', now: Number(locks.isUsed) },
+    { what: 'clients that wait for an entry', now: raft.waiters.size },
+    { what: 'confirmed reads', now: raft.reads.confirmed.length },
+    { what: 'entries that are not applied', now: raft.commitIndex - raft.appliedIndex },
+    { what: 'writes to the disk', now: raft.disk.writes.length },
+    { what: 'reports of a full disk', now: Number(raft.disk.isShort) },
+    { what: 'snapshots being taken', now: Number(raft.snapshots.inFlight !== null) },
+    { what: 'snapshots being received', now: Number(raft.snapshots.incoming !== null) },
+    { what: 'snapshots being sent', now: followers.filter(({ transfer }) => transfer !== null).length },
+    { what: 'appends in flight', now: Math.max(0, ...followers.map(({ inflight }) => inflight.length)) },
+    { what: 'bytes in flight', now: Math.max(0, ...followers.map(({ inflightBytes }) => inflightBytes)) },
+  ];
+}
+
+/** Names the owner of each level. */
+export function levelsIn(owner: string, levels: readonly Level[]): Level[] {
+  return levels.map((level) => ({ ...level, what: `${level.what} in ${owner}` }));
+}
