@@ -1,4 +1,5 @@
 import { createRandom, drawOne, mixSeed, type Random } from '../../core/common/random.ts';
+import { ActiveFaults } from '../../faults/active-faults.ts';
 import { COMMON_FAULTS, type NemesisKind, type MemberAction, type Undo } from '../../faults/kinds.ts';
 import { runNemesis, type NemesisTarget } from '../../faults/nemesis.ts';
 import { presetRules } from '../../faults/presets.ts';
@@ -76,10 +77,10 @@ export class TabNemesis implements NemesisTarget {
   readonly random: Random;
   members: readonly string[] = [];
   readonly records: NemesisRecord[] = [];
+  readonly activeFaults = new ActiveFaults();
   /** The members that have no node. */
   #guests: readonly string[] = [];
   readonly #booked: BookedFault[] = [];
-  readonly #undos: Undo[] = [];
   #hasActed = false;
   #lastNumber = 0;
   /** Null: this nemesis is not replayed. `keep` has the numbers of the faults that take effect, or is null for all. */
@@ -208,12 +209,8 @@ export class TabNemesis implements NemesisTarget {
     return (await this.session.leaderAmong(tabs))?.name ?? null;
   }
 
-  onBroken(undo: Undo): void {
-    this.#undos.push(undo);
-  }
-
-  async repair(): Promise<void> {
-    for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
+  repair(): Promise<void> {
+    return this.activeFaults.repair();
   }
 
   /** Numbers and records the faults of a kind. */

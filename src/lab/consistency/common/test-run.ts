@@ -2,6 +2,7 @@ import type { FaultRule, TestFigure, WriteResult } from '../../model/api.ts';
 import type { HistoryEvent } from '../../../check/history/history.ts';
 import { nextInteger, type Random } from '../../../core/common/random.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
+import { ActiveFaults } from '../../../faults/active-faults.ts';
 import type { Undo } from '../../../faults/kinds.ts';
 import { presetRules } from '../../../faults/presets.ts';
 import { TestClient, type Patience } from './client.ts';
@@ -72,6 +73,8 @@ export class TestRun {
   readonly figures: TestFigure[] = [];
   /** How often each kind of fault struck. */
   readonly faults: Record<string, number> = {};
+  /** `repair` ends them, or the end of the run. */
+  readonly activeFaults = new ActiveFaults();
   /** The names of the members whose tabs are open. */
   members: readonly string[] = [];
   voters: readonly string[] = [];
@@ -85,7 +88,6 @@ export class TestRun {
     .padStart(6, '0');
   #rules: readonly string[] = [];
   #fraction = 0;
-  readonly #broken: Undo[] = [];
   readonly #atEnd: Undo[] = [];
 
   constructor(
@@ -266,11 +268,6 @@ export class TestRun {
     }
   }
 
-  /** Remembers how to undo a fault. `repair` does so, or the end of the run. */
-  onBroken(undo: Undo): void {
-    this.#broken.push(undo);
-  }
-
   /** `undo` runs when the test cleans up, however it has ended. */
   onEnd(undo: Undo): void {
     this.#atEnd.push(undo);
@@ -283,14 +280,14 @@ export class TestRun {
 
   /** Undoes all faults, the last one first. */
   async repair(): Promise<void> {
-    for (let undo = this.#broken.pop(); undo !== undefined; undo = this.#broken.pop()) await undo();
+    await this.activeFaults.repair();
     this.deps.onRepaired?.();
   }
 
   /** Cuts a member off during `work`. If somebody heals it earlier, the work has shown nothing. */
   async whileIsolated(member: string, work: () => Promise<void>): Promise<void> {
     const ids = await this.setRules(this.preset('isolate', member));
-    this.onBroken(() => this.clearRules(ids));
+    this.activeFaults.add(() => this.clearRules(ids));
     this.onFault('isolate', member);
     await work();
     const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;

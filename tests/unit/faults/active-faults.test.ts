@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { ActiveFaults } from '../../../src/faults/active-faults.ts';
+
+function inject(...names: string[]) {
+  const faults = new ActiveFaults();
+  const ended: string[] = [];
+  const ends = names.map((name) => faults.add(() => ended.push(name)));
+  return { faults, ended, ends };
+}
+
+it('a fault ends once, whether by itself or with the others', () => {
+  const { faults, ended, ends } = inject('a', 'b', 'c');
+  ends[1]?.();
+  faults.endAll();
+  for (const end of ends) end();
+  faults.endAll();
+  expect(ended).toEqual(['b', 'a', 'c']);
+});
+
+it('a repair waits for each fault, the last one first, and an error leaves the rest for the next repair', async () => {
+  const { faults, ended } = inject('a', 'b');
+  faults.add(() => Promise.reject(new Error('The tab is gone.')));
+  faults.add(() => Promise.resolve().then(() => ended.push('late')));
+  await expect(faults.repair()).rejects.toThrow('The tab is gone.');
+  expect(ended).toEqual(['late']);
+  await faults.repair();
+  expect(ended).toEqual(['late', 'b', 'a']);
+});
