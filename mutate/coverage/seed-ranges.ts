@@ -18,8 +18,8 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'waits', nodes: 3, from: 701, seeds: 12 },
   { algorithm: 'waits', nodes: 5, from: 801, seeds: 3 },
   { algorithm: 'copies', nodes: 3, from: 901, seeds: 30 },
-  { algorithm: 'both', nodes: 3, from: 2001, seeds: 16 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
-  // These seeds have the rules of an app.
+  // From seed 10,000 on, the nodes have the rules of an app.
   { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },
+  { algorithm: 'both', nodes: 5, from: 10_017, seeds: 16 },
 ];

@@ -13,6 +13,7 @@ import {
   PATH_FAULT_KINDS,
   REGISTER_FAULT_KINDS,
   type ScheduledFault,
+  SERIES_FAULT_KIND,
   TAB_FAULT_KINDS,
 } from './common/fault-kinds.ts';
 import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
@@ -87,6 +88,7 @@ const MUST_HAPPEN_IN_TABS = [
   ...PATH_FAULT_KINDS,
   ...APP_FAULT_KINDS,
   ...TIMING_FAULT_KINDS,
+  SERIES_FAULT_KIND,
   ...ACTION_TRANSITIONS.map((transition) => `fault in ${transition}`),
   'circuit opened',
   'circuit replaced',

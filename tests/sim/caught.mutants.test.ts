@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
 import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
@@ -19,141 +19,22 @@ const INVARIANTS: ReadonlyMap<string, string> = new Map(
 const maxSeeds = (algorithm: SimAlgorithm): number =>
   ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
 
+const FIRST_SEEDS_FILE = new URL('first-seeds.json', import.meta.url);
 /**
- * The seed at which the search starts, if not 1. It only saves time: after a change of the simulator, the search continues
- * with the next seeds, and prints the new entry.
+ * The seed at which each search starts, if not 1. It only saves time: after a change of the simulator, the search continues
+ * with the next seeds. `npm run test:mutants -- --save` stores the seeds that it has found.
  */
-const FIRST_SEEDS: Readonly<Record<string, number>> = {
-  'commit-older-term': 6,
-  'forgets-vote': 3,
-  'counts-stale-vote': 66,
-  'counts-vote-twice': 18,
-  'leader-votes-again': 2,
-  'length-before-term': 83,
-  'keeps-tail': 11,
-  'ack-before-durable': 2,
-  'next-below-match': 89,
-  'offers-before-durable': 2,
-  'offer-without-own-write': 2,
-  'offers-to-anybody': 7,
-  'read-ignores-offers': 42,
-  'read-ignores-voters': 10_056,
-  'read-index-commits': 10_001,
-  'read-outlives-offer': 10_080,
-  'early-read-index': 6,
-  'read-without-quorum': 25,
-  'lease-read': 25,
-  'change-before-own-commit': 73,
-  'half-a-joint-quorum': 28,
-  'pre-vote-deadlock': 4,
-  'raises-terms': 11,
-  'removed-leader-leads': 34,
-  'applies-twice': 6,
-  'retry-is-overtaken': 12,
-  'unknown-comes-late': 72,
-  'sessions-not-in-snapshot': 3,
-  'keeps-old-field': 38,
-  'snapshot-of-own-term': 3,
-  'keeps-replaced-log': 3,
-  'changes-under-way': 3,
-  'piece-of-another-snapshot': 3,
-  'loses-piece': 2,
-  'piece-not-awaited': 2,
-  'refused-is-failed': 403,
-  'own-log-time': 9,
-  'two-changes-at-once': 3,
-  'read-joins-round': 933,
-  'question-confirms-all': 46,
-  'read-counts-learners': 256,
-  'observer-gets-uncommitted': 15,
-  'observer-reads-alone': 15,
-  'level-too-early': 45,
-  'forgets-level': 13,
-  'abd-no-write-back': 25,
-  'abd-any-epoch': 11,
-  'abd-transfer-from-one': 116,
-  'abd-majority-hands-over': 52,
-  'abd-no-transfer': 59,
-  'abd-new-tag': 11,
-  'abd-timeout-is-failure': 15,
-  'abd-amnesia': 15,
-  'abd-reused-tags': 27,
-  'expires-by-writes': 56,
-  'leader-frees-locks': 6,
-  'unlocks-any-holder': 18,
-  'lock-queues-twice': 11,
-  'held-after-switch': 10,
-  'credit-never-returns': 203,
-  'relay-only-at-first': 642,
-  'given-up-lock-stays': 87,
-  'watch-skips-snapshot': 5,
-  'watch-forgets-history': 5,
-  'watch-tells-again': 3,
-  'lease-only-in-worker': 28,
-  'lease-ignores-sleep': 484,
-  'denied-callback-again': 118,
-  'lock-needs-leader': 8,
-  'lock-not-requeued': 12,
-  'lost-worker-is-failed': 177,
-  'demotes-first': 40,
-  'no-stand-in': 61,
-  'action-repeated': 7,
-  'timer-early': 9,
-  'two-executors': 22,
-  'range-misses-new-key': 21,
-  'prediction-outlives-commit': 7,
-  'clock-steps-back': 7,
-  'claims-ignored': 7,
-  'token-of-session': 15,
-  'goodbye-is-a-vote': 7,
-  'stands-in-for-known': 92,
-  'close-does-not-wait': 16,
-  'outage-from-own-log': 22,
-  'election-for-ever': 30,
-  'joins-older-successor': 40,
-  'revisions-start-over': 92,
-  'fork-not-told': 1013,
-  'guest-reads-locally': 4,
-  'guest-send-unconfirmed': 76,
-  'executor-trusts-member': 40,
-  'executor-ignores-expiry': 44,
-  'guest-removal-unread': 7,
-  'guest-outlives-expiry': 26,
-  'promotes-first': 2,
-  'watch-shares-history': 10,
-  'absent-keys-not-counted': 28,
-  'lease-of-fixed-length': 7,
-  'guest-served-in-fixed-time': 2,
-  'shows-older-copy': 2,
-  'guest-views-stay-behind': 4,
-  'guests-stay-behind-in-fork': 4,
-  'guests-not-warned': 4,
-  'waits-in-silence': 7,
-  'guest-reads-reserved': 9,
-  'parted-in-silence': 2,
-  'trusts-terms': 191,
-  'drops-needed-vote': 24,
-  'gives-up-own-writes': 2,
-  'lock-requested-twice': 18,
-  'plain-error-at-start': 18,
-  'guest-names-sender': 2,
-  'lock-outlives-node': 19,
-  'watch-starts-over': 27,
-  'clock-of-own-date': 5,
-  'numbers-before-commit': 7,
-  'calls-before-timers': 7,
-  'timer-fails-in-silence': 7,
-  'commit-index-not-stored': 2,
-  'drops-writes-of-fetch': 305,
-  'keeper-not-stored': 14,
-  'closed-keeper-loses-vote': 4,
-  'people-vote-beside-keeper': 4,
-  'guest-reads-others': 9,
-  'guest-range-runs-on': 2,
-  'sweep-takes-new-name': 30,
-  'quota-only-grows': 3,
-  'resend-is-new-call': 100,
-};
+const firstSeeds = new Map(
+  Object.entries(JSON.parse(readFileSync(FIRST_SEEDS_FILE, 'utf8')) as Record<string, number>),
+);
+
+afterAll(() => {
+  if (process.env['SAVE_FIRST_SEEDS'] !== '1') return;
+  const saved = MUTANTS.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
+    ([, seed]) => seed > 1,
+  );
+  writeFileSync(FIRST_SEEDS_FILE, `${JSON.stringify(Object.fromEntries(saved), null, 2)}\n`);
+});
 
 const controls = new Map<string, Violation | null>();
 
@@ -173,7 +54,7 @@ it.each(MUTANTS)('$name breaks its invariant, on a seed that passes without it',
   const invariant = INVARIANTS.get(mutant.name);
   expect(invariant, 'its row in docs/testing/mutants.md').toBeDefined();
   const algorithm = algorithmOfMutant(mutant);
-  const first = FIRST_SEEDS[mutant.name] ?? 1;
+  const first = firstSeeds.get(mutant.name) ?? 1;
   const end = first + maxSeeds(algorithm);
   const others = new Set<string>();
   for (let seed = first; seed < end; seed += 1) {
@@ -184,7 +65,7 @@ it.each(MUTANTS)('$name breaks its invariant, on a seed that passes without it',
       continue;
     }
     expect(await control(algorithm, seed), `${algorithm} seed ${seed} without the mutant`).toBeNull();
-    if (seed !== first) process.stdout.write(`For FIRST_SEEDS: '${mutant.name}': ${seed},\n`);
+    firstSeeds.set(mutant.name, seed);
     return;
   }
   expect.fail(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
-import { drawFaults } from '../../src/sim/common/schedule.ts';
+import { drawFaults, FIRST_APP_SEED } from '../../src/sim/common/schedule.ts';
 import { algorithmOf, shrink, sweep } from '../../src/sim/sweep.ts';
 import { createWorld } from '../../src/sim/world/world-run.ts';
 
@@ -69,7 +69,8 @@ describe('the simulator', () => {
 
   it('no invariant breaks in more than an hour of virtual time', async () => {
     const result = await sweep({
-      from: 1001,
+      // Half of these seeds have the rules of the lab, and the others those of an app.
+      from: FIRST_APP_SEED - 45,
       seeds: 90,
       nodes: null,
       algorithm: null,
@@ -88,6 +89,8 @@ it.each([
   [13, 'raft', '593aa07b3445a244'],
   [29, 'raft', 'f8b48785d2629b9d'],
   [32, 'raft', '96910ff806cd3a08'],
+  // This seed has the rules of an app, as in release 0.5.0.
+  [10_001, 'raft', '1f362d98b2d54887'],
 ] as const)(
   'seed %i of %s keeps its hash in a new cluster version, so that its links replay',
   async (seed, algorithm, hash) => {

@@ -1,4 +1,4 @@
-import { BACKED_UP_PREFIX, EXECUTOR_KEY, TRANSIENT_PREFIX } from '../../cluster/addon.ts';
+import { BACKED_UP_PREFIX, EXECUTOR_KEY, RECEIPTS_PREFIX, TRANSIENT_PREFIX } from '../../cluster/addon.ts';
 import type { Entry } from '../../cluster/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Referee } from '../workload/referee.ts';
@@ -47,6 +47,9 @@ export class Ledger {
   readonly #runs: Run[] = [];
   #executorRecord = '';
   #version = 0;
+  /** The revision of each receipt, and the highest revision of a deleted one. */
+  readonly #receipts = new Map<string, number>();
+  #deletedUpTo = 0;
 
   constructor(private readonly referee: Referee) {
     referee.oracle.onEntry = (changes) => this.#onEntry(changes);
@@ -95,6 +98,25 @@ export class Ledger {
     if (runs.length === 0 && written.length > 0) this.#step(written.map(({ key, value }) => [key, value]));
     if (runs.length > 0) this.#compare(written);
     this.#executorRecord = changes.find(({ key }) => key === EXECUTOR_KEY)?.value ?? this.#executorRecord;
+    this.#checkDeletedReceipts(changes);
+  }
+
+  /**
+   * Only the executor's record keeps a call from running again once its receipt is gone. A wrong record seldom does harm in a
+   * run, because receipts age within seconds there, and the next deletion corrects it.
+   */
+  #checkDeletedReceipts(changes: readonly StoredChange[]): void {
+    for (const { key, value, revision } of changes.filter((each) => each.key.startsWith(RECEIPTS_PREFIX))) {
+      if (value === null) this.#deletedUpTo = Math.max(this.#deletedUpTo, this.#receipts.get(key) ?? 0);
+      else this.#receipts.set(key, revision);
+    }
+    if (this.#deletedUpTo === 0) return;
+    const { collected } = JSON.parse(this.#executorRecord) as { readonly collected: number };
+    this.referee.check(
+      collected >= this.#deletedUpTo,
+      'receipts',
+      `the receipt of revision ${this.#deletedUpTo} is deleted, and the executor knows only of ${collected}`,
+    );
   }
 
   /** A timer goes before the calls that arrive after its time, and before the later timers. */

@@ -77,6 +77,8 @@ export const TIMING_FAULT_KINDS = [
   'socket-cut',
   'leader-closes',
 ] as const;
+/** This fault comes only in a series, in runs of whole tabs. */
+export const SERIES_FAULT_KIND = 'all-offline';
 /** The faults that only runs with guests have. */
 export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
 export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
@@ -89,7 +91,8 @@ export type ScheduledFaultKind =
   | (typeof TAB_FAULT_KINDS)[number]
   | (typeof FAULT_KINDS)[number]
   | (typeof REGISTER_FAULT_KINDS)[number]
-  | typeof LAST_FAULT_KIND;
+  | typeof LAST_FAULT_KIND
+  | typeof SERIES_FAULT_KIND;
 
 /** The moments at which a fault may aim: in all runs of whole tabs, in those with actions, and in those with guests. */
 export const TAB_TRANSITIONS = ['path-switch', 'time-request', 'start', 'departure'] as const;

@@ -16,6 +16,7 @@ import {
   type ScheduledFault,
   type ScheduledFaultKind,
 } from './fault-kinds.ts';
+import { drawSeries } from './fault-series.ts';
 
 /**
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
@@ -135,7 +136,22 @@ function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): Sch
   const faults = [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)];
   if (!isCalm(seed) && !hasLastingFaults(seed))
     faults.push(...drawAimedFaults(seed, transitions, TABS_BUSY_MS));
-  return hasGuests ? [...faults.filter(({ kind }) => kind !== 'deploy'), ...drawGuestFaults(seed)] : faults;
+  const first = hasGuests
+    ? [...faults.filter(({ kind }) => kind !== 'deploy'), ...drawGuestFaults(seed)]
+    : faults;
+  if (!hasSeries(seed)) return first;
+  const endMs = Math.max(...first.map(({ atMs, forMs }) => atMs + forMs));
+  return [...first, ...drawSeries(seed, endMs, transitions)];
+}
+
+/** About one run of whole tabs in three goes on with a series of equal faults. */
+export function hasSeries(seed: number): boolean {
+  return seed % 17 >= 10 && !isCalm(seed);
+}
+
+/** In one run of whole tabs in three, the links of a tab differ in speed from start to end. */
+export function hasUnevenLinks(seed: number): boolean {
+  return seed % 9 >= 6;
 }
 
 /** A lease or a receipt runs out only under a long fault that no other one cuts short. */
@@ -305,7 +321,7 @@ function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
 }
 
 /** Links to seeds must replay, so the lower seeds keep the lab's rules. */
-const FIRST_APP_SEED = 10_000;
+export const FIRST_APP_SEED = 10_000;
 
 export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algorithm']): Mix {
   const random = createRandom(seed ^ 0x3137);

@@ -109,6 +109,7 @@ export class Process implements Clock {
   #isAlive = true;
   #isFrozen = false;
   #waiting: (() => void)[] = [];
+  #timers = 0;
 
   constructor(private readonly scheduler: Scheduler) {}
 
@@ -120,20 +121,33 @@ export class Process implements Clock {
     return this.#isFrozen;
   }
 
+  /** The timers that have neither fired nor been cancelled. */
+  get timers(): number {
+    return this.#timers;
+  }
+
   now(): number {
     return this.scheduler.now;
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    let isCancelled = false;
-    this.scheduler.at(this.scheduler.now + delayMs, () => {
-      this.run(() => {
-        if (!isCancelled) callback();
-      });
-    });
-    return () => {
-      isCancelled = true;
+    let isPending = true;
+    const cancel = (): void => {
+      if (isPending) this.#timers -= 1;
+      isPending = false;
     };
+    this.#timers += 1;
+    this.wait(delayMs, () => {
+      if (!isPending) return;
+      cancel();
+      callback();
+    });
+    return cancel;
+  }
+
+  /** Runs a task in this process once the delay has passed on its clock. */
+  protected wait(delayMs: number, task: () => void): void {
+    this.scheduler.at(this.scheduler.now + delayMs, () => this.run(task));
   }
 
   soon(callback: () => void): void {

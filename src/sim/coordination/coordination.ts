@@ -166,6 +166,11 @@ export class Coordination extends Referee {
     for (const check of this.finalChecks) check();
   }
 
+  /** Whether `finish` has ended the page of this node. */
+  hasEndedPageOf({ process }: SimNode): boolean {
+    return this.#pages.get(process)?.isAlive === false;
+  }
+
   #start(name: string, page: NodePage): void {
     const cluster = recorded(page, () => this.#createRecorder(name));
     const app = new App(name, page, cluster, this);

@@ -9,6 +9,7 @@ import type { FaultRule } from '../../faults/rule.ts';
 import type { CrashOutcome } from '../disk/disk.ts';
 import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';
+import { FaultTimetable } from '../common/fault-timetable.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 import type { ScheduledFault, ScheduledFaultKind } from '../common/fault-kinds.ts';
 
@@ -41,7 +42,7 @@ export class Nemesis {
   readonly #doomed = new Set<MemberId>();
   #commands = 0;
   readonly #cuts = new Set<Cut>();
-  readonly #undo = new Set<() => void>();
+  readonly #timetable: FaultTimetable;
   #isOver = false;
 
   constructor(
@@ -53,13 +54,14 @@ export class Nemesis {
       for (const cut of this.#cuts) if (cut(from, to)) return true;
       return false;
     };
-    for (const fault of faults) scheduler.at(fault.atMs, () => this.#strike(fault));
+    this.#timetable = new FaultTimetable(scheduler);
+    this.#timetable.plan(faults, (fault) => this.#strike(fault));
   }
 
   /** Ends all faults. The network works again and every node runs. */
   healAll(): void {
     this.#isOver = true;
-    for (const undo of [...this.#undo]) undo();
+    this.#timetable.endAll();
     for (const node of this.deps.members()) {
       node.process.thaw();
       if (!node.isUp) node.restart();
@@ -69,8 +71,16 @@ export class Nemesis {
     this.deps.network.releaseHeld();
   }
 
+  /** The cut lasts until `endLastingFaults`. */
   cut(cut: Cut): void {
     this.#cuts.add(cut);
+  }
+
+  /** Ends the faults that `healAll` leaves in force. */
+  endLastingFaults(): void {
+    this.#cuts.clear();
+    for (const node of this.deps.members()) node.staysDown = false;
+    this.healAll();
   }
 
   #strike(fault: ScheduledFault): void {
@@ -121,11 +131,7 @@ export class Nemesis {
   }
 
   #during(fault: ScheduledFault, undo: () => void): boolean {
-    const once = (): void => {
-      if (this.#undo.delete(once)) undo();
-    };
-    this.#undo.add(once);
-    this.deps.scheduler.at(this.deps.scheduler.now + fault.forMs, once);
+    this.#timetable.during(fault.forMs, undo);
     return true;
   }
 

@@ -91,9 +91,10 @@ interface Run extends AssembledParts {
 /** A member of a simulated cluster. It runs the same node as a tab, with a simulated clock, disk and network. */
 export class SimNode {
   #run: Run;
-  #staysDown = false;
   /** How often this member has restarted. */
   incarnation = 0;
+  /** The node ignores its restarts. */
+  staysDown = false;
   /** The highest cluster version that this member supports. A change applies from its next start on. */
   level: number;
 
@@ -184,12 +185,12 @@ export class SimNode {
 
   /** Crashes the node, and ignores the restarts that are still scheduled. */
   crashForGood(): void {
-    this.#staysDown = true;
+    this.staysDown = true;
     this.crash();
   }
 
   restart(): void {
-    if (this.#staysDown) return;
+    if (this.staysDown) return;
     if (this.process.isAlive) this.crash();
     this.incarnation += 1;
     this.#run = this.#start();

@@ -8,6 +8,8 @@ import { SimLinks } from './web/links.ts';
 export interface SimNetworkOptions extends SimTabOptions {
   readonly seed: number;
   readonly networkMs: DurationRange;
+  /** Each link has a speed of its own within `networkMs`, and keeps it. */
+  readonly hasUnevenLinks?: boolean;
   readonly diskMs: DurationRange;
 }
 
@@ -31,7 +33,7 @@ export class TabNetwork {
   constructor(options: Partial<SimNetworkOptions> = {}, nextTask?: (callback: () => void) => unknown) {
     this.options = { ...DEFAULTS, ...options };
     this.time = new VirtualTime(this.options.seed, nextTask);
-    this.links = new SimLinks(this.time, this.options.networkMs);
+    this.links = new SimLinks(this.time, this.options.networkMs, this.options.hasUnevenLinks);
   }
 
   /** Without `browser`, the tab is on a new device. */

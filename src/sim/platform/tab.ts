@@ -93,6 +93,7 @@ export class SimTab {
   isWorkerGone = false;
   protected readonly time: VirtualTime;
   #worker: SimWorker | null = null;
+  readonly #workers = new Set<SimWorker>();
   #ports = 0;
   #stall: { readonly untilMs: number; readonly isStalled: IsStalled } | null = null;
   readonly #sessionStorage = new Map<string, string>();
@@ -111,6 +112,16 @@ export class SimTab {
   /** The worker that last claimed a member for this tab itself, not as a stand-in. */
   get worker(): SimWorker | null {
     return this.#worker;
+  }
+
+  /** The workers that run, also those of stand-ins. */
+  get workers(): SimWorker[] {
+    return [...this.#workers];
+  }
+
+  /** How many listeners the page has added to its browser. */
+  get listeners(): number {
+    return this.#listeners.size + this.browser.listenersOf(this.page);
   }
 
   /** The guests' network, as the current page sees it. */
@@ -324,6 +335,8 @@ export class SimTab {
         page.after(this.portDelay(thread), () => onFailure({ reason: 'it has crashed.', advice: '' }));
       },
     };
+    this.#workers.add(worker);
+    thread.onEnd(() => this.#workers.delete(worker));
     const { onReplica } = this.world.options;
     const platform = this.#workerPlatform(thread);
     const kind = this.kindOf(thread);

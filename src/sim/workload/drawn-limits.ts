@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/common/random.ts';
+import { hasSeries } from '../common/schedule.ts';
 import type { PlatformLimits } from '../platform/tab.ts';
 
 /** The limits of the platform, and two that a node's configuration has. */
@@ -37,6 +38,9 @@ const DRAWS: Readonly<Record<keyof DrawnLimits, Draw>> = {
   pendingRequests: [0.15, 8, 24],
 };
 
+/** A series of faults outlasts these, so a tab that misses it cannot catch up change by change. */
+const OUTLASTED: readonly (keyof DrawnLimits)[] = ['historyChanges', 'receiptAgeMs'];
+
 /**
  * Each seed lowers other limits, so that a run of a minute reaches what takes an app hours or megabytes. `only`: the others keep
  * their values, because the run's checks depend on them.
@@ -50,7 +54,8 @@ export function drawLimits(
   const limits: DrawnLimits = {};
   for (const name of only ?? (Object.keys(DRAWS) as (keyof DrawnLimits)[])) {
     const [share, min, max] = DRAWS[name];
-    if (nextFraction(random) < share) limits[name] = nextInteger(random, min, max);
+    const isLowered = nextFraction(random) < share || (hasSeries(seed) && OUTLASTED.includes(name));
+    if (isLowered) limits[name] = nextInteger(random, min, max);
   }
   // The table has the members beyond the voters.
   if (limits.maxMembers !== undefined) limits.maxMembers += config.servers.length;

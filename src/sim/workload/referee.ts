@@ -1,6 +1,7 @@
 import type { Entry } from '../../cluster/index.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import { TraceHash } from '../../trace/events/hash.ts';
+import { COMES_BACK } from '../invariants/comeback.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import type { ScheduledFaultKind, TabTransition } from '../common/fault-kinds.ts';
 import type { Mutant } from '../common/mutant.ts';
@@ -29,6 +30,7 @@ export const INVARIANTS = {
   presence: 'each open tab is present once',
   linearizable: 'actions and transactions are linearizable',
   atMostOnce: 'an action takes effect at most once',
+  receipts: 'each executor knows which receipts were deleted',
   oneExecutor: 'only the executor commits actions',
   newest: 'the highest version executes',
   firesOnce: 'only a timer that is set fires',
@@ -84,6 +86,7 @@ export const INVARIANTS = {
   caused: 'an error has its cause',
   uncaught: 'no error is unhandled',
   works: 'calls succeed without faults',
+  comesBack: COMES_BACK,
 } as const;
 
 export type Invariant = keyof typeof INVARIANTS;

@@ -11,7 +11,11 @@ import type { Steering } from '../nodes/steering.ts';
 import { nameOf, World } from './world.ts';
 import type { SeedOptions, RunResult } from '../invariants/result.ts';
 
-const EMPTY_TRANSACTION = encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) });
+export const EMPTY_WRITE = {
+  kind: 'command',
+  command: encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) }),
+  repeatable: false,
+} as const;
 
 /** The time limit for a majority without faults to elect a leader, commit and converge. */
 const RECOVERY_MS = 30_000;
@@ -100,8 +104,7 @@ async function checkLiveness(world: World, seed: number): Promise<void> {
   const progress = { isWritten: false };
   const write = (): void => {
     const [node] = healthy();
-    const operation = { kind: 'command' as const, command: EMPTY_TRANSACTION, repeatable: false };
-    node?.driver.request(operation, 1000, ({ outcome }) => {
+    node?.driver.request(EMPTY_WRITE, 1000, ({ outcome }) => {
       progress.isWritten ||= outcome === 'ok';
     });
   };

@@ -9,7 +9,7 @@ export function describeSeeds(ranges: readonly SeedRange[]): void {
     'the simulator with --algorithm $algorithm --nodes $nodes',
     ({ algorithm, nodes, from, seeds }) => {
       it.each(Array.from({ length: seeds }, (_, at) => from + at))(
-        'keeps every invariant with seed %i',
+        'keeps every invariant with --from %i --seeds 1',
         async (seed) => {
           const chosen = algorithmOf(seed, algorithm === 'both' ? null : algorithm);
           const { violation, acknowledged } = await run({ seed, nodes, algorithm: chosen, mutant: null });

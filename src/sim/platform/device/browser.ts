@@ -94,6 +94,12 @@ export class SimBrowser implements Device {
     return remove;
   }
 
+  /** How many listeners a page has on the window, and for deletions. */
+  listenersOf(page: Thread): number {
+    const pages = [...Array.from(this.#listeners, (each) => each.page), ...this.deletionListeners.values()];
+    return pages.filter((each) => each === page).length;
+  }
+
   /** Call it within the page's last task. */
   hide(hidden: Thread): void {
     for (const { page, event, listener } of this.#listeners)

@@ -37,24 +37,19 @@ export class Thread extends Process implements DeviceClock {
     return this.device.dateMs;
   }
 
-  override after(delayMs: number, callback: () => void): () => void {
+  protected override wait(delayMs: number, task: () => void): void {
     // Browsers would fire such a timer immediately.
     if (!(delayMs < 2 ** 31)) throw new RangeError(`A timer cannot wait for ${delayMs} ms.`);
     const dueAt = this.now() + Math.ceil(delayMs);
-    let isCancelled = false;
     const wait = (): void =>
       this.time.after(dueAt - this.now(), () => {
         this.run(() => {
-          if (isCancelled) return;
           // A rounding error is too small to move the time, so waiting for it would never end.
           if (dueAt - this.now() > ROUNDING_MS) wait();
-          else callback();
+          else task();
         });
       });
     wait();
-    return () => {
-      isCancelled = true;
-    };
   }
 
   sleep(delayMs: number): Promise<void> {

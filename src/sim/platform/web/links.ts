@@ -22,8 +22,9 @@ export class SimLinks {
   constructor(
     private readonly time: VirtualTime,
     delayMs: DurationRange,
+    areUneven?: boolean,
   ) {
-    this.paths = new Paths(time, delayMs);
+    this.paths = new Paths(time, delayMs, areUneven);
     this.server = new SimServer(this.paths);
     this.#review();
   }

@@ -16,10 +16,17 @@ export class Paths {
   isServerDown = false;
   readonly #blocks = new Set<Block>();
 
-  /** `delayMs`: one way between two browsers, or between a browser and the server. */
+  /** The delays of each uneven link, by its two ends. */
+  readonly #ownDelays = new Map<SimBrowser, Map<SimBrowser | 'server', DurationRange>>();
+
+  /**
+   * `delayMs`: one way between two browsers, or between a browser and the server. `areUneven`: each link keeps to a narrow
+   * part of that range.
+   */
   constructor(
     private readonly time: VirtualTime,
     private readonly delayMs: DurationRange,
+    private readonly areUneven = false,
   ) {}
 
   /**
@@ -30,6 +37,11 @@ export class Paths {
     const block = { one, other };
     this.#blocks.add(block);
     return () => void this.#blocks.delete(block);
+  }
+
+  /** Ends each block of `blockDirect`. */
+  unblockDirect(): void {
+    this.#blocks.clear();
   }
 
   reachesServer({ isOffline }: SimBrowser): boolean {
@@ -53,14 +65,42 @@ export class Paths {
     if (one === other) return time.now + time.draw(delayMs[0] > LOCAL_MS[1] ? LOCAL_MS : delayMs);
     const leavesAt = Math.max(time.now, one.stalledUntil, other.stalledUntil);
     const linkMs = one.linkDelaysMs.get(other) ?? other.linkDelaysMs.get(one) ?? 0;
-    return leavesAt + Math.max(one.extraDelayMs, other.extraDelayMs) + linkMs + time.draw(delayMs);
+    return (
+      leavesAt +
+      Math.max(one.extraDelayMs, other.extraDelayMs) +
+      linkMs +
+      time.draw(this.#delaysOf(one, other))
+    );
   }
 
   /** The same between a browser and the server. That is half of the way to another browser. */
-  arrivalAtServer({ stalledUntil, extraDelayMs, linkDelaysMs }: SimBrowser): number {
+  arrivalAtServer(browser: SimBrowser): number {
     const { time } = this;
+    const { stalledUntil, extraDelayMs, linkDelaysMs } = browser;
     const linkMs = linkDelaysMs.get('server') ?? 0;
-    return Math.max(time.now, stalledUntil) + extraDelayMs / 2 + linkMs + time.draw(this.delayMs);
+    return (
+      Math.max(time.now, stalledUntil) +
+      extraDelayMs / 2 +
+      linkMs +
+      time.draw(this.#delaysOf(browser, 'server'))
+    );
+  }
+
+  #delaysOf(one: SimBrowser, other: SimBrowser | 'server'): DurationRange {
+    if (!this.areUneven) return this.delayMs;
+    const reverse = other === 'server' ? undefined : this.#ownDelays.get(other)?.get(one);
+    const links = this.#ownDelays.get(one) ?? new Map<SimBrowser | 'server', DurationRange>();
+    const delays = reverse ?? links.get(other) ?? this.#drawDelays();
+    this.#ownDelays.set(one, links.set(other, delays));
+    return delays;
+  }
+
+  /** A link is one of the fastest, one of the slowest, or in between. */
+  #drawDelays(): DurationRange {
+    const [min, max] = this.delayMs;
+    const jitterMs = Math.floor((max - min) / 10);
+    const fastestMs = min + Math.floor(((max - min - jitterMs) * this.time.draw([0, 2])) / 2);
+    return [fastestMs, fastestMs + jitterMs];
   }
 
   #isBlocked(...ends: SimBrowser[]): boolean {

@@ -58,6 +58,11 @@ class CopyStory {
   }
 
   async play(): Promise<void> {
+    await this.#playFault();
+    await this.room.checkComeback(this.#life.hasEphemeralKeys);
+  }
+
+  async #playFault(): Promise<void> {
     const { room } = this;
     const life = this.#life;
     const founder = room.pick(room.people.slice(0, 1));

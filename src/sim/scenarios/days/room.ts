@@ -8,6 +8,7 @@ import {
   type Random,
 } from '../../../core/common/random.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
+import { hasUnevenLinks } from '../../common/schedule.ts';
 import { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
@@ -15,6 +16,7 @@ import type { Thread } from '../../platform/device/thread.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
 import { Referee } from '../../workload/referee.ts';
+import { checkTabComeback } from '../../workload/tab-comeback.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
@@ -64,6 +66,8 @@ export class DayRoom {
   /** The script draws from this, so that a change of the library's timing changes fewer of its events. */
   readonly #random: Random;
   #nodes: { readonly replica: Replica; readonly worker: Thread }[] = [];
+  /** Each cluster that a tab has had. */
+  readonly #invitations = new Set<string>();
   #count = 0;
 
   /** `trustsDisks`: no disk is restored or copied, so Raft's own invariants hold. */
@@ -80,7 +84,8 @@ export class DayRoom {
       seed,
       ...drawLimits(seed, APP_DEFAULTS, this.#limits(trustsDisks)),
       diskMs,
-      networkMs: [Math.round(0.4 * this.roundTripMs), this.roundTripMs / 2],
+      networkMs: [hasUnevenLinks(seed) ? 1 : Math.round(0.4 * this.roundTripMs), this.roundTripMs / 2],
+      hasUnevenLinks: hasUnevenLinks(seed),
       onReplica: (replica, worker, clusterId) => {
         this.#nodes = [...this.#nodes.filter((node) => node.worker.isAlive), { replica, worker }];
         const checks = votes.get(clusterId) ?? new VoteChecks(this.referee);
@@ -225,11 +230,24 @@ export class DayRoom {
     return result.value.revision;
   }
 
+  /** The last check of a run. A tab that says why it cannot write is left out. */
+  checkComeback(hasEphemeralKeys = false): Promise<void> {
+    const ready = this.visits.filter(({ cluster }) => cluster.status.phase === 'ready');
+    return checkTabComeback(this.referee, this.network, ready, {
+      pageTimers: 1,
+      listeners: 2,
+      // A tab also visits the rooms of its cluster's predecessors.
+      sockets: this.#invitations.size,
+      workerTimers: hasEphemeralKeys ? 5 : 3,
+    });
+  }
+
   #follow({ name, person, tab: { page }, cluster }: Visit): void {
     const { referee } = this;
     let cancel: (() => void) | null = null;
     const onChange = (): void => {
       const { phase, role, outage, members, name: member } = cluster.status;
+      this.#invitations.add(cluster.invitation);
       if (member !== null && cluster.invitation === this.invitation) this.owners.set(member, person);
       const voters = members.flatMap((each) => (each.kind === 'voter' ? each.name : [])).join('');
       const asks = outage === null ? '' : `${outage.needed} of ${outage.missing.join('')}`;

@@ -10,17 +10,17 @@ import {
   type ScheduledFault,
 } from '../../common/fault-kinds.ts';
 import { drawFaults } from '../../common/schedule.ts';
-import { INJECT_ON_APPS } from '../tabs/app-faults.ts';
-import { INJECT, type Inject, type FaultTargets } from '../tabs/nemesis.ts';
-import { INJECT_ON_PATHS } from '../tabs/path-faults.ts';
+import { INJECTS, type Injects } from '../tabs/injects.ts';
+import { healedTabsOf } from '../tabs/member.ts';
+import type { Inject, FaultTargets } from '../tabs/nemesis.ts';
 import type { Person } from '../tabs/person.ts';
-import { INJECT_ON_TIMING } from '../tabs/timing-faults.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';
 import type { App } from '../../workload/app.ts';
 import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
+import { checkTabComeback, type IdleTab } from '../../workload/tab-comeback.ts';
 import { TrueTime } from '../../workload/true-time.ts';
 import { RIGHTS } from './areas.ts';
 import { GuestEffects } from './guest-effects.ts';
@@ -39,6 +39,8 @@ const HOSTS = 'ABCDEFG';
 const VISITORS = 'pqrstuvw';
 const FIRST_VISITORS = 4;
 const LIST_AGE_MS = 36_000;
+/** A member has a second socket for its guests, and two timers that watch over the reads which they keep making. */
+const IDLE: IdleTab = { pageTimers: 6, listeners: 3, sockets: 2, workerTimers: 6 };
 
 export const MUST_HAPPEN_WITH_GUESTS = [
   ...TAB_FAULT_KINDS,
@@ -139,6 +141,9 @@ class GuestRun {
     if (referee.violation === null) await this.#probe();
     checkLeftovers(referee);
     for (const check of referee.finalChecks) check();
+    const guests = this.#present.map(({ name, tab }) => ({ name, tab, cluster: null }));
+    const tabs = [...healedTabsOf(this.hosts), ...guests];
+    await referee.time.run(checkTabComeback(referee, this.#network, tabs, IDLE));
     // Three of four runs end with a room that has a problem.
     const { seed } = this.options;
     const trouble = TROUBLES[seed % (TROUBLES.length + 1)];
@@ -228,14 +233,7 @@ class GuestRun {
       page === undefined
         ? stage.users[Math.floor(pick / 3) % stage.users.length]
         : [...this.hosts, ...this.#present].find(({ tab }) => tab.page === page);
-    const injects: Partial<Record<ScheduledFault['kind'], Inject>> = {
-      ...INJECT,
-      ...INJECT_ON_PATHS,
-      ...INJECT_ON_APPS,
-      ...INJECT_ON_TIMING,
-      ...this.#cuts,
-      ...INJECT_IN_CALLS,
-    };
+    const injects: Injects = { ...INJECTS, ...this.#cuts, ...INJECT_IN_CALLS };
     const inject = injects[kind];
     if (person === undefined || inject === undefined) return;
     this.runner.strike(fault, person, () => inject(person, fault, stage));
@@ -248,7 +246,7 @@ class GuestRun {
     const isAlone = ({ tab }: Person): boolean =>
       !this.#hosts.some((host) => host.tab.browser === tab.browser);
     if (kind === 'storage-cleared') return { ...stage, users: this.#present.filter(isAlone), arrive };
-    const needsMember = ['member-cut', 'leader-closes', 'takeover-in-resend'].includes(kind);
+    const needsMember = ['member-cut', 'leader-closes', 'takeover-in-resend', 'all-offline'].includes(kind);
     if (pick % 3 === 0 && !needsMember) return { ...stage, users: this.#present, arrive };
     return {
       ...stage,

@@ -1,5 +1,6 @@
 import { ActionCaller } from '../../../actions/caller/caller.ts';
 import type { ActionContext } from '../../../actions/common/context.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
 import { TIMERS_PREFIX } from '../../../actions/common/stored-state.ts';
 import { BatchNumbers } from '../../../actions/executor/batch-numbers.ts';
@@ -23,6 +24,19 @@ function roundedDown(instruction: Instruction): Instruction {
   return { ...instruction, val: JSON.stringify({ ...timer, at: timer.at - (timer.at % 100) }) };
 }
 
+/** The record of a takeover, without what the former executors have deleted. */
+function withoutDeletions(instruction: Instruction): Instruction {
+  if (instruction.op !== 'SET' || instruction.val === null || instruction.key !== EXECUTOR_KEY)
+    return instruction;
+  return {
+    ...instruction,
+    val: JSON.stringify({ ...(JSON.parse(instruction.val) as object), collected: 0 }),
+  };
+}
+
+const isDeletion = (instruction: Instruction): boolean =>
+  instruction.op === 'SET' && instruction.val === null;
+
 /** Bugs in actions, and in the clock and the claims below them. */
 export const ACTION_MUTANTS: readonly TabMutant[] = [
   {
@@ -32,6 +46,17 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
       const found = await item(key);
       return key.startsWith(RECEIPTS_PREFIX) ? undefined : found;
     }),
+  },
+  {
+    name: 'takeover-forgets-receipts',
+    bug: 'a takeover that deletes no receipt forgets which ones were deleted before',
+    patchTabs: patch(
+      SharedData.prototype,
+      'commit',
+      (commit) =>
+        (instructions, ...rest) =>
+          commit(instructions.some(isDeletion) ? instructions : instructions.map(withoutDeletions), ...rest),
+    ),
   },
   {
     name: 'timer-early',
@@ -81,6 +106,15 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
     name: 'clock-of-own-date',
     bug: 'a reloaded tab starts the time from the date of its device',
     patchTabs: patch(SharedClock.prototype, 'set', (set) => () => set(0)),
+  },
+  {
+    name: 'clock-timers-pile-up',
+    bug: 'a request for the time starts a timer for the next one, and does not cancel the running timer',
+    patchTabs: patch(SharedClock.prototype, 'ask', (ask, sharedClock) => () => {
+      const { clock } = Reflect.get(sharedClock, 'deps') as { readonly clock: Clock };
+      clock.after(20_000, ask);
+      ask();
+    }),
   },
   {
     name: 'numbers-before-commit',

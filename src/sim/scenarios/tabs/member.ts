@@ -1,6 +1,7 @@
 import { ClusterError, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
 import { App } from '../../workload/app.ts';
 import { commonCauses } from '../../workload/error-causes.ts';
+import type { HealedTab } from '../../workload/tab-comeback.ts';
 import { partsOf } from '../../workload/tab-parts.ts';
 import { reportTransitions } from '../../workload/transitions.ts';
 import { Person } from './person.ts';
@@ -31,4 +32,8 @@ export abstract class MemberPerson extends Person<Cluster> {
     });
     start(this.app);
   }
+}
+
+export function healedTabsOf(members: readonly MemberPerson[]): HealedTab[] {
+  return members.flatMap(({ name, tab, app }) => (app === null ? [] : { name, tab, cluster: app.cluster }));
 }

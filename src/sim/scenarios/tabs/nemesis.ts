@@ -1,5 +1,5 @@
 import { configurationInForce } from '../../../core/raft/state.ts';
-import type { ScheduledFault, TAB_FAULT_KINDS } from '../../common/fault-kinds.ts';
+import type { ScheduledFault, SERIES_FAULT_KIND, TAB_FAULT_KINDS } from '../../common/fault-kinds.ts';
 import type { Person } from './person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import type { TabNetwork } from '../../platform/network.ts';
@@ -21,10 +21,18 @@ export interface FaultTargets {
 /** How long `close-while-joint` waits for a joint configuration, and how often it polls. */
 const JOINT_MS = { limit: 3000, poll: 5 };
 
-export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number], Inject> = {
+export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number] | typeof SERIES_FAULT_KIND, Inject> = {
   offline: ({ tab: { browser } }) => {
     browser.isOffline = true;
     return () => (browser.isOffline = false);
+  },
+  // An outage through which all pages stay open.
+  'all-offline': (_user, _fault, { users }) => {
+    const setOffline = (isOffline: boolean): void => {
+      for (const { tab } of users) tab.browser.isOffline = isOffline;
+    };
+    setOffline(true);
+    return () => setOffline(false);
   },
   'link-reset': ({ tab }, _, { network }) => {
     network.links.reset(tab.page);

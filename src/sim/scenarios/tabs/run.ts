@@ -1,16 +1,9 @@
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
-import {
-  APP_FAULT_KINDS,
-  PATH_FAULT_KINDS,
-  TAB_FAULT_KINDS,
-  TIMING_FAULT_KINDS,
-  type ScheduledFault,
-} from '../../common/fault-kinds.ts';
+import type { ScheduledFault } from '../../common/fault-kinds.ts';
 import { drawFaults, hasActions } from '../../common/schedule.ts';
-import { INJECT_ON_APPS } from './app-faults.ts';
-import { INJECT, type FaultTargets } from './nemesis.ts';
-import { INJECT_ON_PATHS } from './path-faults.ts';
-import { INJECT_ON_TIMING } from './timing-faults.ts';
+import { INJECTS } from './injects.ts';
+import { healedTabsOf } from './member.ts';
+import type { FaultTargets } from './nemesis.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
@@ -18,6 +11,7 @@ import { checkClock, timeOfLeader } from '../../workload/clock-client.ts';
 import { updateHotKey } from '../../workload/hot-key.ts';
 import { Ledger } from '../../actions/ledger.ts';
 import { Referee } from '../../workload/referee.ts';
+import { checkTabComeback, type IdleTab } from '../../workload/tab-comeback.ts';
 import { Tokens } from '../../workload/tokens.ts';
 import { TrueTime } from '../../workload/true-time.ts';
 import { drawNetwork, MEMBER_NAMES, ScenarioRunner } from './scenario-runner.ts';
@@ -28,6 +22,8 @@ import { VoteChecks } from './vote-checks.ts';
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
 const LOCAL_MS = 20;
+/** Two of the page's timers are those of clients. Actions have one more. */
+const IDLE: IdleTab = { pageTimers: 3, listeners: 2, sockets: 1, workerTimers: 5 };
 
 /** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */
 export async function runTabs(options: SeedOptions): Promise<RunResult> {
@@ -128,6 +124,8 @@ class TabRun implements FaultTargets {
     this.#checkCopies();
     const { requests } = referee.oracle.latest;
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
+    const idle = { ...IDLE, pageTimers: IDLE.pageTimers + Number(this.gathering.hasActions) };
+    await referee.time.run(checkTabComeback(referee, this.network, healedTabsOf(this.users), idle));
   }
 
   /** The faults have healed. So the clocks must agree, the timers must have fired, and each tab must get its turn. */
@@ -169,9 +167,8 @@ class TabRun implements FaultTargets {
 
   #inject(fault: ScheduledFault, page?: Thread): void {
     const { referee, users } = this;
-    const kind = [...TAB_FAULT_KINDS, ...PATH_FAULT_KINDS, ...APP_FAULT_KINDS, ...TIMING_FAULT_KINDS].find(
-      (known) => known === fault.kind,
-    );
+    const { kind } = fault;
+    const inject = INJECTS[kind];
     const leader = users.find(({ app }) => app?.cluster.status.role === 'leader');
     const holder = users.find(({ app }) => app !== null && app.heldLocks > 0);
     // Half of the faults hit a tab that holds a lock. It keeps the lock for longer than the fault lasts.
@@ -180,9 +177,8 @@ class TabRun implements FaultTargets {
     const chosen = page === undefined ? drawn : users.find(({ tab }) => tab.page === page);
     // Only one voter may lose its data, or the cluster would lose its quorum permanently.
     const user = kind !== 'storage-cleared' ? chosen : this.#keepsVoters ? this.#everybody[1] : undefined;
-    if (kind === undefined || user === undefined) return;
+    if (inject === undefined || user === undefined) return;
     if (user === holder && user.app !== null) user.app.busyUntil = referee.time.now + fault.forMs + 1500;
-    const inject = { ...INJECT, ...INJECT_ON_PATHS, ...INJECT_ON_APPS, ...INJECT_ON_TIMING }[kind];
     this.runner.strike(fault, user, () => inject(user, fault, this));
   }
 }

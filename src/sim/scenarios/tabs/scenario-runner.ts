@@ -1,7 +1,8 @@
 import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
 import type { ScheduledFault } from '../../common/fault-kinds.ts';
-import { TABS_BUSY_MS } from '../../common/schedule.ts';
+import { FaultTimetable } from '../../common/fault-timetable.ts';
+import { hasUnevenLinks, TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { RunResult } from '../../invariants/result.ts';
 import type { SimNetworkOptions, TabNetwork } from '../../platform/network.ts';
 import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
@@ -15,12 +16,14 @@ export const MEMBER_NAMES = 'ABCDEFGH';
 const RECOVERY_MS = 45_000;
 /** The clients go on for this long after the last fault has ended. */
 const AFTER_FAULTS_MS = 2000;
+/** With uneven links, the slowest one takes at least this much longer than the fastest. */
+const UNEVEN_MS = 60;
 
 /** The course of a run of whole tabs, with or without guests: the cluster forms, faults strike, and the members recover. */
 export class ScenarioRunner {
   /** How often each kind has struck. */
   readonly #faults = new Map<string, number>();
-  #lastEndMs = 0;
+  readonly #timetable: FaultTimetable;
 
   constructor(
     private readonly referee: Referee,
@@ -28,6 +31,7 @@ export class ScenarioRunner {
     /** The members that have not quit. */
     private readonly members: () => readonly MemberPerson[],
   ) {
+    this.#timetable = new FaultTimetable(referee.time.scheduler);
     referee.limits = network.options.limits ?? {};
     referee.note('limits', JSON.stringify(referee.limits));
   }
@@ -44,12 +48,11 @@ export class ScenarioRunner {
   /** Lets the clients work until all faults have ended. `inject` chooses whom a fault hits, and calls `strike`. */
   async runFaults(schedule: readonly ScheduledFault[], inject: ChooseVictim): Promise<void> {
     const aims = new FaultAims(this.referee, this.network, inject);
-    for (const fault of schedule)
-      this.referee.time.after(fault.atMs, () => (fault.aim === undefined ? inject(fault) : aims.add(fault)));
+    this.#timetable.plan(schedule, (fault) => (fault.aim === undefined ? inject(fault) : aims.add(fault)));
     const lastStart = Math.max(TABS_BUSY_MS, ...schedule.map(({ atMs }) => atMs));
     await this.advance(lastStart);
     await this.advance(RECOVERY_MS, () => aims.isIdle);
-    await this.advance(Math.max(0, this.#lastEndMs + AFTER_FAULTS_MS - this.referee.time.now));
+    await this.advance(Math.max(0, this.#timetable.lastEndMs + AFTER_FAULTS_MS - this.referee.time.now));
     this.referee.isBusy = false;
   }
 
@@ -59,9 +62,7 @@ export class ScenarioRunner {
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
     referee.note('fault', `${kind} of ${victim.name} for ${forMs} ms`);
     referee.onFault(forMs, kind);
-    this.#lastEndMs = Math.max(this.#lastEndMs, referee.time.now + forMs);
-    const end = begin();
-    if (end !== null) referee.time.after(forMs, end);
+    this.#timetable.during(forMs, begin());
   }
 
   /** Reloads the tabs that have stopped, and `alsoReloaded`. Then all members must become ready. */
@@ -119,7 +120,8 @@ export function drawNetwork(
     seed,
     ...drawLimits(seed, config, limits),
     portMs: [0, nextFraction(random) < 0.5 ? 2 : 30],
-    networkMs: [1, nextInteger(random, 2, 60)],
+    networkMs: [1, nextInteger(random, 2, 60) + (hasUnevenLinks(seed) ? UNEVEN_MS : 0)],
+    hasUnevenLinks: hasUnevenLinks(seed),
     diskMs: [1, nextInteger(random, 2, 30)],
   };
 }

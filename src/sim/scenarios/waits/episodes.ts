@@ -24,6 +24,8 @@ const REST: Limit = { floorMs: 10_000, roundTrips: 12 };
 export class Episodes {
   readonly counts = new Map<string, number>();
   readonly #stopwatch: Stopwatch;
+  /** One episode in three repeats it. */
+  #lastKind: Kind | null = null;
 
   constructor(private readonly room: WaitRoom) {
     this.#stopwatch = new Stopwatch(room);
@@ -31,7 +33,9 @@ export class Episodes {
 
   async play(): Promise<void> {
     const { room } = this;
-    const kind = room.pick([...EPISODE_KINDS, 'step-for-one', 'step-for-all'] as const);
+    const drawn = room.pick([...EPISODE_KINDS, 'step-for-one', 'step-for-all'] as const);
+    const kind = room.pick([drawn, drawn, this.#lastKind ?? drawn]);
+    this.#lastKind = kind;
     const person = room.pick(kind === 'departure' ? room.members : room.people);
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     room.referee.note('fault', `${kind} of ${person.name}`);

@@ -1,10 +1,13 @@
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
+import { checkTabComeback, type IdleTab } from '../../workload/tab-comeback.ts';
 import { Episodes, EPISODE_KINDS } from './episodes.ts';
 import { ROUND_TRIPS } from './limits.ts';
 import { WaitRoom } from './room.ts';
 
 const EPISODES = 3;
 const LIMIT_MS = 3_600_000;
+/** A member has a second socket for its guests. */
+const IDLE: IdleTab = { pageTimers: 3, listeners: 3, sockets: 2, workerTimers: 6 };
 
 export const MUST_HAPPEN_IN_WAITS = [
   ...EPISODE_KINDS,
@@ -22,6 +25,11 @@ export async function runWaits({ seed, nodes, mutant, narrate }: SeedOptions): P
     await room.form();
     await episodes.rest();
     for (let count = 0; count < EPISODES; count += 1) await episodes.play();
+    const tabs = room.people.map(({ name, tab, opening }) => {
+      const cluster = opening !== null && 'invite' in opening.cluster ? opening.cluster : null;
+      return { name, tab, cluster };
+    });
+    await checkTabComeback(referee, room.network, tabs, IDLE);
   };
   await referee.play(playAll, mutant, LIMIT_MS);
   return referee.resultOf({

@@ -1,0 +1,93 @@
+import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import { checkComeback, levelsIn, levelsOfReplica, type Level } from '../invariants/comeback.ts';
+import type { TabNetwork } from '../platform/network.ts';
+import type { SimTab } from '../platform/tab.ts';
+import type { Referee } from './referee.ts';
+import { partsOf } from './tab-parts.ts';
+
+const LIMIT_MS = 90_000;
+/** No interval of the library is a multiple of this, so the polls meet each of its phases. */
+const POLL_MS = 53;
+
+/** What an idle tab holds. It depends on the features that a kind of run uses, and not on the number of tabs. */
+export interface IdleTab {
+  /** Each socket has a further timer, and two further listeners. */
+  readonly pageTimers: number;
+  readonly listeners: number;
+  readonly sockets: number;
+  readonly workerTimers: number;
+}
+
+export interface HealedTab {
+  readonly name: string;
+  readonly tab: SimTab;
+  /** Null: the tab is a guest's. */
+  readonly cluster: Cluster | null;
+}
+
+/** Each member must write, and each tab must become idle. The check waits in virtual time, and does not move it. */
+export async function checkTabComeback(
+  referee: Referee,
+  network: TabNetwork,
+  tabs: readonly HealedTab[],
+  idle: IdleTab,
+): Promise<void> {
+  if (referee.violation !== null || tabs.length === 0) return;
+  endLastingFaults(network, tabs);
+  const { time } = referee;
+  const deadline = time.now + LIMIT_MS;
+  const left = await checkComeback({
+    work: async () => (await Promise.all(tabs.map(write))).flat(),
+    levels: () => tabs.flatMap((each) => levelsIn(each.name, levelsOfTab(each, tabs, network, idle))),
+    pause: () => time.sleep(POLL_MS).then(() => time.now < deadline),
+  });
+  referee.note('came back');
+  referee.check(left.length === 0, 'comesBack', left.join('; '));
+}
+
+/** Some faults of the network have no end of their own. */
+function endLastingFaults({ links }: TabNetwork, tabs: readonly HealedTab[]): void {
+  links.paths.unblockDirect();
+  for (const { tab } of tabs) {
+    tab.browser.blocked.clear();
+    tab.browser.extraDelayMs = 0;
+  }
+}
+
+/** Returns the failure, if there is one. */
+async function write({ name, cluster }: HealedTab): Promise<string[]> {
+  try {
+    await cluster?.put('comeback', name, { timeoutMs: LIMIT_MS });
+    return [];
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    return [`${name} cannot write: ${error.message}`];
+  }
+}
+
+function levelsOfTab(
+  { tab, cluster }: HealedTab,
+  all: readonly HealedTab[],
+  { links }: TabNetwork,
+  idle: IdleTab,
+): Level[] {
+  const { page, workers, browser } = tab;
+  const sockets = [...links.sockets].filter((socket) => socket.page === page && !socket.hasEnded).length;
+  const connections = [...links.connections.values()].filter((connection) => connection.page === page);
+  const present = new Set(all.flatMap((each) => each.tab.worker?.replica?.raft.id ?? []));
+  return [
+    { what: 'timers of the page', now: page.timers, idle: idle.pageTimers + sockets },
+    { what: 'listeners', now: tab.listeners, idle: idle.listeners + 2 * sockets },
+    { what: 'sockets', now: sockets, idle: idle.sockets },
+    { what: 'WebRTC connections', now: connections.length, idle: all.length - 1 },
+    { what: 'workers', now: workers.length, idle: Math.max(1, browser.storage.members.length) },
+    {
+      what: 'calls that are held back',
+      now: Number(cluster !== null && partsOf(cluster).data.calls.isHolding),
+    },
+    ...workers.flatMap(({ thread, replica }) => [
+      { what: 'timers of a worker', now: thread.timers, idle: idle.workerTimers },
+      ...(replica === null ? [] : levelsOfReplica(replica, present)),
+    ]),
+  ];
+}

@@ -1,0 +1,49 @@
+import { checkComeback, COMES_BACK, levelsIn, levelsOfReplica, type Level } from '../invariants/comeback.ts';
+import type { Violation } from '../invariants/invariants.ts';
+import type { SimNode } from '../nodes/node.ts';
+import { nameOf, type World } from './world.ts';
+import { EMPTY_WRITE } from './world-run.ts';
+
+const LIMIT_MS = 60_000;
+const POLL_MS = 50;
+/** The ticks, and the renewal of a lease. */
+const IDLE_TIMERS = 2;
+
+/** Ends the last fault of a run of nodes. Then each node must write, and become idle. */
+export async function checkWorldComeback(world: World): Promise<Violation | null> {
+  const { scheduler, invariants } = world;
+  const deadline = scheduler.now + LIMIT_MS;
+  const served = (): SimNode[] => world.members().filter((node) => world.isServed(node));
+  const pause = async (): Promise<boolean> => {
+    await world.runUntil(scheduler.now + POLL_MS);
+    return invariants.violation === null && scheduler.now < deadline;
+  };
+  const work = async (): Promise<string[]> => {
+    const writes = new Map<SimNode, string>();
+    const failing = (): SimNode[] => served().filter((node) => writes.get(node) !== 'ok');
+    do {
+      for (const node of failing().filter((each) => writes.get(each) !== 'pending')) {
+        writes.set(node, 'pending');
+        node.driver.request(EMPTY_WRITE, 1000, ({ outcome }) => writes.set(node, outcome));
+      }
+    } while ((await pause()) && failing().length > 0);
+    return failing().map(({ id }) => `${nameOf(id)} cannot write`);
+  };
+
+  world.nemesis.endLastingFaults();
+  // A real node ends with its page.
+  for (const node of world.members()) if (world.coordination?.hasEndedPageOf(node) === true) node.restart();
+  const left = await checkComeback({ work, pause, levels: () => levelsOf(served()) });
+  if (left.length > 0) invariants.violate(COMES_BACK, left.join('; '));
+  return invariants.violation;
+}
+
+function levelsOf(nodes: readonly SimNode[]): Level[] {
+  const present = new Set(nodes.map(({ id }) => id));
+  return nodes.flatMap(({ id, replica, process }) =>
+    levelsIn(nameOf(id), [
+      ...levelsOfReplica(replica, present),
+      { what: 'timers', now: process.timers, idle: IDLE_TIMERS },
+    ]),
+  );
+}

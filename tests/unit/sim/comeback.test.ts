@@ -1,0 +1,120 @@
+import { describe, expect, it } from 'vitest';
+import { checkComeback, COMES_BACK, type Level } from '../../../src/sim/invariants/comeback.ts';
+import { Referee } from '../../../src/sim/workload/referee.ts';
+import { checkTabComeback } from '../../../src/sim/workload/tab-comeback.ts';
+import { checkWorldComeback } from '../../../src/sim/world/world-comeback.ts';
+import { createWorld } from '../../../src/sim/world/world-run.ts';
+import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
+
+/** A system that has these levels, one list after each pause. */
+function check(moments: Level[][], failures: string[] = []) {
+  let at = 0;
+  return checkComeback({
+    work: () => Promise.resolve(failures),
+    levels: () => moments[at] ?? [],
+    pause: () => Promise.resolve((at += 1) < moments.length),
+  });
+}
+
+const levels = (queue: number, timers: number): Level[] => [
+  { what: 'queue', now: queue },
+  { what: 'timers', now: timers, idle: 2 },
+];
+
+it('a system has come back if each level has been idle once', async () => {
+  expect(await check([levels(1, 2), levels(0, 3)])).toEqual([]);
+});
+
+it('the check names the work that fails, and each level that stays high', async () => {
+  expect(await check([levels(0, 0)], ['no write'])).toEqual(['no write']);
+  expect(await check([levels(5, 4), levels(1, 3)])).toEqual([
+    'queue: 1, and 0 when idle',
+    'timers: 3, and 2 when idle',
+  ]);
+});
+
+describe('a run of nodes', () => {
+  async function createCalmWorld() {
+    const world = createWorld({ seed: 1, nodes: 3, algorithm: 'raft', mutant: null, faults: [] });
+    await world.runUntil(3000);
+    for (const client of world.clients) client.stop();
+    const [first = expect.unreachable(), second = expect.unreachable()] = world.members();
+    return { world, first, second };
+  }
+
+  it('brings back a node that has crashed for good, and one that is cut off', async () => {
+    const { world, first, second } = await createCalmWorld();
+    first.crashForGood();
+    world.nemesis.cut((from) => from === second.id);
+    expect([await checkWorldComeback(world), first.isUp]).toEqual([null, true]);
+  });
+
+  it('fails if a node keeps timers', async () => {
+    const { world, first } = await createCalmWorld();
+    for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
+    expect(await checkWorldComeback(world)).toEqual({
+      invariant: COMES_BACK,
+      detail: 'timers in A: 3, and 2 when idle',
+    });
+  });
+
+  it('fails if the nodes cannot write', async () => {
+    const { world, first, second } = await createCalmWorld();
+    for (const { driver } of [first, second]) driver.pause();
+    expect((await checkWorldComeback(world))?.detail).toMatch(
+      /^A cannot write; B cannot write; C cannot write/,
+    );
+  });
+});
+
+describe('a run of whole tabs', () => {
+  const IDLE = { pageTimers: 1, listeners: 2, sockets: 1, workerTimers: 3 };
+  const never = (): void => undefined;
+
+  it.each<[string, (second: OpenTab, tabs: SimTabs) => unknown, RegExp | null]>([
+    ['direct paths were blocked', ({ tab }, { links }) => links.paths.blockDirect(tab.browser), null],
+    ['a page keeps a timer', ({ tab }) => tab.page.after(1e6, never), /^timers of the page in 1: 3,/],
+    [
+      'a worker keeps a timer',
+      ({ tab }) => tab.worker?.thread.after(1e6, never),
+      /^timers of a worker in 1: 4,/,
+    ],
+    [
+      'a page keeps a listener',
+      ({ tab }) => tab.browser.listen(tab.page, 'online', never),
+      /^listeners in 1: 5,/,
+    ],
+    [
+      'a page keeps a socket',
+      ({ tab }, { links }) => links.webOf(tab.page, tab.browser).openSocket(''),
+      /^sockets in 1: 2,/,
+    ],
+    [
+      'a page keeps a connection',
+      ({ tab }, { links }) => links.webOf(tab.page, tab.browser).createConnection({}),
+      /^WebRTC connections in 1: 2,/,
+    ],
+    [
+      'a lock stays held',
+      ({ cluster }) => cluster.locks.request('job', () => new Promise(never)),
+      /lock requests in 1: 1,/,
+    ],
+    ['a tab cannot write', ({ cluster }) => cluster.close(), /^1 cannot write: .*closed/],
+  ])('is judged if %s', (_, leave, detail) =>
+    inTabs(async (tabs) => {
+      const all = await tabs.gather('ab');
+      void leave(all[1], tabs);
+      await tabs.sleep(1000);
+      const referee = new Referee(tabs.time);
+      await checkTabComeback(
+        referee,
+        tabs,
+        all.map((each, at) => ({ ...each, name: `${at}` })),
+        IDLE,
+      );
+      expect(referee.violation).toEqual(
+        detail && { invariant: COMES_BACK, detail: expect.stringMatching(detail) as string },
+      );
+    })(),
+  );
+});

@@ -1,0 +1,77 @@
+import { expect, it } from 'vitest';
+import { SEED_RANGES } from '../../../mutate/coverage/seed-ranges.ts';
+import { drawSeries } from '../../../src/sim/common/fault-series.ts';
+import { ACTION_TRANSITIONS, TAB_TRANSITIONS } from '../../../src/sim/common/fault-kinds.ts';
+import { drawFaults, drawMix, hasSeries } from '../../../src/sim/common/schedule.ts';
+import { TabNetwork } from '../../../src/sim/platform/network.ts';
+import { drawNetwork } from '../../../src/sim/scenarios/tabs/scenario-runner.ts';
+
+const sweptSeedsOf = (wanted: string): number[] =>
+  SEED_RANGES.filter(({ algorithm }) => algorithm === wanted).flatMap(({ from, seeds }) =>
+    Array.from({ length: seeds }, (_, at) => from + at),
+  );
+
+it('at least half of the swept seeds of nodes have the rules of an app, and some have those of the lab', () => {
+  const seeds = sweptSeedsOf('both');
+  const ofApps = seeds.filter((seed) => drawMix(seed, null, 'raft').hasAppRules);
+  expect(ofApps.length).toBeGreaterThanOrEqual(seeds.length / 2);
+  expect(ofApps.length).toBeLessThan(seeds.length);
+});
+
+it.each(['tabs', 'guests'] as const)(
+  'the swept seeds of %s repeat takeovers and outages after their other faults, with recovery in between',
+  (algorithm) => {
+    const kinds = sweptSeedsOf(algorithm)
+      .filter(hasSeries)
+      .map((seed) => {
+        const faults = drawFaults(seed, algorithm);
+        const rounds = faults.slice(-3);
+        for (const { atMs, kind } of rounds) {
+          const earlier = faults.filter((each) => each.atMs < atMs && each.forMs < 10_000);
+          expect(Math.max(...earlier.map((each) => each.atMs + each.forMs))).toBeLessThanOrEqual(atMs - 3000);
+          expect(kind).toBe(rounds[0]?.kind);
+        }
+        return rounds[0]?.kind;
+      });
+    expect(kinds).toEqual(expect.arrayContaining(['leader-closes', 'all-offline']));
+  },
+);
+
+it('in most series, one tab is absent until the last round ends, if possible from the middle of a call on', () => {
+  const seeds = Array.from({ length: 40 }, (_, seed) => seed);
+  const absences = seeds.flatMap((seed) => {
+    const [first = expect.unreachable(), ...rest] = drawSeries(seed, 1000, ACTION_TRANSITIONS);
+    if (first.aim === undefined) return [];
+    const last = rest.at(-1) ?? first;
+    expect([first.aim, first.atMs + first.forMs]).toEqual(['action-call', last.atMs + last.forMs]);
+    expect(drawSeries(seed, 1000, TAB_TRANSITIONS)[0]).toEqual({
+      ...first,
+      aim: undefined,
+      strength: expect.any(Number) as number,
+    });
+    return first;
+  });
+  expect(absences.length).toBeGreaterThan(seeds.length / 2);
+  expect(absences.length).toBeLessThan(seeds.length);
+});
+
+it('in a third of the seeds, each link of a tab keeps a speed of its own, in both directions', () => {
+  const uneven = sweptSeedsOf('tabs')
+    .map((seed) => drawNetwork(seed, 3, false))
+    .filter(({ hasUnevenLinks }) => hasUnevenLinks);
+  expect(uneven.length).toBeGreaterThan(sweptSeedsOf('tabs').length / 4);
+  for (const options of uneven) {
+    const network = new TabNetwork(options);
+    const { paths } = network.links;
+    const [min, max] = options.networkMs;
+    const own = network.openTab().browser;
+    const links = Array.from({ length: 20 }, () => network.openTab().browser).map((other) =>
+      [1, 2, 3, 4].flatMap(() => [paths.arrivalBetween(own, other), paths.arrivalBetween(other, own)]),
+    );
+    links.push([1, 2, 3, 4].map(() => paths.arrivalAtServer(own)));
+    const spreadOf = (delays: number[]): number => Math.max(...delays) - Math.min(...delays);
+    for (const delays of links) expect(spreadOf(delays)).toBeLessThanOrEqual((max - min) / 10);
+    expect(spreadOf(links.flat())).toBeGreaterThan(50);
+    expect(links.flat().filter((delayMs) => delayMs < min || delayMs > max)).toEqual([]);
+  }
+});
