@@ -455,7 +455,8 @@ export class Mesh {
     // The page's lock shows at once that the page is gone. ICE takes half a minute.
     this.#local.onGone(page, () => {
       this.#here.delete(page);
-      this.#forget(remote);
+      // This page may have forgotten the other one meanwhile, and met it again.
+      this.#forget(this.#remotes.get(page) ?? remote);
     });
     if (!this.#listed.has(page) && !remote.isConnected) this.#neighbourhood.reach(remote, this.#joiningMs);
   }

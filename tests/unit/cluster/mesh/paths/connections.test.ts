@@ -187,6 +187,17 @@ describe('a page is forgotten, with its link,', () => {
     expect([a.peers, a.links.size]).toEqual([{ c: 'direct' }, 1]);
   });
 
+  it('once it closes in this browser, also if it has come back after its member greeted from another page', async () => {
+    const [a, b] = await connected({ browser: 'one' });
+    web.open('c', { memberId: memberOf('b') });
+    await web.pass(10_000);
+    expect(a.peers).toEqual({ b: 'direct', c: 'direct' });
+    b.end();
+    await web.pass(200);
+    expect([a.peers, a.links.size]).toEqual([{ c: 'direct' }, 1]);
+    expect(a.connections.filter(({ isClosed }) => !isClosed)).toHaveLength(1);
+  });
+
   it('if the server no longer lists it after a restart', async () => {
     web.hasPath = () => false;
     const [a, b] = await connected();
