@@ -4,7 +4,7 @@ import { runGuests } from './scenarios/guests/run.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { runTabs } from './scenarios/tabs/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
-import { checkWorldComeback } from './world/world-comeback.ts';
+import { checkIdleWorld } from './world/idle-world.ts';
 import { createWorld, playWorld } from './world/world-run.ts';
 
 /** Runs one seed. */
@@ -19,5 +19,5 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   // The result and its hash are those of the part that a link to the seed replays.
   const result = await playWorld(world, seed);
   if (result.violation !== null || result.isLost) return result;
-  return { ...result, violation: await checkWorldComeback(world) };
+  return { ...result, violation: await checkIdleWorld(world) };
 }

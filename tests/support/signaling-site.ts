@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, onTestFinished } from 'vitest';
+import { assert, expect, onTestFinished } from 'vitest';
 import type WebSocket from 'ws';
 import { createSignalingServer, type SignalingOptions, type SignalingServer } from '../../signaling/index.ts';
-import type { Server } from '../../signaling/server/server.ts';
-import { ServerWatch } from './signaling-comeback.ts';
+import { Server } from '../../signaling/server/server.ts';
+import { ServerWatch } from './idle-servers.ts';
 import { type Received, SignalingPeer } from './signaling-peer.ts';
 
 export const ROOM = 'room-0123456789abcdef';
@@ -21,7 +21,7 @@ function beginTest(): NonNullable<typeof current> {
   onTestFinished(async () => {
     current = null;
     try {
-      await begun.watch.expectComeback();
+      await begun.watch.expectIdle();
     } finally {
       for (const site of begun.sites) await site.close();
     }
@@ -33,7 +33,8 @@ function beginTest(): NonNullable<typeof current> {
 export async function startSite(options: SignalingOptions = {}): Promise<Site> {
   const http = createServer().listen(0, '127.0.0.1');
   current ??= beginTest();
-  const signaling = createSignalingServer({ ...options, server: http }) as Server;
+  const signaling = createSignalingServer({ ...options, server: http });
+  assert(signaling instanceof Server);
   await once(http, 'listening');
   const watched = { http, signaling, hasRedis: options.redis !== undefined, isClosed: false };
   const close = signaling.close.bind(signaling);

@@ -361,6 +361,8 @@ export class SimTab {
     });
     const endpoint = Object.assign(port1, { terminate });
     page.onEnd(() => endpoint.terminate());
+    // The promises of a page that has ended go on here, unlike in a browser.
+    if (!page.isAlive) terminate();
     return {
       worker: weakly(new WeakRef(endpoint)),
       failure: new Promise((resolve) => (onFailure = resolve)),

@@ -5,14 +5,21 @@ const HOT = 'hot';
 const WRITE_EVERY_MS = 20;
 /** Thirty round trips of the slowest direct link. */
 const TIMEOUT_MS = 4000;
+/** The longest delay of an uneven link may be twice as long, and all messages have it, not half of it on average. */
+const UNEVEN_TIMEOUT_MS = 4 * TIMEOUT_MS;
 
 /** One tab writes a key all the time. Another tab's `update` of that key must still get its turn. */
-export async function updateHotKey(writer: App<Cluster>, updater: App<Cluster>): Promise<void> {
+export async function updateHotKey(
+  writer: App<Cluster>,
+  updater: App<Cluster>,
+  hasUnevenLinks: boolean,
+): Promise<void> {
   const { referee } = updater;
   const state = { isUpdating: true };
+  const writes: Promise<unknown>[] = [];
   const write = async (): Promise<void> => {
     while (state.isUpdating) {
-      void writer.call(`put ${HOT}`, writer.cluster.put(HOT, writer.uniqueName()));
+      writes.push(writer.call(`put ${HOT}`, writer.cluster.put(HOT, writer.uniqueName())));
       await writer.page.sleep(WRITE_EVERY_MS);
     }
   };
@@ -24,9 +31,11 @@ export async function updateHotKey(writer: App<Cluster>, updater: App<Cluster>):
     return updater.name;
   };
   void write();
-  await updater.cluster.update(HOT, change, { timeoutMs: TIMEOUT_MS }).catch((error: unknown) => {
+  const timeoutMs = hasUnevenLinks ? UNEVEN_TIMEOUT_MS : TIMEOUT_MS;
+  await updater.cluster.update(HOT, change, { timeoutMs }).catch((error: unknown) => {
     referee.check(false, 'starves', `${updater.name} has tried ${attempts} times: ${String(error)}`);
   });
   state.isUpdating = false;
   if (attempts > 1) referee.note('update got its turn');
+  await Promise.all(writes);
 }

@@ -146,8 +146,10 @@ export async function stayPresent(app: App): Promise<void> {
   while (app.isOpen) {
     if (!isThere()) {
       referee.check(setAt === null || !referee.isCalmSince(setAt), 'ephemeral', `${key} is gone`);
-      setAt = referee.time.now;
-      await app.call(`put ${key}`, cluster.put(key, 'yes', { ephemeral: true }));
+      const calledAt = referee.time.now;
+      const result = await app.call(`put ${key}`, cluster.put(key, 'yes', { ephemeral: true }));
+      // A seed with a low limit of pending requests may reject the write without any fault.
+      setAt = result instanceof ClusterError ? null : calledAt;
     }
     await app.pause([500, 1000]);
   }

@@ -59,7 +59,7 @@ class CopyStory {
 
   async play(): Promise<void> {
     await this.#playFault();
-    await this.room.checkComeback(this.#life.hasEphemeralKeys);
+    await this.room.checkIdle(this.#life.hasEphemeralKeys);
   }
 
   async #playFault(): Promise<void> {

@@ -16,7 +16,7 @@ import type { Thread } from '../../platform/device/thread.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
 import { Referee } from '../../workload/referee.ts';
-import { checkTabComeback } from '../../workload/tab-comeback.ts';
+import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
@@ -231,13 +231,13 @@ export class DayRoom {
   }
 
   /** The last check of a run. A tab that says why it cannot write is left out. */
-  checkComeback(hasEphemeralKeys = false): Promise<void> {
+  checkIdle(hasEphemeralKeys = false): Promise<void> {
     const ready = this.visits.filter(({ cluster }) => cluster.status.phase === 'ready');
-    return checkTabComeback(this.referee, this.network, ready, {
+    return checkIdleTabs(this.referee, this.network, ready, {
       pageTimers: 1,
       listeners: 2,
-      // A tab also visits the rooms of its cluster's predecessors.
-      sockets: this.#invitations.size,
+      // A tab also has a socket for each predecessor of its cluster, and one for a fork.
+      sockets: this.#invitations.size + Number(this.#invitations.size > 1),
       workerTimers: hasEphemeralKeys ? 5 : 3,
     });
   }

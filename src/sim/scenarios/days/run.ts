@@ -29,7 +29,7 @@ export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Pr
   const judge = new Judge(room);
   const events = new Events(room, judge);
   const play = seed % 2 === 1 && room.people.length > 1 ? playOutage : playDays;
-  await referee.play(() => play(room, judge, events).then(() => room.checkComeback()), mutant, LIMIT_MS);
+  await referee.play(() => play(room, judge, events).then(() => room.checkIdle()), mutant, LIMIT_MS);
   return referee.resultOf({
     seed,
     elections: Math.max(1, ...room.replicas.map(({ raft }) => raft.term)) - 1,

@@ -20,7 +20,7 @@ import { TabNetwork } from '../../platform/network.ts';
 import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';
 import type { App } from '../../workload/app.ts';
 import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
-import { checkTabComeback, type IdleTab } from '../../workload/tab-comeback.ts';
+import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { TrueTime } from '../../workload/true-time.ts';
 import { RIGHTS } from './areas.ts';
 import { GuestEffects } from './guest-effects.ts';
@@ -143,7 +143,7 @@ class GuestRun {
     for (const check of referee.finalChecks) check();
     const guests = this.#present.map(({ name, tab }) => ({ name, tab, cluster: null }));
     const tabs = [...healedTabsOf(this.hosts), ...guests];
-    await referee.time.run(checkTabComeback(referee, this.#network, tabs, IDLE));
+    await referee.time.run(checkIdleTabs(referee, this.#network, tabs, IDLE));
     // Three of four runs end with a room that has a problem.
     const { seed } = this.options;
     const trouble = TROUBLES[seed % (TROUBLES.length + 1)];

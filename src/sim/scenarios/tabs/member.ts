@@ -1,7 +1,7 @@
 import { ClusterError, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
 import { App } from '../../workload/app.ts';
 import { commonCauses } from '../../workload/error-causes.ts';
-import type { HealedTab } from '../../workload/tab-comeback.ts';
+import type { HealedTab } from '../../workload/idle-tabs.ts';
 import { partsOf } from '../../workload/tab-parts.ts';
 import { reportTransitions } from '../../workload/transitions.ts';
 import { Person } from './person.ts';

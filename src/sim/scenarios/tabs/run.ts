@@ -11,7 +11,7 @@ import { checkClock, timeOfLeader } from '../../workload/clock-client.ts';
 import { updateHotKey } from '../../workload/hot-key.ts';
 import { Ledger } from '../../actions/ledger.ts';
 import { Referee } from '../../workload/referee.ts';
-import { checkTabComeback, type IdleTab } from '../../workload/tab-comeback.ts';
+import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { Tokens } from '../../workload/tokens.ts';
 import { TrueTime } from '../../workload/true-time.ts';
 import { drawNetwork, MEMBER_NAMES, ScenarioRunner } from './scenario-runner.ts';
@@ -22,7 +22,7 @@ import { VoteChecks } from './vote-checks.ts';
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
 const LOCAL_MS = 20;
-/** Two of the page's timers are those of clients. Actions have one more. */
+/** Two of the page's timers are those of clients. Actions add their tick, and one that watches over the reads which they keep making. */
 const IDLE: IdleTab = { pageTimers: 3, listeners: 2, sockets: 1, workerTimers: 5 };
 
 /** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */
@@ -124,8 +124,8 @@ class TabRun implements FaultTargets {
     this.#checkCopies();
     const { requests } = referee.oracle.latest;
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
-    const idle = { ...IDLE, pageTimers: IDLE.pageTimers + Number(this.gathering.hasActions) };
-    await referee.time.run(checkTabComeback(referee, this.network, healedTabsOf(this.users), idle));
+    const idle = { ...IDLE, pageTimers: IDLE.pageTimers + (this.gathering.hasActions ? 2 : 0) };
+    await referee.time.run(checkIdleTabs(referee, this.network, healedTabsOf(this.users), idle));
   }
 
   /** The faults have healed. So the clocks must agree, the timers must have fired, and each tab must get its turn. */
@@ -150,7 +150,7 @@ class TabRun implements FaultTargets {
     const writer = apps.at(0);
     const updater = apps.at(-1);
     if (gathering.hasActions && writer !== undefined && updater !== undefined)
-      work.push(updateHotKey(writer, updater));
+      work.push(updateHotKey(writer, updater, network.options.hasUnevenLinks === true));
     await referee.time.run(Promise.all(work));
   }
 

@@ -1,5 +1,5 @@
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
-import { checkTabComeback, type IdleTab } from '../../workload/tab-comeback.ts';
+import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { Episodes, EPISODE_KINDS } from './episodes.ts';
 import { ROUND_TRIPS } from './limits.ts';
 import { WaitRoom } from './room.ts';
@@ -29,7 +29,7 @@ export async function runWaits({ seed, nodes, mutant, narrate }: SeedOptions): P
       const cluster = opening !== null && 'invite' in opening.cluster ? opening.cluster : null;
       return { name, tab, cluster };
     });
-    await checkTabComeback(referee, room.network, tabs, IDLE);
+    await checkIdleTabs(referee, room.network, tabs, IDLE);
   };
   await referee.play(playAll, mutant, LIMIT_MS);
   return referee.resultOf({

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { Server } from '../../signaling/server/server.ts';
-import { checkComeback, levelsIn, type Level } from '../../src/sim/invariants/comeback.ts';
+import { checkIdle, levelsIn, type Level } from '../../src/sim/invariants/idle-levels.ts';
 import { GUEST, guestRoom, HOST } from './guest-room.ts';
 import { SignalingPeer } from './signaling-peer.ts';
 
@@ -38,7 +38,7 @@ export class ServerWatch {
   }
 
   /** Call it once the faults have ended, and the test's clients have been closed. */
-  async expectComeback(): Promise<void> {
+  async expectIdle(): Promise<void> {
     try {
       // The clients of the test free their places first.
       expect(await this.#check(() => Promise.resolve())).toEqual([]);
@@ -54,7 +54,7 @@ export class ServerWatch {
 
   #check(work: () => Promise<void>): Promise<readonly string[]> {
     let polls = 0;
-    return checkComeback({
+    return checkIdle({
       work: () => work().then(() => []),
       levels: () => this.#levels(),
       pause: () => sleep(POLL_MS, (polls += 1) < MAX_POLLS),

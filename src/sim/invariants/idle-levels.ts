@@ -28,7 +28,7 @@ export interface HealedSystem {
  * The work must succeed, and then each level must fall to its idle one. The levels need not be there at the same moment,
  * because an idle system still sends heartbeats. Returns what has not come back.
  */
-export async function checkComeback(system: HealedSystem): Promise<readonly string[]> {
+export async function checkIdle(system: HealedSystem): Promise<readonly string[]> {
   const failures = await system.work();
   if (failures.length > 0) return failures;
   let high = system.levels().filter(isHigh);
@@ -52,7 +52,11 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
     { what: 'pending requests', now: raft.requests.size },
     { what: 'pending commands', now: Math.max(0, session.lastSequence + 1 - session.lowestPending) },
     { what: 'lock requests', now: Number(locks.isUsed) },
-    { what: 'clients that wait for an entry', now: raft.waiters.size },
+    // The clients of a former leader wait until another entry has got the index of theirs.
+    {
+      what: 'clients that wait for an applied entry',
+      now: raft.waiters.where((_, at) => at <= raft.appliedIndex).length,
+    },
     { what: 'confirmed reads', now: raft.reads.confirmed.length },
     { what: 'entries that are not applied', now: raft.commitIndex - raft.appliedIndex },
     { what: 'writes to the disk', now: raft.disk.writes.length },

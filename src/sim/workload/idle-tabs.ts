@@ -1,5 +1,5 @@
 import { ClusterError, type Cluster } from '../../cluster/index.ts';
-import { checkComeback, levelsIn, levelsOfReplica, type Level } from '../invariants/comeback.ts';
+import { checkIdle, levelsIn, levelsOfReplica, type Level } from '../invariants/idle-levels.ts';
 import type { TabNetwork } from '../platform/network.ts';
 import type { SimTab } from '../platform/tab.ts';
 import type { Referee } from './referee.ts';
@@ -26,7 +26,7 @@ export interface HealedTab {
 }
 
 /** Each member must write, and each tab must become idle. The check waits in virtual time, and does not move it. */
-export async function checkTabComeback(
+export async function checkIdleTabs(
   referee: Referee,
   network: TabNetwork,
   tabs: readonly HealedTab[],
@@ -36,7 +36,7 @@ export async function checkTabComeback(
   endLastingFaults(network, tabs);
   const { time } = referee;
   const deadline = time.now + LIMIT_MS;
-  const left = await checkComeback({
+  const left = await checkIdle({
     work: async () => (await Promise.all(tabs.map(write))).flat(),
     levels: () => tabs.flatMap((each) => levelsIn(each.name, levelsOfTab(each, tabs, network, idle))),
     pause: () => time.sleep(POLL_MS).then(() => time.now < deadline),
@@ -57,7 +57,7 @@ function endLastingFaults({ links }: TabNetwork, tabs: readonly HealedTab[]): vo
 /** Returns the failure, if there is one. */
 async function write({ name, cluster }: HealedTab): Promise<string[]> {
   try {
-    await cluster?.put('comeback', name, { timeoutMs: LIMIT_MS });
+    await cluster?.put('recovered', name, { timeoutMs: LIMIT_MS });
     return [];
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { checkComeback, COMES_BACK, type Level } from '../../../src/sim/invariants/comeback.ts';
+import { checkIdle, COMES_BACK, type Level } from '../../../src/sim/invariants/idle-levels.ts';
 import { Referee } from '../../../src/sim/workload/referee.ts';
-import { checkTabComeback } from '../../../src/sim/workload/tab-comeback.ts';
-import { checkWorldComeback } from '../../../src/sim/world/world-comeback.ts';
+import { checkIdleTabs } from '../../../src/sim/workload/idle-tabs.ts';
+import { checkIdleWorld } from '../../../src/sim/world/idle-world.ts';
 import { createWorld } from '../../../src/sim/world/world-run.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
 
 /** A system that has these levels, one list after each pause. */
 function check(moments: Level[][], failures: string[] = []) {
   let at = 0;
-  return checkComeback({
+  return checkIdle({
     work: () => Promise.resolve(failures),
     levels: () => moments[at] ?? [],
     pause: () => Promise.resolve((at += 1) < moments.length),
@@ -46,13 +46,13 @@ describe('a run of nodes', () => {
     const { world, first, second } = await createCalmWorld();
     first.crashForGood();
     world.nemesis.cut((from) => from === second.id);
-    expect([await checkWorldComeback(world), first.isUp]).toEqual([null, true]);
+    expect([await checkIdleWorld(world), first.isUp]).toEqual([null, true]);
   });
 
   it('fails if a node keeps timers', async () => {
     const { world, first } = await createCalmWorld();
     for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
-    expect(await checkWorldComeback(world)).toEqual({
+    expect(await checkIdleWorld(world)).toEqual({
       invariant: COMES_BACK,
       detail: 'timers in A: 3, and 2 when idle',
     });
@@ -61,9 +61,7 @@ describe('a run of nodes', () => {
   it('fails if the nodes cannot write', async () => {
     const { world, first, second } = await createCalmWorld();
     for (const { driver } of [first, second]) driver.pause();
-    expect((await checkWorldComeback(world))?.detail).toMatch(
-      /^A cannot write; B cannot write; C cannot write/,
-    );
+    expect((await checkIdleWorld(world))?.detail).toMatch(/^A cannot write; B cannot write; C cannot write/);
   });
 });
 
@@ -91,7 +89,7 @@ describe('a run of whole tabs', () => {
     ],
     [
       'a page keeps a connection',
-      ({ tab }, { links }) => links.webOf(tab.page, tab.browser).createConnection({}),
+      ({ tab }, { links }) => links.webOf(tab.page, tab.browser).createConnection([]),
       /^WebRTC connections in 1: 2,/,
     ],
     [
@@ -106,7 +104,7 @@ describe('a run of whole tabs', () => {
       void leave(all[1], tabs);
       await tabs.sleep(1000);
       const referee = new Referee(tabs.time);
-      await checkTabComeback(
+      await checkIdleTabs(
         referee,
         tabs,
         all.map((each, at) => ({ ...each, name: `${at}` })),

@@ -1,4 +1,4 @@
-import { checkComeback, COMES_BACK, levelsIn, levelsOfReplica, type Level } from '../invariants/comeback.ts';
+import { checkIdle, COMES_BACK, levelsIn, levelsOfReplica, type Level } from '../invariants/idle-levels.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { nameOf, type World } from './world.ts';
@@ -10,7 +10,7 @@ const POLL_MS = 50;
 const IDLE_TIMERS = 2;
 
 /** Ends the last fault of a run of nodes. Then each node must write, and become idle. */
-export async function checkWorldComeback(world: World): Promise<Violation | null> {
+export async function checkIdleWorld(world: World): Promise<Violation | null> {
   const { scheduler, invariants } = world;
   const deadline = scheduler.now + LIMIT_MS;
   const served = (): SimNode[] => world.members().filter((node) => world.isServed(node));
@@ -33,7 +33,7 @@ export async function checkWorldComeback(world: World): Promise<Violation | null
   world.nemesis.endLastingFaults();
   // A real node ends with its page.
   for (const node of world.members()) if (world.coordination?.hasEndedPageOf(node) === true) node.restart();
-  const left = await checkComeback({ work, pause, levels: () => levelsOf(served()) });
+  const left = await checkIdle({ work, pause, levels: () => levelsOf(served()) });
   if (left.length > 0) invariants.violate(COMES_BACK, left.join('; '));
   return invariants.violation;
 }
