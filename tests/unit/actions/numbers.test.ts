@@ -101,6 +101,9 @@ it(
     const [, { run, valueOf }] = await threeWith(tabs, () => APP);
     await run('copyIn', 500);
     await Promise.all(Array.from({ length: 20 }, (_, version) => run('save', version)));
-    expect(await valueOf('copy')).toMatchObject({ version: 8 });
+    // Each save takes a round trip of 200 ms. They run until the timer is due, at most 500 ms, and for about a second more.
+    const { version } = (await valueOf('copy')) as { version: number };
+    expect(version).toBeGreaterThanOrEqual(5);
+    expect(version).toBeLessThanOrEqual(9);
   }, FAR),
 );

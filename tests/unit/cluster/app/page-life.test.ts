@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { PageLife } from '../../../../src/cluster/app/page-life.ts';
-import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
+import { inTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const SUSPENDED_MS = 1000;
 const PAUSED = { phase: 'starting', hasQuorum: false, message: expect.stringContaining('hidden') as unknown };
@@ -105,6 +105,7 @@ it(
     phone.tab.suspend(10_000);
     await leaving;
     await laptop.cluster.put('dish', 'Salad');
+    expect(votersIn(laptop)).toBe('B');
   }),
 );
 

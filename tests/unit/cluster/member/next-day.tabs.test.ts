@@ -299,6 +299,12 @@ describe('a hand-over', () => {
       c.tab.reload();
       await tabs.sleep(1500);
       await Promise.all([a.cluster.leave(), b.cluster.leave()]);
+      // They could hand nothing over, so the third needs them back.
+      const returned = await tabs.open(c.tab);
+      await tabs.until(() => returned.cluster.status.outage?.cause === 'others-left');
+      expect(votersIn(returned)).toBe('ABC');
+      for (const { tab } of [a, b]) await tabs.open(tab);
+      await returned.cluster.put('dish', 'Salad', { timeoutMs: 30_000 });
     }),
   );
 

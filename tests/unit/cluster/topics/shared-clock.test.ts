@@ -273,7 +273,12 @@ it.each([0, 60, 120, 180])(
       tab.browser.sleep();
       await tabs.sleep(3000);
       tab.browser.wake();
-      await tabs.sleep(400);
+      // The old response would make the tab sure of a time that is three seconds behind, until the next response.
+      for (let waitedMs = 0; waitedMs < 400; waitedMs += 10) {
+        await tabs.sleep(10);
+        const spreadMs = spreadOf(all);
+        if (partsOf(cluster).sharedClock.isSure) expect(spreadMs).toBeLessThan(100);
+      }
       expect(spreadOf(all)).toBeLessThan(100);
     }, FAR)(),
 );
