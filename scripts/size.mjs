@@ -11,21 +11,18 @@ import { reportUsageError, USAGE_STATUS } from '../src/tools/common/usage-error.
 
 const KB = 1024;
 /**
- * The size of each part, in KB, when it was last set here. Each part has a separate limit, so that one part's savings
- * cannot hide another's growth. A change that makes a part grow by more than `ROOM` also sets its new size here, in the
- * same commit.
+ * The budget of the release, in KB. It does not follow the code: a change that does not fit must save elsewhere. The library
+ * and its worker share one budget, because an app loads both.
  */
-const USUAL_KB = {
-  page: 120.0,
-  worker: 106.4,
-  both: 225.7,
-  library: 88.2,
-  'library worker': 84.8,
-  'OPFS on demand': 11.1,
-  actions: 14.8,
-  guest: 31.5,
+const BUDGET_KB = {
+  page: 126,
+  worker: 112,
+  both: 237,
+  'library and worker': 186,
+  'OPFS on demand': 12,
+  actions: 16,
+  guest: 33,
 };
-const ROOM = 1.05;
 const ROOT = join(import.meta.dirname, '..');
 
 const HELP = `Usage: npm run size [-- --json]
@@ -34,7 +31,8 @@ Measures the size of the lab's page and of the library, minified and compressed 
 with everything that it loads at first: its scripts, their static imports and its node's worker. The library
 counts with the module that an app imports and the worker of its node. That worker loads one more file for
 a member in OPFS, which is listed apart, and so are the add-on for actions and tabraft/guest. Fails if a
-part is more than ${Math.round((ROOM - 1) * 100)} % larger than when its limit was set.
+part exceeds its budget. The library and its worker share ${BUDGET_KB['library and worker']} KB, so the limit of each is what the
+other one leaves.
 
   --json   print JSON: parts with their limits, and files with their sizes, in bytes
   --help   print this text`;
@@ -128,10 +126,12 @@ function report(pageFiles, libraryFiles) {
     actions,
     guest,
   };
-  const parts = Object.entries(USUAL_KB).map(([part, usual]) => ({
+  const shared = BUDGET_KB['library and worker'] * KB;
+  const limits = { library: shared - libraryWorker, 'library worker': shared - library };
+  const parts = Object.entries(sizes).map(([part, gzip]) => ({
     part,
-    gzip: sizes[part],
-    limit: Number((usual * ROOM).toFixed(1)) * KB,
+    gzip,
+    limit: limits[part] ?? BUDGET_KB[part] * KB,
   }));
   const files = [...pageFiles, ...libraryFiles];
   if (options.json) {
