@@ -1,38 +1,23 @@
 import { defineConfig } from '@playwright/test';
+import { E2E_GROUPS, patternsOf } from './scripts/testing/groups.mjs';
 import { LAUNCH } from './tests/e2e/support/launch.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
+import { meterPlaywright } from './tests/e2e/support/meter-playwright.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
 
 pinFonts();
-
-/** These tests mostly wait for the timers of a cluster or of the browser. They use little CPU. */
-const WAITING = [
-  'background',
-  'clocks',
-  'departures',
-  'fake-clock',
-  'faults',
-  'join',
-  'lead',
-  'locks',
-  'loopback',
-  'network',
-  'network-permission',
-  'new-version',
-  'slow',
-].map((name) => `**/${name}.e2e.ts`);
+meterPlaywright();
 
 // Playwright sets FORCE_COLOR in its workers. Beside NO_COLOR, each Node that a test starts would print a warning.
 delete process.env['NO_COLOR'];
 
 export default defineConfig({
   testDir: 'tests/e2e',
-  // Two busy tests and one that waits leave a machine with two cores enough.
-  workers: 3,
-  projects: [
-    { name: 'waiting', testMatch: WAITING, workers: 1 },
-    { name: 'busy', testMatch: '**/*.e2e.ts', testIgnore: WAITING, workers: 2 },
-  ],
+  workers: Object.values(E2E_GROUPS).reduce((sum, { workers }) => sum + workers, 0),
+  projects: Object.entries(E2E_GROUPS).map(([name, { workers }]) => {
+    const { include, exclude } = patternsOf(name, 'e2e');
+    return { name, testMatch: include, testIgnore: exclude, workers };
+  }),
   // A retry would hide a race; machines are slow and shared, so limits are generous.
   retries: 0,
   timeout: 180_000,

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectConfiguration } from 'vitest/config';
 import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
-import { GROUPS, type TestGroup } from './scripts/testing/groups.mjs';
+import { GROUPS, patternsOf, type TestGroup } from './scripts/testing/groups.mjs';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
@@ -16,11 +16,12 @@ const LARGE_HEAP = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--i
 /** Each test file gets a new frame, which ends before V8's slowest compiler pays off. */
 const PAGE_JS_FLAGS = `--js-flags=${LARGE_HEAP.join(' ')} --no-turbofan`;
 
-/** The test files that have this suffix. */
-const filesOf = (group: string): string => `tests/**/*.${group}.test.ts`;
+function filesOf(group: string): { include: string[]; exclude: string[] } {
+  const { include, exclude } = patternsOf(group, 'test');
+  return { include: include.map((pattern) => `tests/${pattern}`), exclude };
+}
 
 function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration {
-  const others = [...Object.keys(GROUPS), 'browser'].filter((other) => other !== name);
   return {
     plugins: group.isBundled === true ? [bundledTests] : [],
     test: {
@@ -30,8 +31,8 @@ function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration
       testTimeout: group.part === 'sweeps' ? 1_500_000 : 300_000,
       execArgv: group.hasLargeHeap === true ? LARGE_HEAP : [],
       isolate: group.sharesProcess !== true,
-      include: [name === 'node' ? 'tests/**/*.test.ts' : filesOf(name)],
-      exclude: others.map(filesOf),
+      ...filesOf(name),
+      setupFiles: ['tests/support/meter-vitest.ts'],
     },
   };
 }
@@ -82,7 +83,7 @@ export default defineConfig({
           // Machines are slow and shared, and what is out of sight is renewed seldom.
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
-          include: [filesOf('browser')],
+          ...filesOf('browser'),
           setupFiles: ['tests/ui/setup.ts'],
           browser: {
             enabled: true,

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { groupOf, GROUPS } from '../scripts/testing/groups.mjs';
+import { GROUPS, placeOf } from '../scripts/testing/groups.mjs';
 import type { Edit } from './edits.ts';
 import type { Sources } from './sources.ts';
 
@@ -26,13 +26,16 @@ const BY_SEED = ['seeds', 'tabs'];
  */
 const STAGES_MS = [1000, 6000, Infinity];
 
+const groupOf = (file: string): string => placeOf(file)?.group ?? '';
+
 /** The test files of a file or folder that run in Node. */
 export function testFilesIn(sources: Sources, path: string): string[] {
-  return sources.filesIn(path).filter((file) => file.endsWith('.test.ts') && groupOf(file) in GROUPS);
+  return sources.filesIn(path).filter((file) => groupOf(file) in GROUPS);
 }
 
 export function defaultTestFiles(sources: Sources): string[] {
   return testFilesIn(sources, 'tests')
+    .filter((file) => placeOf(file)?.tier === 'gate')
     .filter((file) => !OF_OTHER_CODE.test(file) && !NEEDS_VITEST.test(sources.text(file)))
     .filter((file) => !file.startsWith('tests/sim/') || BY_SEED.includes(groupOf(file)));
 }

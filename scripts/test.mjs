@@ -1,8 +1,9 @@
 // npm test and its variants. The last line has the counts.
 
 import { spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { reportCpuTimes } from './testing/cpu-times.mjs';
 import { describeFailure, playwrightFailures, vitestFailures } from './testing/failures.mjs';
 import { build, ROOT, setUp } from './setup/setup.mjs';
 import { GROUPS, groupsIn, QUICK_GROUPS } from './testing/groups.mjs';
@@ -10,6 +11,7 @@ import { GROUPS, groupsIn, QUICK_GROUPS } from './testing/groups.mjs';
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]
        npm run test:watch [-- ARGUMENT...]
+       npm run test:mutants [-- [--save] ARGUMENT...]
 
 Installs missing packages and a missing browser, and builds the page. Then runs the unit tests, some seeds
 of the simulator, and the main tests in real tabs. This takes about five minutes on two cores.
@@ -17,21 +19,36 @@ of the simulator, and the main tests in real tabs. This takes about five minutes
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
   --sweeps    the long runs of the simulator, and its mutants
   --rest      all tests that npm test and --sweeps leave out
-  --node      the unit tests of npm test and the installed package, to try another version of Node
+  --node      the tests of the code that users run in Node, and the installed package, to try another version of Node
   --unit      all tests that need no built page (vitest, in Node and in a browser)
   --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
 
-  test:quick  runs the unit tests of npm test and the simulator's mutants, without a browser
-  test:watch  runs the same tests, then the affected tests after each change, also slow ones, until Ctrl-C
+  test:quick    runs the unit tests of npm test and the simulator's mutants, without a browser
+  test:watch    runs the same tests, then the affected tests after each change, also slow ones, until Ctrl-C
+  test:mutants  runs the simulator's mutants; --save stores the seed that has caught each, so that later searches start there
 
-After --unit, --e2e and --nemesis, and for test:quick and test:watch, further arguments go to the test runner,
+After --unit, --e2e and --nemesis, and for the last three commands, further arguments go to the test runner,
 as in npm run test:quick -- tests/paper. The last line is "N passed, N failed", followed by ", N skipped" if
 tests were skipped. The exit status is 0 only if tests ran and none failed. CHROMIUM_PATH and FIREFOX_PATH
-set the browsers. Tests in Firefox are skipped if there is none.`;
+set the browsers. Tests in Firefox are skipped if there is none. TEST_TIER=gate leaves out the files that have
+".full" in their names, as .ci/run does.`;
 
 const projects = (names) => names.map((name) => `--project=${name}`);
 const MAIN = projects(groupsIn('main'));
+/** The tests of the server, the commands, the test kits and the Vite plugin. All other code runs in browsers. */
+const OF_NODE_CODE = [
+  'bindings',
+  'check',
+  'config',
+  'scripts',
+  'signaling',
+  'sim',
+  'testing',
+  'text',
+  'tools',
+  'trace',
+].map((folder) => `tests/unit/${folder}/`);
 /** A run that names files also gets the slow tests among them. */
 const quick = (args) => [
   ...projects(args.some((arg) => !arg.startsWith('-')) ? Object.keys(GROUPS) : QUICK_GROUPS),
@@ -43,9 +60,10 @@ const RUNS = {
   main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
   '--rest': () => ({ unit: projects([...groupsIn('rest'), 'browser']), e2e: ['--grep-invert=@main'] }),
   '--sweeps': () => ({ unit: projects(groupsIn('sweeps')) }),
-  '--node': () => ({ unit: MAIN, e2e: ['package.e2e'] }),
+  '--node': () => ({ unit: [...MAIN, ...OF_NODE_CODE], e2e: ['package.e2e'] }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
+  '--mutants': (args) => ({ unit: ['--project=mutants', ...args.filter((arg) => arg !== '--save')] }),
   '--unit': (args) => ({ unit: args }),
   '--e2e': (args) => ({ e2e: args }),
   '--nemesis': (args) => ({ e2e: ['nemesis', ...args] }),
@@ -54,7 +72,13 @@ const RUNS = {
 const SUITES = {
   unit: {
     cli: 'node_modules/vitest/vitest.mjs',
-    args: ['run', '--reporter=default', '--reporter=json', '--outputFile.json=logs/vitest.json'],
+    args: [
+      'run',
+      '--reporter=default',
+      '--reporter=json',
+      '--outputFile.json=logs/vitest.json',
+      '--reporter=./scripts/testing/meter-browser-tests.mjs',
+    ],
     env: {},
     report: 'logs/vitest.json',
     count: countVitest,
@@ -71,7 +95,7 @@ const SUITES = {
 };
 
 const [option, ...rest] = process.argv.slice(2);
-const isOwnCommand = ['--quick', '--watch', '--all'].includes(option);
+const isOwnCommand = ['--quick', '--watch', '--mutants', '--all'].includes(option);
 const run = option === undefined ? RUNS.main : option.startsWith('--') ? RUNS[option] : undefined;
 if (option === '--help' || option === '-h' || (isOwnCommand && rest[0] === '--help')) console.log(HELP);
 else if (option === '--watch') await watch(rest);
@@ -80,7 +104,8 @@ else if (run === undefined || (run.length === 0 && rest.length > 0)) {
   process.exitCode = 2;
 } else {
   if (option === '--nemesis') process.env.NEMESIS_SECONDS ??= '90';
-  await main(run(rest), option !== '--quick' && option !== '--sweeps');
+  if (option === '--mutants' && rest.includes('--save')) process.env.SAVE_FIRST_SEEDS = '1';
+  await main(run(rest), !['--quick', '--sweeps', '--mutants'].includes(option));
 }
 
 /** Runs until Ctrl-C and counts nothing. */
@@ -95,6 +120,12 @@ async function main(suites, needsBrowser) {
   try {
     setUp();
     mkdirSync(join(ROOT, 'logs'), { recursive: true });
+    // .ci/run collects the records of several runs in a file of its own, and reports them itself.
+    const ownRecords = process.env.CPU_TIMES_FILE === undefined ? join(ROOT, 'logs/cpu-records.tsv') : null;
+    if (ownRecords !== null) {
+      writeFileSync(ownRecords, '');
+      process.env.CPU_TIMES_FILE = ownRecords;
+    }
     if (needsBrowser) {
       const { findOrInstallBrowser } = await import('./browser.mjs');
       findOrInstallBrowser();
@@ -105,6 +136,7 @@ async function main(suites, needsBrowser) {
       const counts = await runSuite(name, args);
       for (const key of Object.keys(total)) total[key] += counts[key];
     }
+    if (ownRecords !== null) reportCpuTimes(ownRecords);
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
     total.failed += 1;

@@ -1,5 +1,5 @@
-// A test file's suffix names its group, as in `relay.isolated.test.ts`. A file without one is in the group `node`.
-// Vitest's projects, the test commands and mutation testing all follow this table.
+// A test file's name states its group and its tier: `NAME[.GROUP][.full].test.ts` for Vitest, and
+// `NAME[.GROUP][.full].e2e.ts` for Playwright. The runners' projects, the test commands and mutation testing all follow it.
 
 /**
  * The groups that run in Node.
@@ -32,7 +32,47 @@ export function groupsIn(part) {
 /** The groups of `npm run test:quick`. */
 export const QUICK_GROUPS = [...groupsIn('main'), 'mutants'];
 
-/** The group that a test file's name states. It may also be `browser`. */
-export function groupOf(file) {
-  return /\.([a-z]+)\.test\.ts$/.exec(file)?.[1] ?? 'node';
+/** The groups of Playwright. Tests that mostly wait for the timers of a cluster or of the browser use little CPU. */
+export const E2E_GROUPS = {
+  // Two busy tests and one that waits leave a machine with two cores enough.
+  waiting: { workers: 1 },
+  busy: { workers: 2 },
+};
+
+/** For each ending: the groups that a file may state, and the group of a file that states none. */
+const RUNNERS = {
+  test: { groups: [...Object.keys(GROUPS), 'browser'], usual: 'node' },
+  e2e: { groups: Object.keys(E2E_GROUPS), usual: 'busy' },
+};
+
+/** The group and the tier that a file's name states. Null: no runner takes a file with this name. */
+export function placeOf(file) {
+  const [, suffixes, ending] = /(?:^|[/\\])(?:[\w-]|\.\d)+((?:\.[a-z]+)*)\.(test|e2e)\.ts$/.exec(file) ?? [];
+  if (ending === undefined) return null;
+  const { groups, usual } = RUNNERS[ending];
+  const tier = suffixes.endsWith('.full') ? 'full' : 'gate';
+  const group = suffixes.replace(/\.full$/, '').slice(1) || usual;
+  // `npm test` is part of the gate.
+  const isPossible = groups.includes(group) && (tier === 'gate' || GROUPS[group]?.part !== 'main');
+  return isPossible ? { group, tier } : null;
+}
+
+/** The patterns of a group's files, for a runner. `TEST_TIER=gate` leaves out those of the tier `full`. */
+export function patternsOf(group, ending) {
+  const { groups, usual } = RUNNERS[ending];
+  const statedBy = (name) => [`**/*.${name}.${ending}.ts`, `**/*.${name}.full.${ending}.ts`];
+  return {
+    include: group === usual ? [`**/*.${ending}.ts`] : statedBy(group),
+    exclude: [
+      ...groups.filter((other) => other !== group).flatMap(statedBy),
+      ...(isOnlyGate() ? [`**/*.full.${ending}.ts`] : []),
+    ],
+  };
+}
+
+function isOnlyGate() {
+  const tier = process.env.TEST_TIER || null;
+  if (tier !== null && tier !== 'gate')
+    throw new Error(`TEST_TIER: expected "gate", or no value for all tests, received "${tier}"`);
+  return tier === 'gate';
 }

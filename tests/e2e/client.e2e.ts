@@ -2,7 +2,6 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestReport, TestRunOptions } from '../../src/lab/model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
-import { PRESETS } from '../../src/faults/presets.ts';
 import { runClient } from './support/client-command.ts';
 import type { Tab } from './support/fixtures.ts';
 import { expect, MAIN, openTabs, ROOT, test, TestServer } from './support/fixtures.ts';
@@ -43,14 +42,6 @@ for (const voters of [3, 5]) {
             expect(report.error ?? 'it passed', `${name}, ${algorithm}`).toBe('it passed');
             expect(report).toMatchObject({ name, algorithm, passed: true, verdict: 'linearizable' });
           }
-          // With three tabs, the tests of the nemesis do the same and more.
-          if (voters === 3) continue;
-          // One history for all presets: the nemesis goes on until each has struck and has had its effect.
-          const faults = PRESETS.map(({ name }) => name);
-          const report = await run(runner, 'nemesis', { algorithm, durationMs: 10_000, faults });
-          expect(report.error ?? 'it passed', `nemesis, ${algorithm}`).toBe('it passed');
-          expect(report.verdict).toBe('linearizable');
-          expect(Object.keys(report.faults).sort()).toEqual([...faults].sort());
         }
         const machine = await run(runner, 'state-machine', {});
         expect(machine.error ?? 'it passed').toBe('it passed');

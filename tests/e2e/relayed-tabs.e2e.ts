@@ -7,7 +7,7 @@ import { gather, test, type AppTab, type Driven } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
 import { LAUNCH } from './support/launch.ts';
 
-// Real tabs whose links go through the signaling server. nat.e2e.ts shows when tabs choose that path by themselves.
+// Real tabs whose links go through the signaling server. nat.full.e2e.ts shows when tabs choose that path by themselves.
 
 test('blockDirect moves a pair or a tab to the relay, where faults of messages still act', async ({
   newPage,
@@ -38,25 +38,6 @@ test('blockDirect moves a pair or a tab to the relay, where faults of messages s
 
   await tabraft.heal();
   await c.untilPaths({ A: 'direct', B: 'direct' });
-});
-
-test('relayed tabs stay linearizable under the nemesis', async ({ newPage, tabraft }) => {
-  await tabraft.blockDirect();
-  const tabs = await gather([await newPage(), await newPage(), await newPage()]);
-  const count = ({ page }: (typeof tabs)[number]) =>
-    page.evaluate(async () => {
-      const options = { timeoutMs: 1000 };
-      await Promise.allSettled([
-        appCluster.update('count', (now = '0') => `${Number(now) + 1}`, options),
-        appCluster.entries({}, options),
-      ]);
-    });
-  const faults = ['isolate', 'flaky', 'hold', 'restart'] as const;
-  await tabraft.nemesis(() => Promise.all(tabs.map(count)), { faults, durationMs: 15_000 });
-  await tabraft.ready();
-  await tabs[0].untilPaths({ B: 'server', C: 'server' });
-  for (const tab of tabs) await tab.put('after');
-  expect((await tabraft.verify()).operations).toBeGreaterThan(15);
 });
 
 /** A hidden page's own timers fire once a second. Each of the ten steps would take that long if it waited for one. */

@@ -1,20 +1,42 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
-import { groupOf, GROUPS } from '../../../scripts/testing/groups.mjs';
+import { E2E_GROUPS, GROUPS, placeOf } from '../../../scripts/testing/groups.mjs';
+import { testFiles } from '../../support/test-files.ts';
 
-test('the suffix of a test file names its group', () => {
-  const files = [
-    'paper/5.1-basics.test.ts',
-    'clock.node.test.ts',
-    'clock.isolated.test.ts',
-    'sim/tabs.test.ts',
-  ];
-  expect(files.map(groupOf)).toEqual(['node', 'node', 'isolated', 'node']);
+test.each([
+  ['paper/5.1-basics.test.ts', { group: 'node', tier: 'gate' }],
+  ['sim/tabs.test.ts', { group: 'node', tier: 'gate' }],
+  ['full.test.ts', { group: 'node', tier: 'gate' }],
+  ['clock.isolated.test.ts', { group: 'isolated', tier: 'gate' }],
+  ['ui\\axe.browser.full.test.ts', { group: 'browser', tier: 'full' }],
+  ['e2e/release-0.0.1.e2e.ts', { group: 'busy', tier: 'gate' }],
+  ['e2e/nat.full.e2e.ts', { group: 'busy', tier: 'full' }],
+  ['e2e/lead.waiting.full.e2e.ts', { group: 'waiting', tier: 'full' }],
+  ['clock.ful.test.ts', null],
+  ['clock.full.long.test.ts', null],
+  ['clock.waiting.test.ts', null],
+  ['clock.full.test.ts', null],
+  ['clock.spec.ts', null],
+  ['clock.test.tsx', null],
+  ['e2e/lead.long.e2e.ts', null],
+])('the name %s states %j', (file, place) => {
+  expect(placeOf(file)).toEqual(place);
 });
 
-test('each suffix is that of a group, and each group has a file', () => {
-  const files = readdirSync(join(ROOT, 'tests'), { recursive: true, encoding: 'utf8' });
-  expect(new Set(files.map(groupOf))).toEqual(new Set([...Object.keys(GROUPS), 'browser']));
+test('each file with tests is in a tier: see "The two tiers" in CONTRIBUTING.md', () => {
+  expect(testFiles().filter((file) => placeOf(file) === null)).toEqual([]);
+});
+
+test('each group has a file', () => {
+  expect(new Set(testFiles().map((file) => placeOf(file)?.group))).toEqual(
+    new Set([...Object.keys(GROUPS), 'browser', ...Object.keys(E2E_GROUPS)]),
+  );
+});
+
+test('the gate has each test in real tabs that belongs to npm test', () => {
+  const folder = join(ROOT, 'tests/e2e');
+  const full = readdirSync(folder).filter((file) => placeOf(file)?.tier === 'full');
+  expect(full.filter((file) => /\bMAIN\b/.test(readFileSync(join(folder, file), 'utf8')))).toEqual([]);
 });

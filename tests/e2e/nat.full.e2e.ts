@@ -186,7 +186,7 @@ test('three people write on every kind of network', async ({ site, profile }) =>
 });
 
 repeatInOwnNetwork(
-  'nat.e2e',
+  'nat.full',
   firefoxPath === undefined ? 'this machine has no Firefox' : missingForInternet(),
   LIMIT_MS,
 );

@@ -8,12 +8,11 @@ import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../bench/catalog.ts';
 import { keys } from '../../../../bench/keys.ts';
 import type { Testbed } from '../../../../bench/testbed.ts';
-import { HEADLINE_BENCHMARKS } from '../../../../bench/headlines.ts';
-import { pagesOf, TARGETS_MARK } from '../../../../bench/pages.ts';
+import { TARGETS_MARK } from '../../../../bench/pages.ts';
 import { comparisonRow, Samples } from '../../../../bench/peers/comparison.ts';
 import { findMissingPeers, PRODUCTS } from '../../../../bench/peers/installation.ts';
 import { comparisonOf, tableOf, withFormerFields, type Results } from '../../../../bench/report.ts';
-import { readSaved, save } from '../../../../bench/save.ts';
+import { save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
@@ -321,29 +320,5 @@ describe('what is saved', () => {
       '## Met',
       '| [idle](results.md#idle) | fast | 1 ms | 1.00 × | ≤ 2 × | 0.2.0 |',
     ]);
-  });
-});
-
-describe('the pages in docs/performance', () => {
-  const docs = join(import.meta.dirname, '../../../../docs/performance');
-  const page = (file: string): string => readFileSync(join(docs, file), 'utf8');
-
-  it('are what `npm run bench -- --pages` writes', async () => {
-    const pages = pagesOf(await readSaved(docs), BENCHMARKS, page('targets.md'));
-    for (const [file, text] of Object.entries(pages)) expect(page(file)).toBe(text);
-  });
-
-  it('have all headlines, from one run', async () => {
-    const rows = (await readSaved(docs)).filter(({ benchmark }) => HEADLINE_BENCHMARKS.includes(benchmark));
-    expect(new Set(rows.map(({ startedAt }) => startedAt)).size).toBe(1);
-    expect(page('README.md')).not.toContain('not measured');
-  });
-
-  it('give a cause for each benchmark that misses a target', async () => {
-    const [causes = ''] = page('targets.md').split(TARGETS_MARK);
-    const missed = (await readSaved(docs))
-      .filter(({ met }) => met === false)
-      .map(({ benchmark }) => benchmark);
-    expect(missed.filter((name) => !causes.includes(`(results.md#${name})`))).toEqual([]);
   });
 });

@@ -8,8 +8,10 @@ const TESTS = ['without any network interface', 'with the server stopped'];
 
 test('tabs meet, and open without their server, on a machine without any network interface', async () => {
   test.skip(!hasInterface, 'this machine has none, so the tests themselves show it');
+  // One of these tests is in the tier `full`.
+  const env = { ...process.env, TEST_TIER: '' };
   const run = async (command: readonly string[]): Promise<{ stdout: string }> =>
-    promisify(execFile)('sh', ['scripts/netns.sh', '--loopback-only', ...command], { cwd: ROOT });
+    promisify(execFile)('sh', ['scripts/netns.sh', '--loopback-only', ...command], { cwd: ROOT, env });
   const canRun = await run(['true']).then(
     () => true,
     () => false,

@@ -5,7 +5,8 @@ import { kept } from './support/offline.ts';
 
 test.use({ serviceWorkers: 'allow' });
 
-const SEEDS = [1, 2, 3];
+/** page-claims.sweeps.test.ts checks many seeds in simulated tabs. */
+const SEED = 1;
 const STEPS = 6;
 
 const stage = ({ page }: Tab): Locator => page.locator('tabraft-cluster tabraft-stage');
@@ -73,55 +74,54 @@ async function expectTruth(
   expect(Number(disks), note).toBe(atLeast ? Math.min(Number(disks), holders.size) : holders.size);
 }
 
-for (const seed of SEEDS)
-  test(`the stage of real tabs says only what is true, with seed ${seed}`, async ({ context, server }) => {
-    const random = createRandom(seed);
-    const [shown, ...others] = await openAndPut(context, server.url);
-    const holders = new Set<string>();
-    let value = 'saved';
-    const settle = (): Promise<void> =>
-      expect(() => expectTruth(shown, [shown, ...others], value, holders)).toPass({
-        timeout: 30_000,
-        intervals: [200],
-      });
-    const open = async (): Promise<void> => {
-      others.push(await Tab.openBehind(context, server.url));
-    };
-    const disturb = async (action: string, remedy: string): Promise<void> => {
-      const name = 'ABC'.charAt(nextInteger(random, 0, 2));
-      const isBroken = /: (Stopped|Not heard|Asleep)/.test(await card(shown, name).innerText());
-      if (isBroken || (await button(shown, `Heal ${name}`).isVisible())) return;
-      await actOn(shown, name, action);
-      await expect(button(shown, `${remedy} ${name}`)).toBeVisible();
-    };
-    const steps = [
-      () => disturb('Crash', 'Restart'),
-      () => disturb('Crash', 'Restart'),
-      () => disturb('Isolate', 'Heal'),
-      () => shown.reload(),
-      () => shown.reload(),
-      () => (others.length > 0 ? others.shift()?.page.close() : open()),
-      () => (others.length < 2 ? open() : others.pop()?.page.close()),
-    ];
+test('the stage of real tabs says only what is true', async ({ context, server }) => {
+  const random = createRandom(SEED);
+  const [shown, ...others] = await openAndPut(context, server.url);
+  const holders = new Set<string>();
+  let value = 'saved';
+  const settle = (): Promise<void> =>
+    expect(() => expectTruth(shown, [shown, ...others], value, holders)).toPass({
+      timeout: 30_000,
+      intervals: [200],
+    });
+  const open = async (): Promise<void> => {
+    others.push(await Tab.openBehind(context, server.url));
+  };
+  const disturb = async (action: string, remedy: string): Promise<void> => {
+    const name = 'ABC'.charAt(nextInteger(random, 0, 2));
+    const isBroken = /: (Stopped|Not heard|Asleep)/.test(await card(shown, name).innerText());
+    if (isBroken || (await button(shown, `Heal ${name}`).isVisible())) return;
+    await actOn(shown, name, action);
+    await expect(button(shown, `${remedy} ${name}`)).toBeVisible();
+  };
+  const steps = [
+    () => disturb('Crash', 'Restart'),
+    () => disturb('Crash', 'Restart'),
+    () => disturb('Isolate', 'Heal'),
+    () => shown.reload(),
+    () => shown.reload(),
+    () => (others.length > 0 ? others.shift()?.page.close() : open()),
+    () => (others.length < 2 ? open() : others.pop()?.page.close()),
+  ];
+  await settle();
+  for (let step = 0; step < STEPS; step += 1) {
+    await steps[nextInteger(random, 0, steps.length - 1)]?.();
     await settle();
-    for (let step = 0; step < STEPS; step += 1) {
-      await steps[nextInteger(random, 0, steps.length - 1)]?.();
-      await settle();
-    }
+  }
 
-    if (await button(shown, 'Heal all').isVisible()) await button(shown, 'Heal all').click();
-    await expect(button(shown, 'Heal all')).toBeHidden();
+  if (await button(shown, 'Heal all').isVisible()) await button(shown, 'Heal all').click();
+  await expect(button(shown, 'Heal all')).toBeHidden();
+  await settle();
+  while ((await stage(shown).locator('.card.away').count()) > 1) {
+    await open();
     await settle();
-    while ((await stage(shown).locator('.card.away').count()) > 1) {
-      await open();
-      await settle();
-    }
-    await expect(stage(shown).locator('.say')).toContainText(/copies agree|can still write/);
-    value = 'again';
-    holders.clear();
-    await put(shown, value);
-    await settle();
-  });
+  }
+  await expect(stage(shown).locator('.say')).toContainText(/copies agree|can still write/);
+  value = 'again';
+  holders.clear();
+  await put(shown, value);
+  await settle();
+});
 
 test('one click reloads all tabs, and the last tab shows its data without the others and the server', async ({
   context,
