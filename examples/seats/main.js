@@ -12,6 +12,9 @@ const seatList = document.getElementById('seats');
 buyerField.value = localStorage.getItem('buyer') ?? `Visitor ${Math.ceil(Math.random() * 999)}`;
 buyerField.addEventListener('change', () => localStorage.setItem('buyer', buyerField.value));
 
+// A pasted link does not load the page anew.
+addEventListener('hashchange', () => location.reload());
+
 const cluster = await open();
 invitationLink.href = cluster.invitation;
 

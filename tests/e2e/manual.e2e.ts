@@ -63,6 +63,7 @@ test('the code blocks for apps have the right types', async () => {
   const typed = pages.filter((page) => ![...PLAIN_PAGES, LAB_PAGE, TUTORIAL].includes(page));
   const given = `declare const cluster: import('tabraft').Cluster, banner: HTMLElement, text: string;
     declare function render(what: unknown): void;
+    declare function showLink(link: string): void;
     declare function cleanUp(): Promise<void>;`;
   expect(await errorsInBlocks(typed, 'tsx', given, STRICT)).toBe('');
 });

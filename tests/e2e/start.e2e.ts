@@ -5,15 +5,13 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { runSource } from './support/command.ts';
 import { expect, ROOT, Tab, test } from './support/fixtures.ts';
+import { endAll, LOCAL_URL, start } from './support/started.ts';
+import { visit } from './support/visit.ts';
 
 const LEFT_BEHIND = ['.git', 'node_modules', 'dist', 'logs', 'test-results'];
 
-/** In a copy of the project: it builds, and beside it other tests load what is built here. */
-async function npmStart(
-  directory: string,
-  port: number,
-  ...args: string[]
-): Promise<ChildProcessWithoutNullStreams> {
+/** The commands build, and other tests load what is built here. */
+async function copyProject(directory: string): Promise<string> {
   const copy = join(directory, 'project');
   await cp(ROOT, copy, {
     recursive: true,
@@ -21,11 +19,46 @@ async function npmStart(
     filter: (file) => !LEFT_BEHIND.some((name) => file === join(ROOT, name)),
   });
   await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
+  return copy;
+}
+
+async function npmStart(
+  directory: string,
+  port: number,
+  ...args: string[]
+): Promise<ChildProcessWithoutNullStreams> {
   return spawn(process.execPath, ['scripts/start.mjs', ...args], {
-    cwd: copy,
+    cwd: await copyProject(directory),
     env: { ...process.env, PORT: `${port}` },
   });
 }
+
+test.afterEach(endAll);
+
+test('npm run example seats serves an app that sells a seat once, also to a page into which its link is pasted', async ({
+  otherBrowser,
+  profile,
+}) => {
+  const copy = await copyProject(profile);
+  const { url } = await start(
+    copy,
+    [process.execPath, 'scripts/example.mjs', 'seats', '--port', '0'],
+    LOCAL_URL,
+    150_000,
+  );
+  const [host, visitor] = [await visit(await otherBrowser(), url), await visit(await otherBrowser(), url)];
+  for (const page of [host, visitor])
+    await expect(page.locator('#cluster')).toHaveText('Tabs in this cluster: 1');
+  await visitor.goto(url + ((await host.locator('#invitation').getAttribute('href')) ?? ''));
+  await expect(visitor.locator('#cluster')).toHaveText('Tabs in this cluster: 2');
+  for (const [page, response] of [
+    [host, 'You have seat 1.'],
+    [visitor, 'Somebody else has seat 1.'],
+  ] as const) {
+    await page.locator('[id="seat/1"]').click();
+    await expect(page.locator('#message')).toHaveText(response);
+  }
+});
 
 test('npm start builds, serves with the configuration that --config names, says where, and ends cleanly', async ({
   context,

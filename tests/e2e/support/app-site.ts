@@ -35,7 +35,7 @@ type Options = Partial<ClusterOptions> & { readonly library?: string };
 const PATIENCE_MS = 60_000;
 
 /** The add-ons import the library by its name. */
-const IMPORT_MAP = '<script type="importmap">{ "imports": { "tabraft": "/lib/index.js" } }</script>';
+export const IMPORT_MAP = '<script type="importmap">{ "imports": { "tabraft": "/lib/index.js" } }</script>';
 
 /** A tab of an app that has nothing but the library. */
 export class AppTab<D extends Driven = Driven> {

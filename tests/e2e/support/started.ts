@@ -16,6 +16,7 @@ export async function start(
   folder: string,
   [command, ...args]: [string, ...string[]],
   address: RegExp,
+  timeout = 60_000,
 ): Promise<{ child: ChildProcess; url: string; printed: () => string }> {
   const env = {
     ...process.env,
@@ -33,7 +34,7 @@ export async function start(
   }
   await expect
     .poll(() => (child.exitCode === null ? (address.exec(output)?.[0] ?? output) : `it ended: ${output}`), {
-      timeout: 60_000,
+      timeout,
     })
     .toMatch(new RegExp(`^(?:${address.source})$`));
   return { child, url: address.exec(output)?.[0] ?? '', printed: () => output };
