@@ -86,9 +86,9 @@ export class Fleet {
 
   /** See `Server.levels`. */
   get levels(): Record<string, number> {
-    const places = [...this.#servers.values()].flatMap(({ rooms, parts }) => [...placesIn(rooms), ...parts]);
+    const others = [...this.#servers.values()];
     return {
-      'peers of other servers': places.length,
+      'rooms of other servers': others.reduce((sum, { rooms, parts }) => sum + rooms.size + parts.length, 0),
       'lost connections to Redis': Number(!this.#bus.isReady),
     };
   }

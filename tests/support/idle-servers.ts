@@ -52,27 +52,27 @@ export class ServerWatch {
     return this.#servers.flatMap(({ server }) => (server.isClosed ? [] : server));
   }
 
-  #check(work: () => Promise<void>): Promise<readonly string[]> {
+  async #check(work: () => Promise<void>): Promise<readonly string[]> {
     let polls = 0;
-    return checkIdle({
+    const left = await checkIdle({
       work: () => work().then(() => []),
       levels: () => this.#levels(),
       pause: () => sleep(POLL_MS, (polls += 1) < MAX_POLLS),
     });
+    // A timer that a connection has left would end by itself, so the timers get no time.
+    const timers = this.#timers.filter(({ _destroyed }) => !_destroyed).length;
+    // A server pings its clients. With Redis, it also greets the other servers, and pings on two connections.
+    const idle = this.#running.reduce((sum, { hasRedis }) => sum + (hasRedis ? 4 : 1), 0);
+    return timers > idle ? [...left, `timers: ${timers}, and ${idle} when idle`] : left;
   }
 
   #levels(): Level[] {
-    // A server pings its clients. With Redis, it also greets the other servers, and pings on two connections.
-    const idleTimers = this.#running.reduce((sum, { hasRedis }) => sum + (hasRedis ? 4 : 1), 0);
-    return [
-      { what: 'timers', now: this.#timers.filter(({ _destroyed }) => !_destroyed).length, idle: idleTimers },
-      ...this.#servers.flatMap(({ server, idleListeners }, at) =>
-        levelsIn(`server ${at + 1}`, [
-          ...Object.entries(server.signaling.levels()).map(([what, now]) => ({ what, now })),
-          { what: 'listeners', now: listenersOf(server.http), idle: idleListeners },
-        ]),
-      ),
-    ];
+    return this.#servers.flatMap(({ server, idleListeners }, at) =>
+      levelsIn(`server ${at + 1}`, [
+        ...Object.entries(server.signaling.levels()).map(([what, now]) => ({ what, now })),
+        { what: 'listeners', now: listenersOf(server.http), idle: idleListeners },
+      ]),
+    );
   }
 
   async #work(): Promise<void> {

@@ -103,6 +103,11 @@ export class NodeSession {
     return this.#queue.lastSequence;
   }
 
+  /** The size of the commands that were sent and have not ended. */
+  get sentBytes(): number {
+    return this.#queue.sentBytes;
+  }
+
   /** All commands below this sequence number have ended. */
   get lowestPending(): number {
     return this.#queue.first?.sequence ?? Infinity;

@@ -51,6 +51,7 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
   return [
     { what: 'pending requests', now: raft.requests.size },
     { what: 'pending commands', now: Math.max(0, session.lastSequence + 1 - session.lowestPending) },
+    { what: 'bytes of pending commands', now: session.sentBytes },
     { what: 'lock requests', now: Number(locks.isUsed) },
     // The clients of a former leader wait until another entry has got the index of theirs.
     {

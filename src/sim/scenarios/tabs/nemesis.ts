@@ -28,8 +28,10 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number] | typeof SERIES_FAU
   },
   // An outage through which all pages stay open.
   'all-offline': (_user, _fault, { users }) => {
+    // A browser that is offline already stays so until its own fault ends.
+    const browsers = users.map(({ tab }) => tab.browser).filter(({ isOffline }) => !isOffline);
     const setOffline = (isOffline: boolean): void => {
-      for (const { tab } of users) tab.browser.isOffline = isOffline;
+      for (const browser of browsers) browser.isOffline = isOffline;
     };
     setOffline(true);
     return () => setOffline(false);

@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ByteRate } from '../../../../signaling/server/byte-rate.ts';
 import { MAX_CIRCUIT_FRAME_BYTES } from '../../../../signaling/protocol/circuit-frames.ts';
 import type { SignalingOptions } from '../../../../signaling/index.ts';
 import type { Received } from '../../../support/signaling-peer.ts';
@@ -83,6 +84,13 @@ test.each([
   expect(await alice.next()).toEqual({ type: 'joined', peers: [], ...offer });
   alice.sendFrame(BOB, 'sealed');
   expect(await alice.drain()).toMatchObject(responses);
+});
+
+test('the server forgets the idle senders of its three rates for the relay, and its two for guests', async () => {
+  const sweep = vi.spyOn(ByteRate.prototype, 'sweep');
+  onTestFinished(() => sweep.mockRestore());
+  await startSite({ limits: { heartbeatMs: 400 } });
+  await expect.poll(() => new Set(sweep.mock.contexts).size, { timeout: 30_000 }).toBe(5);
 });
 
 describe('a sender over a rate', () => {
