@@ -104,6 +104,8 @@ else if (run === undefined || (run.length === 0 && rest.length > 0)) {
   process.exitCode = 2;
 } else {
   if (option === '--nemesis') process.env.NEMESIS_SECONDS ??= '90';
+  // All mutants are in the tier `full`.
+  if (option === '--mutants') delete process.env.TEST_TIER;
   if (option === '--mutants' && rest.includes('--save')) process.env.SAVE_FIRST_SEEDS = '1';
   await main(run(rest), !['--quick', '--sweeps', '--mutants'].includes(option));
 }

@@ -20,8 +20,8 @@ jobs:
       image: debian:12
       options: --privileged --init --shm-size=2g
     steps:
-      - name: Install git, which the checkout needs for the history
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git procps
+      - name: Install what the checkout and Node need
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 procps
       - uses: actions/checkout@v4
         with:
           # The tests build earlier releases from their commits.

@@ -39,17 +39,18 @@ export const E2E_GROUPS = {
   busy: { workers: 2 },
 };
 
-/** For each ending: the groups that a file may state, and the group of a file that states none. */
+/** For each ending: the groups that a file may state, the group of a file that states none, and the folder of all. */
 const RUNNERS = {
-  test: { groups: [...Object.keys(GROUPS), 'browser'], usual: 'node' },
-  e2e: { groups: Object.keys(E2E_GROUPS), usual: 'busy' },
+  test: { groups: [...Object.keys(GROUPS), 'browser'], usual: 'node', folder: 'tests/' },
+  e2e: { groups: Object.keys(E2E_GROUPS), usual: 'busy', folder: 'tests/e2e/' },
 };
 
-/** The group and the tier that a file's name states. Null: no runner takes a file with this name. */
+/** The group and the tier that a file states. `file` is its path in the checkout. Null: no runner takes it. */
 export function placeOf(file) {
   const [, suffixes, ending] = /(?:^|[/\\])(?:[\w-]|\.\d)+((?:\.[a-z]+)*)\.(test|e2e)\.ts$/.exec(file) ?? [];
   if (ending === undefined) return null;
-  const { groups, usual } = RUNNERS[ending];
+  const { groups, usual, folder } = RUNNERS[ending];
+  if (!file.replaceAll('\\', '/').startsWith(folder)) return null;
   const tier = suffixes.endsWith('.full') ? 'full' : 'gate';
   const group = suffixes.replace(/\.full$/, '').slice(1) || usual;
   // `npm test` is part of the gate.

@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { integer, minValue, number, parse, pipe, record, string } from 'valibot';
 import { afterAll, expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
 import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants/catalog.ts';
@@ -21,12 +22,25 @@ const maxSeeds = (algorithm: SimAlgorithm): number =>
 
 const FIRST_SEEDS_FILE = new URL('first-seeds.json', import.meta.url);
 /**
- * The seed at which each search starts, if not 1. It only saves time: after a change of the simulator, the search continues
- * with the next seeds. `npm run test:mutants -- --save` stores the seeds that it has found.
+ * The seed at which each search starts, if not 1. After a change of the simulator, the search continues with the next seeds.
+ * `npm run test:mutants -- --save` stores the seeds that it has found.
  */
-const firstSeeds = new Map(
-  Object.entries(JSON.parse(readFileSync(FIRST_SEEDS_FILE, 'utf8')) as Record<string, number>),
-);
+const firstSeeds = readFirstSeeds();
+
+function readFirstSeeds(): Map<string, number> {
+  try {
+    const seeds = parse(
+      record(string(), pipe(number(), integer(), minValue(1))),
+      JSON.parse(readFileSync(FIRST_SEEDS_FILE, 'utf8')),
+    );
+    return new Map(Object.entries(seeds));
+  } catch (error) {
+    const advice = 'Restore any earlier version of it, and run npm run test:mutants -- --save';
+    throw new Error(`tests/sim/first-seeds.json cannot be read. ${advice}\n${String(error)}`, {
+      cause: error,
+    });
+  }
+}
 
 afterAll(() => {
   if (process.env['SAVE_FIRST_SEEDS'] !== '1') return;

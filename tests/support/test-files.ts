@@ -2,15 +2,25 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 
-const NAMED_AS_TEST = /\.(test|spec|e2e)\.[cm]?[jt]sx?$/;
-const DECLARES_TEST = /^(test|it|describe)(\.(each|for|runIf|skipIf|describe))?[(<]/m;
+/** The examples have runners of their own, which kits.e2e.ts starts. The other folders are not the project's code. */
+const LEFT_OUT =
+  /^(examples|dist|lib|logs|test-results|playwright-report|tests\/fixtures)$|(^|\/)(node_modules|\.[^/]*)$/;
+const NAMED_AS_TEST = /\.(tests?|spec|e2e)\./;
+const DECLARES_TEST = /^(test|it|describe)(\.(each|for|runIf|skipIf|concurrent|describe|serial))*[(<]/m;
 
-/** The files below `tests` whose name or text shows that they have tests. */
+function scriptsIn(folder: string): string[] {
+  return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = folder + entry.name;
+    if (LEFT_OUT.test(path)) return [];
+    if (entry.isDirectory()) return scriptsIn(`${path}/`);
+    return /\.[cm]?[jt]sx?$/.test(path) ? path : [];
+  });
+}
+
+/** The files of the checkout whose name or text shows that they have tests. `npm run verify` finds any other unused file. */
 export function testFiles(): string[] {
-  const paths = readdirSync(join(ROOT, 'tests'), { recursive: true, encoding: 'utf8' });
-  return paths
-    .map((path) => `tests/${path.replaceAll('\\', '/')}`)
-    .filter((path) => /\.[cm]?[jt]sx?$/.test(path) && !path.startsWith('tests/fixtures/'))
-    .filter((path) => NAMED_AS_TEST.test(path) || DECLARES_TEST.test(readFileSync(join(ROOT, path), 'utf8')))
-    .sort();
+  const isTest = (path: string): boolean =>
+    NAMED_AS_TEST.test(path) ||
+    (path.startsWith('tests/') && DECLARES_TEST.test(readFileSync(join(ROOT, path), 'utf8')));
+  return scriptsIn('').filter(isTest).sort();
 }

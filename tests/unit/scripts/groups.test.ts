@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
@@ -21,22 +21,26 @@ test.each([
   ['clock.spec.ts', null],
   ['clock.test.tsx', null],
   ['e2e/lead.long.e2e.ts', null],
+  ['unit/lead.e2e.ts', null],
 ])('the name %s states %j', (file, place) => {
-  expect(placeOf(file)).toEqual(place);
+  expect([placeOf(`tests/${file}`), placeOf(`src/${file}`)]).toEqual([place, null]);
 });
 
-test('each file with tests is in a tier: see "The two tiers" in CONTRIBUTING.md', () => {
-  expect(testFiles().filter((file) => placeOf(file) === null)).toEqual([]);
+test('each file with tests is in a tier', () => {
+  const advice = 'No runner takes these files. See "Where a new test goes" in CONTRIBUTING.md';
+  expect(
+    testFiles().filter((file) => placeOf(file) === null),
+    advice,
+  ).toEqual([]);
 });
 
 test('each group has a file', () => {
-  expect(new Set(testFiles().map((file) => placeOf(file)?.group))).toEqual(
-    new Set([...Object.keys(GROUPS), 'browser', ...Object.keys(E2E_GROUPS)]),
-  );
+  const used = testFiles().map((file) => placeOf(file)?.group);
+  const groups = [...Object.keys(GROUPS), 'browser', ...Object.keys(E2E_GROUPS)];
+  expect(groups.filter((group) => !used.includes(group))).toEqual([]);
 });
 
 test('the gate has each test in real tabs that belongs to npm test', () => {
-  const folder = join(ROOT, 'tests/e2e');
-  const full = readdirSync(folder).filter((file) => placeOf(file)?.tier === 'full');
-  expect(full.filter((file) => /\bMAIN\b/.test(readFileSync(join(folder, file), 'utf8')))).toEqual([]);
+  const full = testFiles().filter((file) => file.endsWith('.full.e2e.ts'));
+  expect(full.filter((file) => /\bMAIN\b|@main/.test(readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
 });
