@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import { ROUND_TRIPS } from '../../src/sim/scenarios/waits/limits.ts';
+import { sweep } from '../../src/sim/sweep.ts';
 
 const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', mutant: null });
 
@@ -18,6 +20,19 @@ it('whole tabs keep the guarantees of actions, and their seed repeats exactly', 
     expect.arrayContaining(['action done', 'action rejected', 'timer fired', 'update got its turn']),
   );
   expect(await runSeed(7)).toEqual(first);
+});
+
+it('a seed with actions notices a takeover that forgets the deleted receipts', async () => {
+  const mutant = findMutant('takeover-forgets-receipts');
+  const { failure } = await sweep({
+    from: 7,
+    seeds: 6,
+    nodes: null,
+    algorithm: 'tabs',
+    mutant,
+    onSeed: () => true,
+  });
+  expect(failure?.violation?.invariant).toBe('each executor knows which receipts were deleted');
 });
 
 const playDays = (seed: number) => run({ seed, nodes: null, algorithm: 'days', mutant: null });

@@ -12,6 +12,7 @@ it('a fault ends once, whether by itself or with the others', () => {
   const { faults, ended, ends } = inject('a', 'b', 'c');
   ends[1]?.();
   faults.endAll();
+  expect(ended).toEqual(['b', 'a', 'c']);
   for (const end of ends) end();
   faults.endAll();
   expect(ended).toEqual(['b', 'a', 'c']);

@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { checkIdle, COMES_BACK, type Level } from '../../../src/sim/invariants/idle-levels.ts';
+import {
+  checkIdle,
+  COMES_BACK,
+  levelsOfReplica,
+  type Level,
+} from '../../../src/sim/invariants/idle-levels.ts';
 import { Referee } from '../../../src/sim/workload/referee.ts';
 import { checkIdleTabs } from '../../../src/sim/workload/idle-tabs.ts';
 import { checkIdleWorld } from '../../../src/sim/world/idle-world.ts';
-import { createWorld } from '../../../src/sim/world/world-run.ts';
+import { createWorld, EMPTY_WRITE } from '../../../src/sim/world/world-run.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
 
 /** A system that has these levels, one list after each pause. */
@@ -49,6 +54,23 @@ describe('a run of nodes', () => {
     expect([await checkIdleWorld(world), first.isUp]).toEqual([null, true]);
   });
 
+  it('waits for timers that end by themselves', async () => {
+    const { world, first } = await createCalmWorld();
+    for (let count = 0; count < 2; count += 1) first.process.after(30_000, () => undefined);
+    expect(await checkIdleWorld(world)).toBeNull();
+  });
+
+  it('counts the appends in flight to the nodes that run, and no others', async () => {
+    const { world, second } = await createCalmWorld();
+    const leader = world.members().find(({ raft }) => raft.role === 'leader') ?? expect.unreachable();
+    await world.runUntil(5000);
+    leader.driver.request(EMPTY_WRITE, 1000, () => undefined);
+    await world.settle();
+    const inFlight = (...present: string[]) =>
+      levelsOfReplica(leader.replica, new Set(present)).find(({ what }) => what === 'appends in flight')?.now;
+    expect([inFlight(second.id), inFlight()]).toEqual([1, 0]);
+  });
+
   it('fails if a node keeps timers', async () => {
     const { world, first } = await createCalmWorld();
     for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
@@ -71,6 +93,8 @@ describe('a run of whole tabs', () => {
 
   it.each<[string, (second: OpenTab, tabs: SimTabs) => unknown, RegExp | null]>([
     ['direct paths were blocked', ({ tab }, { links }) => links.paths.blockDirect(tab.browser), null],
+    ['a link was very slow', ({ tab }) => (tab.browser.extraDelayMs = 3000), null],
+    ['a write takes long', ({ tab }, { time }) => (tab.browser.stalledUntil = time.now + 20_000), null],
     ['a page keeps a timer', ({ tab }) => tab.page.after(1e6, never), /^timers of the page in 1: 3,/],
     [
       'a worker keeps a timer',
@@ -110,6 +134,7 @@ describe('a run of whole tabs', () => {
         all.map((each, at) => ({ ...each, name: `${at}` })),
         IDLE,
       );
+      expect(all[1].tab.browser.extraDelayMs).toBe(0);
       expect(referee.violation).toEqual(
         detail && { invariant: COMES_BACK, detail: expect.stringMatching(detail) as string },
       );

@@ -37,6 +37,17 @@ it.each(['tabs', 'guests'] as const)(
   },
 );
 
+it('about one seed in three has a series, and only seeds with guests have their faults', () => {
+  const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
+  expect(seeds.filter(hasSeries).length).toBeGreaterThan(320);
+  const kindsOf = (algorithm: 'tabs' | 'guests') =>
+    seeds.flatMap((seed) => drawFaults(seed, algorithm)).map(({ kind }) => kind);
+  expect([kindsOf('tabs').includes('guest-cut'), kindsOf('guests').includes('guest-cut')]).toEqual([
+    false,
+    true,
+  ]);
+});
+
 it('in most series, one tab is absent until the last round ends, if possible from the middle of a call on', () => {
   const seeds = Array.from({ length: 40 }, (_, seed) => seed);
   const absences = seeds.flatMap((seed) => {
@@ -49,6 +60,9 @@ it('in most series, one tab is absent until the last round ends, if possible fro
       aim: undefined,
       strength: expect.any(Number) as number,
     });
+    // With this strength, an aimed fault strikes between half a delay of the network and one and a half after the call.
+    expect(Math.abs(6 * first.strength ** 4 - 1)).toBeLessThan(0.5);
+    expect(last.forMs).toBeLessThanOrEqual(6000);
     return first;
   });
   expect(absences.length).toBeGreaterThan(seeds.length / 2);
@@ -69,6 +83,8 @@ it('in a third of the seeds, each link of a tab keeps a speed of its own, in bot
       [1, 2, 3, 4].flatMap(() => [paths.arrivalBetween(own, other), paths.arrivalBetween(other, own)]),
     );
     links.push([1, 2, 3, 4].map(() => paths.arrivalAtServer(own)));
+    const stalled = Object.assign(network.openTab().browser, { stalledUntil: 5000 });
+    expect(paths.arrivalAtServer(stalled)).toBeGreaterThan(5000);
     const spreadOf = (delays: number[]): number => Math.max(...delays) - Math.min(...delays);
     for (const delays of links) expect(spreadOf(delays)).toBeLessThanOrEqual((max - min) / 10);
     expect(spreadOf(links.flat())).toBeGreaterThan(50);
