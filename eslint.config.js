@@ -109,7 +109,14 @@ export default tseslint.config(
   },
   {
     files: ['examples/**/*.js'],
-    languageOptions: { globals: { document: 'readonly', localStorage: 'readonly', location: 'readonly' } },
+    languageOptions: {
+      globals: {
+        addEventListener: 'readonly',
+        document: 'readonly',
+        localStorage: 'readonly',
+        location: 'readonly',
+      },
+    },
   },
   {
     files: ['tests/**/*.ts'],

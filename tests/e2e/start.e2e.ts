@@ -46,7 +46,8 @@ test('npm run example seats serves an app that sells a seat once, also to a page
     LOCAL_URL,
     150_000,
   );
-  const [host, visitor] = [await visit(await otherBrowser(), url), await visit(await otherBrowser(), url)];
+  const host = await visit(await otherBrowser(), url);
+  const visitor = await visit(await otherBrowser(), url);
   for (const page of [host, visitor])
     await expect(page.locator('#cluster')).toHaveText('Tabs in this cluster: 1');
   await visitor.goto(url + ((await host.locator('#invitation').getAttribute('href')) ?? ''));
