@@ -39,7 +39,10 @@ function folder(): string {
 async function remember(config: Config): Promise<void> {
   try {
     const cache = await caches.open(pageCache(folder()));
-    await cache.put(`${folder()}config.json`, Response.json(config));
+    const address = `${folder()}config.json`;
+    // A browser that is killed while it replaces an entry may keep neither the old nor the new one.
+    const isKept = (await (await cache.match(address))?.text()) === JSON.stringify(config);
+    if (!isKept) await cache.put(address, Response.json(config));
   } catch {
     // A browser that stores nothing for this page does not open it offline either.
   }
