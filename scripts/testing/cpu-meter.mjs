@@ -1,9 +1,10 @@
 // Records the CPU time of each test file, in the file that CPU_TIMES_FILE names. cpu-times.mjs sums the records.
 
 import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
-import { relative } from 'node:path';
-import { ROOT } from '../setup/setup.mjs';
+import { join, relative } from 'node:path';
 
+/** setup.mjs finds this folder through a URL, which fails in a test with jsdom. */
+const ROOT = join(import.meta.dirname, '../..');
 /** Linux counts CPU time in hundredths of a second. */
 const TICK_MS = 10;
 
