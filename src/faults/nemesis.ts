@@ -1,5 +1,5 @@
 import { nextFraction, nextInteger } from '../core/common/random.ts';
-import type { ActiveFaults } from './active-faults.ts';
+import type { FaultsInForce } from './faults-in-force.ts';
 import type { NemesisKind, FaultTarget } from './kinds.ts';
 
 /** How long a fault lasts, and how long the cluster is left alone before the next one. */
@@ -8,7 +8,7 @@ const CALM_MS: readonly [number, number] = [200, 1000];
 
 export interface NemesisTarget extends FaultTarget {
   leader(): Promise<string | null>;
-  readonly activeFaults: ActiveFaults;
+  readonly faultsInForce: FaultsInForce;
   /** Undoes all faults. */
   repair(): Promise<void>;
 }
@@ -33,7 +33,7 @@ export async function runNemesis<T extends NemesisTarget>(target: T, plan: Nemes
     const leader = await target.leader();
     const victim = leader !== null && nextFraction(random) < 0.5 ? leader : target.pick(target.voters);
     const { what, undo } = await kind.inject(target, victim);
-    target.activeFaults.add(undo);
+    target.faultsInForce.add(undo);
     plan.onInjected(kind, what, victim);
   };
   let bag: NemesisKind<T>[] = [];

@@ -1,9 +1,9 @@
-import { ActiveFaults } from '../../faults/active-faults.ts';
+import { FaultsInForce } from '../../faults/faults-in-force.ts';
 import type { ScheduledFault } from './fault-kinds.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** Starts and ends the faults of a seed in virtual time, for nodes and for whole tabs. */
-export class FaultTimetable extends ActiveFaults {
+export class FaultTimetable extends FaultsInForce {
   /** When the last fault so far has ended, or will end. */
   lastEndMs = 0;
 

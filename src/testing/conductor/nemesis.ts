@@ -1,5 +1,5 @@
 import { createRandom, drawOne, mixSeed, type Random } from '../../core/common/random.ts';
-import { ActiveFaults } from '../../faults/active-faults.ts';
+import { FaultsInForce } from '../../faults/faults-in-force.ts';
 import { COMMON_FAULTS, type NemesisKind, type MemberAction, type Undo } from '../../faults/kinds.ts';
 import { runNemesis, type NemesisTarget } from '../../faults/nemesis.ts';
 import { presetRules } from '../../faults/presets.ts';
@@ -77,7 +77,7 @@ export class TabNemesis implements NemesisTarget {
   readonly random: Random;
   members: readonly string[] = [];
   readonly records: NemesisRecord[] = [];
-  readonly activeFaults = new ActiveFaults();
+  readonly faultsInForce = new FaultsInForce();
   /** The members that have no node. */
   #guests: readonly string[] = [];
   readonly #booked: BookedFault[] = [];
@@ -210,7 +210,7 @@ export class TabNemesis implements NemesisTarget {
   }
 
   repair(): Promise<void> {
-    return this.activeFaults.repair();
+    return this.faultsInForce.repair();
   }
 
   /** Numbers and records the faults of a kind. */

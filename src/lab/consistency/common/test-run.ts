@@ -2,7 +2,7 @@ import type { FaultRule, TestFigure, WriteResult } from '../../model/api.ts';
 import type { HistoryEvent } from '../../../check/history/history.ts';
 import { nextInteger, type Random } from '../../../core/common/random.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { ActiveFaults } from '../../../faults/active-faults.ts';
+import { FaultsInForce } from '../../../faults/faults-in-force.ts';
 import type { Undo } from '../../../faults/kinds.ts';
 import { presetRules } from '../../../faults/presets.ts';
 import { TestClient, type Patience } from './client.ts';
@@ -74,7 +74,7 @@ export class TestRun {
   /** How often each kind of fault struck. */
   readonly faults: Record<string, number> = {};
   /** `repair` ends them, or the end of the run. */
-  readonly activeFaults = new ActiveFaults();
+  readonly faultsInForce = new FaultsInForce();
   /** The names of the members whose tabs are open. */
   members: readonly string[] = [];
   voters: readonly string[] = [];
@@ -280,14 +280,14 @@ export class TestRun {
 
   /** Undoes all faults, the last one first. */
   async repair(): Promise<void> {
-    await this.activeFaults.repair();
+    await this.faultsInForce.repair();
     this.deps.onRepaired?.();
   }
 
   /** Cuts a member off during `work`. If somebody heals it earlier, the work has shown nothing. */
   async whileIsolated(member: string, work: () => Promise<void>): Promise<void> {
     const ids = await this.setRules(this.preset('isolate', member));
-    this.activeFaults.add(() => this.clearRules(ids));
+    this.faultsInForce.add(() => this.clearRules(ids));
     this.onFault('isolate', member);
     await work();
     const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { ActiveFaults } from '../../../src/faults/active-faults.ts';
+import { FaultsInForce } from '../../../src/faults/faults-in-force.ts';
 
 function inject(...names: string[]) {
-  const faults = new ActiveFaults();
+  const faults = new FaultsInForce();
   const ended: string[] = [];
   const ends = names.map((name) => faults.add(() => ended.push(name)));
   return { faults, ended, ends };

@@ -1,5 +1,5 @@
 /** The faults that a nemesis has in force. Each one ends exactly once: by itself, or together with all others. */
-export class ActiveFaults {
+export class FaultsInForce {
   readonly #undos = new Set<{ readonly undo: () => unknown }>();
 
   /** Returns the function that ends this fault alone. */
