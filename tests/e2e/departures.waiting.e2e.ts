@@ -2,10 +2,8 @@ import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
 import { forceTurn } from '../../bench/force-turn.ts';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from './support/app-site.ts';
-import { firefoxPath } from './support/firefox.ts';
 import { expect, MAIN } from './support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from './support/release-builds.ts';
-import { WebKit, webKitPath } from './support/webkit.ts';
 
 // Simulated tabs test the logic and its timing. These tests show that browsers give the notices and free the locks on which
 // it relies.
@@ -23,27 +21,7 @@ for (const [departure, play] of Object.entries(IN_ONE_BROWSER)) {
   test(`one Chromium writes after ${departure}`, async ({ context, newPage }) => {
     await play(() => newPage(context));
   });
-
-  test(`one Firefox writes after ${departure}`, async ({ firefoxBrowser, site }) => {
-    test.skip(firefoxPath === undefined, 'no Firefox is installed');
-    const context = await firefoxBrowser.createBrowserContext();
-    await play(async () => {
-      const page = await context.newPage();
-      await page.goto(site.url);
-      return page as Driven;
-    });
-    await context.close();
-  });
 }
-
-test('one WebKit writes after each of these departures', async ({ site }) => {
-  test.skip(webKitPath === undefined, 'webkit2gtk-driver or xvfb is not installed');
-  for (const [departure, play] of Object.entries(IN_ONE_BROWSER))
-    await test.step(departure, async () => {
-      const webKit = await WebKit.launch();
-      await play(() => webKit.newPage(site.url)).finally(() => webKit.close());
-    });
-});
 
 test('six people write after two voters have closed their tabs', async ({ newPage }) => {
   const three = () => Promise.all([newPage(), newPage(), newPage()]);

@@ -4,7 +4,7 @@ import type * as Library from '../../src/cluster/index.ts';
 import { gather, test } from './support/app-site.ts';
 import { expect } from './support/fixtures.ts';
 
-// The faults of `tabraft/playwright` in real tabs. kits.e2e.ts shows its verdicts, from the installed package.
+// The faults of `tabraft/playwright` in real tabs. kits.full.e2e.ts shows its verdicts, from the installed package.
 
 const outcomeOfPut = (page: Page, value: string) =>
   page.evaluate(

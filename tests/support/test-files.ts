@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 
-/** The examples have runners of their own, which kits.e2e.ts starts. The other folders are not the project's code. */
+/** The examples have runners of their own, which kits.full.e2e.ts starts. The other folders are not the project's code. */
 const LEFT_OUT =
   /^(examples|dist|lib|logs|test-results|playwright-report|tests\/fixtures)$|(^|\/)(node_modules|\.[^/]*)$/;
 const NAMED_AS_TEST = /\.(tests?|spec|e2e)\./;
