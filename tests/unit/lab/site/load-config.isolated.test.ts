@@ -72,23 +72,21 @@ describe('the page', () => {
 describe('a browser that has had a configuration from this server', () => {
   const HEARTBEAT = '{"timing":{"heartbeatMs":60}}';
 
-  /** As in a page of build `old` that has loaded once. */
-  async function afterOneVisit(): Promise<void> {
+  /** As in a page of build `old` that has loaded once. Resolves with the function that writes to its cache. */
+  async function afterOneVisit() {
     const stored = new Map<string, Response>();
-    const put = (address: string, response: Response): Promise<void> => {
-      stored.set(address, response);
-      return Promise.resolve();
-    };
-    vi.stubGlobal('caches', {
-      open: () => Promise.resolve({ put }),
-      match: (address: string) => Promise.resolve(stored.get(address)?.clone()),
-    });
+    const put = vi.fn((address: string, response: Response) =>
+      Promise.resolve(stored.set(address, response)),
+    );
+    const match = (address: string) => Promise.resolve(stored.get(address)?.clone());
+    vi.stubGlobal('caches', { open: () => Promise.resolve({ put, match }), match });
     vi.stubGlobal('document', { documentElement: { dataset: { build: 'old' } } });
     const href = 'https://example.org/tabraft/';
     vi.stubGlobal('location', { search: '', hostname: 'example.org', href });
     respond({ 'config.json': HEARTBEAT });
     await loadConfig();
     await vi.waitFor(() => expect(stored.has(`${href}config.json`)).toBe(true));
+    return put;
   }
 
   function respond(files: Readonly<Record<string, string>>): void {
@@ -99,6 +97,17 @@ describe('a browser that has had a configuration from this server', () => {
         : Promise.resolve(new Response(body));
     });
   }
+
+  test('replaces it only by another one', async () => {
+    const put = await afterOneVisit();
+    await loadConfig();
+    respond({ 'config.json': '{"timing":{"heartbeatMs":70}}' });
+    await loadConfig();
+    await vi.waitFor(async () =>
+      expect(await put.mock.lastCall?.[1].clone().text()).toContain('"heartbeatMs":70'),
+    );
+    expect(put).toHaveBeenCalledTimes(2);
+  });
 
   test('starts with it while the server does not respond', async () => {
     await afterOneVisit();
