@@ -176,6 +176,9 @@ test('tabs of 0.1.0 share a cluster with this release, and one tab takes over wh
   await today.open();
   await today.expectToWrite();
   await guest.expectToWrite();
+  // A leader of 0.1.0 promotes each learner that it hears, also a stand-in that is about to end.
+  await today.untilVoters(/^.$/);
+  await expect.poll(() => today.page.workers()).toHaveLength(1);
   // The old tab leads next, and removes a new one that leaves.
   await today.call('leave');
   await guest.until({ role: 'leader' });
