@@ -82,6 +82,16 @@ describe('what happened here', () => {
     }
   });
 
+  test('shows the newest if it becomes narrower in the frame of a new notice', async () => {
+    await untilPainted();
+    // Between two frames, so that the scroll event comes before the new size is reported.
+    await new Promise((resolve) => setTimeout(resolve));
+    await tell(KEPT + 1);
+    list.style.inlineSize = '240px';
+    await untilPainted();
+    expect(isSeen(KEPT)).toBe(true);
+  });
+
   test('stays where the reader has scrolled to, by keyboard, and follows again from the end', async () => {
     scroller().focus();
     await userEvent.keyboard('{PageUp}{PageUp}');

@@ -35,6 +35,7 @@ export class NoticeList extends LitElement {
   @state() private rows: readonly Notice[] = [];
 
   #isAtEnd = true;
+  #lastScrollTop = 0;
   #trimming: ReturnType<typeof setTimeout> | null = null;
 
   static override readonly styles = [
@@ -119,12 +120,17 @@ export class NoticeList extends LitElement {
   };
 
   #follow(): void {
-    if (this.#isAtEnd) this.scroller.scrollTop = this.scroller.scrollHeight;
+    if (!this.#isAtEnd) return;
+    this.scroller.scrollTop = this.scroller.scrollHeight;
+    this.#lastScrollTop = this.scroller.scrollTop;
   }
 
+  /** Only scrolling up leaves the end. The event comes a frame late, and rows may have grown by then. */
   #onScroll(): void {
     const { scrollTop, clientHeight, scrollHeight } = this.scroller;
-    this.#isAtEnd = scrollTop + clientHeight > scrollHeight - END_REACH;
+    if (scrollTop + clientHeight > scrollHeight - END_REACH) this.#isAtEnd = true;
+    else if (scrollTop < this.#lastScrollTop) this.#isAtEnd = false;
+    this.#lastScrollTop = scrollTop;
   }
 }
 
