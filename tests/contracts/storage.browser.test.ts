@@ -163,6 +163,28 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
+  it('reclaims the runs that its snapshot covers, and keeps the later ones and the commit index', async () => {
+    const identity = newIdentity();
+    const storage = await open(identity);
+    const hardState = (commitIndex: number) => ({ term: 1, votedFor: null, commitIndex });
+    await storage.load();
+    await storage.write(batch({ hardState: hardState(0), entries: entries(1, 2) }));
+    await storage.write(batch({ hardState: hardState(2), entries: entries(3, 4) }));
+    await storage.write(batch({ entries: entries(5, 6) }));
+    await storage.write(batch({ snapshot: snapshotAt(5, 1) }));
+    await storage.reclaim?.();
+    // The node still has these entries, and compacts them later.
+    await storage.write(batch({ compactTo: 2, entries: entries(7, 7) }));
+    await storage.close();
+    const again = await open(identity);
+    expect(await again.load()).toEqual({
+      hardState: hardState(2),
+      snapshot: snapshotAt(5, 1),
+      entries: entries(5, 7),
+    });
+    await again.close();
+  });
+
   it('makes a write again once there is room, and leaves out a snapshot that has none', async () => {
     const identity = newIdentity();
     let isFull = true;

@@ -10,6 +10,7 @@ import type { RegisterMessage } from '../../core/abd/message.ts';
 import type { Registers } from '../../core/abd/registers.ts';
 import type { MemberId, RequestId } from '../../core/common/ids.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
+import { NO_CHANGES } from '../../storage/common/storage.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disk } from './disk.ts';
 import { Outbox } from './outbox.ts';
@@ -207,9 +208,7 @@ export class RegisterRouter {
     switch (effect.type) {
       case 'persist': {
         const { sequence, registers, state } = effect;
-        this.deps.disk.write({ ...NO_RAFT_CHANGES, registers, replica: state }, () =>
-          this.#onDurable(sequence),
-        );
+        this.deps.disk.write({ ...NO_CHANGES, registers, replica: state }, () => this.#onDurable(sequence));
         return;
       }
       case 'send':
@@ -239,12 +238,3 @@ export class RegisterRouter {
     this.#feed({ type: 'persisted', sequence });
   }
 }
-
-/** The part of a write batch that belongs to Raft: no changes. */
-const NO_RAFT_CHANGES = {
-  hardState: null,
-  snapshot: null,
-  compactTo: null,
-  truncateFrom: null,
-  entries: [],
-} as const;

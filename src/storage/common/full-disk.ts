@@ -6,7 +6,7 @@ export interface SpaceSources {
   readonly freeSpace: FreeSpace;
   /** Deletes the chunks of the chosen unfinished snapshots, and all chunks that belong to no snapshot. */
   readonly discard: (isChosen: (index: number) => boolean) => Promise<void> | void;
-  /** See `Storage.reclaim`. */
+  /** Waits for the browser to free the space of deleted data. */
   readonly reclaim?: () => Promise<void>;
 }
 

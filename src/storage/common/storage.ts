@@ -45,6 +45,14 @@ export interface WriteBatch {
   readonly replica?: ReplicaState | null;
 }
 
+export const NO_CHANGES: WriteBatch = {
+  hardState: null,
+  snapshot: null,
+  compactTo: null,
+  truncateFrom: null,
+  entries: [],
+};
+
 /**
  * Durable state of one node. After any method has failed, every later call fails too. The node must stop then,
  * because its log may not be what it believes.
@@ -57,7 +65,10 @@ export interface Storage {
   write(batch: WriteBatch): Promise<void>;
   /** Absent: snapshots are written and read only whole. */
   readonly staging?: StagingStorage;
-  /** Waits for the browser to free the space of deleted data. It takes about a second. Absent: it is free immediately. */
+  /**
+   * Deletes the entries that the snapshot covers, and waits for the browser to free the space of deleted data. It takes
+   * about a second. Absent: space is free immediately.
+   */
   reclaim?(): Promise<void>;
   /** Waits for writes in progress, then releases everything. Idempotent. */
   close(): Promise<void>;

@@ -22,6 +22,7 @@ import {
 } from './member-database.ts';
 import { digestOf, CHUNK_BYTES, stageInTurn, type StoredChunk } from '../common/chunks.ts';
 import {
+  NO_CHANGES,
   StorageError,
   type Storage,
   type StagingStorage,
@@ -82,7 +83,7 @@ class IndexedDbStorage implements Storage {
   readonly #space: SpaceSources = {
     freeSpace: () => this.freeSpace(),
     discard: (isChosen) => this.#chunks.discard(this.#chunkDatabase, isChosen),
-    reclaim: () => this.reclaim(),
+    reclaim: () => this.#reclaimDeleted(),
   };
 
   constructor(
@@ -125,7 +126,8 @@ class IndexedDbStorage implements Storage {
   }
 
   async reclaim(): Promise<void> {
-    await reclaimSpace(this.db, this.#extent.lastIndex).catch(nullIfFull);
+    if (this.#failure === null) await this.#inOrder(() => this.#deleteCoveredRuns());
+    await this.#reclaimDeleted();
   }
 
   async close(): Promise<void> {
@@ -186,6 +188,18 @@ class IndexedDbStorage implements Storage {
     ]);
     const registers = stored.map((bytes, at) => decodeStoredRegister(keys[at] ?? '', bytes));
     return { state: state ?? NO_REGISTERS.state, registers };
+  }
+
+  /** The log retains entries behind its snapshot for slow followers. The next snapshot may need their space. */
+  async #deleteCoveredRuns(): Promise<void> {
+    const { snapshotIndex } = this.#extent;
+    const [oldest] = this.#runs;
+    if (oldest !== undefined && oldest.last <= snapshotIndex)
+      await this.#hasWritten({ ...NO_CHANGES, compactTo: snapshotIndex });
+  }
+
+  async #reclaimDeleted(): Promise<void> {
+    await reclaimSpace(this.db, this.#extent.lastIndex).catch(nullIfFull);
   }
 
   /** False: there was no space, and nothing has changed. */
