@@ -356,6 +356,10 @@ export type WatchScope = KeyScope & {
   readonly filter?: KeyFilter;
   /** The lowest standing that the reader takes. It gets a message when that rises. Absent: the reader does not ask. */
   readonly standing?: CopyStanding;
+  /** The reader can continue from a state at any time, so it gets no messages that only advance its revision. */
+  readonly takesState?: true;
+  /** The reader wants `changedKeys`. */
+  readonly listsKeys?: true;
 };
 
 /** A message from a watch to its page. The worker waits for a response before it sends the next one. */
@@ -372,6 +376,8 @@ export type WatchMessage =
     readonly isOtherHistory?: true;
     /** Absent: the copy is confirmed, or the reader did not ask, or the node is of 0.4.0 or older. */
     readonly standing?: CopyStanding;
+    /** All keys that have changed since the last message, also outside the scopes. Absent: they are not known. */
+    readonly changedKeys?: readonly string[];
     /** `also` has the keys of all further scopes, and `changes` may lack theirs. */
     readonly replacesAlso?: true;
     /** The further scopes from now on, if they have changed, and the keys of the new ones at `revision`. */

@@ -5,7 +5,9 @@ import type { Clock } from '../../base/clock.ts';
 import type { CopyStanding, WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
 import { hidesKeysUnder, passes, type KeyFilter } from '../contract/key-filter.ts';
-import { covers, scopeId, withoutOverlaps, type KeyScope } from '../contract/key-scope.ts';
+import { covers, scopeId, type KeyScope } from '../contract/key-scope.ts';
+import { withoutOverlaps } from '../contract/scope-index.ts';
+import { sizeOf, WatchRoutes } from './watch-routes.ts';
 
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
@@ -15,23 +17,19 @@ export type MarkAt = (revision: number) => number | undefined;
 
 /** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
-/**
- * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So it
- * can resume from the history after a restart, however long its own keys have been quiet.
- */
-const PROGRESS_SIZE = 64 * 1024;
+/** A message lists no more changed keys. An action writes at most half as many. */
+const MAX_LISTED_KEYS = 8192;
 /** How often a node that is behind its reader checks whether it has caught up. */
 const BEHIND_MS = 100;
-
-/** In characters, with a fixed amount for the change itself. */
-const sizeOf = ({ key, value, previous }: StoredChange): number =>
-  64 + key.length + (value?.length ?? 0) + (previous?.length ?? 0);
 
 export type ServedWatch = Pick<Watch, 'needsConfirmation' | 'setStanding' | 'tell'>;
 
 /** Sends changes to pages when this node applies them. Watches cause no traffic in the cluster. */
 export class Watches implements KeyValueListener {
   readonly #watches = new Set<Watch>();
+  /** Those with `listsKeys`. A tab's actions have one. */
+  readonly #listing = new Set<Watch>();
+  readonly #routes = new WatchRoutes<Watch>();
 
   constructor(
     private readonly values: KeyValueMachine,
@@ -41,10 +39,13 @@ export class Watches implements KeyValueListener {
 
   /** `standing` is what the node has learnt since the reader asked. */
   add(scope: WatchScope, port: WatchPort, standing?: CopyStanding): ServedWatch {
-    const watch = new Watch(scope, port, this.values, this.clock, this.markAt, () =>
-      this.#watches.delete(watch),
-    );
+    const watch = new Watch(scope, port, this.values, this.clock, this.markAt, this.#routes, () => {
+      this.#watches.delete(watch);
+      this.#listing.delete(watch);
+      this.#routes.delete(watch);
+    });
     this.#watches.add(watch);
+    if (scope.listsKeys === true) this.#listing.add(watch);
     if (standing === undefined) watch.tell();
     else watch.setStanding(standing);
     return watch;
@@ -56,7 +57,10 @@ export class Watches implements KeyValueListener {
 
   onSet(key: string, value: string | null, previous: string | null): void {
     const change = { revision: this.values.revision, key, value, previous };
-    for (const watch of this.#watches) if (watch.notice(change)) this.clock.soon(() => watch.tell());
+    const { covering, overdue } = this.#routes.route(change);
+    for (const watch of this.#listing) watch.listKey(key);
+    for (const watch of covering) if (watch.notice(change)) this.clock.soon(() => watch.tell());
+    for (const watch of overdue) if (watch.ask()) this.clock.soon(() => watch.tell());
   }
 
   onRestored(before: number): void {
@@ -76,9 +80,9 @@ class Watch {
   /** Null: the reader gets the state next. */
   #backlog: StoredChange[] | null = [];
   #backlogSize = 0;
-  /** The size of the changes of other keys since the last message. */
-  #skippedSize = 0;
-  /** Whether the reader has asked for the node's revision. */
+  /** See `WatchMessage.changedKeys`. Null: they are not known, or not wanted. */
+  #changedKeys: Set<string> | null = null;
+  /** Whether the reader is to learn the node's revision. */
   #isAsked = false;
   /** The revision of the last message. */
   #toldRevision = 0;
@@ -105,12 +109,15 @@ class Watch {
     private readonly values: KeyValueMachine,
     private readonly clock: Pick<Clock, 'after'>,
     private readonly markAt: MarkAt,
+    private readonly routes: WatchRoutes<Watch>,
     private readonly onEnd: () => void,
   ) {
     this.#mark = scope.mark;
     this.#standing = scope.standing ?? 'confirmed';
     this.#also = scope.also ?? [];
     this.#added = scope.also ?? null;
+    routes.setScopes(this, this.#scopes);
+    if (scope.takesState !== true) routes.countProgress(this);
     this.#catchUp(0);
     port.onmessage = ({ data }: MessageEvent<WatchResponse>) => this.#onResponse(data);
   }
@@ -140,22 +147,31 @@ class Watch {
     this.#also = scopes;
   }
 
-  /** Returns whether the caller should schedule a message. */
+  /** Takes a change within the watch's scopes. Returns whether the caller should schedule a message. */
   notice(change: StoredChange): boolean {
-    const wasDue = this.#isDue;
     if (change.revision < (this.scope.from ?? 0)) return false;
-    if (this.#covers(change.key)) {
-      this.#backlog?.push(change);
-      this.#backlogSize += sizeOf(change);
-      if (this.#backlogSize > MAX_BACKLOG && !this.#isReady) this.#backlog = null;
-    } else {
-      this.#skippedSize += sizeOf(change);
-    }
-    return !wasDue && this.#isDue;
+    if (this.scope.filter !== undefined && !this.#shows(change.key)) return false;
+    const wasDue = this.#isDue;
+    this.#backlog?.push(change);
+    this.#backlogSize += sizeOf(change);
+    if (this.#backlogSize > MAX_BACKLOG && !this.#isReady) this.#backlog = null;
+    return !wasDue;
+  }
+
+  /** Plans a message with the node's revision. Returns whether the caller should schedule it. */
+  ask(): boolean {
+    const wasDue = this.#isDue;
+    this.#isAsked = true;
+    return !wasDue;
+  }
+
+  listKey(key: string): void {
+    if ((this.#changedKeys?.add(key).size ?? 0) > MAX_LISTED_KEYS) this.#changedKeys = null;
   }
 
   /** A snapshot has replaced the state at revision `before`. */
   onRestored(before: number): void {
+    this.#changedKeys = null;
     this.#catchUp(before + 1);
   }
 
@@ -205,6 +221,7 @@ class Watch {
       ...(mark !== undefined && { mark }),
       ...(this.#isOtherHistory && { isOtherHistory: true }),
       ...(this.#standing !== 'confirmed' && { standing: this.#standing }),
+      ...(this.#changedKeys !== null && { changedKeys: [...this.#changedKeys] }),
     };
     this.port.postMessage({ ...this.#message(this.#backlog), ...history });
     this.#isOtherHistory = false;
@@ -212,19 +229,16 @@ class Watch {
     this.#isAsked = false;
     this.#told = this.#also;
     this.#toldRevision = this.values.revision;
+    if (this.#added !== null) this.routes.setScopes(this, this.#scopes);
     this.#added = null;
     this.#backlog = [];
     this.#backlogSize = 0;
-    this.#skippedSize = 0;
+    if (this.scope.listsKeys === true) this.#changedKeys = new Set();
+    if (this.scope.takesState !== true) this.routes.countProgress(this);
   }
 
   get #isDue(): boolean {
-    return (
-      this.#backlog?.length !== 0 ||
-      this.#skippedSize > PROGRESS_SIZE ||
-      this.#isAsked ||
-      this.#added !== null
-    );
+    return this.#backlog?.length !== 0 || this.#isAsked || this.#added !== null;
   }
 
   /**
@@ -235,7 +249,7 @@ class Watch {
     const { values, scope } = this;
     const changes = values.hasRevisions ? values.changesFrom(Math.max(from, scope.from ?? 0)) : null;
     if (changes === null) this.#backlog = null;
-    else for (const change of changes) this.notice(change);
+    else for (const change of changes) if (this.#shows(change.key)) this.notice(change);
   }
 
   close(): void {
@@ -262,13 +276,17 @@ class Watch {
     };
   }
 
-  #covers(key: string): boolean {
-    const shows = (scope: KeyScope): boolean => {
+  /** The scopes whose keys the reader has. */
+  get #scopes(): KeyScope[] {
+    return [this.scope, ...(this.#told ?? this.scope.also ?? [])];
+  }
+
+  #shows(key: string): boolean {
+    return this.#scopes.some((scope) => {
       if (!covers(scope, key)) return false;
       const filter = this.#filterOf(scope);
       return filter === null || passes(filter, key);
-    };
-    return shows(this.scope) || (this.#told ?? this.scope.also ?? []).some(shows);
+    });
   }
 
   /** Null: the reader may see all keys of the scope. */
