@@ -66,7 +66,7 @@ export class MemberRuntime implements MemberContext {
       this.#election.review();
     });
     this.mirror = seam.mirror(
-      { prefix: TRANSIENT_PREFIX, also: FIXED_SCOPES, standing: 'early' },
+      { prefix: TRANSIENT_PREFIX, also: FIXED_SCOPES, standing: 'early', listsKeys: true },
       {
         onMessage: (hasChanged) => this.#onMirror(hasChanged),
         onEnd: (error) => this.#end(error),

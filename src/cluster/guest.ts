@@ -23,4 +23,6 @@ export async function openGuest(options: unknown): Promise<unknown> {
 
 export { ClusterError } from './api/cluster-error.ts';
 export { isGuestLink } from './api/guest-link.ts';
+export { redactLinks } from './api/link-text.ts';
+export { takeLink } from './api/taken-link.ts';
 export type * from './api/guest-types.ts';

@@ -49,13 +49,17 @@ export async function deleteCluster(options: {
   readonly app: string;
   readonly invitation: string;
 }): Promise<void> {
-  const [{ app, secret }, platform] = await prepare(options, 'deleteCluster');
+  const [{ app, secret, roomId }, platform] = await prepare(options, 'deleteCluster');
   if (secret === null) throw new TypeError('invitation: expected the invitation of the cluster to delete');
+  if (roomId !== undefined && roomId !== (await platform.roomIdOf(secret)))
+    throw new TypeError('deleteCluster: invitation and roomId name different clusters');
   await deleteRoom(platform, app, secret);
 }
 
 export { ClusterError, type ErrorCode, type Outcome } from './api/cluster-error.ts';
 export { isGuestLink } from './api/guest-link.ts';
+export { redactLinks } from './api/link-text.ts';
+export { takeLink } from './api/taken-link.ts';
 export type * from './api/types.ts';
 export type { LockMode } from '../core/kv/lock-mode.ts';
 export type { Quorum } from '../core/session/voting.ts';

@@ -26,7 +26,7 @@ export type { GuestKeys, GuestNetwork, MemberSearch, Wire } from './guests/netwo
 export { Mesh, type MeshHandlers } from './mesh/mesh.ts';
 export { IceServers } from './net/ice-servers.ts';
 export type { PathKind } from './net/path.ts';
-export { deriveKeys } from './net/secret.ts';
+export { deriveKeys, roomIdOf } from './net/secret.ts';
 
 // Where it attaches to a tab
 export type { AppSetup } from './app/app-cluster.ts';

@@ -282,7 +282,9 @@ export class ActionCaller {
     }
     const [oldest] = ended;
     if (oldest === undefined) return false;
-    const written = revision > 0 ? this.context.seam.untilShown(revision, oldest.deadline) : null;
+    const { seam, mirror } = this.context;
+    // The message that has brought the receipt also covers the writes of its calls.
+    const written = revision > 0 ? seam.untilShown(revision, oldest.deadline, mirror.changedInRoom) : null;
     const shown = Promise.all([this.showChange('calls-ended'), written]);
     void shown.then(() => ended.forEach(settle));
     return true;

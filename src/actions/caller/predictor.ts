@@ -1,7 +1,5 @@
 import {
   boundsOfPrefix,
-  contains,
-  covers,
   scopeId,
   type KeyRange,
   type KeyScope,
@@ -82,12 +80,12 @@ function writesOf(result: InvokeResult, call: PendingCall, missing: readonly Key
 function sourceOf(mirror: Mirror, missing: KeyScope[]): Source {
   return {
     item(key) {
-      if (!mirror.scopes.some((scope) => covers(scope, key))) missing.push({ key });
+      if (mirror.index.containing({ key }).size === 0) missing.push({ key });
       return Promise.resolve(mirror.items.get(key));
     },
     range(range) {
       const prefix = prefixAround(range);
-      if (!mirror.scopes.some((scope) => contains(scope, { prefix }))) missing.push({ prefix });
+      if (mirror.index.containing({ prefix }).size === 0) missing.push({ prefix });
       return Promise.resolve(mirror.range(range));
     },
   };

@@ -1,32 +1,29 @@
 import {
   covers,
-  isSameItem,
-  scopeId,
+  PredictedItems,
+  ScopeIndex,
   type ClusterError,
   type GuestSeam,
-  type ItemView,
   type KeyScope,
   type ViewParts,
   type Write,
 } from '../../cluster/addon.ts';
-import type { LiveScope } from '../../cluster/index.ts';
+import type { LiveOptions } from '../../cluster/index.ts';
 import type { ActionContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
-import type { ActionSnapshot, ActionView } from '../common/types.ts';
+import type { ActionView } from '../common/types.ts';
 import { MirrorConfirmation } from './confirmation.ts';
 import type { PendingCall } from './pending-call.ts';
 import { Predictor } from './predictor.ts';
 
 const MAX_GUEST_VIEWS = 64;
-
-type ShownItem = ItemView & { readonly pending?: true };
+/** The views that close within this time share one update of the mirror's scopes. */
+const CLOSING_MS = 50;
 
 interface OpenView extends ViewParts {
-  readonly publish: (changes: Partial<ActionSnapshot<unknown>>) => void;
-  /** The items of the last snapshot. An item that has not changed stays the same object, and so does its entry. */
-  readonly shown: Map<string, ShownItem>;
-  /** The keys in which `shown` may differ from the mirror. */
-  dirty: Set<string>;
+  readonly items: PredictedItems;
+  /** Null: the view predicts only actions. */
+  stopPredictingWrites: (() => void) | null;
   /** The round of `MirrorConfirmation` that ends `stale`. */
   round: number;
 }
@@ -38,7 +35,14 @@ interface OpenView extends ViewParts {
 export class ActionViews {
   readonly confirmation: MirrorConfirmation;
   readonly #open = new Set<OpenView>();
+  readonly #index = new ScopeIndex<OpenView>();
+  /** The views that have a touched key, or are not confirmed yet. A refresh visits no others. */
+  readonly #unsettled = new Set<OpenView>();
   readonly #predictor: Predictor;
+  /** The predicted writes that the views show. */
+  #predicted: ReadonlyMap<string, Write> = new Map();
+  /** A view has opened or closed since the mirror was told its scopes. */
+  #areScopesOutdated = false;
   /** Grows when the mirror changes or a call ends. A prediction from an earlier generation is made again. */
   #generation = 0;
   #isDirty = false;
@@ -57,32 +61,43 @@ export class ActionViews {
     this.confirmation = new MirrorConfirmation(context, () => void this.refresh('confirmed'));
   }
 
-  open(scope: LiveScope): ActionView<unknown> {
+  open(options: LiveOptions): ActionView<unknown> {
     const { seam, mirror } = this.context;
     if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
       throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
-    const parts = seam.createView(scope);
+    const parts = seam.createView(options);
+    const { scope } = parts;
     const view: OpenView = {
       ...parts,
-      shown: new Map(),
-      dirty: new Set(mirror.keysIn(parts.scope)),
+      items: new PredictedItems(),
+      stopPredictingWrites: null,
       round: Infinity,
     };
     view.publish({ pending: false, error: this.#error });
     this.#showCached(view);
+    for (const key of mirror.keysIn(scope)) view.items.touch({ key });
+    for (const key of this.#predicted.keys()) if (covers(scope, key)) view.items.touch({ key });
     this.#open.add(view);
-    this.updateScopes();
+    this.#index.add(scope, view);
+    this.#unsettled.add(view);
+    if (options.predict === true && seam.kind === 'member')
+      view.stopPredictingWrites = seam.pendingWrites.listen(scope, (written) => {
+        this.#touch(view, written);
+        void this.refresh('write-changed');
+      });
+    if (seam.kind === 'guest') this.#dropIfForbidden(view, seam);
+    this.#areScopesOutdated = true;
+    void Promise.resolve().then(() => this.#updateOutdatedScopes());
     view.round = this.confirmation.request();
-    const close = (): void => {
-      if (this.#open.delete(view)) this.updateScopes();
-    };
-    return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close } as ActionView<unknown>;
+    return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close: () => this.#close(view) };
   }
 
-  /** Resolves once the views are current. Only a new call and a confirmation leave the earlier predictions valid. */
-  refresh(change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'confirmed'): Promise<void> {
-    if (change !== 'call-added' && change !== 'confirmed') this.#generation += 1;
-    if (change === 'mirror-changed') this.#noteChangedKeys();
+  /** Resolves once the views are current. The end of a call and a change of the mirror make the earlier predictions invalid. */
+  refresh(
+    change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'write-changed' | 'confirmed',
+  ): Promise<void> {
+    if (change === 'calls-ended' || change === 'mirror-changed') this.#generation += 1;
+    if (change === 'mirror-changed') this.#touchAll(this.context.mirror.changed.keys());
     this.#isDirty = true;
     this.#refreshing ??= Promise.resolve().then(() => this.#refreshUntilCurrent());
     return this.#refreshing;
@@ -104,14 +119,9 @@ export class ActionViews {
   updateScopes(): void {
     const { seam, mirror } = this.context;
     const { readScopes } = this.#predictor;
+    this.#areScopesOutdated = false;
     if (seam.kind === 'guest') {
-      // One forbidden scope would end the mirror's watch.
-      for (const view of this.#open) {
-        const error = seam.refusal(view.scope);
-        if (error === null) continue;
-        this.#open.delete(view);
-        view.fail(error);
-      }
+      for (const view of this.#open) this.#dropIfForbidden(view, seam);
       for (const [id, scope] of readScopes) if (seam.refusal(scope) !== null) readScopes.delete(id);
     }
     if (this.#open.size === 0) readScopes.clear();
@@ -119,9 +129,40 @@ export class ActionViews {
     mirror.watch.watchAlso([...this.fixedScopes, ...viewScopes, ...readScopes.values()]);
   }
 
-  #noteChangedKeys(): void {
-    for (const view of this.#open)
-      for (const key of this.context.mirror.changed.keys()) if (covers(view.scope, key)) view.dirty.add(key);
+  #updateOutdatedScopes(): void {
+    if (this.#areScopesOutdated) this.updateScopes();
+  }
+
+  #close(view: OpenView): void {
+    if (!this.#open.has(view)) return;
+    this.#drop(view);
+    if (!this.#areScopesOutdated)
+      this.context.seam.clock.after(CLOSING_MS, () => this.#updateOutdatedScopes());
+    this.#areScopesOutdated = true;
+  }
+
+  /** One forbidden scope would end the mirror's watch. */
+  #dropIfForbidden(view: OpenView, seam: GuestSeam): void {
+    const error = seam.refusal(view.scope);
+    if (error === null) return;
+    this.#drop(view);
+    view.fail(error);
+  }
+
+  #drop(view: OpenView): void {
+    this.#open.delete(view);
+    this.#index.delete(view.scope, view);
+    this.#unsettled.delete(view);
+    view.stopPredictingWrites?.();
+  }
+
+  #touchAll(keys: Iterable<string>): void {
+    for (const key of keys) for (const view of this.#index.containing({ key })) this.#touch(view, { key });
+  }
+
+  #touch(view: OpenView, scope: KeyScope): void {
+    view.items.touch(scope);
+    this.#unsettled.add(view);
   }
 
   async #refreshUntilCurrent(): Promise<void> {
@@ -135,7 +176,10 @@ export class ActionViews {
         for (const write of call.prediction?.writes ?? []) writes.set(write.key, write);
       }
       // If the generation has changed meanwhile, these predictions are stale. The next round makes them again.
-      if (generation === this.#generation) for (const view of this.#open) this.#show(view, writes);
+      if (generation !== this.#generation) continue;
+      this.#touchAll([...this.#predicted.keys(), ...writes.keys()]);
+      this.#predicted = writes;
+      for (const view of [...this.#unsettled]) if (this.#open.has(view)) this.#show(view);
     }
     this.#refreshing = null;
   }
@@ -144,59 +188,43 @@ export class ActionViews {
     const { seam } = this.context;
     const cached = seam.kind === 'guest' && seam.failure() === null ? seam.cache?.load(view.scope) : null;
     if (!cached) return;
-    for (const item of cached.items) {
-      view.shown.set(item.key, item);
-      view.dirty.add(item.key);
-    }
-    const { entries, error } = view.entries.update(view.shown, view.shown.keys());
+    const { shown } = view.items;
+    for (const item of cached.items) shown.set(item.key, item);
+    view.items.touch(view.scope);
+    const { entries, error } = view.entries.update(shown, shown.keys());
     view.publish({ stale: true, revision: cached.revision, entries, error: this.#error ?? error });
   }
 
-  #show(view: OpenView, predicted: ReadonlyMap<string, Write>): void {
+  #show(view: OpenView): void {
     const { seam, mirror } = this.context;
-    const isMirrored = mirror.scopes.some((scope) => scopeId(scope) === scopeId(view.scope));
-    if (!isMirrored) return;
-    const last = view.getSnapshot() as ActionSnapshot<unknown>;
+    if (!mirror.index.has(view.scope)) return;
+    const last = view.getSnapshot();
     const wasConfirmed = last.loaded && !last.stale;
     const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);
     // The cache may be ahead of the mirror. A confirmed state replaces it even then, because the room may have been restored.
     if (seam.kind === 'guest' && stale && !last.loaded && mirror.revision < last.revision) return;
-    if (seam.kind === 'guest' && (!last.loaded || view.dirty.size > 0))
+    if (seam.kind === 'guest' && (!last.loaded || view.items.isTouched))
       seam.cache?.save(view.scope, mirror.stateOf(view.scope));
-    const predictedKeys = [...predicted.keys()].filter((key) => covers(view.scope, key));
-    const pending = predictedKeys.length > 0;
-    const changed: string[] = [];
-    for (const key of [...view.dirty, ...predictedKeys]) {
-      const former = view.shown.get(key);
-      const write = predicted.get(key);
-      const item = write === undefined ? mirror.items.get(key) : predictedItem(write, former);
-      if (looksSame(item, former)) continue;
-      changed.push(key);
-      if (item === undefined) view.shown.delete(key);
-      else view.shown.set(key, item);
-    }
-    view.dirty = new Set(predictedKeys);
-
+    const changed = view.items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
+    const pending = view.items.isPending;
     const loaded = mirror.standing !== 'early';
+    if (loaded && !stale) this.#unsettled.delete(view);
     if (last.loaded === loaded && last.stale === stale && last.pending === pending && changed.length === 0)
       return;
-    const { entries, error } = view.entries.update(view.shown, changed);
+    const { entries, error } = view.entries.update(view.items.shown, changed);
     view.publish({ loaded, stale, revision: mirror.revision, pending, entries, error: this.#error ?? error });
   }
-}
 
-/** An item from the cache is another object than the mirror's. */
-function looksSame(one: ShownItem | undefined, other: ShownItem | undefined): boolean {
-  return one === undefined || other === undefined ? one === other : isSameItem(one, other);
+  /** An action takes longer than a plain write, so its prediction goes on top. */
+  #predict(view: OpenView, key: string, stored: string | null): string | null | undefined {
+    const { seam, mirror } = this.context;
+    const write = this.#predicted.get(key);
+    if (write !== undefined) return write.val;
+    if (seam.kind === 'guest' || view.stopPredictingWrites === null) return undefined;
+    return seam.pendingWrites.predict(key, stored, mirror.revision);
+  }
 }
 
 function needsPrediction({ prediction }: PendingCall, generation: number): boolean {
   return prediction === null || (prediction.basis !== 'final' && prediction.basis < generation);
-}
-
-/** Undefined: the write deletes its key. */
-function predictedItem({ key, val: value }: Write, former: ShownItem | undefined): ShownItem | undefined {
-  if (value === null) return undefined;
-  if (former?.pending === true && former.value === value) return former;
-  return { key, value, revision: 0, createdRevision: 0, version: 0, pending: true };
 }

@@ -1,11 +1,12 @@
 import type {
-  Entry,
   Json,
-  LiveScope,
+  LiveOptions,
   NoSchemas,
+  PredictedEntry,
+  PredictedSnapshot,
+  PredictingView,
   Schema,
   Schemas,
-  Snapshot,
   TransactionScope,
   ValueAt,
   ValueUnder,
@@ -76,31 +77,14 @@ export interface ActionsOptions<A> {
   readonly onTimerError?: (error: Error, failure: TimerFailure) => void;
 }
 
-export interface ActionEntry<V> extends Entry<V> {
-  /** The entry is predicted. Its revisions and its version are 0. */
-  readonly pending?: true;
-}
-
-export interface ActionSnapshot<V> extends Snapshot<V> {
-  readonly entries: readonly ActionEntry<V>[];
-  /** A pending action of this tab sets or deletes a key of this view. */
-  readonly pending: boolean;
-}
-
-/** A live view that also shows this tab's pending actions. Its functions need no `this`. */
-export interface ActionView<V> {
-  /** Returns the same object until a key changes. */
-  readonly getSnapshot: () => ActionSnapshot<V>;
-  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
-  readonly subscribe: (listener: (snapshot: ActionSnapshot<V>) => void) => () => void;
-  /** Stops the updates. */
-  readonly close: () => void;
-}
+export type ActionEntry<V> = PredictedEntry<V>;
+export type ActionSnapshot<V> = PredictedSnapshot<V>;
+export type ActionView<V> = PredictingView<V>;
 
 /** The actions of a cluster. They end when it closes. The functions need no `this`. */
 export interface Actions<A, V = Json, S extends Schemas = NoSchemas> {
   /** Resolves with the action's result once its writes are committed. Rejects with its error, or a `ClusterError`. */
   readonly run: <N extends keyof A & string>(name: N, ...args: ArgumentsOf<A[N]>) => Promise<ResultOf<A[N]>>;
-  /** A live view that also shows the predicted writes of this tab's pending calls. */
-  readonly live: <P extends string>(scope: LiveScope<P>) => ActionView<ValueUnder<V, S, P>>;
+  /** A live view that also shows the predicted writes of this tab's pending actions, and with `predict` its other writes. */
+  readonly live: <P extends string>(options: LiveOptions<P>) => ActionView<ValueUnder<V, S, P>>;
 }

@@ -5,7 +5,7 @@ import type { Cluster, InvitationTerms } from './types.ts';
 
 /** The options that only members need are accepted and ignored, so that an app can share one object. */
 export interface GuestOptions<V = string, S extends Schemas = NoSchemas> extends ClusterOptions<V, S> {
-  /** A guest's link: the result of `invite`, a URL that ends with it, or `location.hash`. */
+  /** A guest's link: the result of `takeLink` or `invite`, or a URL that ends with it. */
   readonly invitation: string;
 }
 
@@ -62,6 +62,8 @@ export interface Guest<V = string, S extends Schemas = NoSchemas>
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
   /** Ends the guest's presences, views and calls. Actions in flight end as `unknown`. */
   close(): Promise<void>;
+  /** Signs out: closes this guest in all tabs of the browser, and erases its id and its cache. The next guest gets a new id. */
+  forget(): Promise<void>;
   /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
   [Symbol.asyncDispose](): Promise<void>;
   /** `change` fires with each new `status`. */

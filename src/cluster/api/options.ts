@@ -16,10 +16,15 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
   readonly signaling?: string | URL | undefined;
   /**
-   * A member's link: a cluster's `invitation`, a URL that ends with it, or `location.hash`. If it names no cluster, the
-   * tab opens the one that this browser has opened last, or founds one. A guest's link needs `openGuest`.
+   * A member's link: the result of `takeLink`, a cluster's `invitation`, or a URL that ends with it. If it names no cluster,
+   * the tab opens the one that it or else its browser has opened last, or founds one. A guest's link needs `openGuest`.
    */
   readonly invitation?: string | undefined;
+  /**
+   * The `roomId` of a cluster that this browser has. Any other throws `bad-invitation`, and founds nothing. An `invitation`
+   * beside it counts until this tab has opened that link once.
+   */
+  readonly roomId?: string | null | undefined;
   /**
    * STUN and TURN servers, for direct paths between networks. Absent: those of the signaling server. A function is called
    * again before further connections, at most every 30 seconds, because the credentials of TURN servers may expire.
@@ -68,7 +73,7 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
 
 export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extends Omit<
   ClusterOptions<V, S>,
-  'invitation'
+  'invitation' | 'roomId'
 > {
   /** The result of `export`, or a file that holds it. The new cluster starts with its keys. */
   readonly from?: Blob | undefined;
@@ -79,6 +84,7 @@ export interface ParsedOptions<V> {
   readonly signalingUrl: string | null;
   /** Null: no invitation. */
   readonly secret: string | null;
+  readonly roomId?: string;
   /** Null: those of the signaling server. */
   readonly iceServers: RTCIceServer[] | AskForIceServers | null;
   readonly relay?: boolean;
@@ -108,7 +114,7 @@ const COMMON = [
 ];
 /** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
 const NAMES = {
-  openCluster: ['app', 'signaling', 'invitation', ...COMMON],
+  openCluster: ['app', 'signaling', 'invitation', 'roomId', ...COMMON],
   createCluster: ['app', 'signaling', 'from', ...COMMON],
 };
 export type OpeningCall = keyof typeof NAMES;
@@ -134,10 +140,12 @@ export function parseOptions<V>(
   // A null may be a file input without a file. An empty cluster in its place would be mistaken for a restored one.
   if (from !== undefined && !isFile)
     throw new TypeError(`from: expected a Blob or a File, received ${from === null ? 'null' : typeof from}`);
+  const roomId = parseRoomId(given['roomId']);
   return {
     app: parseApp(app),
     signalingUrl: parseSignaling(signaling, base),
-    secret: call === 'openGuest' ? null : parseInvitation(invitation),
+    secret: call === 'openGuest' ? null : parseInvitation(invitation, roomId !== ''),
+    ...(roomId !== '' && { roomId }),
     iceServers: parseIceServers(iceServers),
     ...(relay !== undefined && relay !== null && { relay: parseBoolean('relay', relay) }),
     worker: parseWorker(worker),
@@ -173,7 +181,15 @@ function parseSignaling(signaling: unknown, base: string): string | null {
   );
 }
 
-function parseInvitation(invitation: unknown): string | null {
+/** Empty: there is none. */
+function parseRoomId(roomId: unknown): string {
+  if (roomId === undefined || roomId === null) return '';
+  if (typeof roomId === 'string') return roomId;
+  throw new TypeError(`roomId: expected a text, received ${shown(roomId)}`);
+}
+
+/** `hasRoomId`: a link that is no member's does not count. The tab may have taken it long ago. */
+function parseInvitation(invitation: unknown, hasRoomId: boolean): string | null {
   if (invitation === undefined || invitation === null || invitation === '') return null;
   if (typeof invitation !== 'string')
     throw new TypeError(`invitation: expected a text, received ${shown(invitation)}`);
@@ -181,6 +197,7 @@ function parseInvitation(invitation: unknown): string | null {
   const start = text.indexOf('#');
   const fragment = parseFragment(start === -1 ? text : text.slice(start));
   if (fragment.kind === 'secret') return fragment.secret;
+  if (hasRoomId) return null;
   if (isGuestLink(text))
     throw badInvitation(
       'This is a guest’s link. It opens with openGuest of tabraft/guest, and makes no member.',

@@ -105,6 +105,11 @@ export type Watched<P extends string = string> = LiveScope<P> & { readonly from?
 /** One key, or all keys that start with `prefix`. */
 export type LiveScope<P extends string = string> = { readonly key: P } | { readonly prefix: P };
 
+/** The keys of a view. With `predict`, it also shows this tab's pending calls of `put`, `delete` and `update`. */
+export type LiveOptions<P extends string = string> = LiveScope<P> & {
+  readonly predict?: boolean | undefined;
+};
+
 export interface WatchOptions {
   /** Ends the watch when it aborts. */
   readonly signal?: AbortSignal;
@@ -225,6 +230,27 @@ export interface LiveView<V> {
   /** Calls the listener now and after each change. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (snapshot: Snapshot<V>) => void) => () => void;
   /** Stops the updates. They also stop when the cluster closes. */
+  readonly close: () => void;
+}
+
+export interface PredictedEntry<V> extends Entry<V> {
+  /** The entry is predicted. Its revisions and its version are 0. */
+  readonly pending?: true;
+}
+
+export interface PredictedSnapshot<V> extends Snapshot<V> {
+  readonly entries: readonly PredictedEntry<V>[];
+  /** A pending call of this tab sets or deletes a key of this view. */
+  readonly pending: boolean;
+}
+
+/** A live view that also shows this tab's pending calls. Its functions need no `this`. */
+export interface PredictingView<V> {
+  /** Returns the same object until a key or a flag changes. */
+  readonly getSnapshot: () => PredictedSnapshot<V>;
+  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (snapshot: PredictedSnapshot<V>) => void) => () => void;
+  /** Stops the updates. */
   readonly close: () => void;
 }
 
@@ -390,8 +416,12 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * is written. It starts over after a conflict, so the callback must have no side effects.
    */
   runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
+  /** Mirrors keys, and shows this tab's `put`, `delete` and `update` before the call returns. A write that fails is withdrawn. */
+  live<P extends string>(
+    options: LiveScope<P> & { readonly predict: true },
+  ): PredictingView<ValueUnder<V, S, P>>;
   /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
-  live<P extends string>(scope: LiveScope<P>): LiveView<ValueUnder<V, S, P>>;
+  live<P extends string>(options: LiveOptions<P>): LiveView<ValueUnder<V, S, P>>;
   /**
    * The tabs that are present. The entries are ephemeral keys under `name/`. Each call with one name returns the same
    * object, which stays open until each caller has closed it.
@@ -441,6 +471,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * rights, call `invite`.
    */
   readonly invitation: string;
+  /** Names the room. It is no secret, so it may stand in an address. `openCluster` takes it in a browser that has the room. */
+  readonly roomId: string;
   /** This tab's current state. The event `change` reports each new one. Show its `message` to your users. */
   readonly status: ClusterStatus;
   /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */
@@ -472,6 +504,7 @@ export type MaybePromise<T> = T | Promise<T>;
 export interface KnownCluster {
   /** Its member's link. */
   readonly invitation: string;
+  readonly roomId: string;
   /** When a tab of this browser last opened it, in milliseconds since 1970. */
   readonly openedAt: number;
 }

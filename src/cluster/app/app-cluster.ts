@@ -5,6 +5,9 @@ import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import { closed, ClusterError } from '../api/cluster-error.ts';
 import { AppHandle } from '../member/app-handle.ts';
 import type { PageNetworkOptions, RunOptions } from '../supervisor/node-handle.ts';
+import { findSelfId } from '../member/identity.ts';
+import { forgetTakenLink } from '../api/taken-link.ts';
+import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from './copy-renewal.ts';
@@ -77,8 +80,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { log } = given;
     const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
     try {
-      return await MemberTab.open(setup, (tab: MemberTab<AppHandle, NodeConfig, V>) =>
-        new AppCluster(tab, setup).#start(),
+      return await MemberTab.open(setup, async (tab: MemberTab<AppHandle, NodeConfig, V>) =>
+        new AppCluster(tab, setup, await findSelfId(tab)).#start(),
       );
     } catch (error) {
       if (error instanceof ClusterError) throw error;
@@ -87,8 +90,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
-  private constructor(tab: MemberTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>) {
-    super(tab, setup);
+  private constructor(tab: MemberTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>, selfId: string) {
+    super(tab, setup, selfId);
     this.#tab = tab;
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
@@ -150,6 +153,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   get invitation(): string {
     return fragmentOf(this.#tab.supervisor.keys.secret);
+  }
+
+  get roomId(): string {
+    return this.#tab.supervisor.keys.roomId;
   }
 
   get status(): ClusterStatus {
@@ -222,6 +229,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (supervisor.isClosed) throw closed();
     const hasSiblings = (supervisor.run?.status?.voting?.siblings?.stored.length ?? 0) > 1;
     const ended = { result: 'failed' as LeaveResult };
+    this.#forgetInTab();
     await this.#close(async (run) => (ended.result = await run.leave()));
     const { result } = ended;
     if (result === 'removed' && !hasSiblings) await catalog.forget(supervisor.keys.secret);
@@ -235,9 +243,17 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const status = supervisor.run?.status ?? null;
     const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
     this.#isDeleted = true;
+    this.#forgetInTab();
     await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
     await this.#setup.platform.erase(supervisor.keys.clusterId);
     await catalog.forget(supervisor.keys.secret);
+  }
+
+  /** The link that the tab has taken may be that of a predecessor. */
+  #forgetInTab(): void {
+    const { platform, app } = this.#setup;
+    forgetTakenLink(platform.tabStorage);
+    new TabRoom(platform, app).forget(this.#tab.supervisor.keys);
   }
 
   /** The stand-ins end last, because the hand-over may need their votes. */

@@ -8,7 +8,8 @@ import type { MemberTab } from '../member/cluster-tab.ts';
 import { invalid } from '../api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
 import { consistencyOf, timeoutOf } from '../data/calls/call-options.ts';
-import { createLiveView } from '../data/reads/live.ts';
+import { createLiveView, liveScopeOf } from '../data/reads/live.ts';
+import { createPredictingView } from '../data/writes/predicting-view.ts';
 import { Presences } from '../data/presence/presence.ts';
 import type { Writable } from '../api/schemas.ts';
 import { Transactions } from '../data/transactions/transactions.ts';
@@ -39,12 +40,12 @@ export abstract class ClusterCalls<V> extends EventTarget {
   readonly #presences: Presences<V>;
   readonly #invitations: Invitations<V>;
 
-  constructor(deps: CallsDeps<V>, setup: GuestServerSetup) {
+  constructor(deps: CallsDeps<V>, setup: GuestServerSetup, selfId: string) {
     super();
     this.#deps = deps;
     this.#app = setup.app;
     this.#transactions = new Transactions(deps.data);
-    this.identity = new Identity(deps);
+    this.identity = new Identity(deps, selfId);
     this.self = Object.freeze({ id: this.identity.id });
     this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
     this.#presences = new Presences({
@@ -111,8 +112,12 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#deps.data.watch(scope, options);
   }
 
-  live(scope: T.LiveScope): T.LiveView<V> {
-    return createLiveView(this.#deps.data, scope);
+  live(options: T.LiveScope & { readonly predict: true }): T.PredictingView<V>;
+  live(options: T.LiveOptions): T.LiveView<V>;
+  live(options: T.LiveOptions): T.LiveView<V> {
+    const { data } = this.#deps;
+    const scope = liveScopeOf(data, options);
+    return options.predict === true ? createPredictingView(data, scope) : createLiveView(data, scope);
   }
 
   presence(name: string): T.Presence<V> {

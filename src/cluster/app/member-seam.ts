@@ -31,6 +31,7 @@ export function createMemberSeam<V>(
   return {
     ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
     kind: 'member',
+    pendingWrites: data.pendingWrites,
     isSureOfTime: () => guests.sharedClock.isSure,
     createId: () => platform.createSecret(),
     onStatus(listener) {

@@ -2,12 +2,18 @@ import { fragmentOf } from '../net/fragment.ts';
 import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
 import { Lineage } from '../successors/lineage.ts';
 import type { KnownCluster } from '../api/types.ts';
+import { TabRoom } from './tab-room.ts';
 
 export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
   const known = await platform.openCatalog(app).list();
-  return known
-    .filter(({ successor }) => successor === undefined)
-    .map(({ secret, openedAt }) => ({ invitation: fragmentOf(secret), openedAt }));
+  const rooms = known.filter(({ successor }) => successor === undefined);
+  return Promise.all(
+    rooms.map(async ({ secret, openedAt }) => ({
+      invitation: fragmentOf(secret),
+      roomId: await platform.roomIdOf(secret),
+      openedAt,
+    })),
+  );
 }
 
 /** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
@@ -26,6 +32,7 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   });
   for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
     all.push(await platform.deriveKeys(each, app));
+  for (const keys of all) new TabRoom(platform, app).forget(keys);
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
   for (const { clusterId } of all) await platform.erase(clusterId);
   // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete

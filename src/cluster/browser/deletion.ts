@@ -2,25 +2,13 @@ import { deleteDB } from 'idb';
 import { deleteOpfsCluster } from '../../storage/opfs.ts';
 import { sleep } from '../../base/clock.ts';
 import { pageClock } from './page-clock.ts';
+import { deleteSelfId } from './self-ids.ts';
 
-const CHANNEL = 'tabraft/deleted';
 /**
  * An open tab may take this long to hand its vote over. A tab of an earlier release stops when its database is deleted.
  */
 const CLOSING_MS = 8000;
 const POLL_MS = 50;
-
-export function announceDeletion(clusterId: string): void {
-  const channel = new BroadcastChannel(CHANNEL);
-  channel.postMessage(clusterId);
-  channel.close();
-}
-
-export function onDeletion(listener: (clusterId: string) => void): () => void {
-  const channel = new BroadcastChannel(CHANNEL);
-  channel.onmessage = ({ data }) => listener(String(data));
-  return () => channel.close();
-}
 
 /** The names of a cluster's locks, databases and hints all have one prefix. */
 export async function erase(clusterId: string): Promise<void> {
@@ -38,4 +26,5 @@ export async function erase(clusterId: string): Promise<void> {
   }
   for (const { name = '' } of await indexedDB.databases()) if (isOwn(name)) await deleteDB(name);
   await deleteOpfsCluster(clusterId);
+  await deleteSelfId(clusterId);
 }

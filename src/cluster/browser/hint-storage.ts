@@ -2,7 +2,8 @@ import type { HintStorage } from '../supervisor/platform.ts';
 
 /** What an app can notice if a storage keeps nothing. */
 const CONSEQUENCES = {
-  localStorage: 'self.id may differ in other tabs and after a reload',
+  localStorage:
+    'a guest’s self.id may differ in other tabs and after a reload, and a member may start more slowly',
   sessionStorage: 'a reload may give this tab another member, with older data for local reads',
 };
 

@@ -1,14 +1,16 @@
 import { estimateStorage } from '../../base/estimate-storage.ts';
 import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
-import { createSecret, deriveKeys } from '../net/secret.ts';
+import { createSecret, deriveKeys, roomIdOf } from '../net/secret.ts';
 import { PAGE_LIMITS } from '../supervisor/page-limits.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
-import { announceDeletion, erase, onDeletion } from './deletion.ts';
+import { announceDeletion, onDeletion } from './deletion-notices.ts';
+import { erase } from './deletion.ts';
 import { hintStorage } from './hint-storage.ts';
 import { browserMeshWeb } from './mesh-web.ts';
 import { onPageEvent } from './page.ts';
+import { claimSelfId } from './self-ids.ts';
 import { usedKeys } from './used-keys.ts';
 
 /** `warn` learns that Web Storage is full or blocked. */
@@ -26,6 +28,8 @@ export function browserPlatform(
     openMesh: (...parts) => new Mesh(web, ...parts),
     createSecret,
     deriveKeys,
+    roomIdOf,
+    claimSelfId,
     openCatalog: (app) => new ClusterCatalog(app),
     siteStorage: async () => ({
       ...(await estimateStorage()),

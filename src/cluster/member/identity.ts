@@ -13,7 +13,6 @@ const WAIT_TIMEOUTS = 2;
 
 /** Who this browser is in a cluster, and what time it is there. Both outlive the page, and move to a successor. */
 export class Identity {
-  readonly id: string;
   readonly clock: SharedClock;
   /** Resolves once the clock is set. */
   readonly hasTime: Promise<void>;
@@ -24,11 +23,14 @@ export class Identity {
   #asked = '';
   #cancelWait: (() => void) | null = null;
 
-  constructor(private readonly tab: Tab) {
+  constructor(
+    private readonly tab: Tab,
+    /** The result of `findSelfId`. */
+    readonly id: string,
+  ) {
     const { platform } = tab.setup;
     let onTime = (): void => undefined;
     this.hasTime = new Promise((resolve) => (onTime = resolve));
-    this.id = platform.browserStorage.getItem(this.#keyOf('self')) ?? platform.createSecret();
     this.#aheadMs = platform.browserStorage.getItem(this.#keyOf('clock'));
     this.#stepBack = parseStepBack(platform.browserStorage.getItem(this.#keyOf('step-back')));
     this.clock = new SharedClock({
@@ -92,10 +94,12 @@ export class Identity {
   }
 
   #store(): void {
-    const { browserStorage } = this.tab.setup.platform;
+    const { platform } = this.tab.setup;
+    const { browserStorage } = platform;
     const { keys, run } = this.tab.supervisor;
     // A cluster whose founding fails must leave nothing behind.
     if (this.tab.bootstrap && run?.isRunning !== true) return;
+    if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);
     this.#clusterId = keys.clusterId;
     if (browserStorage.getItem(this.#keyOf('self')) === null)
       browserStorage.setItem(this.#keyOf('self'), this.id);
@@ -105,8 +109,21 @@ export class Identity {
   }
 
   #keyOf(name: string): string {
-    return `tabraft/${this.tab.supervisor.keys.clusterId}/${name}`;
+    return keyOf(this.tab, name);
   }
+}
+
+/** The id that this browser has in the cluster, or else a new one. */
+export async function findSelfId(tab: Tab): Promise<string> {
+  const { platform } = tab.setup;
+  const known = platform.browserStorage.getItem(keyOf(tab, 'self'));
+  if (known !== null) return known;
+  const id = platform.createSecret();
+  return tab.bootstrap ? id : platform.claimSelfId(tab.supervisor.keys.clusterId, id);
+}
+
+function keyOf({ supervisor }: Tab, name: string): string {
+  return `tabraft/${supervisor.keys.clusterId}/${name}`;
 }
 
 function textOf({ byMs, toDate, seenDate }: StepBack): string {

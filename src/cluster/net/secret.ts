@@ -15,6 +15,7 @@ export interface ClusterKeys {
   /** As in the member's link: 22 characters of base64url. */
   readonly secret: string;
   readonly clusterId: string;
+  readonly roomId: string;
   readonly sealKey: CryptoKey;
   /** The cipher to which `sealKey` belongs. */
   readonly crypto: WebCrypto;
@@ -36,7 +37,14 @@ export async function deriveKeys(
   const base = await baseKey(crypto, secret);
   const room = await crypto.subtle.deriveBits(hkdf(infoOf('room')), base, ROOM_BYTES * 8);
   const sealKey = await deriveKey(crypto, secret, hkdf(infoOf('signaling')));
-  return { secret, clusterId: toBase64Url(new Uint8Array(room)), sealKey, crypto };
+  const roomId = await roomIdOf(secret, crypto);
+  return { secret, clusterId: toBase64Url(new Uint8Array(room)), roomId, sealKey, crypto };
+}
+
+/** The id that apps may show. The folders of keepers' backups are named by it, so it must never change. */
+export async function roomIdOf(secret: string, crypto: WebCrypto = globalThis.crypto): Promise<string> {
+  const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(`tabraft keep ${secret}`));
+  return new DataView(digest).getUint32(0).toString(16).padStart(8, '0');
 }
 
 /** The key for one direction of one circuit. `salt` has the fresh nonces of both ends. */

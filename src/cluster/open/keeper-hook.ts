@@ -8,7 +8,7 @@ export const KEEPER_HOOK = 'tabraft/keeper-hook/1';
 
 /** The ways to carry out one call of `openCluster` or `createCluster`. Each uses the app's options. */
 export interface RoomOpening<V> {
-  /** The secret of the app's `invitation`. Null: the call names no room. */
+  /** The secret of the room that the call opens. Null: it is the browser's last one, or a new one. */
   readonly secret: string | null;
   asAsked(): Promise<Cluster<V>>;
   asKeeper(): Promise<Cluster<V>>;

@@ -2,6 +2,8 @@ import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { findMissingNeed } from '../net/needs.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
+import { TabRoom } from '../app/tab-room.ts';
+import { forgetTakenLink } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
 import { browserWeb } from '../browser/web.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
@@ -17,12 +19,16 @@ import { browserPlatform } from '../browser/platform.ts';
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepare<V>(options, call);
+  const tabRoom = new TabRoom(platform, parsed.app);
+  const isNew = call === 'createCluster';
+  const secret = isNew ? null : await tabRoom.choose(parsed);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
   await network.iceServers.renew();
   const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
   const setup: AppSetup<V> = {
     ...parsed,
-    ...(call === 'createCluster' && { secret: platform.createSecret(), bootstrap: true }),
+    secret,
+    ...(isNew && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
     network,
@@ -32,13 +38,16 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const start = (chosen: AppSetup<V>): Promise<Cluster<V>> =>
     AppCluster.open(hook?.adjust(chosen, options) ?? chosen);
   const opening: RoomOpening<V> = {
-    secret: parsed.secret,
+    secret,
     asAsked: () => start(setup),
     asKeeper: () => start({ ...setup, keeper: true }),
     restore: (from) =>
       start({ ...setup, from, secret: platform.createSecret(), bootstrap: true, guestNetwork: undefined }),
   };
-  return keeperHook()?.open(opening) ?? opening.asAsked();
+  const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
+  if (isNew) forgetTakenLink(platform.tabStorage);
+  await tabRoom.onOpened(cluster.roomId, parsed);
+  return cluster;
 }
 
 /** Throws if no cluster can be opened, or if the options are invalid. */

@@ -4,6 +4,8 @@ import { pageClock } from '../browser/page-clock.ts';
 import { findMissingPage } from '../net/needs.ts';
 import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
 import { withEarlySocket } from '../browser/early-socket.ts';
+import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
+import { forgetTakenLink } from '../api/taken-link.ts';
 import { onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
 import { ClusterError } from '../api/cluster-error.ts';
@@ -32,11 +34,16 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519(crypto);
+  // Another tab may sign out after this page has closed its guest.
+  if (!simulated && ownHints.size === 0) onDeletion((key) => ownHints.delete(key));
   const platform = simulated?.platform ?? {
     clock: pageClock,
     limits: PAGE_LIMITS,
     createSecret: createId,
     onPageEvent,
+    announceDeletion,
+    onDeletion,
+    tabStorage: hintStorage('sessionStorage', () => undefined),
     browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
   };
   const given = simulated?.guestNetwork ?? guestNetworkOf(withEarlySocket(browserWeb));
@@ -64,6 +71,13 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     cacheStore,
     token,
     secret,
+    secretKey,
+    forgetSecret() {
+      // A tab that was frozen hears of the sign-out late, when the next guest may have stored its secret.
+      if (platform.browserStorage.getItem(secretKey) === secret)
+        platform.browserStorage.removeItem(secretKey);
+      forgetTakenLink(platform.tabStorage, address);
+    },
     search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
   });
   hook?.adjustGuest?.(guest, options);

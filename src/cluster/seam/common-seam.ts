@@ -1,4 +1,5 @@
 import { checkValue } from '../../base/text-checks.ts';
+import { RESERVED } from '../../core/kv/reserved.ts';
 import { toJson } from '../api/to-json.ts';
 import { liveScopeOf } from '../data/reads/live.ts';
 import { Mirror } from '../data/reads/mirror.ts';
@@ -20,6 +21,8 @@ export interface TabParts<Data, Topics = PeerTopics> {
 
 export const TAB_PARTS: unique symbol = Symbol.for('tabraft/tab-parts/1');
 
+const ALL_KEYS = [{ prefix: '' }, { prefix: RESERVED }];
+
 export function createCommonSeam(
   { data, topics, sharedClock }: TabParts<ReadableData<unknown>>,
   { clock, limits }: Pick<CommonSeam, 'clock' | 'limits'>,
@@ -39,12 +42,12 @@ export function createCommonSeam(
 
     read: (of, options) => data.items(of, options),
     mirror: (scope, listener) => new Mirror(data, scope, listener),
-    // The empty prefix overlaps every view.
-    untilShown: (revision, deadline) => data.untilShown([''], revision, deadline),
-    createView(scope) {
+    untilShown: (revision, deadline, keys) =>
+      data.untilShown(keys?.map((key) => ({ key })) ?? ALL_KEYS, revision, deadline),
+    createView(options) {
       const entries = new ViewEntries(data);
       return {
-        scope: liveScopeOf(data, scope),
+        scope: liveScopeOf(data, options),
         entries,
         decode: (items) => entries.replace(items),
         ...createViewStore(clock),

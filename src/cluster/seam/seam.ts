@@ -10,7 +10,13 @@ import type { WatchScope } from '../../node/contract/contract.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { KeyScope } from '../../node/contract/key-scope.ts';
 import type { ClusterError } from '../api/cluster-error.ts';
-import type { LiveScope, ReadOptions, Snapshot, TransactionResult } from '../api/types.ts';
+import type {
+  LiveOptions,
+  PredictedSnapshot,
+  ReadOptions,
+  Snapshot,
+  TransactionResult,
+} from '../api/types.ts';
 import type { Claim } from '../data/calls/claims.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
 import type { ViewCache } from '../data/reads/view-cache.ts';
@@ -19,6 +25,7 @@ import type { ViewStore } from '../data/reads/view-store.ts';
 import type { Layer, Source, Write } from '../data/transactions/layer.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope } from '../data/transactions/transaction-scope.ts';
+import type { PendingWrites } from '../data/writes/pending-writes.ts';
 import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 import type { PageLimits } from '../supervisor/page-limits.ts';
 
@@ -28,7 +35,7 @@ import type { PageLimits } from '../supervisor/page-limits.ts';
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
 /** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
-export const SEAM_ADDITIONS = 2;
+export const SEAM_ADDITIONS = 3;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -56,10 +63,13 @@ export interface CommonSeam {
   read(of: readonly string[] | KeyRange, options: ReadOptions): Promise<readonly ItemView[]>;
   /** Starts to keep a copy of some keys in the page. */
   mirror(scope: WatchScope, listener: MirrorListener): Mirror;
-  /** Resolves once all views of this tab show the revision, and at the latest soon after the deadline, by the monotonic clock. */
-  untilShown(revision: number, deadline?: number): Promise<void>;
+  /**
+   * Resolves once this tab's views of the keys show the revision, and at the latest soon after the deadline, by the monotonic
+   * clock. Without `keys`, it waits for all views.
+   */
+  untilShown(revision: number, deadline?: number, keys?: readonly string[]): Promise<void>;
   /** The parts of a live view. Throws for an invalid scope. */
-  createView(scope: LiveScope): ViewParts;
+  createView(options: LiveOptions): ViewParts;
 
   /** Puts uncommitted writes on top of a source. */
   layer(below: Source, writes?: Map<string, Write>): Layer;
@@ -71,7 +81,7 @@ export interface CommonSeam {
   checkText(text: unknown, maxBytes?: number): string | null;
 }
 
-export interface ViewParts extends ViewStore<unknown> {
+export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>> {
   readonly scope: KeyScope;
   readonly entries: ViewEntries<unknown>;
   /** The add-on of release 0.4.0 gives all items each time. */
@@ -81,6 +91,7 @@ export interface ViewParts extends ViewStore<unknown> {
 /** A member can also write, and so can execute actions. */
 export interface MemberSeam extends CommonSeam {
   readonly kind: 'member';
+  readonly pendingWrites: Pick<PendingWrites, 'listen' | 'predict'>;
   createId(): string;
   /** False: this tab does not know the cluster's time yet, or its device has just woken and may be behind. */
   isSureOfTime(): boolean;

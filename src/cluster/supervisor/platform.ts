@@ -17,7 +17,10 @@ export interface Platform {
   openMesh(options: MeshOptions, host: LinkHost, handlers: MeshHandlers): PageMesh;
   createSecret(): string;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
+  roomIdOf(secret: string): Promise<string>;
   openCatalog(app: string | null): Catalog;
+  /** Stores `self.id` beside the members' data, unless the cluster has one there. Returns the one that counts. Never rejects. */
+  claimSelfId(clusterId: string, id: string): Promise<string>;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Survives a reload of this tab. */
@@ -25,11 +28,11 @@ export interface Platform {
   /** Shared by all tabs of this browser. */
   readonly browserStorage: HintStorage;
   readonly usedKeys: UsedKeys;
-  /** Tells all pages of this browser, this one included, that a cluster is being deleted. */
-  announceDeletion(clusterId: string): void;
+  /** Tells all pages of this browser, this one included, that a cluster or a guest is being deleted. */
+  announceDeletion(id: string): void;
   /** Returns a function that removes the listener. */
-  onDeletion(listener: (clusterId: string) => void): () => void;
-  /** Waits a few seconds for the cluster's nodes to end. Then deletes its members, and its keys in both hint storages. */
+  onDeletion(listener: (id: string) => void): () => void;
+  /** Waits a few seconds for the cluster's nodes to end. Then deletes its members, its `self.id`, and its keys in both hint storages. */
   erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;

@@ -1,6 +1,7 @@
 import { expose } from 'comlink';
 import {
   deriveKeys,
+  roomIdOf,
   guestNetworkOf,
   Mesh,
   PAGE_LIMITS,
@@ -291,6 +292,8 @@ export class SimTab {
         taps.tapMesh(page, handlers, (tapped) => new Mesh(web, options, host, tapped)),
       createSecret: () => time.createId(),
       deriveKeys: (secret, app) => deriveKeys(secret, app, web.crypto),
+      roomIdOf: (secret) => roomIdOf(secret, web.crypto),
+      claimSelfId: (clusterId, id) => Promise.resolve(browser.claimSelfId(clusterId, id)),
       openCatalog: (app) => browser.openCatalog(page, app),
       tabStorage: hintStorage(this.#sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
@@ -319,6 +322,7 @@ export class SimTab {
     for (const hints of [browser.localStorage, this.#sessionStorage])
       for (const key of [...hints.keys()].filter(isOwn)) hints.delete(key);
     browser.storage.erase(clusterId);
+    browser.selfIds.delete(clusterId);
   }
 
   #startWorker(page: Thread): NodeWorker {

@@ -24,6 +24,7 @@ const LINE_END = /\r\n|\r|\n/;
 const NO_ROOM = 'The address names no room. Append the room’s `invitation`, which starts with #c=.';
 const NO_ADDRESS = 'The line is no whole link. It has to start with the address of the app’s page: https://…';
 
+/** The room's `roomId`. The library computes it with WebCrypto, which only answers later. */
 export function roomIdOf(secret: string): string {
   return createHash('sha256').update(`tabraft keep ${secret}`).digest('hex').slice(0, 8);
 }

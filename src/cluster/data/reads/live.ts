@@ -2,7 +2,7 @@ import { checkNames } from '../../../config/option-names.ts';
 import type { WatchScope } from '../../../node/contract/contract.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { LiveScope, LiveView } from '../../api/types.ts';
+import type { LiveOptions, LiveView, PredictedSnapshot } from '../../api/types.ts';
 import { Mirror } from './mirror.ts';
 import type { ReadableData } from './readable-data.ts';
 import type { ViewCache } from './view-cache.ts';
@@ -12,10 +12,10 @@ import { createViewStore } from './view-store.ts';
 /** A view that shows this tab's own copy until it has loaded. A guest's copy is its cache. */
 export function createLiveView<V>(
   data: ReadableData<V>,
-  scope: LiveScope,
+  options: LiveOptions,
   cache: ViewCache | null = null,
 ): LiveView<V> {
-  return createView(data, { ...liveScopeOf(data, scope), standing: 'early' }, cache);
+  return createView(data, { ...liveScopeOf(data, options), standing: 'early' }, cache, options.predict);
 }
 
 /** It shows nothing until it has loaded, because an old copy has the tabs of another day. */
@@ -23,40 +23,53 @@ export function createPresenceView<V>(data: ReadableData<V>, name: string): Live
   return createView(data, { prefix: `${name}/`, standing: 'unconfirmed' }, null);
 }
 
-function createView<V>(data: ReadableData<V>, scope: WatchScope, cache: ViewCache | null): LiveView<V> {
-  const { publish, fail, ...store } = createViewStore<V>(data.deps.platform.clock);
+/** `predict`: a guest has asked for that. It has no writes of its own, so nothing is ever pending. */
+function createView<V>(
+  data: ReadableData<V>,
+  scope: WatchScope,
+  cache: ViewCache | null,
+  predict = false,
+): LiveView<V> {
+  const { publish, fail, ...store } = createViewStore<V, PredictedSnapshot<V>>(data.deps.platform.clock);
+  if (predict) publish({ pending: false });
   const entries = new ViewEntries(data);
   const changedKeys = new Set<string>();
-  const mirror: Mirror = new Mirror(data, scope, {
-    onMessage: (hasChanged) => {
-      if (!hasChanged) return;
-      for (const key of mirror.changed.keys()) changedKeys.add(key);
-      const last = store.getSnapshot();
-      const stale = mirror.standing !== 'confirmed';
-      // The cache may be ahead of the member's copy. A confirmed state replaces it even then, because the room may have been restored.
-      if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
-      const loaded = mirror.standing !== 'early';
-      if (loaded) cache?.save(scope, mirror.stateOf(scope));
-      publish({
-        loaded,
-        stale,
-        revision: mirror.revision,
-        ...entries.update(mirror.items, changedKeys),
-      });
-      changedKeys.clear();
+  const mirror: Mirror = new Mirror(
+    data,
+    { ...scope, takesState: true },
+    {
+      onMessage: (hasChanged) => {
+        if (!hasChanged) return;
+        for (const key of mirror.changed.keys()) changedKeys.add(key);
+        const last = store.getSnapshot();
+        const stale = mirror.standing !== 'confirmed';
+        // The cache may be ahead of the member's copy. A confirmed state replaces it even then, because the room may have been restored.
+        if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
+        const loaded = mirror.standing !== 'early';
+        if (loaded) cache?.save(scope, mirror.stateOf(scope));
+        publish({
+          loaded,
+          stale,
+          revision: mirror.revision,
+          ...entries.update(mirror.items, changedKeys),
+        });
+        changedKeys.clear();
+      },
+      onEnd: (error) => {
+        if (error !== null) fail(error);
+      },
     },
-    onEnd: (error) => {
-      if (error !== null) fail(error);
-    },
-  });
+  );
   const cached = data.failure === null ? cache?.load(scope) : null;
   if (cached) mirror.startWith(cached);
   return { ...store, close: () => void mirror.watch.return() };
 }
 
 /** Throws a `ClusterError` for an invalid scope. */
-export function liveScopeOf<V>(data: ReadableData<V>, given: LiveScope): KeyScope {
-  const problem = checkNames(given, ['key', 'prefix']);
+export function liveScopeOf<V>(data: ReadableData<V>, given: LiveOptions): KeyScope {
+  const problem = checkNames(given, ['key', 'prefix', 'predict']);
   if (problem !== null) throw invalid(`live: ${problem}`);
-  return data.scopeOf(given);
+  const { predict = false, ...scope } = given;
+  if (typeof predict !== 'boolean') throw invalid('predict: expected true or false');
+  return data.scopeOf(scope);
 }

@@ -1,9 +1,10 @@
 import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
 import type { CopyStanding, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
 import { isSameItem, type ItemView } from '../../../node/contract/item-view.ts';
-import { covers, scopeId, type KeyScope } from '../../../node/contract/key-scope.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
-import type { ReadableData } from './readable-data.ts';
+import type { ReadableData, UntilShown } from './readable-data.ts';
 import { SortedList } from './sorted-list.ts';
 import type { CachedView } from './view-cache.ts';
 import type { Watch } from './watch.ts';
@@ -36,6 +37,10 @@ export class Mirror {
   readonly changed = new Map<string, ItemView | undefined>();
   /** The scopes whose keys are all here. It is empty before the first message. */
   scopes: readonly KeyScope[] = [];
+  /** It has `scopes`, once a message has brought further ones. */
+  index = ScopeIndex.of([]);
+  /** `changedKeys` of the last message. */
+  changedInRoom: readonly string[] | undefined;
   revision = 0;
   /** It is also `early` before the first message. Only a scope with `standing` gets messages that are not `confirmed`. */
   standing: CopyStanding = 'early';
@@ -86,7 +91,7 @@ export class Mirror {
   async #follow(watch: Watch<WatchMessage>): Promise<void> {
     const { data, listener } = this;
     let error: ClusterError | null = null;
-    data.views.add(this.#untilShown);
+    data.views.add(this.scope, this.#untilShown);
     try {
       if (data.failure !== null) throw data.failure;
       for await (const message of watch) {
@@ -98,21 +103,13 @@ export class Mirror {
       error = thrown as ClusterError;
     }
     void watch.return();
-    data.views.delete(this.#untilShown);
+    for (const scope of [this.scope, ...this.scopes]) data.views.delete(scope, this.#untilShown);
     listener.onEnd(error);
     for (const release of this.#waiting.keys()) release();
   }
 
-  readonly #untilShown = (
-    keys: readonly string[],
-    revision: number,
-    withinMs: number,
-  ): Promise<void> | null => {
-    const overlaps = (scope: KeyScope): boolean => {
-      const name = 'key' in scope ? scope.key : scope.prefix;
-      return keys.some((key) => key.startsWith(name) || name.startsWith(key));
-    };
-    if (revision <= this.#shown || !(overlaps(this.scope) || this.scopes.some(overlaps))) return null;
+  readonly #untilShown: UntilShown = (revision, withinMs) => {
+    if (revision <= this.#shown) return null;
     this.watch.reach(revision);
     return new Promise((resolve) => {
       const release = (): void => {
@@ -131,6 +128,7 @@ export class Mirror {
     const hasRisen = standing !== this.standing;
     this.standing = standing;
     this.changed.clear();
+    this.changedInRoom = message.changedKeys;
     // A node that has restarted may be behind the keys that are here.
     this.revision = message.type === 'state' ? message.revision : Math.max(this.revision, message.revision);
     if (message.type === 'state') {
@@ -154,15 +152,20 @@ export class Mirror {
 
   /** Deletes the keys that no scope covers. The message itself may have brought some, from a scope that came and went. */
   #setScopes(scopes: readonly KeyScope[]): void {
-    const kept = new Set(scopes.map(scopeId));
-    const dropped = this.scopes.filter((scope) => !kept.has(scopeId(scope)));
+    const { views } = this.data;
+    const index = ScopeIndex.of(scopes);
+    const dropped = this.scopes.filter((scope) => !index.has(scope));
+    for (const scope of dropped) views.delete(scope, this.#untilShown);
+    for (const scope of scopes) views.add(scope, this.#untilShown);
     this.scopes = scopes;
+    this.index = index;
     for (const key of [...this.changed.keys(), ...dropped.flatMap((scope) => this.keysIn(scope))])
-      if (!scopes.some((scope) => covers(scope, key))) this.#delete(key);
+      if (index.containing({ key }).size === 0) this.#delete(key);
   }
 
   #deleteAllIn(scopes: readonly KeyScope[]): void {
-    for (const key of this.items.keys()) if (scopes.some((scope) => covers(scope, key))) this.#delete(key);
+    const index = ScopeIndex.of(scopes);
+    for (const key of this.items.keys()) if (index.containing({ key }).size > 0) this.#delete(key);
   }
 
   #set(item: ItemView): void {

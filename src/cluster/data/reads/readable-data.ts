@@ -5,6 +5,8 @@ import type { StoredChange } from '../../../core/kv/history.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { WatchScope } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 import { checkKey } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import { LongWaits } from '../../status/long-waits.ts';
@@ -26,8 +28,11 @@ import { readValue, type Schemas } from '../../api/schemas.ts';
 import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 import { Watch, type Unpack } from './watch.ts';
 
-/** A node that has responded to a write has applied it. A view lags behind only if that node has ended or hung since. */
+/** A write without a deadline waits this long for the views. */
 const SHOWN_WITHIN_MS = 5000;
+
+/** Returns what a write must wait for, so that a view shows its revision. Null: the view shows it already. */
+export type UntilShown = (revision: number, withinMs: number) => Promise<void> | null;
 
 export interface ReadDeps<V> {
   readonly codec: Codec<V>;
@@ -38,10 +43,7 @@ export interface ReadDeps<V> {
 
 /** The reads and watches of a cluster's keys. A member's node serves them, in this tab or for a guest. */
 export abstract class ReadableData<V> {
-  /** Each is given the keys or prefixes of a write. It returns what the write must wait for, so that a view shows it. */
-  readonly views = new Set<
-    (keys: readonly string[], revision: number, withinMs: number) => Promise<void> | null
-  >();
+  readonly views = new ScopeIndex<UntilShown>();
   readonly waits: LongWaits;
   readonly #watches = new Set<Watch<unknown>>();
 
@@ -81,11 +83,12 @@ export abstract class ReadableData<V> {
     }));
   }
 
-  /** Resolves once the views of these keys or prefixes have reached the revision, and at the latest soon after their call's deadline. */
-  async untilShown(keys: readonly string[], revision: number, deadline = Infinity): Promise<void> {
-    const leftMs = Math.max(0, deadline + WORKER_GRACE_MS - this.deps.platform.clock.now());
-    const withinMs = Math.min(leftMs, SHOWN_WITHIN_MS);
-    await Promise.all([...this.views].flatMap((untilShown) => untilShown(keys, revision, withinMs) ?? []));
+  /** Resolves once the views of the written scopes have reached the revision, and at the latest soon after their call's deadline. */
+  async untilShown(written: readonly KeyScope[], revision: number, deadline?: number): Promise<void> {
+    const now = this.deps.platform.clock.now();
+    const withinMs = deadline === undefined ? SHOWN_WITHIN_MS : Math.max(0, deadline + WORKER_GRACE_MS - now);
+    const views = new Set(written.flatMap((scope) => [...this.views.overlapping(scope)]));
+    await Promise.all([...views].flatMap((untilShown) => untilShown(revision, withinMs) ?? []));
   }
 
   watch(

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { notifyAll } from '../../../base/notify.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
-import type { LiveView, Snapshot } from '../../api/types.ts';
+import type { Snapshot } from '../../api/types.ts';
 
 export const LOADING: Snapshot<never> = Object.freeze({
   loaded: false,
@@ -12,8 +12,7 @@ export const LOADING: Snapshot<never> = Object.freeze({
 });
 
 /** The snapshot of a view, and its listeners. */
-export interface ViewStore<V> extends Omit<LiveView<V>, 'close'> {
-  readonly publish: (changes: Partial<Snapshot<V>>) => void;
+export interface ViewStore<V, T = Snapshot<V>> extends SnapshotStore<T> {
   /** Publishes why the view has ended. Entries from a guest's cache go with the guest's right. */
   readonly fail: (error: ClusterError) => void;
 }
@@ -24,11 +23,12 @@ interface SnapshotStore<T> {
   readonly publish: (changes: Partial<T>) => void;
 }
 
-export function createViewStore<V>(clock: Clock): ViewStore<V> {
-  const store = createStore<Snapshot<V>>(clock, LOADING);
+/** A view with further fields must publish them first. */
+export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: Clock): ViewStore<V, T> {
+  const store = createStore(clock, LOADING as Snapshot<V> as T);
   const fail = (error: ClusterError): void => {
     const losesEntries = error.code === 'forbidden' && !store.getSnapshot().loaded;
-    store.publish(losesEntries ? { ...LOADING, error } : { error });
+    store.publish((losesEntries ? { ...LOADING, error } : { error }) as Partial<T>);
   };
   return { ...store, fail };
 }

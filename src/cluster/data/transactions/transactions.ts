@@ -2,12 +2,13 @@ import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
-import { checkWrite } from '../../../base/text-checks.ts';
+import { checkKey, checkWrite } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { RetryOptions, TransactionScope, Updated } from '../../api/types.ts';
-import { timeoutOf } from '../calls/call-options.ts';
+import { check, timeoutOf } from '../calls/call-options.ts';
 import type { Claim } from '../calls/claims.ts';
 import type { QueuePlace } from '../calls/data-calls.ts';
+import { PredictedUpdate } from './predicted-update.ts';
 import { ReadSet } from './read-set.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { openScope } from './transaction-scope.ts';
@@ -35,13 +36,19 @@ export class Transactions<V> {
     options?: RetryOptions,
   ): Promise<Updated<V>> {
     if (typeof change !== 'function') throw invalid('update: expected a function');
-    const [value, revision] = await this.#run(key, options, async (scope) => {
-      const next = (await change((await scope.get(key))?.value)) as V | null;
-      if (next === null) scope.delete(key);
-      else scope.put(key, next);
-      return next;
-    });
-    return { value, revision };
+    check(checkKey(key, this.data.deps.config.limits.keyBytes));
+    const update = new PredictedUpdate(this.data, key, change);
+    try {
+      const [value, revision] = await this.#run(update, options, async (scope) => {
+        const next = (await change((await scope.get(key))?.value)) as V | null;
+        if (next === null) scope.delete(key);
+        else scope.put(key, next);
+        return next;
+      });
+      return { value, revision };
+    } finally {
+      this.data.pendingWrites.delete(update.pending);
+    }
   }
 
   async run<T>(callback: (scope: TransactionScope<V>) => T, options?: RetryOptions): Promise<Awaited<T>> {
@@ -49,12 +56,13 @@ export class Transactions<V> {
     return (await this.#run(null, options, callback))[0];
   }
 
-  /** Without a lane, the first attempt starts at once. Retries use the lane of the first key that it read. */
+  /** An update uses the lane of its key. Any other first attempt starts at once, and retries use the lane of the first key that it read. */
   async #run<T>(
-    lane: string | null,
+    update: PredictedUpdate<V> | null,
     options: RetryOptions | undefined,
     callback: (scope: TransactionScope<V>) => T,
   ): Promise<[Awaited<T>, number]> {
+    let lane = update?.key ?? null;
     let conflicts = 0;
     let claim: Claim | null = null;
     let lost: readonly Instruction[] = [];
@@ -68,7 +76,7 @@ export class Transactions<V> {
           await limit.race(turn);
         }
         if (conflicts > 0) await limit.race((claim ??= this.data.calls.claims.take()).turn(lost));
-        const attempt = new Attempt(this.data, limit, conflicts > 0);
+        const attempt = new Attempt(this.data, limit, conflicts > 0, update);
         const result = await attempt.run(callback).catch((error: unknown) => {
           const isRefused =
             error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';
@@ -76,6 +84,7 @@ export class Transactions<V> {
           throw error;
         });
         if (result !== null) return result;
+        update?.onConflict();
         this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
           type: 'retry',
           of: 'transaction',
@@ -151,6 +160,7 @@ class Attempt<V> {
     private readonly data: SharedData<V>,
     private readonly limit: Limit,
     private readonly isRetry: boolean,
+    private readonly update: PredictedUpdate<V> | null,
   ) {
     this.#place = isRetry ? 'first' : 'last';
     this.#historyChanges = data.calls.historyChanges;
@@ -162,10 +172,14 @@ class Attempt<V> {
 
   /** Null: the attempt conflicted with another write. */
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
-    const { data, limit } = this;
+    const { data, limit, update } = this;
     limit.options();
+    let lastRead: ItemView | undefined;
     const reads = new ReadSet({
-      item: async (key) => (await this.#read([key]))[0],
+      item: async (key) => {
+        [lastRead] = await this.#read([key]);
+        return lastRead;
+      },
       range: (range) => this.#read(range),
     });
     const { tx, writes, end } = openScope(data, reads);
@@ -177,11 +191,10 @@ class Attempt<V> {
       this.instructions = [...conditions, ...writes.values()];
       const problem = checkWrite(this.instructions, data.deps.config.limits);
       if (problem !== null) throw invalid(problem);
-      const { applied, revision } = await data.commit(
-        this.instructions,
-        limit.options().timeoutMs,
-        this.#place,
-      );
+      const { timeoutMs } = limit.options();
+      const committed = data.commit(this.instructions, timeoutMs, this.#place, update?.pending);
+      update?.onCommit({ before: lastRead?.value ?? null, after: writes.get(update.key)?.val });
+      const { applied, revision } = await committed;
       return applied ? [ended.value, revision] : null;
     }
     this.instructions = conditions;

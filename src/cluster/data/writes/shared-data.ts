@@ -2,6 +2,7 @@ import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import type { Failure, WriteResult } from '../../../base/results.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { Log } from '../../status/logger.ts';
@@ -21,6 +22,7 @@ import type {
 import { check, checkOptions, consistencyOf, timeoutOf } from '../calls/call-options.ts';
 import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
 import { instructionsOf, instructionsOfChange } from './instructions.ts';
+import { PendingWrites, type PendingWrite } from './pending-writes.ts';
 import { ClusterLocks } from '../locks/locks.ts';
 import { ReadableData, type ReadDeps } from '../reads/readable-data.ts';
 import type { Writable } from '../../api/schemas.ts';
@@ -45,6 +47,8 @@ const OWN_TIMEOUTS = 5;
 export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   readonly calls: DataCalls;
   readonly locks: ClusterLocks;
+  readonly pendingWrites = new PendingWrites();
+
   constructor(override readonly deps: DataDeps<V>) {
     super(deps);
     const {
@@ -109,25 +113,42 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return result.items;
   }
 
-  async put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
-    check(checkOptions(options, ['ephemeral', 'timeoutMs']));
-    const { codec, config, schemas } = this.deps;
+  put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
     const change = { put: key, value: value as V, ephemeral: options?.ephemeral };
-    const instructions = instructionsOfChange(change as Change<V>, codec, config.limits, schemas);
-    const timeoutMs = timeoutOf(options, config);
-    const deadline = this.deps.platform.clock.now() + timeoutMs;
-    const result = await this.calls.write(instructions, timeoutMs);
-    if (this.views.size > 0) await this.#untilShown(instructions, result, deadline);
-    if (result.outcome === 'ok') return { revision: result.index };
-    throw this.deps.errorOf(result);
+    return this.#change(change as Change<V>, options, ['ephemeral', 'timeoutMs']);
   }
 
   async delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written> {
     const isKey = typeof key !== 'object' || (key as unknown) === null;
     if (!isKey) check(checkNames(key, ['prefix']));
     const change = isKey ? { delete: key as string } : { deletePrefix: key.prefix };
-    const { revision } = await this.transact({ then: [change] }, options);
-    return { revision };
+    return this.#change(change, options, ['timeoutMs']);
+  }
+
+  /** Views predict such a single change. */
+  async #change(
+    change: Change<V>,
+    options: CallOptions | undefined,
+    optionNames: readonly string[],
+  ): Promise<Written> {
+    check(checkOptions(options, optionNames));
+    const { codec, config, schemas, platform } = this.deps;
+    const instructions = instructionsOfChange(change, codec, config.limits, schemas);
+    const [instruction] = instructions as [Instruction];
+    const timeoutMs = timeoutOf(options, config);
+    const deadline = platform.clock.now() + timeoutMs;
+    // A view's listener may write too, so this call must have its place before the views learn of it.
+    const written = this.calls.write(instructions, timeoutMs);
+    const text = 'val' in instruction ? instruction.val : null;
+    const pending = this.pendingWrites.add(scopeOf(instruction), () => text);
+    try {
+      const result = await written;
+      if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, pending);
+      if (result.outcome === 'ok') return { revision: result.index };
+      throw this.deps.errorOf(result);
+    } finally {
+      this.pendingWrites.delete(pending);
+    }
   }
 
   async transact(transaction: Transaction<Writable<V>>, options?: CallOptions): Promise<TransactionResult> {
@@ -137,15 +158,16 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return this.commit(instructions, timeoutOf(options, config));
   }
 
-  /** Like `transact`, for instructions that are known to be valid. */
+  /** Like `transact`, for instructions that are known to be valid. `pending`: views predict the commit as this write. */
   async commit(
     instructions: readonly Instruction[],
     timeoutMs: number,
     place?: QueuePlace,
+    pending?: PendingWrite,
   ): Promise<TransactionResult> {
     const deadline = this.deps.platform.clock.now() + timeoutMs;
     const result = await this.calls.write(instructions, timeoutMs, null, place);
-    if (this.views.size > 0) await this.#untilShown(instructions, result, deadline);
+    if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, pending);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
       return { applied: false, revision: result.index };
@@ -154,15 +176,13 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
 
   async #untilShown(
     instructions: readonly Instruction[],
-    { index }: WriteResult,
+    { outcome, index }: WriteResult,
     deadline: number,
+    pending: PendingWrite | undefined,
   ): Promise<void> {
     if (index === undefined) return;
-    await this.untilShown(
-      instructions.map(({ key }) => key),
-      index,
-      deadline,
-    );
+    if (outcome === 'ok' && pending !== undefined) this.pendingWrites.onCommitted(pending, index);
+    await this.untilShown(instructions.map(scopeOf), index, deadline);
   }
 
   /** `node` serves the calls from now on. Null: none runs, and calls wait for the next one unless there is a `stop`. */
@@ -190,4 +210,9 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       this.calls.post({ type: 'watch', scope, port, isResumed });
     });
   }
+}
+
+/** An instruction without a key has the empty one, which is never stored. */
+function scopeOf({ op, key }: Instruction): KeyScope {
+  return op === 'DELETE_PREFIX' ? { prefix: key } : { key };
 }

@@ -32,13 +32,20 @@ import { PROBLEMS, statusOf, type GuestEnding } from './guest-status.ts';
 import { GuestTopics, MEMBER } from './guest-topics.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
-  readonly platform: Pick<Platform, 'clock' | 'limits' | 'createSecret' | 'onPageEvent'>;
+  readonly platform: Pick<
+    Platform,
+    'clock' | 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'
+  >;
   readonly grant: Grant;
   /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
   readonly token: string;
   readonly secret: string;
   readonly cache?: boolean;
   readonly cacheStore: CacheStore;
+  /** The key under which the browser keeps `secret`. It names the guest in all tabs. */
+  readonly secretKey: string;
+  /** Erases `secret`, and the link that this tab has taken. */
+  forgetSecret(): void;
   search(onChange: () => void): MemberSearch;
 }
 
@@ -68,7 +75,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #channels: Channels;
   readonly #presences = new Map<string, GuestPresence<V>>();
   readonly #welcomeListeners = new Set<(isOtherOrigin: boolean) => void>();
+  readonly #setup: GuestSetup<V>;
   readonly #stopListening: () => void;
+  /** A revoked guest still shows its last entries, so it listens until it is closed. */
+  readonly #stopAwaitingSignOut: () => void;
 
   constructor(setup: GuestSetup<V>) {
     super();
@@ -78,6 +88,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.self = Object.freeze({ id: grant.guest });
     this.#tab = tabOf(grant, tab);
     this.#clock = clock;
+    this.#setup = setup;
     this.#cache = setup.cache === true ? new GuestCache(setup.cacheStore, clock) : null;
     this.#data = new GuestData(setup, {
       send: (request) => this.#dialer.stream?.send(request),
@@ -119,6 +130,9 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       this.#cache?.flush();
       if (event === 'departing') this.#dialer.hangUp();
     });
+    this.#stopAwaitingSignOut = platform.onDeletion((id) => {
+      if (id === setup.secretKey) this.#signOut();
+    });
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
     this.#status = this.#buildStatus();
   }
@@ -153,8 +167,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return this.#data.watch(scope, options);
   }
 
-  live(scope: T.LiveScope): T.LiveView<V> {
-    return createLiveView(this.#data, scope, this.#cache);
+  live(options: T.LiveScope & { readonly predict: true }): T.PredictingView<V>;
+  live(options: T.LiveOptions): T.LiveView<V>;
+  live(options: T.LiveOptions): T.LiveView<V> {
+    return createLiveView(this.#data, options, this.#cache);
   }
 
   presence(name: string): T.Presence<V> {
@@ -173,8 +189,22 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   close(): Promise<void> {
+    this.#stopAwaitingSignOut();
     if (this.#status.phase !== 'closed') this.#end('closed');
     return Promise.resolve();
+  }
+
+  forget(): Promise<void> {
+    this.#setup.platform.announceDeletion(this.#setup.secretKey);
+    this.#signOut();
+    return Promise.resolve();
+  }
+
+  /** The guest closes last, because a listener of that may reload the page or open the next guest. */
+  #signOut(): void {
+    this.#setup.forgetSecret();
+    this.#setup.cacheStore.eraseAll();
+    void this.close();
   }
 
   #createSeam({ platform }: GuestSetup<V>): GuestSeam {

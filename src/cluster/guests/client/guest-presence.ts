@@ -114,7 +114,7 @@ export class GuestPresence<V> {
     const text = this.#text;
     try {
       const { revision = 0 } = await data.request({ type: 'presence', name, text }, null);
-      await data.untilShown([this.#key], revision);
+      await data.untilShown([{ key: this.#key }], revision);
     } catch (error) {
       // A rejected value must not be written again. A newer one stays.
       if (this.#text === text && !isFull(error)) this.#text = null;

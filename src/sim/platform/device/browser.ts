@@ -23,6 +23,7 @@ interface WindowListener {
 export interface SimProfile {
   readonly disks: ReturnType<SiteStorage['backUp']>;
   readonly localStorage: ReadonlyMap<string, string>;
+  readonly selfIds: ReadonlyMap<string, string>;
   readonly catalogs: ReadonlyMap<string | null, CatalogEntry[]>;
 }
 
@@ -31,6 +32,8 @@ export class SimBrowser implements Device {
   readonly storage: SiteStorage;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
+  /** By the ids of their clusters. */
+  readonly selfIds = new Map<string, string>();
   /** The open `BroadcastChannel`s, by their names. */
   readonly broadcasts = new Map<string, Set<SimBroadcast>>();
   /** The browsers to which this one gets no connection, not even a circuit, although the signaling server lists them. */
@@ -125,6 +128,7 @@ export class SimBrowser implements Device {
   clearSiteData(): void {
     this.storage.clear();
     this.localStorage.clear();
+    this.selfIds.clear();
     this.#catalogs.clear();
   }
 
@@ -132,16 +136,24 @@ export class SimBrowser implements Device {
     return {
       disks: this.storage.backUp(),
       localStorage: new Map(this.localStorage),
+      selfIds: new Map(this.selfIds),
       catalogs: new Map(this.#catalogs),
     };
   }
 
   /** The profile may be another browser's. No tab of this one may be open. */
-  restore({ disks, localStorage, catalogs }: SimProfile): void {
+  restore({ disks, localStorage, selfIds, catalogs }: SimProfile): void {
     this.clearSiteData();
     this.storage.restore(disks);
     for (const [key, value] of localStorage) this.localStorage.set(key, value);
+    for (const [clusterId, id] of selfIds) this.selfIds.set(clusterId, id);
     for (const [app, entries] of catalogs) this.#catalogs.set(app, entries);
+  }
+
+  claimSelfId(clusterId: string, id: string): string {
+    const claimed = this.selfIds.get(clusterId) ?? id;
+    this.selfIds.set(clusterId, claimed);
+    return claimed;
   }
 
   openCatalog(page: Thread, app: string | null): Catalog {

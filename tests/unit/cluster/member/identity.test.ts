@@ -16,17 +16,20 @@ it('a browser that does not know the time asks a page as soon as that has greete
   const platform = {
     clock: { now: () => 0, deviceNow: () => 0, after: () => () => undefined },
     browserStorage: { getItem: () => null, setItem: () => undefined, removeItem: () => undefined },
-    createSecret: () => 'id',
+    claimSelfId: () => Promise.resolve('id'),
   };
-  new Identity({
-    topics: new Topics(
-      () => mesh,
-      () => undefined,
-    ),
-    listeners,
-    setup: { platform },
-    supervisor: { keys: { clusterId: 'cluster' }, run: { mesh, status: null, peers: () => [] } },
-  } as unknown as ConstructorParameters<typeof Identity>[0]);
+  new Identity(
+    {
+      topics: new Topics(
+        () => mesh,
+        () => undefined,
+      ),
+      listeners,
+      setup: { platform },
+      supervisor: { keys: { clusterId: 'cluster' }, run: { mesh, status: null, peers: () => [] } },
+    } as unknown as ConstructorParameters<typeof Identity>[0],
+    'id',
+  );
 
   for (hasGreeted of [false, true, true]) for (const listener of listeners) listener();
   expect(asked).toEqual(['other']);

@@ -1,0 +1,60 @@
+import { badInvitation } from '../api/cluster-error.ts';
+import type { ParsedOptions } from '../api/options.ts';
+import { forgetTakenLink, USED_LINK_KEY } from '../api/taken-link.ts';
+import type { ClusterKeys } from '../net/secret.ts';
+import type { Platform } from '../supervisor/platform.ts';
+
+const UNKNOWN_ROOM =
+  'This browser does not have this room. Ask somebody who has it for its link, and open that.';
+
+type Wish = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
+
+/** Which room of an app a tab opens. The tab remembers only the room's id, so a deleted room leaves no secret here. */
+export class TabRoom {
+  readonly #key: string;
+
+  constructor(
+    private readonly platform: Platform,
+    private readonly app: string,
+  ) {
+    this.#key = `tabraft/room/${app}`;
+  }
+
+  /** Returns the room's secret. Null: the browser's last room, or else a new one. Throws for an unknown `roomId`. */
+  async choose({ secret, roomId }: Wish): Promise<string | null> {
+    const { tabStorage } = this.platform;
+    if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
+    if (secret !== null) {
+      // `takeLink` returns its link again and again, also after the tab has moved on to another room.
+      const linked = await this.platform.roomIdOf(secret);
+      if (linked === roomId || linked !== tabStorage.getItem(USED_LINK_KEY)) return secret;
+    }
+    const known = await this.#findSecret(roomId);
+    if (known === null) throw badInvitation(UNKNOWN_ROOM);
+    return known;
+  }
+
+  /** `secret` is that of the app's `invitation`. */
+  async onOpened(roomId: string, { secret }: Wish): Promise<void> {
+    const { tabStorage } = this.platform;
+    tabStorage.setItem(this.#key, roomId);
+    if (secret !== null) tabStorage.setItem(USED_LINK_KEY, await this.platform.roomIdOf(secret));
+  }
+
+  /** The browser has left or deleted the room. */
+  forget({ secret, roomId }: ClusterKeys): void {
+    const { tabStorage } = this.platform;
+    forgetTakenLink(tabStorage, secret);
+    for (const key of [this.#key, USED_LINK_KEY])
+      if (tabStorage.getItem(key) === roomId) tabStorage.removeItem(key);
+  }
+
+  /** An id is so short that a link can be made to match it. Then neither room counts. */
+  async #findSecret(roomId: string | null): Promise<string | null> {
+    if (roomId === null) return null;
+    const known = await this.platform.openCatalog(this.app).list();
+    const ids = await Promise.all(known.map(({ secret }) => this.platform.roomIdOf(secret)));
+    const [found, other] = known.filter((_, at) => ids[at] === roomId);
+    return found === undefined || other !== undefined ? null : found.secret;
+  }
+}

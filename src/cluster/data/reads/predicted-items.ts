@@ -1,0 +1,62 @@
+import { isSameItem, type ItemView } from '../../../node/contract/item-view.ts';
+import { covers, type KeyScope } from '../../../node/contract/key-scope.ts';
+
+type ShownItem = ItemView & { readonly pending?: true };
+
+/** The text that a key will probably have. Null: it will be deleted. Undefined: no pending call writes it. */
+type Predict = (key: string, stored: string | null) => string | null | undefined;
+
+/** The items of a view that predicts: the stored ones, with the writes of this tab's pending calls on top. */
+export class PredictedItems {
+  /** An item that has not changed stays the same object, and so does its entry. */
+  readonly shown = new Map<string, ShownItem>();
+  readonly #predictedKeys = new Set<string>();
+  /** The keys in which `shown` may be outdated. */
+  readonly #dirtyKeys = new Set<string>();
+
+  /** A prediction sets or deletes a key. */
+  get isPending(): boolean {
+    return this.#predictedKeys.size > 0;
+  }
+
+  get isTouched(): boolean {
+    return this.#dirtyKeys.size > 0;
+  }
+
+  /** The stored items or the predictions have changed within the scope. */
+  touch(scope: KeyScope): void {
+    if ('key' in scope) this.#dirtyKeys.add(scope.key);
+    else
+      for (const key of [...this.shown.keys(), ...this.#predictedKeys])
+        if (covers(scope, key)) this.#dirtyKeys.add(key);
+  }
+
+  /** Brings the touched keys up to date. Returns those that have changed. */
+  update(stored: ReadonlyMap<string, ItemView>, predict: Predict): string[] {
+    const changed: string[] = [];
+    for (const key of this.#dirtyKeys) {
+      const former = this.shown.get(key);
+      const text = predict(key, stored.get(key)?.value ?? null);
+      if (text === undefined) this.#predictedKeys.delete(key);
+      else this.#predictedKeys.add(key);
+      const item = text === undefined ? stored.get(key) : predictedItem(key, text);
+      if (looksSame(item, former)) continue;
+      changed.push(key);
+      if (item === undefined) this.shown.delete(key);
+      else this.shown.set(key, item);
+    }
+    this.#dirtyKeys.clear();
+    return changed;
+  }
+}
+
+function predictedItem(key: string, value: string | null): ShownItem | undefined {
+  if (value === null) return undefined;
+  return { key, value, revision: 0, createdRevision: 0, version: 0, pending: true };
+}
+
+/** An item from a guest's cache is another object than the mirror's. */
+function looksSame(one: ShownItem | undefined, other: ShownItem | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
+  return one.pending === other.pending && isSameItem(one, other);
+}

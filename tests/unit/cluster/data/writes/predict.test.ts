@@ -1,0 +1,192 @@
+import { describe, expect, it } from 'vitest';
+import { withActions } from '../../../../../src/actions/index.ts';
+import type { PredictedSnapshot, PredictingView } from '../../../../../src/cluster/index.ts';
+import { createTestNetwork } from '../../../../../src/testing/index.ts';
+
+const increment = (count = '0') => String(Number(count) + 1);
+
+/** A predicted entry ends with `?`. */
+function textOf({ entries, pending }: PredictedSnapshot<unknown>): string {
+  const texts = entries.map((entry) => `${entry.key}=${String(entry.value)}${entry.pending ? '?' : ''}`);
+  return [...texts, ...(pending ? ['pending'] : [])].join(' ');
+}
+
+/** All that the view shows from now on. */
+function record(view: PredictingView<unknown>): string[] {
+  const seen: string[] = [];
+  view.subscribe((snapshot) => seen.push(textOf(snapshot)));
+  return seen;
+}
+
+async function setUp(count = 3, seed = 1) {
+  const network = createTestNetwork({ seed, latencyMs: 75 });
+  const tabs = await network.openTabs(count, { app: 'test' });
+  const [first, tab] = [tabs[0], tabs.at(-1)];
+  if (first === undefined || tab === undefined) throw new Error('no tabs');
+  const { cluster } = tab;
+  await cluster.put('a', '0');
+  const view = cluster.live({ prefix: '', predict: true });
+  await network.until(() => view.getSnapshot().loaded);
+  return { network, tab, cluster, other: first.cluster, view, now: () => textOf(view.getSnapshot()) };
+}
+
+describe.each([
+  ['a follower', 3],
+  ['the second of two browsers', 2],
+  ['a tab that is alone', 1],
+])('in %s', (_, count) => {
+  it('put, update and delete show before they return, and the real write replaces each in one snapshot', async () => {
+    const { cluster, view, now } = await setUp(count);
+    const plain = cluster.live({ prefix: '' });
+    const seen = record(view);
+    for (const [call, predicted] of [
+      [() => cluster.put('b', 'new'), 'a=0 b=new? pending'],
+      [() => cluster.update('a', increment), 'a=1? b=new pending'],
+      [() => cluster.delete('b'), 'a=1 pending'],
+      [() => cluster.delete({ prefix: '' }), 'pending'],
+    ] as const) {
+      const before = plain.getSnapshot();
+      const written = call();
+      expect([now(), plain.getSnapshot()]).toEqual([predicted, before]);
+      await written;
+      expect(view.getSnapshot()).toMatchObject({ pending: false, entries: plain.getSnapshot().entries });
+    }
+    expect(seen).toEqual([
+      'a=0',
+      ...['a=0 b=new? pending', 'a=0 b=new'],
+      ...['a=1? b=new pending', 'a=1 b=new'],
+      ...['a=1 pending', 'a=1'],
+      ...['pending', ''],
+    ]);
+  });
+});
+
+it('a predicted entry has revision 0, and the other entries keep their identity', async () => {
+  const { cluster, view } = await setUp();
+  const [stored] = view.getSnapshot().entries;
+  const written = cluster.put('b', 'new');
+  const predicted = { key: 'b', value: 'new', revision: 0, createdRevision: 0, version: 0, pending: true };
+  expect(view.getSnapshot().entries).toEqual([stored, predicted]);
+  const { revision } = await written;
+  expect(view.getSnapshot().entries[0]).toBe(stored);
+  expect(view.getSnapshot()).toMatchObject({ revision, loaded: true, stale: false });
+});
+
+it('a write that fails is withdrawn before its error reaches the caller, and the next one works', async () => {
+  const { network, tab, cluster, now } = await setUp();
+  await network.isolate(tab);
+  await network.until(() => !cluster.status.hasQuorum);
+  for (const call of [
+    () => cluster.put('a', 'lost'),
+    () => cluster.update('a', increment),
+    () => cluster.delete({ prefix: 'a' }),
+  ]) {
+    const failed = call().catch(now);
+    expect(now()).toContain('pending');
+    expect(await failed).toBe('a=0');
+  }
+  await network.heal();
+  await cluster.ready();
+  await cluster.update('a', increment);
+  expect(now()).toBe('a=1');
+});
+
+it('a call that is invalid or throws predicts nothing', async () => {
+  const { cluster, view } = await setUp();
+  const seen = record(view);
+  const refuse = () => {
+    throw new Error('No.');
+  };
+  await expect(cluster.put('a', 'x', { timeoutMs: -1 })).rejects.toMatchObject({ code: 'invalid' });
+  await expect(cluster.update('a', () => 7 as never)).rejects.toMatchObject({ code: 'invalid' });
+  await expect(cluster.update(7 as never, increment)).rejects.toMatchObject({ code: 'invalid' });
+  await expect(cluster.update('a', refuse)).rejects.toThrow('No.');
+  await expect(cluster.update('a', () => Promise.reject(new Error('No.')))).rejects.toThrow('No.');
+  expect(seen).toEqual(['a=0']);
+  expect(() => cluster.live({ key: 'a', predict: 'yes' as never })).toThrow(
+    'predict: expected true or false',
+  );
+});
+
+it('a view that opens later shows the pending writes, and a closed one shows no more', async () => {
+  const { network, cluster, view, now } = await setUp();
+  view.close();
+  const written = Promise.all([cluster.put('b', 'new'), cluster.update('a', increment)]);
+  const later = cluster.live({ prefix: '', predict: true });
+  expect(later.getSnapshot()).toMatchObject({ loaded: false, stale: false, pending: true });
+  await network.until(() => later.getSnapshot().stale);
+  expect([later.getSnapshot().loaded, textOf(later.getSnapshot())]).toEqual([false, 'a=1? b=new? pending']);
+  await written;
+  expect([textOf(later.getSnapshot()), now()]).toEqual(['a=1 b=new', 'a=0']);
+});
+
+it('an update runs for no prediction while no view predicts its key', async () => {
+  const { cluster, view } = await setUp();
+  view.close();
+  cluster.live({ key: 'other', predict: true });
+  let runs = 0;
+  await cluster.update('a', () => String((runs += 1)));
+  expect(runs).toBe(1);
+});
+
+it('an async update shows once it has read its key, and a random one shows the value that it stores', async () => {
+  const { cluster, view } = await setUp();
+  const seen = record(view);
+  await cluster.update('a', (count) => Promise.resolve(increment(count)));
+  let draws = 10;
+  await cluster.update('a', () => String((draws += 1)));
+  expect(seen).toEqual(['a=0', 'a=1? pending', 'a=1', 'a=11? pending', 'a=12? pending', 'a=12']);
+});
+
+it('closing the cluster withdraws its predictions', async () => {
+  const { cluster, view } = await setUp(1);
+  const written = cluster.put('a', 'x').catch(() => undefined);
+  await cluster.close();
+  await written;
+  expect(view.getSnapshot()).toMatchObject({ pending: false, error: null });
+});
+
+describe.each([1, 2, 3, 4, 5, 6])('seed %i', (seed) => {
+  it('quick writes of one key never show an older value again', async () => {
+    const { network, cluster, view } = await setUp(3, seed);
+    const seen = record(view);
+    const toggle = (done?: string) => (done === undefined ? null : done === 'no' ? 'yes' : 'no');
+    const writes = [cluster.put('b', 'no'), cluster.update('b', toggle)];
+    await network.sleep(20 * seed);
+    writes.push(cluster.update('b', toggle));
+    await network.sleep(40 * seed);
+    writes.push(cluster.delete('b'));
+    await Promise.all(writes);
+    const values = seen.map((text) => /b=(\w+)/.exec(text)?.[1] ?? '-');
+    expect(values.filter((value, at) => value !== values[at - 1])).toEqual(['-', 'no', 'yes', 'no', '-']);
+  });
+
+  it('updates beside those of another tab count once each', async () => {
+    const { network, cluster, other, view } = await setUp(3, seed);
+    const writes = [];
+    const counts: number[] = [];
+    view.subscribe(({ entries }) => counts.push(Number(entries[0]?.value)));
+    for (let click = 1; click <= 8; click += 1) {
+      writes.push(cluster.update('a', increment));
+      expect((counts.at(-1) ?? 0) % 100).toBe(click);
+      if (click % 2 === 0) writes.push(other.update('a', (count) => String(Number(count) + 100)));
+      await network.sleep(25 * seed);
+    }
+    await Promise.all(writes);
+    await network.until(() => counts.at(-1) === 408);
+    expect(counts).toEqual(counts.toSorted((one, next) => one - next));
+  });
+});
+
+it('a view of actions shows plain writes only with predict', async () => {
+  const { network, cluster } = await setUp();
+  const actions = withActions(cluster, { version: 1, actions: { set: (tx) => tx.put('c', 'action') } });
+  const views = [actions.live({ prefix: '' }), actions.live({ prefix: '', predict: true })];
+  await network.until(() => views.every((view) => view.getSnapshot().loaded));
+  const now = () => views.map((view) => textOf(view.getSnapshot()));
+  const written = Promise.all([cluster.update('a', increment), actions.run('set')]);
+  await network.sleep(20);
+  expect(now()).toEqual(['a=0 c=action? pending', 'a=1? c=action? pending']);
+  await written;
+  expect(now()).toEqual(['a=1 c=action', 'a=1 c=action']);
+});
