@@ -23,6 +23,13 @@ const EARLY_SOCKET = 'tabraft/early-socket';
 /** The option `signaling`, if it is written as a path on the page's own server. */
 const SIGNALING_PATH = /\bsignaling: ?["'`](\.?(?:\/[\w.-]+)+)["'`]/;
 
+/** `takeLink` moves the link from the address to `sessionStorage`. */
+const FIND_ROLE = [
+  'let link = location.hash;',
+  String.raw`try { if (!/\b[cg]=[\w-]{22}/.test(link)) link = sessionStorage.getItem('tabraft/link'); } catch {}`,
+  String.raw`const isGuest = /\bg=[\w-]{40}/.test(link);`,
+];
+
 /** The tags that let a page start early what its scripts will need (docs/decisions/0083). */
 export function hintsOf(
   entry: BuiltFile,
@@ -61,7 +68,7 @@ function scriptOf(memberUrls: readonly string[], signalingPath: string | undefin
       `  document.head.append(Object.assign(document.createElement('link'), { rel: 'modulepreload', href, nonce }));`,
     );
   if (lines.length === 0) return null;
-  return [String.raw`const isGuest = /\bg=[\w-]{40}/.test(location.hash);`, ...lines].join('\n');
+  return [...FIND_ROLE, ...lines].join('\n');
 }
 
 /** What only a member needs: the worker, and each `import()` of the page's scripts that brings the library. */

@@ -20,6 +20,7 @@ import { useAction, useActions, type ActionState } from './actions.ts';
 import { useCheckedChannel, type Send } from './channel.ts';
 import { useCountdown, useNow } from './clock.ts';
 import { useClient, useCluster, type Client, type ClientKind } from './context.ts';
+import { useField } from './field.ts';
 import type { ClusterProviderProps, KindSettings, ProviderSettings } from './provider.ts';
 import {
   useEntries,
@@ -71,6 +72,7 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
     scope: P | LiveScope<P>,
   ) => ActionSnapshot<ValueUnder<V, S, P>>;
   readonly usePredictedKey: <K extends string>(key: K) => PredictedKeyState<ValueAt<V, S, K>>;
+  readonly useField: typeof useField;
   readonly useChannel: <N extends string>(
     name: N,
     listener?: (message: ChannelMessage<ChannelValue<C, N>>) => void,
@@ -131,6 +133,7 @@ export function bindHooks(
     useAction,
     usePredictedEntries,
     usePredictedKey,
+    useField,
     useChannel: (name: string, listener?: (message: ChannelMessage<unknown>) => void) =>
       useCheckedChannel(name, schemas.get(name), listener),
     useNow,

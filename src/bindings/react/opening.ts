@@ -2,12 +2,12 @@ import { useEffect, useInsertionEffect, useRef, useState, version } from 'react'
 import type { Cluster } from '../../cluster/index.ts';
 import type { Client } from './context.ts';
 import { useLatest } from './latest.ts';
-import { acquire, identityOf, invitedIdentityOf, type AnyOptions, type Open } from './shared-openings.ts';
+import { acquire, identityOf, namesOf, type AnyOptions, type Open } from './shared-openings.ts';
 
 interface OpeningState {
   readonly identity?: string | undefined;
-  /** The identity of options with this cluster's invitation. */
-  readonly invited?: string;
+  /** The identities of options with this cluster's link or id. */
+  readonly names?: readonly string[];
   readonly cluster?: Client<unknown>;
   /** Keeps `cluster` open until the returned function is called. */
   readonly hold?: () => () => void;
@@ -27,10 +27,12 @@ export function useOpening(
 ): OpeningState {
   const identity = options && identityOf(options, isNew);
   const [stored, setState] = useState<OpeningState>(OPENING);
-  // The children keep their state when the app passes the invitation of the cluster that they have.
-  const isInvited =
-    identity !== undefined && stored.invited === identity && stored.cluster?.status.phase !== 'closed';
-  const state = stored.identity === identity || isInvited ? stored : OPENING;
+  // The children keep their state when the app passes the link or the id of the cluster that they have.
+  const isNamed =
+    identity !== undefined &&
+    stored.names?.includes(identity) === true &&
+    stored.cluster?.status.phase !== 'closed';
+  const state = stored.identity === identity || isNamed ? stored : OPENING;
   // The cluster of the previous options closes, so a return to those options must not reuse it.
   if (state !== stored) setState(OPENING);
   const isShown = useRef(false);
@@ -45,8 +47,8 @@ export function useOpening(
     isShown.current = true;
     opened.then(
       (cluster) => {
-        const invited = invitedIdentityOf(options, cluster);
-        if (isCurrent) setState({ identity, invited, cluster, hold });
+        const names = namesOf(options, cluster);
+        if (isCurrent) setState({ identity, names, cluster, hold });
       },
       (error: unknown) => isCurrent && setState({ identity, error: error as Error }),
     );

@@ -33,7 +33,7 @@ export type ClusterProviderProps<K extends ClientKind = 'member'> = ProviderSett
     readonly actions?: (cluster: Client<Json, NoSchemas, K>) => Record<keyof Actions<unknown>, unknown>;
   } & (
     | {
-        /** The options of `openCluster`. A different `app`, `signaling` or `invitation` opens another cluster. */
+        /** The options of `openCluster`. A different `app`, `signaling`, `invitation` or `roomId` opens another cluster. */
         readonly options: ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
         readonly cluster?: undefined;
       }

@@ -8,6 +8,7 @@ import type {
 } from '../../cluster/index.ts';
 import { targetOf } from '../../cluster/link-target.ts';
 import { isGuest, type Client } from './context.ts';
+import { untilSaved } from './drafts.ts';
 
 export type AnyOptions = ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
 export type Open = (options: AnyOptions, isNew: boolean) => Promise<Client<unknown>>;
@@ -34,14 +35,16 @@ const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
 const OPENINGS = Symbol.for('tabraft/openings');
 
 /** Equal for options that name one cluster. A hash router changes the rest of the fragment. */
-export function identityOf({ app, signaling, invitation }: AnyOptions, isNew = false): string {
+export function identityOf({ app, signaling, invitation, roomId }: AnyOptions, isNew = false): string {
   if (isNew) return JSON.stringify([app, signaling]);
-  return JSON.stringify([app, signaling, targetOf(invitation ?? '')]);
+  return JSON.stringify([app, signaling, roomId ? { roomId } : targetOf(invitation ?? '')]);
 }
 
-/** The identity of these options with the invitation of the cluster that they have opened. A guest has only its link. */
-export function invitedIdentityOf(options: AnyOptions, client: Client<unknown>): string {
-  return identityOf(isGuest(client) ? options : { ...options, invitation: client.invitation });
+/** The identities of these options with the link or the id of the cluster that they have opened. A guest has only its link. */
+export function namesOf(options: AnyOptions, client: Client<unknown>): string[] {
+  if (isGuest(client)) return [identityOf(options)];
+  const { invitation, roomId } = client;
+  return [identityOf({ ...options, invitation, roomId: null }), identityOf({ ...options, roomId })];
 }
 
 /**
@@ -61,9 +64,9 @@ export function acquire(
   const open = (): Opening => {
     const opened = start(options, isNew);
     opened.then((cluster) => {
-      // An app that opens its own cluster often puts the invitation into its URL next.
-      const named = invitedIdentityOf(options, cluster);
-      if (openings.get(identity) === opening && !openings.has(named)) openings.set(named, opening);
+      // An app that has opened a cluster often puts its id into the address next.
+      for (const name of namesOf(options, cluster))
+        if (openings.get(identity) === opening && !openings.has(name)) openings.set(name, opening);
       cluster.addEventListener('change', () => cluster.status.phase === 'closed' && forget());
     }, forget);
     return { opened, users: 0, creators: 0 };
@@ -87,7 +90,7 @@ export function acquire(
     opening.timer = setTimeout(() => {
       forget();
       // The users of an opening that failed have got its error.
-      opening.opened.then((cluster) => cluster.close()).catch(() => undefined);
+      opening.opened.then(closeWhenSaved).catch(() => undefined);
     }, LINGER_MS);
   };
   const hold = (): (() => void) => {
@@ -98,17 +101,23 @@ export function acquire(
   return [opening.opened, hold(), hold];
 }
 
+/** A field may have unmounted with text that is not stored yet. */
+async function closeWhenSaved(client: Client<unknown>): Promise<void> {
+  await untilSaved(client);
+  await client.close();
+}
+
 export function openMember(library: Library, options: AnyOptions, isNew: boolean): Promise<Cluster<unknown>> {
-  const { invitation, from } = options;
+  const { invitation, roomId, from } = options;
   const call = library[isNew ? 'createCluster' : 'openCluster'] as (
     given: object,
   ) => Promise<Cluster<unknown>>;
-  return call({ ...commonOf(options), ...(isNew ? { from } : { invitation }) });
+  return call({ ...commonOf(options), ...(isNew ? { from } : { invitation, roomId }) });
 }
 
 /** The options that every way to open takes. */
 export function commonOf(options: AnyOptions): object {
   return Object.fromEntries(
-    Object.entries(options).filter(([name]) => name !== 'invitation' && name !== 'from'),
+    Object.entries(options).filter(([name]) => !['invitation', 'roomId', 'from'].includes(name)),
   );
 }

@@ -1,15 +1,15 @@
-import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
-import type { ActionSnapshot } from '../../actions/index.ts';
+import { useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
+import type { Actions } from '../../actions/index.ts';
 import type {
   Cluster,
   InvitationsSnapshot,
   Json,
   LiveScope,
+  PredictedSnapshot,
   Presence,
   Snapshot,
 } from '../../cluster/index.ts';
-import { useActions } from './actions.ts';
-import { useClient, useCluster, type Client } from './context.ts';
+import { ActionsContext, useClient, useCluster, type Client } from './context.ts';
 import { useRefusal } from './refusal.ts';
 
 export interface KeyState<V> {
@@ -22,7 +22,7 @@ export interface KeyState<V> {
 }
 
 export interface PredictedKeyState<V> extends KeyState<V> {
-  /** A pending action of this tab sets or deletes the key. */
+  /** A pending write or action of this tab sets or deletes the key. */
   readonly pending: boolean;
 }
 
@@ -38,7 +38,7 @@ interface View<T> {
 }
 
 const LOADING: Snapshot<never> = { loaded: false, stale: false, revision: 0, entries: [], error: null };
-const PREDICTING: ActionSnapshot<never> = { ...LOADING, pending: false };
+const PREDICTING: PredictedSnapshot<never> = { ...LOADING, pending: false };
 const NO_INVITATIONS: InvitationsSnapshot = { loaded: false, invitations: [], error: null };
 
 export function useStatus(): Client['status'] {
@@ -72,14 +72,16 @@ export function useInvitations(): InvitationsSnapshot {
   return useView(() => cluster.liveInvitations(), NO_INVITATIONS, [cluster]);
 }
 
-/** Like `useEntries`, with the predicted writes of this tab's pending actions. */
-export function usePredictedEntries<V = Json>(scope: string | LiveScope): ActionSnapshot<V> {
-  const actions = useActions<unknown, V>();
-  const live = scopeOf(scope);
-  return useView(() => actions.live(live), PREDICTING, [actions, JSON.stringify(live)]);
+/** Like `useEntries`, with this tab's pending writes and actions. */
+export function usePredictedEntries<V = Json>(scope: string | LiveScope): PredictedSnapshot<V> {
+  const client: Pick<Cluster<V>, 'live'> = useClient<V>();
+  const actions = useContext(ActionsContext) as Actions<unknown, V> | null;
+  const options = { ...scopeOf(scope), predict: true } as const;
+  const open = (): View<PredictedSnapshot<V>> => actions?.live(options) ?? client.live(options);
+  return useView(open, PREDICTING, [client, actions, JSON.stringify(options)]);
 }
 
-/** Like `useKey`, with the predicted writes of this tab's pending actions. */
+/** Like `useKey`, with this tab's pending writes and actions. */
 export function usePredictedKey<V = Json>(key: string): PredictedKeyState<V> {
   const { loaded, stale, entries, pending, error } = usePredictedEntries<V>({ key });
   return useMemo(

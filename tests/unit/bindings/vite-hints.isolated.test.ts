@@ -5,6 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { build, type InlineConfig } from 'vite';
 import { afterAll, describe, expect, test } from 'vitest';
 import tabraft, { type PluginOptions } from '../../../src/bindings/vite.ts';
+import { TAKEN_LINK_KEY } from '../../../src/cluster/api/taken-link.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'tabraft-hints-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -78,11 +79,15 @@ describe('a page with a guest’s code', () => {
   const EAGER = "import { start } from '/library.js'; start();";
 
   /** Runs the page's hint, and returns what that loads or opens. */
-  function effectsOf(html: string, hash: string): string[] {
+  function effectsOf(html: string, hash: string, taken?: string): string[] {
     const effects: string[] = [];
     runInNewContext(/<script type="module" async[^>]*>([^]*?)<\/script>/.exec(html)?.[1] ?? '', {
       URL,
       location: { hash },
+      // Without this, reading the storage throws, as a blocked one does.
+      ...(taken !== undefined && {
+        sessionStorage: { getItem: (key: string) => (key === TAKEN_LINK_KEY ? taken : null) },
+      }),
       WebSocket: function (url: string) {
         effects.push(url);
       },
@@ -121,6 +126,9 @@ describe('a page with a guest’s code', () => {
     expect(html).not.toContain('<link');
     expect(html.includes(' async')).toBe(member.length + guest.length > 0);
     expect(effectsOf(html, '')).toEqual(member);
-    expect(effectsOf(html, `#g=${'a'.repeat(87)}`)).toEqual(guest);
+    const link = `#g=${'a'.repeat(87)}`;
+    expect(effectsOf(html, link)).toEqual(guest);
+    expect(effectsOf(html, '#/route', link)).toEqual(guest);
+    expect(effectsOf(html, `#c=${'a'.repeat(22)}`, link)).toEqual(member);
   });
 });
