@@ -43,6 +43,7 @@ import { state, writePauses } from './state.ts';
 import { testNetwork } from './test-network.ts';
 import { bulk, throughput } from './throughput.ts';
 import { trace } from './trace.ts';
+import { views } from './views.ts';
 import { watch } from './watch.ts';
 
 /** All benchmarks, in the order in which they run and appear. */
@@ -56,6 +57,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   compression,
   abd,
   watch,
+  views,
   lock,
   network,
   actions,
