@@ -19,7 +19,7 @@ test('a bidder’s reaction and bid reach the host, until the host replaces the 
   await bob.reload();
   await expect(bob.getByRole('status')).toHaveText('You have bid $50 for lot 1.');
 
-  const oldLink = bob.url();
+  const oldLink = await host.getByLabel('Bidders link').inputValue();
   await bidders.getByRole('button', { name: 'Replace the link' }).click();
   await expect(bob.getByRole('alert')).toContainText('no longer valid');
   await expect(host.getByLabel('Bidders link')).not.toHaveValue(oldLink);

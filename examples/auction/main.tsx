@@ -1,8 +1,8 @@
 import { lazy } from 'react';
 import { createRoot } from 'react-dom/client';
+import { takeLink } from 'tabraft/guest';
 import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
-import { findLink, keepHostLink } from './find-link.ts';
 import { Stage } from './stage.tsx';
 
 // Guests never load the hosts' page.
@@ -26,18 +26,19 @@ function showError(error: Error) {
 // A guest may paste a new link into the address bar.
 addEventListener('hashchange', () => location.reload());
 
-async function start() {
-  const invitation = await findLink();
-  createRoot(document.querySelector('main') ?? document.body).render(
-    <auction.ClusterProvider
-      options={{ invitation }}
-      create={invitation === ''}
-      onCreate={keepHostLink}
-      errorFallback={showError}
-    >
-      <Room />
-    </auction.ClusterProvider>,
-  );
+/** A reload returns to the new auction, and makes no further one. */
+function leaveNewAddress() {
+  history.replaceState(null, '', location.pathname);
 }
 
-void start();
+// A host's screen may be projected, so the link must not stay in the address. Without a link, a host gets the last auction.
+createRoot(document.querySelector('main') ?? document.body).render(
+  <auction.ClusterProvider
+    options={{ invitation: takeLink() }}
+    create={location.search === '?new'}
+    onCreate={leaveNewAddress}
+    errorFallback={showError}
+  >
+    <Room />
+  </auction.ClusterProvider>,
+);

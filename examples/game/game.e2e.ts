@@ -4,8 +4,9 @@ test('a game on flaky links is played to its end', async ({ tabraft }) => {
   const red = await tabraft.openPerson('/');
   await red.getByRole('button', { name: 'New room' }).click();
   await red.getByRole('button', { name: 'Play Red' }).click();
-  const yellow = await tabraft.openPerson(red.url());
-  const spectator = await tabraft.openPerson(red.url());
+  const link = await red.getByLabel('Invitation').inputValue();
+  const yellow = await tabraft.openPerson(link);
+  const spectator = await tabraft.openPerson(link);
   await tabraft.ready();
   await yellow.getByRole('button', { name: 'Play Yellow' }).click();
 

@@ -1,18 +1,24 @@
 import { StrictMode, useEffect, useState, type ChangeEvent } from 'react';
 import { createRoot } from 'react-dom/client';
-import { ClusterProvider } from './game.ts';
+import { takeLink } from 'tabraft';
+import { ClusterProvider, useCluster } from './game.ts';
 import { RoomList } from './room-list.tsx';
 import { Room } from './room.tsx';
 
-/** The fragment of the address says where we are: in the list of rooms, in a `#new` room, or in the room of a link. */
-function useFragment(): string {
-  const [fragment, setFragment] = useState(location.hash);
+/** A member's link is a password, so `takeLink` removes it from the address. The fragment is then `#lobby`, `#new` or `#room/ID`. */
+function readAddress() {
+  const link = takeLink();
+  return { link, fragment: location.hash };
+}
+
+function useAddress() {
+  const [address, setAddress] = useState(readAddress);
   useEffect(() => {
-    const update = () => setFragment(location.hash);
+    const update = () => setAddress(readAddress());
     addEventListener('hashchange', update);
     return () => removeEventListener('hashchange', update);
   }, []);
-  return fragment;
+  return address;
 }
 
 function storedName(): string {
@@ -22,18 +28,22 @@ function storedName(): string {
 function showError(error: Error) {
   return (
     <p role="alert">
-      {error.message} <a href="#">To the lobby</a>
+      {error.message} <a href="#lobby">To the lobby</a>
     </p>
   );
 }
 
-/** The new room's link takes the place of `#new`, so that a reload returns to the same room. */
-function showLinkInAddress(invitation: string) {
-  location.replace(invitation);
+/** The room's id is no secret. With it in the address, a reload or a bookmark returns to this room. */
+function RoomAddress() {
+  const { roomId } = useCluster();
+  useEffect(() => location.replace(`#room/${roomId}`), [roomId]);
+  return null;
 }
 
 function App() {
-  const fragment = useFragment();
+  const { link, fragment } = useAddress();
+  const roomId = /^#room\/(.+)/.exec(fragment)?.[1];
+  const isInLobby = fragment === '#lobby' || (fragment === '' && link === '');
   const [name, setName] = useState(storedName);
 
   useEffect(() => {
@@ -49,16 +59,16 @@ function App() {
       <label>
         Your name <input value={name} maxLength={20} onChange={changeName} />
       </label>
-      {fragment === '' ? (
+      {isInLobby ? (
         <RoomList />
       ) : (
         <ClusterProvider
-          options={{ invitation: fragment }}
+          options={{ invitation: link, roomId }}
           create={fragment === '#new'}
-          onCreate={showLinkInAddress}
           fallback="Opening…"
           errorFallback={showError}
         >
+          <RoomAddress />
           <Room name={name || 'Player'} />
         </ClusterProvider>
       )}

@@ -22,9 +22,9 @@ export function RoomList() {
   return (
     <>
       <button onClick={createRoom}>New room</button>
-      {rooms.map(({ invitation, openedAt }) => (
-        <nav key={invitation}>
-          <a href={invitation}>Room of {new Date(openedAt).toLocaleString()}</a>
+      {rooms.map(({ invitation, roomId, openedAt }) => (
+        <nav key={roomId}>
+          <a href={`#room/${roomId}`}>Room of {new Date(openedAt).toLocaleString()}</a>
           <button onClick={() => void deleteRoom(invitation)}>Delete</button>
         </nav>
       ))}

@@ -52,7 +52,7 @@ export function Room({ name }: { name: string }) {
     } catch {
       // The other tabs could not take over. This one has closed all the same, and keeps its copy for them.
     }
-    location.hash = '';
+    location.hash = 'lobby';
   }
 
   return (
@@ -75,7 +75,7 @@ export function Room({ name }: { name: string }) {
       {problem && <p role="alert">{problem.message}</p>}
       <p>Watching: {spectators.join(', ') || 'nobody'}</p>
       <label>
-        Invitation <input readOnly value={location.href} onFocus={selectAll} />
+        Invitation <input readOnly value={new URL(room.invitation, location.href).href} onFocus={selectAll} />
       </label>
       <nav>
         {result !== null && <button onClick={() => void playAgain.run()}>Play again</button>}

@@ -1,4 +1,4 @@
-import { openCluster } from 'tabraft';
+import { openCluster, takeLink } from 'tabraft';
 import { buy } from './seats.js';
 
 const SEAT_COUNT = 24;
@@ -26,10 +26,10 @@ cluster.addEventListener('change', showStatus);
 // A live view calls its listener now, and after each change that any tab makes.
 cluster.live({ prefix: 'seat/' }).subscribe(showSeats);
 
-/** Joins the cluster of the link. Without a link, it opens this browser's last cluster, or founds one. */
+/** Joins the cluster of the link, and takes that out of the address. Without a link, it opens the last cluster, or founds one. */
 async function open() {
   try {
-    return await openCluster({ app: 'seats', signaling: './signaling', invitation: location.hash });
+    return await openCluster({ app: 'seats', signaling: './signaling', invitation: takeLink() });
   } catch (error) {
     clusterLine.textContent = error.message;
     throw error;

@@ -46,8 +46,8 @@ async function bid(page: Page, price: number, seconds = Infinity): Promise<strin
 /** Opens the page's link with the package's own file, which no bundler has touched, and tries to read the bids. */
 function pry(page: Page): Promise<unknown[]> {
   return page.evaluate(async (file) => {
-    const { openGuest } = (await import(file)) as typeof GuestModule;
-    const guest = await openGuest({ app: 'auction', signaling: '/signaling', invitation: location.hash });
+    const { openGuest, takeLink } = (await import(file)) as typeof GuestModule;
+    const guest = await openGuest({ app: 'auction', signaling: '/signaling', invitation: takeLink() });
     // The guest does not know its rights yet, so the member has to refuse.
     const reads = [guest.entries({ prefix: 'sealed/' }), guest.entries(), guest.entries({ prefix: 'sale' })];
     const results = await Promise.allSettled(reads);

@@ -126,12 +126,14 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await follow(project, 4);
     await whileDeveloping(async (url) => {
       const ada = await visit(adasBrowser, url);
-      const bob = await visit(bobsBrowser, await guestsLinkOf(ada));
+      const link = await guestsLinkOf(ada);
+      const bob = await visit(bobsBrowser, link);
       await bring(bob, 'Cake', 'Bob');
       await expectList([ada, bob], ['Cake: Bob', 'Salad: Ada']);
+      expect(bob.url()).toBe(url);
       await expect(bob.getByLabel('Dish')).toBeHidden();
       await expect(bob.getByRole('button', { name: 'I’ll bring it: Cake' })).toBeFocused();
-      const damaged = await visit(bobsBrowser, bob.url().slice(0, -5));
+      const damaged = await visit(bobsBrowser, link.slice(0, -5));
       await expect(damaged.getByRole('alert')).toContainText('The link is damaged');
       await ada.close();
       await expect(bob.getByRole('status')).toHaveText('No host has this room open. Waiting for one.');

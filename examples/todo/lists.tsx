@@ -1,0 +1,56 @@
+import { useEffect, useState } from 'react';
+import { deleteCluster, listClusters, type KnownCluster } from 'tabraft';
+import { app, list } from './data.ts';
+
+/** The lists of this browser, the link of the open one, and the sign-out. */
+export function Lists() {
+  const room = list.useCluster();
+  const { value: title = '', loaded } = list.useKey('title');
+  const [others, setOthers] = useState<KnownCluster[]>([]);
+
+  useEffect(() => {
+    void listClusters({ app }).then((all) => setOthers(all.filter(({ roomId }) => roomId !== room.roomId)));
+  }, [room]);
+
+  // Only an open list can be read. So the browser notes each title for the menu of the others.
+  useEffect(() => {
+    if (loaded) localStorage.setItem(titleKey(room.roomId), title);
+  }, [room, loaded, title]);
+
+  async function signOut() {
+    if (!confirm('Delete all lists from this browser? A list that no other device has is lost.')) return;
+    for (const { invitation, roomId } of [room, ...(await listClusters({ app }))]) {
+      await deleteCluster({ app, invitation });
+      localStorage.removeItem(titleKey(roomId));
+    }
+  }
+
+  return (
+    <footer className="info">
+      <p>Double-click to edit a todo, or press F2.</p>
+      <details className="share">
+        <summary>Share this list</summary>
+        <input
+          aria-label="Link of the list"
+          readOnly
+          value={location.origin + location.pathname + room.invitation}
+          onFocus={({ target }) => target.select()}
+        />
+        Anybody with this link can read and change the list, for ever.
+      </details>
+      <nav aria-label="Lists">
+        {others.map(({ roomId }) => (
+          <a key={roomId} href={`?list=${roomId}`}>
+            {localStorage.getItem(titleKey(roomId)) || 'Untitled list'}
+          </a>
+        ))}
+        <a href="?new">New list</a>
+        <button onClick={() => void signOut()}>Sign out</button>
+      </nav>
+    </footer>
+  );
+}
+
+function titleKey(roomId: string): string {
+  return `title/${roomId}`;
+}

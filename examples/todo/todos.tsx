@@ -1,0 +1,129 @@
+import { useEffect, useState, useSyncExternalStore, type KeyboardEvent } from 'react';
+import { list, useTodos, type Todo } from './data.ts';
+import { Item } from './item.tsx';
+
+const FILTERS = [
+  { name: 'All', route: '#/', shows: () => true },
+  { name: 'Active', route: '#/active', shows: (todo: Todo) => !todo.completed },
+  { name: 'Completed', route: '#/completed', shows: (todo: Todo) => todo.completed },
+] as const;
+
+export function Todos() {
+  const { todos, pending, add, change, remove } = useTodos();
+  const title = list.useField('title');
+  const { message } = list.useStatus();
+  const [error, setError] = useState<Error | null>(null);
+  const route = useSyncExternalStore(onRoute, () => location.hash);
+
+  const filter = FILTERS.find((each) => each.route === route) ?? FILTERS[0];
+  const completed = todos.filter((todo) => todo.completed);
+  const left = todos.length - completed.length;
+  const isSaving = pending || title.pending;
+  useAskBeforeLeaving(isSaving);
+
+  function attempt(...writes: Promise<unknown>[]) {
+    setError(null);
+    Promise.all(writes).catch(setError);
+  }
+
+  function addOnEnter({ key, currentTarget, nativeEvent }: KeyboardEvent<HTMLInputElement>) {
+    const text = currentTarget.value.trim();
+    if (key !== 'Enter' || nativeEvent.isComposing || text === '') return;
+    attempt(add(text));
+    currentTarget.value = '';
+  }
+
+  return (
+    <>
+      <section className="todoapp">
+        <header className="header">
+          <h1>todos</h1>
+          <input
+            className="list-title"
+            aria-label="Title of the list"
+            placeholder="Untitled list"
+            value={title.value}
+            onChange={title.onChange}
+            disabled={!title.loaded}
+          />
+          <input
+            className="new-todo"
+            aria-label="New todo"
+            placeholder="What needs to be done?"
+            autoFocus
+            onKeyDown={addOnEnter}
+          />
+        </header>
+        {todos.length > 0 && (
+          <section className="main">
+            <input
+              id="toggle-all"
+              className="toggle-all"
+              type="checkbox"
+              checked={left === 0}
+              onChange={({ target }) =>
+                attempt(...todos.map(({ id }) => change(id, { completed: target.checked })))
+              }
+            />
+            <label htmlFor="toggle-all">Mark all as complete</label>
+            <ul className="todo-list">
+              {todos.filter(filter.shows).map((todo) => (
+                <Item
+                  key={todo.id}
+                  todo={todo}
+                  onChange={(changes) => attempt(change(todo.id, changes))}
+                  onRemove={() => attempt(remove(todo.id))}
+                />
+              ))}
+            </ul>
+          </section>
+        )}
+        {todos.length > 0 && (
+          <footer className="footer">
+            <span className="todo-count" data-testid="todo-count">
+              <strong>{left}</strong> {left === 1 ? 'item' : 'items'} left
+            </span>
+            <ul className="filters">
+              {FILTERS.map((each) => (
+                <li key={each.name}>
+                  <a
+                    href={each.route}
+                    className={each === filter ? 'selected' : undefined}
+                    aria-current={each === filter}
+                  >
+                    {each.name}
+                  </a>
+                </li>
+              ))}
+            </ul>
+            {completed.length > 0 && (
+              <button
+                className="clear-completed"
+                onClick={() => attempt(...completed.map(({ id }) => remove(id)))}
+              >
+                Clear completed
+              </button>
+            )}
+          </footer>
+        )}
+      </section>
+      <p role="alert">{(error ?? title.error)?.message}</p>
+      <p role="status">{message ?? (isSaving ? 'Saving…' : 'Saved')}</p>
+    </>
+  );
+}
+
+function onRoute(listener: () => void) {
+  addEventListener('hashchange', listener);
+  return () => removeEventListener('hashchange', listener);
+}
+
+/** A write that is still pending may be lost with its page. */
+function useAskBeforeLeaving(isSaving: boolean) {
+  useEffect(() => {
+    if (!isSaving) return;
+    const ask = (event: Event) => event.preventDefault();
+    addEventListener('beforeunload', ask);
+    return () => removeEventListener('beforeunload', ask);
+  }, [isSaving]);
+}
