@@ -1,17 +1,11 @@
-import { compileFunction } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import type { Cluster } from '../../../src/cluster/index.ts';
+import { play } from '../../support/play-block.ts';
 import { inTabs } from '../../support/sim-tabs.ts';
 
 const [migration, saving, restoring] = await codeBlocksOf('docs/recipes.md');
-
-/** Runs a block of the manual. `scope` replaces its imports, and `result` is an expression. */
-function play<T>(block: { code: string } | undefined, scope: object, result = ''): Promise<T> {
-  const body = `return (async () => { ${block?.code.replace(/^import .*/, '')}\n return ${result}; })();`;
-  return Reflect.apply(compileFunction(body, Object.keys(scope)), null, Object.values(scope)) as Promise<T>;
-}
 
 describe('the manual’s recipes', () => {
   it(
