@@ -37,8 +37,9 @@ async function errorsInBlocks(
   const project = await placeExample(installed.fromTarball, 'game');
   const files = [];
   for (const page of checked) {
-    const blocks = (await codeBlocksOf(join(root, page))).filter(({ language }) =>
-      /^[jt]sx?$/.test(language),
+    // A service worker has other globals than a page, and does not call the package.
+    const blocks = (await codeBlocksOf(join(root, page))).filter(
+      ({ language, file }) => /^[jt]sx?$/.test(language) && file !== 'sw.js',
     );
     for (const [at, { code }] of blocks.entries()) {
       const file = `${page.replace(/\W/g, '-')}-${at}.${extension}`;
@@ -72,6 +73,7 @@ test('the code blocks in plain JavaScript call the package correctly', async () 
   const given = `declare const server: import('node:http').Server, cluster: import('tabraft').Cluster;
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
+    interface ImportMeta { env: { PROD: boolean } }
     declare function show(what: unknown): void;
     declare function showLink(link: string): void;`;
   expect(await errorsInBlocks(PLAIN_PAGES, 'js', given, PLAIN)).toBe('');
