@@ -1,6 +1,6 @@
 import { Server } from 'node:net';
-import { originOf } from '../requests/admission.ts';
 import { checkNames } from '../../src/config/option-names.ts';
+import { originOf } from '../../src/config/page-origin.ts';
 import { isRedisUrl } from '../../src/config/redis-url.ts';
 import { RELAY_RATES } from '../../src/config/relay-rates.ts';
 import { parseIceServers } from '../../src/config/schema.ts';
@@ -20,8 +20,9 @@ export interface SignalingOptions {
   /** The path at which clients connect, without a query, or several. Default: `/signaling`. */
   path?: string | readonly string[];
   /**
-   * The sites whose pages may connect, such as `https://example.org`, besides the server's own: pages whose address has
-   * the same host name, at any port, and pages from this machine. `*` admits all pages. Default: none besides its own.
+   * The origins whose pages may connect, such as `https://example.org` or `app://bundle`, besides the server's own: pages
+   * whose address has the same host name, at any port, and pages from this machine. `*` admits all pages. Default: none
+   * besides its own.
    */
   origins?: readonly string[];
   /**

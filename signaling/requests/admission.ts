@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
+import { originOf } from '../../src/config/page-origin.ts';
 import type { ServerLog } from './log.ts';
 import type { RefusalCode } from '../protocol/messages.ts';
 import { parseTarget } from './request-target.ts';
@@ -30,6 +31,9 @@ interface AdmissionOptions {
 const MAX_LOGGED = 20;
 const MAX_SHOWN = 120;
 
+/** Firefox and Safari give an extension a random host name. */
+const RANDOM_ORIGIN = /^(moz|safari-web)-extension:/;
+
 /**
  * Decides which web pages may use a server. Without it, every page of the internet could use a server that only its
  * visitor can reach, such as one at localhost.
@@ -51,9 +55,19 @@ export class Admission {
     if (page !== null && isOfThisMachine(page)) return null;
     // The page has the host name that it connects to. That proves nothing if a foreign site controls the name.
     if (page !== null && ownNames(request).includes(page)) return this.judgeHost(request);
-    const shown = origin.slice(0, MAX_SHOWN);
-    const reason = `pages of ${shown} may not use this server; to let them, ${this.options.advice(shown)}`;
-    return this.#log({ code: 'foreign-origin', reason });
+    return this.#log({ code: 'foreign-origin', reason: this.#whyForeign(origin) });
+  }
+
+  #whyForeign(origin: string): string {
+    const { advice } = this.options;
+    const refusal = `pages of ${origin.slice(0, MAX_SHOWN)} may not use this server`;
+    const forAll = `to let the pages of all sites, ${advice('*')}`;
+    // Any site can make such a page, so an entry for `null` would only hide that it admits all.
+    if (origin === 'null')
+      return `pages without an origin, such as files and sandboxed frames, may not use this server; ${forAll}`;
+    if (RANDOM_ORIGIN.test(origin))
+      return `${refusal}, and each installation of that extension has another origin; ${forAll}`;
+    return `${refusal}; ${canBeListed(origin) ? `to let them, ${advice(origin)}` : forAll}`;
   }
 
   /**
@@ -72,7 +86,8 @@ export class Admission {
       if (names.some((own) => (own.startsWith('.') ? `.${name}`.endsWith(own) : own === name))) return null;
     }
     const shown = host.slice(0, MAX_SHOWN);
-    const remedy = nameAdvice?.(shown.replace(/:\d+$/, '')) ?? advice(`https://${shown}`);
+    const site = `https://${host}`;
+    const remedy = nameAdvice?.((name ?? host).slice(0, MAX_SHOWN)) ?? advice(canBeListed(site) ? site : '*');
     const reason = `this server does not know the name ${shown}; if the name is its own, ${remedy}`;
     return this.#log({ code: 'unknown-host', reason });
   }
@@ -88,9 +103,9 @@ export class Admission {
   }
 }
 
-/** Returns the origin of a page's address, such as `https://example.org`. Null: it is no such address. */
-export function originOf(address: string): string | null {
-  return /^https?:/i.test(address) && URL.canParse(address) ? new URL(address).origin : null;
+/** Whether advice can repeat the origin whole, and an operator can paste it into a shell. */
+function canBeListed(origin: string): boolean {
+  return origin.length <= MAX_SHOWN && /^[\w+.:/[\]-]+$/.test(origin) && originOf(origin) !== null;
 }
 
 /**

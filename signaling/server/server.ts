@@ -80,14 +80,19 @@ export function createSignalingServer(options: SignalingOptions = {}): Signaling
   const admission = new Admission({
     origins: () => origins,
     names: allowedHosts,
-    advice: (origin) => `add "${origin}" to the option origins of createSignalingServer`,
+    advice: (origin) => `add "${origin}" to ${optionOf('origins')}`,
     nameAdvice: (name) => `add "${name}" to allowedHosts`,
     log: textLog,
   });
-  const proxyOption = 'the option trustProxy of createSignalingServer';
+  const proxyOption = optionOf('trustProxy');
   const signaling = new Server(checked, { admission, ice: () => ice, proxyOption, log: textLog });
   if (stun !== null) signaling.startStunWith(server, stun);
   return signaling;
+}
+
+/** An app that has the plugin for Vite does not call `createSignalingServer` itself. */
+function optionOf(name: keyof SignalingOptions): string {
+  return `the option ${name} of createSignalingServer, or signaling.${name} of tabraft/vite`;
 }
 
 /**
@@ -233,7 +238,7 @@ export class Server implements SignalingServer {
     const { log, proxyOption } = this.surroundings;
     log.warn(
       'tabraft seems to run behind a reverse proxy, so all clients share the limits of one address. ' +
-        `Name the proxy with ${proxyOption} (docs/signaling.md).`,
+        `Let the proxy send X-Forwarded-For, and name it with ${proxyOption} (docs/signaling.md).`,
     );
   }
 

@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename } from 'node:path';
 import { NODE_DEFAULTS } from '../../src/config/node-config.ts';
+import { originOf } from '../../src/config/page-origin.ts';
 import { type Checked, type Config, parseConfig } from '../../src/config/schema.ts';
 import { decodeText } from '../../src/text/decode.ts';
 import { parseJson } from '../../src/text/json.ts';
 import { TextError } from '../../src/text/place.ts';
-import { Admission, originOf } from '../requests/admission.ts';
+import { Admission } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
 import { type ServerLog, messageOf, textLog } from '../requests/log.ts';
 import { checkOptions, type SignalingOptions } from '../options/options.ts';
@@ -62,8 +63,7 @@ export function startServices(services: ServiceOptions): Services {
     origins: () =>
       [...origins, ...(currentConfig()?.signaling.origins ?? [])].map((page) => originOf(page) ?? page),
     names: isApp ? null : ownNames,
-    advice: (origin) =>
-      `start it with --origin ${origin}, or add "${origin}" to signaling.origins in its configuration`,
+    advice: (origin) => originAdvice(origin, configFile !== null),
     log,
   });
   const ice = (): IceSettings => iceOf(currentConfig());
@@ -108,6 +108,13 @@ export function startServices(services: ServiceOptions): Services {
       }
     },
   };
+}
+
+/** A server that has no file reads none, whatever lies in its folder. */
+function originAdvice(origin: string, hasFile: boolean): string {
+  // A shell would expand a star or brackets.
+  const flag = `start it with --origin ${/[*[]/.test(origin) ? `"${origin}"` : origin}`;
+  return hasFile ? `${flag}, or add "${origin}" to signaling.origins in its configuration` : flag;
 }
 
 /** Adds the options that the server reads from its configuration only at its start. */

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { FaultRule } from '../faults/rule.ts';
 import { MESSAGE_TYPES } from '../core/message.ts';
 import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from './node-config.ts';
+import { originOf } from './page-origin.ts';
 import { parseUrl } from './parse-url.ts';
 import { isRedisUrl } from './redis-url.ts';
 import { RELAY_RATES } from './relay-rates.ts';
@@ -376,7 +377,7 @@ function noneTwice(names: string[]): boolean {
 }
 
 function isPageOrigin(text: string): boolean {
-  return text === '*' || (/^https?:\/\//i.test(text) && parseUrl(text) !== null);
+  return text === '*' || originOf(text) !== null;
 }
 
 function isSocketUrl(text: string): boolean {

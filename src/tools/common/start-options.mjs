@@ -67,8 +67,9 @@ ${does}
   --https         use HTTPS, with this machine's own certificate from .certificates/
   --host ADDRESS  listen on this address; 0.0.0.0 for the whole network (default: only this machine)
   --port N        the port; 0 for any free one (default: 5173)
-  --origin URL    let pages of this site use the server, such as https://example.org; needed behind a
-                  reverse proxy, and for pages of a static host; may be repeated
+  --origin URL    let pages of this site use the server, such as https://example.org or app://bundle;
+                  needed for pages of a static host, an extension or a native app, and for the lab
+                  behind a reverse proxy; may be repeated
   --trust-proxy PROXIES
                   take each client's address from these reverse proxies: their number, or their addresses,
                   such as loopback or 10.0.0.0/8,192.0.2.7 (default: none); /healthz?address shows
@@ -204,9 +205,12 @@ function isProxyRange(text) {
   return family !== 0 && Number(prefixBits) <= (family === 4 ? 32 : 128);
 }
 
+/** Has the rule of src/config/page-origin.ts, which this file cannot import. */
 function readOrigin(text) {
   if (text === '*') return text;
-  if (/^https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text).origin;
+  const { protocol, host } = URL.canParse(text) ? new URL(text) : { protocol: '', host: '' };
+  const isOfPage = host === '' ? protocol === 'file:' : !/^wss?:$/.test(protocol);
+  if (isOfPage) return `${protocol}//${host}`.toLowerCase();
   throw new UsageError(
     `--origin is "${text}": expected the address of a site, such as https://example.org, or *`,
   );

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createServer, type InlineConfig, preview } from 'vite';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import tabraft, { type PluginOptions } from '../../../src/bindings/vite.ts';
+import { adviceIn } from '../../support/advice.ts';
 import { sendJoin } from '../../support/signaling-site.ts';
 
 const ALICE = 'alice-0123456789abcdef';
@@ -43,6 +44,14 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
       peers: [],
       ice: { servers: iceServers },
     });
+  });
+
+  test('admits a page of another origin with the option that its rejection advises', async () => {
+    const page = { origin: 'capacitor://app.example' };
+    const { reason } = await (await sendJoin(await start('/', []), ALICE, page)).nextOf('refused');
+    const origins = [adviceIn(reason, /add "(\S+)" to .* signaling\.origins of tabraft\/vite/)];
+    const site = await start('/', [], { signaling: { origins } });
+    expect(await (await sendJoin(site, ALICE, page)).next()).toMatchObject({ type: 'joined' });
   });
 
   test('admits only the host names that Vite allows', async () => {

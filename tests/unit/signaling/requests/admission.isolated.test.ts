@@ -105,7 +105,7 @@ describe('the signaling server of an app', () => {
 
   test('tells the page and, once, the log what to configure', async () => {
     const reason =
-      'pages of https://evil.example may not use this server; to let them, add "https://evil.example" to the option origins of createSignalingServer';
+      'pages of https://evil.example may not use this server; to let them, add "https://evil.example" to the option origins of createSignalingServer, or signaling.origins of tabraft/vite';
     const origins: string[] = [];
     expect(await visit(FOREIGN, { origins })).toEqual({ type: 'refused', code: 'foreign-origin', reason });
     await visit(FOREIGN);
