@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { endWithNpmShell } from '../src/tools/common/npm-shell.mjs';
 import { build, ROOT, setUp } from './setup/setup.mjs';
-import { commandLine, runCommand } from '../src/tools/common/start-options.mjs';
+import { changedCommandLine, runCommand } from '../src/tools/common/start-options.mjs';
 
 endWithNpmShell('node scripts/start.mjs');
 await runCommand('start', async (options) => {
@@ -15,7 +15,7 @@ await runCommand('start', async (options) => {
   await serve({
     ...options,
     config: options.config ?? join(ROOT, 'config.json'),
-    commandLine: (args) => commandLine('start', args),
+    commandLine: (option) => changedCommandLine('start', process.argv.slice(2), option),
     distDir: join(ROOT, 'dist'),
     certificatesDir: join(ROOT, '.certificates'),
   });

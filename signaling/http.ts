@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import { Server as NetServer } from 'node:net';
+import { isIPv6, Server as NetServer } from 'node:net';
 import { join } from 'node:path';
 import { AppFiles, isInside } from './site/app-files.ts';
 import { INVITATION, LAB_FRAGMENT, restoreLink } from './site/encoded-links.ts';
@@ -155,7 +155,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   };
 
   const startListening = async (): Promise<[Server, ...Server[]]> => {
-    if (stun !== null) await signaling.stun.listen(stun).catch(throwStunProblem);
+    if (stun !== null)
+      await signaling.stun.listen(stun).catch((error: unknown) => throwStunProblem(error, stun));
     return listenOnAll(makeServer, options.port, host);
   };
 
@@ -182,7 +183,11 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
 function checkApp(appDir: string, configFile: string | null): void {
   if (!existsSync(appDir)) throw new StartProblem(`${appDir} does not exist: build the app first`);
   if (!existsSync(join(appDir, 'index.html'))) {
-    throw new StartProblem(`${appDir} has no index.html: name the folder of the app's build`, '--serve dist');
+    const wayOut = existsSync(join('dist', 'index.html')) ? '--serve dist' : null;
+    throw new StartProblem(
+      `${appDir} has no index.html: name the folder of the app's build that has it`,
+      wayOut,
+    );
   }
   // Only the native call resolves another case of a name on macOS, and a short name on Windows.
   if (configFile !== null && isInside(realpathSync.native(appDir), realpathSync.native(configFile))) {
@@ -190,10 +195,12 @@ function checkApp(appDir: string, configFile: string | null): void {
   }
 }
 
-function throwStunProblem(error: unknown): never {
+function throwStunProblem(error: unknown, { port, host }: StunAddress): never {
   const isTaken = error instanceof Error && isCode(error.cause, 'EADDRINUSE');
   if (!isTaken) throw new StartProblem(messageOf(error));
-  throw new StartProblem(`${messageOf(error)}. Stop what uses it, or choose another`, '--stun 3480');
+  const address = host === null ? '' : `${isIPv6(host) ? `[${host}]` : host}:`;
+  const wayOut = `--stun ${address}${port === 3480 ? 3481 : 3480}`;
+  throw new StartProblem(`${messageOf(error)}. Stop what uses it, or choose another`, wayOut);
 }
 
 function serveAuthority(authority: string, response: ServerResponse): void {

@@ -33,8 +33,8 @@ export interface CommandOptions {
 }
 
 export interface ServeOptions extends CommandOptions {
-  /** Returns the command that starts the server with these arguments, for advice in an error message. */
-  commandLine: (args: string) => string;
+  /** Returns the operator's command with this option added or replaced, for advice in an error message. */
+  commandLine: (option: string) => string;
   /** The directory of the built page. */
   distDir: string;
   /** The directory for the certificate of `--https`. */

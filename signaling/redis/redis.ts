@@ -31,7 +31,9 @@ export interface BusHandlers {
 /** The package of the Redis client is not installed. */
 export class MissingClient extends Error {
   constructor() {
-    super('Redis needs the package @redis/client, which tabraft does not install: npm install @redis/client');
+    super(
+      'Redis needs the package @redis/client, which tabraft does not install. Install it where tabraft is installed: npm install @redis/client',
+    );
   }
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { resolve } from 'node:path';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
-import { commandLine, installedCommand, runCommand } from '../common/start-options.mjs';
+import { changedCommandLine, commandLine, installedCommand, runCommand } from '../common/start-options.mjs';
 import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
 import { PAGE_DIR } from './home/package.ts';
 
@@ -61,7 +61,7 @@ async function runServer(): Promise<void> {
       const { serve } = await import('../../../signaling/main.ts');
       await serve({
         ...options,
-        commandLine: (args) => commandLine(command, args),
+        commandLine: (option) => changedCommandLine(command, process.argv.slice(2), option),
         distDir: PAGE_DIR,
         certificatesDir: resolve('.certificates'),
       });

@@ -6,6 +6,11 @@ export interface StartOptions extends CommandOptions {
 export type CommandName = 'start' | 'npx' | 'tabraft';
 export declare function installedCommand(env: Readonly<Record<string, string | undefined>>): CommandName;
 export declare function commandLine(command: CommandName, options: string): string;
+export declare function changedCommandLine(
+  command: CommandName,
+  args: readonly string[],
+  option: string,
+): string;
 export declare function runCommand(
   command: CommandName,
   start: (options: StartOptions) => Promise<void>,

@@ -9,6 +9,8 @@ const DEFAULT_PORT = 5173;
 const STUN_PORT = 3478;
 /** The names that `proxy-addr` has for ranges of addresses. */
 const PROXY_RANGES = ['loopback', 'linklocal', 'uniquelocal'];
+/** What a message shows in place of the values that may hold a secret. */
+const SECRET_VALUES = { 'turn-secret': 'SECRET', redis: 'URL' };
 
 /** The ways to start the server. Each describes the same options in its own words. */
 const COMMANDS = {
@@ -44,6 +46,19 @@ export function installedCommand(env) {
 /** The command line with these options, such as `npx tabraft --port 5174`. */
 export function commandLine(command, options) {
   return `${COMMANDS[command].line} ${options}`;
+}
+
+/** The command line `args` with one option added or replaced. Without the others, it would start another server. */
+export function changedCommandLine(command, args, option) {
+  const options = Object.entries({ ...parse(args), ...parse(option.split(' ')) });
+  const words = options.flatMap(([name, values]) => [values].flat().map((value) => wordsOf(name, value)));
+  return commandLine(command, words.join(' '));
+}
+
+function wordsOf(name, value) {
+  if (value === true) return `--${name}`;
+  const shown = SECRET_VALUES[name] ?? value;
+  return /^[\w.,:/=-]+$/.test(shown) ? `--${name} ${shown}` : `--${name} "${shown}"`;
 }
 
 /** The usage line and the list of the subcommands. */

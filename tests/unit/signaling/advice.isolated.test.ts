@@ -110,6 +110,12 @@ describe.each(['tabs.example', 'tabs.example:8443', 'tabs.example.'])('under the
   });
 });
 
+test('the server listens on the address that it advises in place of a foreign one', async () => {
+  const problem = await serveFolder('an app', {}, { host: '192.0.2.1' }).then(String, String);
+  const { host } = readStartOptions(['--host', adviceIn(problem, /one of its own, or (\S+)$/)], {});
+  expect(await visit(await serveFolder('an app', {}, { host }), {})).toBe('joined');
+});
+
 test('each client of a proxy has its own limits once the operator has followed the warning', async () => {
   const limits = { connectionsPerAddress: 1 };
   const before = await serveFolder('an app', {}, { limits });

@@ -350,7 +350,7 @@ describe('the relay and STUN', () => {
     const { stunPort } = await startWith({}, { stun: { port: 0, host: '127.0.0.1' } });
     await expect(startWith({}, { stun: { port: stunPort ?? 0, host: '127.0.0.1' } })).rejects.toMatchObject({
       message: expect.stringContaining(`STUN cannot listen on UDP port ${stunPort}`) as string,
-      wayOut: '--stun 3480',
+      wayOut: '--stun 127.0.0.1:3480',
     });
   });
 });
