@@ -232,8 +232,9 @@ export function parseConfig(json: unknown, turnSecret: string | null = null): Ch
   if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'config.json')) };
   const { signaling, ...rest } = result.output;
   const config = { ...rest, signaling: { ...signaling, turnSecret: turnSecret ?? signaling.turnSecret } };
-  const problems =
-    config.signaling.turnSecret === null ? missingCredentials(config, 'signaling.turnSecret') : [];
+  // A static host would show the secret to everybody, so the page rejects it there.
+  const secretOption = 'signaling.turnSecret if tabraft’s server reads this file';
+  const problems = config.signaling.turnSecret === null ? missingCredentials(config, secretOption) : [];
   return problems.length === 0 ? withTimingChecked(config) : { ok: false, problems };
 }
 

@@ -183,7 +183,7 @@ describe('config.json', () => {
   test('a turn address needs a credential, or the secret that makes one', () => {
     const iceServers = [{ urls: 'stun:x' }, { urls: ['turn:x'] }];
     const problem =
-      'iceServers.1: expected username and credential beside a turn address, or signaling.turnSecret';
+      'iceServers.1: expected username and credential beside a turn address, or signaling.turnSecret if tabraft’s server reads this file';
     expect(problemsOf({ iceServers })).toEqual([problem]);
     expect(problemsOf({ iceServers, signaling: { turnSecret: 'shared' } })).toEqual([]);
     expect(parseConfig({ iceServers, signaling: { turnSecret: 'shared' } }, 'other')).toMatchObject({
