@@ -5,7 +5,7 @@ import { NODE_DEFAULTS } from '../../src/config/node-config.ts';
 import { originOf } from '../../src/config/page-origin.ts';
 import { type Checked, type Config, parseConfig } from '../../src/config/schema.ts';
 import { decodeText } from '../../src/text/decode.ts';
-import { parseJson } from '../../src/text/json.ts';
+import { parseJson, repeatedKeys } from '../../src/text/json.ts';
 import { TextError } from '../../src/text/place.ts';
 import { Admission } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
@@ -52,9 +52,17 @@ export function startServices(services: ServiceOptions): Services {
     ...options
   } = services;
   let lastValid: Config | null = null;
+  let lastWarnings: readonly string[] = [];
+  /** Each request reads the file, so only an edit repeats a warning. */
+  const readAndWarn = (): Checked<Config> => {
+    const { warnings, ...checked } = readConfig(configFile, turnSecret);
+    for (const warning of warnings) if (!lastWarnings.includes(warning)) log.warn(warning);
+    lastWarnings = warnings;
+    return checked;
+  };
   /** The last valid configuration stays in use if an edit makes the file invalid. */
   const currentConfig = (): Config | null => {
-    const checked = readConfig(configFile, turnSecret);
+    const checked = readAndWarn();
     if (checked.ok) lastValid = checked.config;
     return lastValid;
   };
@@ -78,7 +86,7 @@ export function startServices(services: ServiceOptions): Services {
       respond(response, 403, { problems: [rejection.reason] });
       return;
     }
-    const checked = readConfig(configFile, turnSecret);
+    const checked = readAndWarn();
     if (checked.ok) {
       respond(response, 200, forPages(checked.config));
       return;
@@ -152,15 +160,23 @@ function iceOf(config: Config | null): IceSettings {
   return { iceServers: config?.iceServers ?? [], turnSecret: config?.signaling.turnSecret ?? null };
 }
 
+/** A repeated key only causes a warning, because servers of earlier releases run with such files. */
+type ConfigFile = Checked<Config> & { readonly warnings: readonly string[] };
+
 /** Reads and checks a configuration file. Null: the defaults. `turnSecret` takes precedence over the file's. */
-export function readConfig(file: string | null, turnSecret: string | null = null): Checked<Config> {
-  if (file === null) return parseConfig({}, turnSecret);
+export function readConfig(file: string | null, turnSecret: string | null = null): ConfigFile {
+  if (file === null) return { ...parseConfig({}, turnSecret), warnings: [] };
   try {
-    return parseConfig(parseJson(decodeText(readFileSync(file))), turnSecret);
+    const text = decodeText(readFileSync(file));
+    const checked = parseConfig(parseJson(text), turnSecret);
+    const repeated = repeatedKeys(text);
+    // The dropped value may be the cause of a problem.
+    if (!checked.ok) return { ok: false, problems: [...checked.problems, ...repeated], warnings: [] };
+    return { ...checked, warnings: repeated.map((key) => `${basename(file)}: ${key}`) };
   } catch (error) {
     const reason = error instanceof TextError ? 'not JSON' : 'cannot be read';
     const message = messageOf(error);
-    return { ok: false, problems: [`${basename(file)}: ${reason}: ${message}`] };
+    return { ok: false, problems: [`${basename(file)}: ${reason}: ${message}`], warnings: [] };
   }
 }
 

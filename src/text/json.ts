@@ -1,4 +1,4 @@
-import { parse, printParseErrorCode, type ParseError } from 'jsonc-parser';
+import { parse, printParseErrorCode, visit, type ParseError } from 'jsonc-parser';
 import { indexOfInvalid, INVALID_REASON } from './decode.ts';
 import { placeIn, TextError, type TextPlace } from './place.ts';
 
@@ -49,4 +49,26 @@ export function jsonError(text: string, start?: TextPlace): TextError | null {
   if (first === undefined) return null;
   const reason = text.trim() === '' ? 'it is empty' : REASONS[printParseErrorCode(first.error)];
   return new TextError(placeIn(text, first.offset, start), reason ?? 'there is an error here');
+}
+
+/** Describes each key of a JSON text that its object has had before. `JSON.parse` drops the earlier value in silence. */
+export function repeatedKeys(text: string): string[] {
+  const found: string[] = [];
+  /** The line of each key, for each object that is open. */
+  const objects: Map<string, number>[] = [];
+  visit(text, {
+    onObjectBegin: () => void objects.push(new Map()),
+    onObjectEnd: () => void objects.pop(),
+    onObjectProperty: (key, _offset, _length, lineIndex, _column, pathOf) => {
+      const earlier = objects.at(-1)?.get(key);
+      const line = lineIndex + 1;
+      objects.at(-1)?.set(key, line);
+      if (earlier === undefined) return;
+      const path = [...pathOf(), key].join('.');
+      found.push(
+        `${path}: the key stands twice, in lines ${earlier} and ${line}, and only the later one counts`,
+      );
+    },
+  });
+  return found;
 }

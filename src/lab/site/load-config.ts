@@ -53,7 +53,10 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
       throw new StartError('config.json is not valid', [problem]);
     }
   }
-  if (ok) return json;
+  if (ok) {
+    await warnOfRepeatedKeys(text, json);
+    return json;
+  }
   // tabraft's own server lists the problems.
   const { problems } = (json ?? {}) as { problems?: unknown };
   if (!Array.isArray(problems)) {
@@ -62,4 +65,14 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
   }
   const title = status === 403 ? 'The server does not know this address' : 'config.json is not valid';
   throw new StartError(title, problems.map(String));
+}
+
+/** A static host sends the file as it is. Its parser is loaded only if `json` has fewer keys than the text. */
+async function warnOfRepeatedKeys(text: string, json: unknown): Promise<void> {
+  const keyEnd = /"\s*:/;
+  if (text.split(keyEnd).length === JSON.stringify(json).split(keyEnd).length) return;
+  // The page starts even if the parser does not load.
+  const parser = await import('../../text/json.ts').catch(() => null);
+  // eslint-disable-next-line no-console -- it is for the host's operator, and the page has no log yet
+  for (const key of parser?.repeatedKeys(text) ?? []) console.warn(`config.json: ${key}`);
 }

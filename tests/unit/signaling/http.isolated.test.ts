@@ -429,6 +429,30 @@ describe('config.json', () => {
     expect(stderr).toHaveBeenCalledOnce();
   });
 
+  test('with a key that stands twice works, and the log names the key once', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    await writeFile(options.configFile, '{"timing": {"tickMs": 20},\n"timing": {"heartbeatMs": 50}}');
+    const address = await start();
+    const read = async (): Promise<unknown> => (await fetch(`http://${address}/config.json`)).json();
+    const warning =
+      'config.json: timing: the key stands twice, in lines 1 and 2, and only the later one counts';
+    expect(warn.mock.calls).toEqual([[warning]]);
+    expect(await read()).toMatchObject({ timing: { tickMs: 50, heartbeatMs: 50 } });
+    await writeFile(options.configFile, '{"timing": {"tickMs": 10, "tickMs": 20}}');
+    expect(await read()).toMatchObject({ timing: { tickMs: 20 } });
+    expect(warn.mock.calls).toEqual([
+      [warning],
+      [expect.stringContaining('timing.tickMs: the key stands twice')],
+    ]);
+  });
+
+  test('that is wrong because a key stands twice names that key', async () => {
+    const text =
+      '{"signaling": {"turnSecret": "north"}, "iceServers": [{"urls": "turn:x"}], "signaling": {}}';
+    await writeFile(options.configFile, text);
+    await expect(startServer(options)).rejects.toThrow(/turnSecret.*\n {2}signaling: the key stands twice/);
+  });
+
   test('wrong at the start: the server does not start', async () => {
     await writeFile(options.configFile, '{"storage":{"kind":"disk"}}');
     await expect(startServer(options)).rejects.toThrow(

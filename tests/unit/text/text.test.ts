@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseHistory } from '../../../src/check/formats/read-history.ts';
 import { createRandom, nextInteger } from '../../../src/core/common/random.ts';
 import { decodeText, INVALID, TextFileDecoder } from '../../../src/text/decode.ts';
-import { parseJson } from '../../../src/text/json.ts';
+import { parseJson, repeatedKeys } from '../../../src/text/json.ts';
 import { LineSplitter } from '../../../src/text/lines.ts';
 import { saved, SAVED_AS } from '../../support/saved-text.ts';
 
@@ -67,4 +67,15 @@ describe('JSON that is wrong', () => {
   ])('%j is rejected with place and cause', (text, message) => {
     expect(() => parseJson(text)).toThrow(message);
   });
+});
+
+it.each<[string, string[]]>([
+  ['{"a": {"a": 1}, "b": [{"a": 1}, {"a": "\\"a\\": 1"}]}', []],
+  ['{"a": {"b": 1},\r\n"\\u0061": 2}', ['a: the key stands twice, in lines 1 and 2']],
+  [
+    '{"a": [0, {"b": 1,\n"b": 1,\n"b": 1}]}',
+    ['a.1.b: the key stands twice, in lines 1 and 2', 'lines 2 and 3'],
+  ],
+])('the repeated keys of %j are named with their paths and lines', (text, named) => {
+  expect(repeatedKeys(text)).toEqual(named.map((part): unknown => expect.stringContaining(part)));
 });

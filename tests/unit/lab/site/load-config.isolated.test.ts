@@ -29,6 +29,16 @@ describe('the page', () => {
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
   });
 
+  test('names a key that stands twice in the file of a static host, and starts', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    answering(200, '{"timing": {"heartbeatMs" : 50,\n"heartbeatMs": 60}}');
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('config.json: timing.heartbeatMs: the key stands twice, in lines 1 and 2')],
+    ]);
+    warn.mockRestore();
+  });
+
   test.each(SAVED_AS)('takes what a static host has, saved as %s', async (how) => {
     answering(200, new Uint8Array(saved('{\n"timing": { "heartbeatMs": 60 }}\n', how)));
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
