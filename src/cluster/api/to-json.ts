@@ -1,19 +1,32 @@
+/**
+ * The most levels of a value. An array counts as two, because V8 needs twice the stack for it. The smallest stack that was
+ * measured, Node's, overflows after 4,095 objects or 2,192 arrays.
+ */
+const MAX_LEVELS = 4000;
+
 /** An object that is being encoded, and the key under which its parent holds it. */
 interface Step {
   readonly key: string;
   readonly value: unknown;
+  readonly level: number;
 }
 
-/** Like `JSON.stringify`, but throws a `TypeError` with the name and the path of a value that would be lost. */
+/**
+ * Like `JSON.stringify`, but throws a `TypeError` with the name and the path of a value that would be lost. It also
+ * throws one for a value that is nested too deeply.
+ */
 export function toJson(root: unknown): string {
   const path: Step[] = [];
   // The replacer gets each value after its `toJSON`, depth first.
   function check(this: Record<string, unknown>, key: string, value: unknown): unknown {
     while (path.length > 0 && path.at(-1)?.value !== this) path.pop();
     const lost = value === null && this[key] instanceof Date ? 'Invalid Date' : nameIfLost(value);
-    if (lost !== null)
-      throw new TypeError(`JSON cannot hold the ${lost} at ${describe([...path, { key, value }])}`);
-    if (typeof value === 'object') path.push({ key, value });
+    if (lost !== null) throw new TypeError(`JSON cannot hold the ${lost} at ${describe([...path, { key }])}`);
+    if (typeof value !== 'object' || value === null) return value;
+    const level = (path.at(-1)?.level ?? 0) + (Array.isArray(value) ? 2 : 1);
+    if (level > MAX_LEVELS)
+      throw new TypeError(`it is nested deeper than ${MAX_LEVELS} objects or ${MAX_LEVELS / 2} arrays`);
+    path.push({ key, value, level });
     return value;
   }
   const json = JSON.stringify(root, check) as string | undefined;
@@ -43,7 +56,7 @@ function isHeldByFields(value: object): boolean {
   return !CONTAINERS.has(tag) && !ArrayBuffer.isView(value) && Object.keys(value).length > 0;
 }
 
-function describe(path: readonly Step[]): string {
+function describe(path: readonly Pick<Step, 'key'>[]): string {
   const steps = path.slice(1).map(({ key }) => {
     if (/^\d+$/.test(key)) return `[${key}]`;
     return /^[a-z_$][\w$]*$/i.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`;
