@@ -12,17 +12,27 @@ import { sendJoin } from '../../support/signaling-site.ts';
 
 const TUTORIAL = 'docs/tutorial.md';
 
-function settingOf(pattern: RegExp): string {
-  const [, setting] = pattern.exec(readFileSync(TUTORIAL, 'utf8')) ?? [];
-  if (setting === undefined) throw new Error(`The tutorial has no ${pattern.source}`);
+function settingOf(pattern: RegExp, page = TUTORIAL): string {
+  const [, setting] = pattern.exec(readFileSync(page, 'utf8')) ?? [];
+  if (setting === undefined) throw new Error(`${page} has no ${pattern.source}`);
   return setting;
 }
 
-test('the start command gives each visitor behind an edge network their own limits', async () => {
-  const { trustProxy } = readStartOptions(settingOf(/"start": "tabraft (.+)"/).split(' '), {});
+const START_OPTIONS = settingOf(/"start": "tabraft (.+)"/);
+const flagFor = (platform: string): string =>
+  settingOf(new RegExp(`${platform} needs \`(.+?)\``), 'docs/deploying.md');
+
+test.each([
+  ['the start command', 'Railway', START_OPTIONS, []],
+  ['the manual’s flag', 'Railway', flagFor('Railway'), []],
+  ['the manual’s flag', 'Render', `${START_OPTIONS} ${flagFor('Render')}`, ['10.0.0.9']],
+])('%s gives each visitor on %s their own limits', async (_source, _platform, args, innerProxies) => {
+  const { trustProxy } = readStartOptions(args.split(' '), {});
   const site = await serveFolder('an app', {}, { trustProxy, limits: { connectionsPerAddress: 1 } });
-  const visit = async (chain: string) =>
-    (await sendJoin(site, crypto.randomUUID(), { headers: { 'x-forwarded-for': chain } })).next();
+  const visit = async (chain: string) => {
+    const headers = { 'x-forwarded-for': [chain, ...innerProxies].join(', ') };
+    return (await sendJoin(site, crypto.randomUUID(), { headers })).next();
+  };
   expect(await visit('192.0.2.1, 203.0.113.1')).toMatchObject({ type: 'joined' });
   expect(await visit('192.0.2.2, 203.0.113.1')).toMatchObject({ type: 'joined' });
   // Neither another edge nor a forged entry makes a new visitor.
