@@ -15,7 +15,9 @@ export function loaderOf(file: URL, type: WorkerType = 'classic'): string {
   const relocate = `Object.defineProperty(self, 'location', { value: new URL(${href}) });`;
   if (type === 'classic') return urlOf(`${relocate} importScripts(${href});`);
   // Imports run before statements. With `import()`, the worker would miss the page's first messages.
-  return urlOf(`import ${JSON.stringify(urlOf(relocate))}; import ${href};`);
+  // Firefox reports an import that a policy blocks only if its module has no other import.
+  const modules = [relocate, `import ${href};`].map(urlOf);
+  return urlOf(modules.map((url) => `import ${JSON.stringify(url)};`).join(' '));
 }
 
 function urlOf(code: string): string {
