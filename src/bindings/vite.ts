@@ -66,7 +66,9 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
     if (server === null) {
       // Vitest loads the app's configuration in this mode, and needs no signaling.
       if (config.mode !== 'test')
-        config.logger.warn('tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server.');
+        config.logger.warn(
+          'tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server, and give the plugin signaling: false.',
+        );
       return;
     }
     const base = config.base?.startsWith('/') === true ? config.base.replace(/\/$/, '') : '';

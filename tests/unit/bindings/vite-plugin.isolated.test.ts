@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createServer, type InlineConfig, preview } from 'vite';
+import { createLogger, createServer, type InlineConfig, preview } from 'vite';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import tabraft, { type PluginOptions } from '../../../src/bindings/vite.ts';
 import { adviceIn } from '../../support/advice.ts';
@@ -67,4 +67,21 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
       });
     expect(await responseOf(await start('/', true), 'any.example')).toMatchObject({ type: 'joined' });
   });
+});
+
+test('the warning for Vite as middleware ends with the option that it advises', async () => {
+  const root = await mkdtemp(join(tmpdir(), 'tabraft-'));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const warningsWith = async (options: PluginOptions): Promise<string[]> => {
+    const warnings: string[] = [];
+    const customLogger = { ...createLogger('silent'), warn: (text: string) => void warnings.push(text) };
+    const server = { middlewareMode: true, ws: false } as const;
+    const plugins = [tabraft(options)];
+    await (
+      await createServer({ root, mode: 'development', configFile: false, customLogger, server, plugins })
+    ).close();
+    return warnings;
+  };
+  const option = adviceIn((await warningsWith({})).join(), /give the plugin (\w+): false/);
+  expect(await warningsWith({ [option]: false })).toEqual([]);
 });
