@@ -240,11 +240,17 @@ for (const [name, layout] of Object.entries(LAYOUTS)) {
   });
 }
 
-test('without the plugin, the error for a linked folder names it', async ({ page, root }) => {
-  await place(root, LAYOUTS['a linked folder']);
+test('without the plugin, the error for a linked folder names it, and an option that works', async ({
+  page,
+  root,
+}) => {
+  const layout = LAYOUTS['a linked folder'];
+  await place(root, layout);
   expect(await writeInDevServer(page, { root, logLevel: 'silent' })).toMatch(
     /tabraft\/vite.*server\.fs\.allow/,
   );
+  const fs = { allow: [root, join(root, layout.folder)] };
+  expect(await writeInDevServer(page, { root, server: { port: 0, fs } })).toBe('written');
 });
 
 test('the hooks of a linked folder use the app’s React', async ({ page, root, serve }) => {

@@ -189,16 +189,24 @@ test('tabs of 0.1.0 share a cluster with this release, and one tab takes over wh
   await guest.expectToWrite();
 });
 
-test('both sides say so if the server shows a peer and no connection opens', async ({ newPage }) => {
+test('both sides say so if the server shows a peer and no connection opens, and the advised relay connects them', async ({
+  newPage,
+}) => {
   const [host] = await gather([await newPage()]);
   const guest = new AppTab(await newPage());
   await guest.page.evaluate(forceTurn);
   const advice = guest.page.waitForEvent('console', (message) => message.type() === 'warning');
-  await guest.open({ invitation: await host.page.evaluate(() => appCluster.invitation), relay: false });
+  const invitation = await host.page.evaluate(() => appCluster.invitation);
+  await guest.open({ invitation, relay: false });
   expect((await advice).text()).toMatch(/relay: false.*iceServers/);
   const message = expect.stringContaining('no connection to it comes about') as unknown as string;
   await guest.until({ phase: 'joining', failedConnections: 1, message });
   await host.until({ phase: 'ready', failedConnections: 1, message });
   await guest.page.close();
   await host.until({ failedConnections: 0, message: null });
+
+  const relayed = new AppTab(await newPage());
+  await relayed.page.evaluate(forceTurn);
+  await relayed.open({ invitation });
+  await relayed.expectToWrite();
 });

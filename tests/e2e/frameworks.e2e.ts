@@ -125,7 +125,13 @@ for (const major of [6, 7]) {
     const bare = await (await vite.createServer(config)).listen();
     await guest.goto(urlOf(bare));
     await expect(guest.locator('#cluster')).toContainText('optimizeDeps.exclude');
-    await Promise.all([preview.close(), bare.close()]);
+    await bare.close();
+    const optimizeDeps = { exclude: ['tabraft'] };
+    const mended = await (await vite.createServer({ ...config, optimizeDeps })).listen();
+    const newcomer = await (await otherBrowser()).newPage();
+    await newcomer.goto(urlOf(mended));
+    await expect(newcomer.locator('#cluster')).toContainText('Tabs in this cluster: 1');
+    await Promise.all([preview.close(), mended.close()]);
   });
 }
 

@@ -64,7 +64,7 @@ test('over plain HTTP at an address that is not localhost, the page says what it
     await page.goto(url);
     const alert = page.getByRole('alert');
     await expect(alert).toContainText('This address is not secure');
-    await expect(alert).toContainText('over https: or at localhost only');
+    await expect(alert).toContainText('needs https: or localhost');
     await expect(alert).toContainText('npm start -- --https --host 0.0.0.0');
     expect(await page.evaluate(() => 'tabraft' in window)).toBe(false);
   });

@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import { isForeign, loaderOf } from './foreign-worker.ts';
 import { isLoadFailure, watchWorker } from './node-worker.ts';
-import { adviceFor } from './worker-advice.ts';
+import { adviceFor, isUntrustedUrl } from './worker-advice.ts';
 import { RELOAD, type NodeWorker } from '../supervisor/platform.ts';
 
 /** Where the node's worker is: the address of its file, or a function that starts it. */
@@ -22,7 +22,7 @@ export function workerStarter(source: WorkerSource | null): () => NodeWorker {
   let usesCopy = false;
   let hasLoaded = false;
   let file: URL | null = null;
-  const advice = (): string => (hasLoaded ? RELOAD : adviceFor(file));
+  const advice = (error?: unknown): string => (hasLoaded ? RELOAD : adviceFor(file, error));
   const locate = ([address, options]: ConstructorParameters<typeof Worker>): unknown[] => {
     file = new URL(address, document.baseURI);
     return [isForeign(file) ? loaderOf(file, options?.type) : address, options];
@@ -43,7 +43,8 @@ export function workerStarter(source: WorkerSource | null): () => NodeWorker {
       return watchWorker(worker, advice());
     } catch (error) {
       usesCopy = false;
-      throw new Error(`The node’s worker has failed: ${messageOf(error)}. ${advice()}`, { cause: error });
+      const reason = messageOf(error).replace(/\.$/, '');
+      throw new Error(`The node’s worker has failed: ${reason}. ${advice(error)}`, { cause: error });
     }
   };
 }
@@ -61,7 +62,7 @@ function workerFrom(source: WorkerSource | null): Worker {
   try {
     return bundledWorker();
   } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
+    if (!(error instanceof TypeError) || isUntrustedUrl(error)) throw error;
     // In a classic script, bundlers leave `import.meta.url` undefined.
     const base = CLASSIC_SCRIPT !== null && 'src' in CLASSIC_SCRIPT ? CLASSIC_SCRIPT.src : '';
     if (base === '') throw new Error(`its file cannot be located (${error.message})`, { cause: error });

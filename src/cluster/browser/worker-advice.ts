@@ -3,20 +3,41 @@ import { isForeign } from './foreign-worker.ts';
 const GENERAL =
   'The file worker.js of tabraft must be beside the script that holds the library, or the ' +
   'option "worker" must say where it is. Some bundlers need a line of configuration for that: docs/frameworks.md of the ' +
-  'package shows it for each. A Content-Security-Policy must allow it, too (worker-src).';
+  'package shows it for each.';
 
-/** Tells a developer what to do about a worker that has never loaded. `file` is null if its address is unknown. */
-export function adviceFor(file: URL | null): string {
-  if (file === null || file.protocol === 'data:') return GENERAL;
-  return `Its address is ${file.href}. ${remedyFor(file)}`;
+/** Whether `new Worker` has thrown because the page requires Trusted Types. Firefox does not name the type. */
+export function isUntrustedUrl(error: unknown): boolean {
+  return /TrustedScriptURL|Sink type/.test(String(error));
 }
 
+/**
+ * Tells a developer what to do about a worker that has never loaded. `file` is null if its address is unknown. `error`
+ * is what `new Worker` has thrown, if anything.
+ */
+export function adviceFor(file: URL | null, error?: unknown): string {
+  if (file === null || file.protocol === 'data:') return GENERAL;
+  return `Its address is ${file.href}. ${isUntrustedUrl(error) ? trustedTypesRemedyFor(file) : remedyFor(file)}`;
+}
+
+function trustedTypesRemedyFor(file: URL): string {
+  const remedy = 'The page requires Trusted Types, so createScriptURL of the policy "default" must accept';
+  // A script of the page's own origin loads a foreign file, and replaces the app's TrustedScriptURL.
+  if (isForeign(file)) return `${remedy} URLs that start with blob:${location.origin}/.`;
+  return `${remedy} that address. Or let a function in the option "worker" start it from a TrustedScriptURL.`;
+}
+
+/** The browser gives no reason, so this names each one that fits the address. */
 function remedyFor(file: URL): string {
   // The dev server of Vite 6 and 7 moves the library into this folder.
   if (file.pathname.includes('/.vite/deps/'))
     return "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft'].";
   if (file.pathname.includes('/@fs/'))
     return 'Vite serves no worker from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
-  if (isForeign(file)) return `${GENERAL} A file of another origin also needs CORS, and blob: in worker-src.`;
-  return GENERAL;
+  // Electron starts a worker there, and Chrome does not.
+  if (location.protocol === 'file:')
+    return `${GENERAL} A browser may start no worker in a page at file:, so serve its folder, as with npx tabraft --serve.`;
+  const policy = 'A Content-Security-Policy must allow it, with';
+  if (isForeign(file))
+    return `${GENERAL} A file of another origin needs CORS. ${policy} worker-src blob: ${file.origin}, and that origin in script-src.`;
+  return `${GENERAL} ${policy} worker-src 'self'. The file needs the Content-Type text/javascript, and the page's Cross-Origin-Embedder-Policy if it has one.`;
 }

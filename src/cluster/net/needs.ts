@@ -48,7 +48,7 @@ export function findMissingPage(): MissingNeed | null {
   if (!isSecureContext)
     return {
       kind: 'secure-address',
-      reason: `${origin} is not secure: browsers offer what a cluster needs to pages over https: or at localhost only.`,
+      reason: `${origin} is not secure: a cluster needs https: or localhost, also for each page around a frame.`,
     };
   return null;
 }
@@ -71,10 +71,15 @@ async function whyNoStorage(): Promise<string | null> {
     await indexedDB.databases();
     return null;
   } catch (error) {
-    const isOfDisk = error instanceof DOMException && DISK_ERRORS.includes(error.name);
-    const cause = isOfDisk
-      ? 'its disk may be full, or its storage corrupt'
-      : 'cookies and site data are blocked';
-    return `${cause} (${messageOf(error).replace(/\.$/, '')})`;
+    return `${causeOf(error)} (${messageOf(error).replace(/\.$/, '')})`;
   }
+}
+
+function causeOf(error: unknown): string {
+  if (error instanceof DOMException && DISK_ERRORS.includes(error.name))
+    return 'its disk may be full, or its storage corrupt';
+  // In a sandbox, `location` keeps the origin of the address. A file has no origin either, and may store data.
+  if (globalThis.origin === 'null' && location.protocol !== 'file:')
+    return 'the page is in a sandbox, which needs allow-same-origin';
+  return 'cookies and site data are blocked';
 }

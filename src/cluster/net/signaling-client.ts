@@ -150,18 +150,25 @@ export class SignalingClient {
 
   #dial(): void {
     this.#cancelTimer?.();
-    let socket: WebSocket;
-    try {
-      socket = this.web.openSocket(this.options.url);
-    } catch (error) {
-      this.handlers.onState({
-        state: 'lost',
-        detail: `${this.options.url} cannot be dialled: ${String(error)}`,
-        refusal: null,
-      });
+    const socket = this.#openSocket();
+    if (socket !== null) {
+      this.#use(socket);
       return;
     }
-    this.#use(socket);
+    // Neither cause ends while the page lives. A source with a query is invalid, and `https:` does not cover `wss:`.
+    const { origin } = new URL(this.options.url);
+    const detail = `the browser blocks it. A page at https: needs wss:, and a Content-Security-Policy needs connect-src ${origin}`;
+    this.handlers.onState({ state: 'lost', detail, refusal: null });
+  }
+
+  /** Null: the browser blocks the URL. For a policy, Chromium returns a closed socket, which never fires `close`. */
+  #openSocket(): WebSocket | null {
+    try {
+      const socket = this.web.openSocket(this.options.url);
+      return socket.readyState > OPEN ? null : socket;
+    } catch {
+      return null;
+    }
   }
 
   #use(socket: WebSocket): void {

@@ -5,7 +5,7 @@ const PATIENCE_MS = 10_000;
 
 const ADVICE =
   'The signaling server shows a peer, but neither WebRTC nor the relay connects to it. The relay needs tabraft 0.3 in the ' +
-  'server and both pages, without relay: false. For WebRTC, check the option iceServers, and links[].ice in diagnose().';
+  'server and both pages, without relay: false or --no-relay. For WebRTC, check the option iceServers, and links[].ice in diagnose().';
 
 /** Counts the pages that the signaling server shows, and to which no connection has ever opened. */
 export class FailedConnections {

@@ -12,7 +12,9 @@ export async function loadOpfs(): Promise<typeof Opfs> {
     const exported = (await import(/* @vite-ignore */ /* webpackIgnore: true */ href)) as typeof Opfs;
     return globalThis.tabraftOpfs ?? exported;
   } catch (error) {
-    const advice = 'The file worker-opfs.js of tabraft must be beside its worker.js.';
+    const advice =
+      'The file worker-opfs.js of tabraft must be beside its worker.js. ' +
+      "A Content-Security-Policy of worker.js must allow it, with script-src 'self'.";
     throw new StorageError('io', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
       cause: error,
     });

@@ -59,8 +59,7 @@ export async function createKeyPair(crypto: WebCrypto): Promise<KeyPair> {
     const pair = await crypto.subtle.generateKey('X25519', true, ['deriveBits']);
     return { ...pair, publicKey: new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)) };
   } catch (cause) {
-    const problem =
-      'Guests need X25519 in crypto.subtle. This browser is too old, or the page is neither at https: nor at localhost.';
+    const problem = 'Guests need X25519 in crypto.subtle. This browser is too old.';
     throw new ClusterError('not-running', 'failed', problem, { cause });
   }
 }
