@@ -8,7 +8,11 @@ const SETTLING_MS = 2000;
 /** Guests are not expected to know how the app works, so no message names a part of it. */
 export const PROBLEMS: Readonly<Record<GuestCode, { readonly phase: GuestPhase; readonly message: string }>> =
   {
-    offline: { phase: 'waiting', message: 'This page cannot connect. Check your internet connection.' },
+    offline: {
+      phase: 'waiting',
+      message:
+        'This page cannot connect. Check your internet connection. If it works, tell the site’s owner.',
+    },
     'no-host': { phase: 'waiting', message: 'No host has this room open. Waiting for one.' },
     'host-silent': { phase: 'waiting', message: 'No host responds. Waiting for one.' },
     'no-quorum': { phase: 'no-quorum', message: 'Too few of the hosts are here. Waiting for more.' },
