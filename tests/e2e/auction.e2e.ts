@@ -46,8 +46,8 @@ async function bid(page: Page, price: number, seconds = Infinity): Promise<strin
 /** Opens the page's link with the package's own file, which no bundler has touched, and tries to read the bids. */
 function pry(page: Page): Promise<unknown[]> {
   return page.evaluate(async (file) => {
-    const { openGuest, takeLink } = (await import(file)) as typeof GuestModule;
-    const guest = await openGuest({ app: 'auction', signaling: '/signaling', invitation: takeLink() });
+    const { openGuest } = (await import(file)) as typeof GuestModule;
+    const guest = await openGuest({ app: 'auction', signaling: '/signaling', invitation: location.hash });
     // The guest does not know its rights yet, so the member has to refuse.
     const reads = [guest.entries({ prefix: 'sealed/' }), guest.entries(), guest.entries({ prefix: 'sale' })];
     const results = await Promise.allSettled(reads);
@@ -76,12 +76,26 @@ function hasLibrary(page: Page): Promise<boolean> {
   });
 }
 
-/** Kills the page when its countdown shows the last second. The dialog stops the page until the kill has arrived. */
+/**
+ * Kills the page when its countdown shows the last second. Until the kill has arrived, a dialog stops the page, and a loop
+ * its worker. Beside a worker that still responded, the others would take the page for blocked by an action.
+ */
 async function killInLastSecond(page: Page): Promise<void> {
   const devTools = await page.context().newCDPSession(page);
+  for (const worker of page.workers())
+    await worker.evaluate(() => {
+      new BroadcastChannel('stop').onmessage = () => {
+        for (const end = Date.now() + 60_000; Date.now() < end;);
+      };
+    });
   const stopped = page.waitForEvent('dialog', { timeout: 60_000 });
   await page.getByRole('timer').evaluate((timer) => {
-    const check = () => parseFloat(timer.textContent) < 1 && alert(timer.textContent);
+    const workers = new BroadcastChannel('stop');
+    const check = () => {
+      if (!(parseFloat(timer.textContent) < 1)) return;
+      workers.postMessage(null);
+      alert(timer.textContent);
+    };
     new MutationObserver(check).observe(timer, { subtree: true, characterData: true });
   });
   expect((await stopped).message()).toMatch(/^0\.\d s$/);
