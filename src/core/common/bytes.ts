@@ -311,7 +311,8 @@ const codesOf: number[][] = [];
 const SHARED_BYTES = 32 * 1024;
 /** Larger results get a buffer of their own. */
 const MAX_SHARE_BYTES = 1024;
-let shared = new Writer(SHARED_BYTES);
+// The mark lets a bundle that writes no bytes, such as a guest's, leave out the class.
+let shared = /* @__PURE__ */ new Writer(SHARED_BYTES);
 
 /**
  * Like `encoded`, for many small results with similar lifetimes. They share a buffer, and each keeps the whole buffer
