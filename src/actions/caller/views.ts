@@ -5,6 +5,7 @@ import {
   type ClusterError,
   type GuestSeam,
   type KeyScope,
+  type MemberSeam,
   type ViewParts,
   type Write,
 } from '../../cluster/addon.ts';
@@ -23,7 +24,8 @@ const CLOSING_MS = 50;
 interface OpenView extends ViewParts {
   readonly items: PredictedItems;
   /** Null: the view predicts only actions. */
-  stopPredictingWrites: (() => void) | null;
+  readonly pendingWrites: MemberSeam['pendingWrites'] | null;
+  stopListening: (() => void) | undefined;
   /** The round of `MirrorConfirmation` that ends `stale`. */
   round: number;
 }
@@ -70,7 +72,8 @@ export class ActionViews {
     const view: OpenView = {
       ...parts,
       items: new PredictedItems(),
-      stopPredictingWrites: null,
+      pendingWrites: options.predict === true && seam.kind === 'member' ? seam.pendingWrites : null,
+      stopListening: undefined,
       round: Infinity,
     };
     view.publish({ pending: false, error: this.#error });
@@ -80,15 +83,11 @@ export class ActionViews {
     this.#open.add(view);
     this.#index.add(scope, view);
     this.#unsettled.add(view);
-    if (options.predict === true && seam.kind === 'member')
-      view.stopPredictingWrites = seam.pendingWrites.listen(scope, (written) => {
-        this.#touch(view, written);
-        void this.refresh('write-changed');
-      });
     if (seam.kind === 'guest') this.#dropIfForbidden(view, seam);
     this.#areScopesOutdated = true;
     void Promise.resolve().then(() => this.#updateOutdatedScopes());
     view.round = this.confirmation.request();
+    view.stopListening = view.pendingWrites?.listen(scope, (written) => this.#onWrite(view, written));
     return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close: () => this.#close(view) };
   }
 
@@ -153,7 +152,14 @@ export class ActionViews {
     this.#open.delete(view);
     this.#index.delete(view.scope, view);
     this.#unsettled.delete(view);
-    view.stopPredictingWrites?.();
+    view.stopListening?.();
+  }
+
+  /** During a refresh, the predictions of the actions may not fit the mirror. */
+  #onWrite(view: OpenView, written: KeyScope): void {
+    this.#touch(view, written);
+    if (this.#refreshing === null) this.#show(view);
+    else void this.refresh('write-changed');
   }
 
   #touchAll(keys: Iterable<string>): void {
@@ -217,11 +223,9 @@ export class ActionViews {
 
   /** An action takes longer than a plain write, so its prediction goes on top. */
   #predict(view: OpenView, key: string, stored: string | null): string | null | undefined {
-    const { seam, mirror } = this.context;
     const write = this.#predicted.get(key);
     if (write !== undefined) return write.val;
-    if (seam.kind === 'guest' || view.stopPredictingWrites === null) return undefined;
-    return seam.pendingWrites.predict(key, stored, mirror.revision);
+    return view.pendingWrites?.predict(key, stored, this.context.mirror.revision);
   }
 }
 

@@ -22,7 +22,7 @@ export class PredictedUpdate<V> {
     readonly key: string,
     private readonly change: (value: V | undefined) => unknown,
   ) {
-    this.pending = data.pendingWrites.add({ key }, (text) => this.#predict(text), { isSent: false });
+    this.pending = data.pendingWrites.add({ key }, (...given) => this.#predict(...given), { isSent: false });
   }
 
   onCommit(commit: Step): void {
@@ -36,13 +36,12 @@ export class PredictedUpdate<V> {
     this.data.pendingWrites.setSent(this.pending, false);
   }
 
-  #predict(before: string | null): Step['after'] {
-    if (before === this.#commit?.before) this.#last = this.#commit;
-    else if (before !== this.#last?.before) {
-      // A view may show the commit before the call has its result. The change must not count twice then.
-      const isShown = before === this.#commit?.after;
-      this.#last = { before, after: isShown ? before : this.#run(before) };
-    }
+  #predict(before: string | null, isStored: boolean): Step['after'] {
+    const commit = this.#commit;
+    if (before === commit?.before) this.#last = commit;
+    // The stored text may include the commit before the call has its result. The change must not count twice.
+    else if (commit !== null && isStored) this.#last ??= commit;
+    else if (before !== this.#last?.before) this.#last = { before, after: this.#run(before) };
     return this.#last.after;
   }
 

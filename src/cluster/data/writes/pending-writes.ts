@@ -1,8 +1,11 @@
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 
-/** The text that a call makes of a key's text. Null: there is no such key. Undefined: it cannot be known. */
-export type TextAfter = (text: string | null) => string | null | undefined;
+/**
+ * The text that a call makes of a key's text. Null: there is no such key. Undefined: it cannot be known. `isStored`: no earlier
+ * call has predicted `text`.
+ */
+type TextAfter = (text: string | null, isStored: boolean) => string | null | undefined;
 
 /** A call of `put`, `delete` or `update`, until it has ended. */
 export interface PendingWrite {
@@ -72,7 +75,8 @@ export class PendingWrites {
     for (const write of [...this.#index.containing({ key })].sort(inCommitOrder)) {
       const before = predicted === undefined ? stored : predicted;
       const isAbsent = 'prefix' in write.scope && before === null;
-      const after = write.revision <= revision || isAbsent ? undefined : write.textAfter(before);
+      const after =
+        write.revision <= revision || isAbsent ? undefined : write.textAfter(before, predicted === undefined);
       if (after !== undefined) predicted = after;
     }
     return predicted;

@@ -30,7 +30,7 @@ it('a write and an action wait for the views of their keys, and visit no others'
   await cluster.put('cell/2', 'x');
   await cluster.transact({ if: [{ key: 'cell/3', value: 'y' }], else: [{ put: 'cell/3', value: 'x' }] });
   await cluster.runTransaction(async (tx) =>
-    tx.put('cell/4', `x${(await tx.entries({ prefix: 'none/' })).join()}`),
+    tx.put('cell/4', `x${(await tx.entries({ prefix: 'none/' })).length}`),
   );
   for (const views of [plain, predicting, ofActions])
     expect(views.flatMap((view) => view.getSnapshot().entries.map(({ key }) => key))).toEqual(

@@ -21,7 +21,8 @@ function record(view: PredictingView<unknown>): string[] {
 async function setUp(count = 3, seed = 1) {
   const network = createTestNetwork({ seed, latencyMs: 75 });
   const tabs = await network.openTabs(count, { app: 'test' });
-  const [first, tab] = [tabs[0], tabs.at(-1)];
+  const [first] = tabs;
+  const tab = tabs.at(-1);
   if (first === undefined || tab === undefined) throw new Error('no tabs');
   const { cluster } = tab;
   await cluster.put('a', '0');
@@ -53,10 +54,14 @@ describe.each([
     }
     expect(seen).toEqual([
       'a=0',
-      ...['a=0 b=new? pending', 'a=0 b=new'],
-      ...['a=1? b=new pending', 'a=1 b=new'],
-      ...['a=1 pending', 'a=1'],
-      ...['pending', ''],
+      'a=0 b=new? pending',
+      'a=0 b=new',
+      'a=1? b=new pending',
+      'a=1 b=new',
+      'a=1 pending',
+      'a=1',
+      'pending',
+      '',
     ]);
   });
 });
@@ -178,6 +183,20 @@ describe.each([1, 2, 3, 4, 5, 6])('seed %i', (seed) => {
   });
 });
 
+it('an update whose result is lost does not count again on top of a later write', async () => {
+  const { network, tab, cluster, other, view } = await setUp();
+  const seen = record(view);
+  const written = cluster.update('a', increment);
+  await network.sleep(20);
+  const fault = await network.drop({ to: tab });
+  await network.sleep(300);
+  await other.update('a', (count) => String(Number(count) + 100));
+  await fault.heal();
+  await written;
+  await network.sleep(1000);
+  expect(seen).toEqual(['a=0', 'a=1? pending', 'a=101']);
+});
+
 it('a view of actions shows plain writes only with predict', async () => {
   const { network, cluster } = await setUp();
   const actions = withActions(cluster, { version: 1, actions: { set: (tx) => tx.put('c', 'action') } });
@@ -185,6 +204,7 @@ it('a view of actions shows plain writes only with predict', async () => {
   await network.until(() => views.every((view) => view.getSnapshot().loaded));
   const now = () => views.map((view) => textOf(view.getSnapshot()));
   const written = Promise.all([cluster.update('a', increment), actions.run('set')]);
+  expect(now()).toEqual(['a=0', 'a=1? pending']);
   await network.sleep(20);
   expect(now()).toEqual(['a=0 c=action? pending', 'a=1? c=action? pending']);
   await written;
