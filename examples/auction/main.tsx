@@ -1,6 +1,6 @@
 import { lazy } from 'react';
 import { createRoot } from 'react-dom/client';
-import { takeLink } from 'tabraft/guest';
+import { isGuestLink, takeLink } from 'tabraft/guest';
 import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
 import { Stage } from './stage.tsx';
@@ -31,10 +31,13 @@ function leaveNewAddress() {
   history.replaceState(null, '', location.pathname);
 }
 
-// A host's screen may be projected, so the link must not stay in the address. Without a link, a host gets the last auction.
+// A host's screen may be projected, so that link leaves the address. A guest's stays, as a bookmark.
+// Without a link, a host gets the last auction.
+const invitation = isGuestLink(location.hash) ? location.hash : takeLink();
+
 createRoot(document.querySelector('main') ?? document.body).render(
   <auction.ClusterProvider
-    options={{ invitation: takeLink() }}
+    options={{ invitation }}
     create={location.search === '?new'}
     onCreate={leaveNewAddress}
     errorFallback={showError}

@@ -14,7 +14,7 @@ export function Lists() {
 
   // Only an open list can be read. So the browser notes each title for the menu of the others.
   useEffect(() => {
-    if (loaded) localStorage.setItem(titleKey(room.roomId), title);
+    if (loaded) localStorage.setItem(titleKey(room.roomId), title || 'Untitled list');
   }, [room, loaded, title]);
 
   async function signOut() {
@@ -41,7 +41,7 @@ export function Lists() {
       <nav aria-label="Lists">
         {others.map(({ roomId }) => (
           <a key={roomId} href={`?list=${roomId}`}>
-            {localStorage.getItem(titleKey(roomId)) || 'Untitled list'}
+            {localStorage.getItem(titleKey(roomId)) ?? 'Untitled list'}
           </a>
         ))}
         <a href="?new">New list</a>

@@ -10,18 +10,19 @@ const invitation = takeLink();
 const query = new URLSearchParams(location.search);
 
 // A pasted link does not load the page anew.
-addEventListener('hashchange', () => {
-  const address = location.href;
-  takeLink();
-  if (location.href !== address) location.reload();
-});
+addEventListener('hashchange', () => location.hash.includes('c=') && location.reload());
 
 function App() {
   const { roomId } = list.useCluster();
   const { phase } = list.useStatus();
 
-  // The id is no secret. With it in the address, each list can be bookmarked.
-  useEffect(() => history.replaceState(null, '', `?list=${roomId}${location.hash}`), [roomId]);
+  useEffect(() => {
+    // The id is no secret. With it in the address, each list can be bookmarked.
+    const search = `?list=${roomId}`;
+    history.replaceState(null, '', search + location.hash);
+    // A step back from a pasted link does not load the page anew either.
+    onpopstate = () => location.search !== search && location.reload();
+  }, [roomId]);
 
   if (phase === 'closed') return <Notice text="You are signed out." />;
   return (

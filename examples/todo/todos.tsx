@@ -1,21 +1,15 @@
-import { useEffect, useState, useSyncExternalStore, type KeyboardEvent } from 'react';
-import { list, useTodos, type Todo } from './data.ts';
+import { useEffect, useState, type KeyboardEvent } from 'react';
+import { list, useTodos } from './data.ts';
+import { Footer, useFilter } from './footer.tsx';
 import { Item } from './item.tsx';
-
-const FILTERS = [
-  { name: 'All', route: '#/', shows: () => true },
-  { name: 'Active', route: '#/active', shows: (todo: Todo) => !todo.completed },
-  { name: 'Completed', route: '#/completed', shows: (todo: Todo) => todo.completed },
-] as const;
 
 export function Todos() {
   const { todos, pending, add, change, remove } = useTodos();
   const title = list.useField('title');
   const { message } = list.useStatus();
   const [error, setError] = useState<Error | null>(null);
-  const route = useSyncExternalStore(onRoute, () => location.hash);
+  const filter = useFilter();
 
-  const filter = FILTERS.find((each) => each.route === route) ?? FILTERS[0];
   const completed = todos.filter((todo) => todo.completed);
   const left = todos.length - completed.length;
   const isSaving = pending || title.pending;
@@ -79,43 +73,17 @@ export function Todos() {
           </section>
         )}
         {todos.length > 0 && (
-          <footer className="footer">
-            <span className="todo-count" data-testid="todo-count">
-              <strong>{left}</strong> {left === 1 ? 'item' : 'items'} left
-            </span>
-            <ul className="filters">
-              {FILTERS.map((each) => (
-                <li key={each.name}>
-                  <a
-                    href={each.route}
-                    className={each === filter ? 'selected' : undefined}
-                    aria-current={each === filter}
-                  >
-                    {each.name}
-                  </a>
-                </li>
-              ))}
-            </ul>
-            {completed.length > 0 && (
-              <button
-                className="clear-completed"
-                onClick={() => attempt(...completed.map(({ id }) => remove(id)))}
-              >
-                Clear completed
-              </button>
-            )}
-          </footer>
+          <Footer
+            left={left}
+            canClear={completed.length > 0}
+            onClear={() => attempt(...completed.map(({ id }) => remove(id)))}
+          />
         )}
       </section>
       <p role="alert">{(error ?? title.error)?.message}</p>
       <p role="status">{message ?? (isSaving ? 'Saving…' : 'Saved')}</p>
     </>
   );
-}
-
-function onRoute(listener: () => void) {
-  addEventListener('hashchange', listener);
-  return () => removeEventListener('hashchange', listener);
 }
 
 /** A write that is still pending may be lost with its page. */

@@ -23,7 +23,7 @@ const EARLY_SOCKET = 'tabraft/early-socket';
 /** The option `signaling`, if it is written as a path on the page's own server. */
 const SIGNALING_PATH = /\bsignaling: ?["'`](\.?(?:\/[\w.-]+)+)["'`]/;
 
-/** `takeLink` moves the link from the address to `sessionStorage`. */
+/** `takeLink` moves the link from the address into a text in `sessionStorage`. */
 const FIND_ROLE = [
   'let link = location.hash;',
   String.raw`try { if (!/\b[cg]=[\w-]{22}/.test(link)) link = sessionStorage.getItem('tabraft/link'); } catch {}`,

@@ -52,7 +52,12 @@ const MOUNTS = {
   }),
   'a plain page': () => {
     const input = target.appendChild(document.createElement('input'));
-    const unbind = bindField(input, { room, key: 'title', save: (text) => room.put('title', text), onError });
+    let unbind;
+    globalThis.bindTo = (key) => {
+      unbind?.();
+      unbind = bindField(input, { room, key, save: (text) => room.put(key, text), onError });
+    };
+    bindTo('title');
     return () => (unbind(), input.remove());
   },
   Vue: () => {
@@ -153,6 +158,16 @@ test('each kind of field stores what is typed, composed and pasted at a round tr
       await page.evaluate(() => showField('none'));
       await expectStored('big big 日本 unmousummer party');
     });
+  await test.step('a field that is bound anew in the middle of a word writes each text to its own key', async () => {
+    await member.evaluate(() => showField('a plain page'));
+    const field = member.getByRole('textbox');
+    await field.fill('firs');
+    await field.press('t');
+    await member.evaluate('bindTo("other")');
+    await field.pressSequentially('second');
+    const stored = () => host.evaluate(async () => (await fieldRoom.entries()).map(({ value }) => value));
+    await expect.poll(stored).toEqual(['second', 'first']);
+  });
   expect(errors).toEqual([]);
   await server.close();
 });

@@ -27,8 +27,8 @@ const PAGES = {
     globalThis.opened = cluster;`,
   guest: () =>
     Promise.resolve(`import { openGuest, takeLink } from '/lib/guest.js';
-    globalThis.openAgain = () => openGuest({ app: 'seats', signaling: '/signaling', invitation: takeLink(), cache: true });
-    const guest = await openAgain();
+    globalThis.openWith = (invitation) => openGuest({ app: 'seats', signaling: '/signaling', invitation, cache: true });
+    const guest = await openWith(takeLink());
     await guest.ready();
     globalThis.opened = guest;`),
 };
@@ -72,6 +72,8 @@ test('a member’s link is in no address and no report, and signing out leaves n
   const device = await otherBrowser();
   const page = await open(device, `${url}#/active${invitation}`);
   const sibling = await open(device, url + invitation);
+  const away = await open(device, url + invitation);
+  await away.goto(site.url);
   const before = await ready(page);
   expect([page.url(), before.roomId]).toEqual([`${url}?room=${roomId}#/active`, roomId]);
   const reports = await page.evaluate(() => {
@@ -85,7 +87,29 @@ test('a member’s link is in no address and no report, and signing out leaves n
     await each.waitForFunction(() => opened.status.phase === 'closed');
     await expect.poll(() => storedIn(each)).toEqual([]);
   }
+  const refused = away.waitForEvent('pageerror');
+  await away.goBack();
+  expect((await refused).message).toContain('does not have this room');
   expect((await ready(await open(device, url + invitation))).id).not.toBe(before.id);
+});
+
+test('the guide’s page follows a pasted link, a step back from it, and its plain address', async ({
+  otherBrowser,
+  site,
+}) => {
+  const url = `${site.url}member.html`;
+  const host = await open(await otherBrowser(), url);
+  const page = await open(await otherBrowser(), url);
+  const theirs = await ready(host);
+  const own = await ready(page);
+  const roomAfter = async (move: () => Promise<unknown>) => {
+    await Promise.all([page.waitForEvent('load'), move()]);
+    return (await ready(page)).roomId;
+  };
+  const link = await host.evaluate(() => opened.invitation);
+  expect(await roomAfter(() => page.evaluate((hash) => (location.hash = hash), link))).toBe(theirs.roomId);
+  expect(await roomAfter(() => page.evaluate(() => history.back()))).toBe(own.roomId);
+  expect(await roomAfter(() => page.goto(url))).toBe(own.roomId);
 });
 
 test('a guest that signs out closes in all tabs, and the next one gets a new id', async ({
@@ -96,11 +120,11 @@ test('a guest that signs out closes in all tabs, and the next one gets a new id'
   const link = await host.evaluate(() => opened.invite({ read: [''] }));
   const url = `${site.url}guest.html`;
   const device = await otherBrowser();
-  const [page, sibling, closed] = [
-    await open(device, url + link),
-    await open(device, url + link),
-    await open(device, url + link),
-  ];
+  const page = await open(device, url + link);
+  const sibling = await open(device, url + link);
+  const closed = await open(device, url + link);
+  const away = await open(device, url + link);
+  await away.goto(site.url);
   const { id } = await ready(page);
   await page.reload();
   expect([page.url(), (await ready(page)).id]).toEqual([url, id]);
@@ -114,8 +138,11 @@ test('a guest that signs out closes in all tabs, and the next one gets a new id'
   await page.evaluate(() => signOut('seats', opened));
   await sibling.waitForFunction(() => opened.status.phase === 'closed');
   expect([await storedIn(page), await storedIn(sibling)]).toEqual([[], []]);
+  const refused = away.waitForEvent('pageerror');
+  await away.goBack();
+  expect((await refused).message).toContain('no guest’s link');
   await heard.evaluate(({ notice }) => notice);
-  expect(await closed.evaluate('openAgain().then((guest) => guest.self.id)')).not.toBe(id);
+  expect(await closed.evaluate(`openWith('${link}').then((guest) => guest.self.id)`)).not.toBe(id);
 });
 
 test('self.id stays the same in all tabs and after a reload, although localStorage is full', async ({

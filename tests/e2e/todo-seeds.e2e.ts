@@ -67,7 +67,9 @@ class User {
   }
 
   get place(): Place {
-    return this.#history.at(-1) as Place;
+    const place = this.#history.at(-1);
+    if (place === undefined) throw new Error('The history is empty.');
+    return place;
   }
 
   async take(step: Step, mayTypeTitle: boolean): Promise<void> {
@@ -138,7 +140,7 @@ class User {
 
   async #followRoute({ choice }: Step): Promise<void> {
     const { list } = this.place;
-    const [name, route] = Object.entries(ROUTES)[choice % 3] as [string, string];
+    const [name, route] = Object.entries(ROUTES)[choice % 3] ?? ['All', ROUTES.All];
     if (route === this.place.route) return;
     await this.tab.page.getByRole('link', { name, exact: true }).press('Enter');
     this.#history.push({ list, route });
@@ -190,6 +192,8 @@ async function expectToShow(tab: TodoTab, list: List, todos: readonly Todo[]): P
   await expect(tab.page.getByRole('alert')).toBeEmpty();
 }
 
+test.describe.configure({ mode: 'parallel' });
+
 for (let from = FIRST; from <= LAST; from += SEEDS_IN_A_TEST) {
   const to = Math.min(LAST, from + SEEDS_IN_A_TEST - 1);
   test(`seeds ${from}-${to}: what was typed is stored, and each tab stays in its list`, async ({
@@ -198,10 +202,8 @@ for (let from = FIRST; from <= LAST; from += SEEDS_IN_A_TEST) {
     todoUrl,
   }) => {
     test.setTimeout(180_000 + 30_000 * (to - from));
-    const [work, home] = [
-      await createList(context, todoUrl, 'work'),
-      await createList(context, todoUrl, 'home'),
-    ];
+    const work = await createList(context, todoUrl, 'work');
+    const home = await createList(context, todoUrl, 'home');
     const lists = [work, home];
     const device = await slowDown(await otherBrowser(), 150);
     const far = await TodoTab.open(device, await home.witness.link());

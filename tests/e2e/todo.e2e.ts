@@ -86,8 +86,10 @@ test('each list has an address that founds nothing elsewhere, and signing out le
   await page.goto(page.url() + new URL(await home.link()).hash);
   await expect(elsewhere.title).toHaveValue('Home');
   expect(page.url()).toBe(home.page.url());
-  await elsewhere.follow('Work');
+  await page.evaluate(() => history.back());
   await expect(elsewhere.title).toHaveValue('Work');
+  await elsewhere.follow('Home');
+  await expect(elsewhere.title).toHaveValue('Home');
 
   const sibling = await TodoTab.open(page.context(), await home.link());
   page.once('dialog', (dialog) => void dialog.accept());

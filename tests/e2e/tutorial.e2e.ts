@@ -130,7 +130,6 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
       const bob = await visit(bobsBrowser, link);
       await bring(bob, 'Cake', 'Bob');
       await expectList([ada, bob], ['Cake: Bob', 'Salad: Ada']);
-      expect(bob.url()).toBe(url);
       await expect(bob.getByLabel('Dish')).toBeHidden();
       await expect(bob.getByRole('button', { name: 'I’ll bring it: Cake' })).toBeFocused();
       const damaged = await visit(bobsBrowser, link.slice(0, -5));

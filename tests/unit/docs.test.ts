@@ -17,6 +17,7 @@ const PATHS = [
 const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = [
+  'bind-field.ts',
   'src/lab/texts-de',
   'src/lab/inspect/terms.ts',
   'src/lab/inspect/texts/terms.ts',
@@ -93,6 +94,8 @@ test('each public call has a comment for editors, and one entry in the reference
       declarationsIn(file),
     ),
     ...declarationsIn('src/cluster/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
+    ...declarationsIn('src/cluster/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
+    ...declarationsIn('src/cluster/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
     ...declarationsIn('src/actions/common/types.ts', ['Actions']),
     ...declarationsIn('src/cluster/api/types.ts', ['Shared', 'Cluster']).filter(
       ({ name }) => name !== 'locks',

@@ -5,6 +5,7 @@ export { useChannel, type Send } from './channel.ts';
 export { useCountdown, useNow } from './clock.ts';
 export { useClient, useCluster, type Client, type ClientKind } from './context.ts';
 export type { BoundProviderProps, ChannelValue, CreateHooks, Hooks, HooksConfig } from './create-hooks.ts';
+export type { SaveText } from './drafts.ts';
 export { useField, type FieldEvent, type FieldState } from './field.ts';
 export type { ClusterProviderProps, KindSettings, ProviderSettings } from './provider.ts';
 export type { Library } from './shared-openings.ts';

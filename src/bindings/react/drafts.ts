@@ -8,7 +8,8 @@ export interface Draft {
   readonly error: Error | null;
 }
 
-export type Save = (text: string) => PromiseLike<unknown>;
+/** Stores a field's text, and resolves once that is done. */
+export type SaveText = (text: string) => PromiseLike<unknown>;
 
 const NO_DRAFT: Draft = { text: null, pending: false, error: null };
 
@@ -33,7 +34,12 @@ export class FieldDraft {
     };
   };
 
-  type(text: string, save: Save, isComposing: boolean): void {
+  /** A composition has ended with a text that no change has reported yet. */
+  isNews(text: string): boolean {
+    return this.#isComposing && text !== this.#draft.text;
+  }
+
+  type(text: string, save: SaveText, isComposing: boolean): void {
     this.#isComposing = isComposing;
     const wasPending = this.#draft.pending;
     this.#waiting = () => save(text);
@@ -41,11 +47,11 @@ export class FieldDraft {
     if (!wasPending) this.saved = this.#saveAll();
   }
 
-  readonly endComposing = (): void => {
+  endComposing(): void {
     this.#isComposing = false;
     const { pending, text } = this.#draft;
     if (!pending && text !== null) this.#publish({ ...this.#draft, text: null });
-  };
+  }
 
   async #saveAll(): Promise<void> {
     let error: Error | null = null;
@@ -58,6 +64,7 @@ export class FieldDraft {
         error = thrown as Error;
       }
     }
+    // eslint-disable-next-line no-console -- no component is left to show the error
     if (error !== null && this.#listeners.size === 0) console.error('tabraft: a field was not saved.', error);
     this.#publish({ text: this.#isComposing ? this.#draft.text : null, pending: false, error });
   }

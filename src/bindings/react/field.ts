@@ -1,6 +1,6 @@
 import { useCallback, useSyncExternalStore } from 'react';
 import { isGuest, useClient, type Client } from './context.ts';
-import { draftOf, type Save } from './drafts.ts';
+import { draftOf, type SaveText } from './drafts.ts';
 import { useLatest } from './latest.ts';
 import { usePredictedKey } from './views.ts';
 
@@ -27,7 +27,7 @@ export interface FieldState {
 const SAVE_TIMEOUT_MS = 30_000;
 
 /** Binds a text field to a key. `save` replaces `put`, and must return the promise of its write. The last writer wins. */
-export function useField(key: string, save?: Save): FieldState {
+export function useField(key: string, save?: SaveText): FieldState {
   if (save !== undefined && typeof save !== 'function')
     throw new TypeError('useField: expected a function that saves the text');
   const client = useClient<string>();
@@ -37,11 +37,18 @@ export function useField(key: string, save?: Save): FieldState {
   const latestSave = useLatest(save);
   const onChange = useCallback(
     (change: FieldEvent | string): void => {
-      const event: FieldEvent = typeof change === 'string' ? { target: { value: change } } : change;
-      const { target, nativeEvent } = event;
+      const type = (typed: string, isComposing = false): void =>
+        draft.type(typed, latestSave.current ?? ((newest) => put(client, key, newest)), isComposing);
+      if (typeof change === 'string') {
+        type(change);
+        return;
+      }
+      const { target, nativeEvent } = change;
       const isComposing = (nativeEvent as Partial<InputEvent> | undefined)?.isComposing === true;
-      if (isComposing) target.addEventListener?.('compositionend', draft.endComposing, { once: true });
-      draft.type(target.value, latestSave.current ?? ((typed) => put(client, key, typed)), isComposing);
+      // Some browsers report the composed word only after this event.
+      const onComposed = (): void => (draft.isNews(target.value) ? type(target.value) : draft.endComposing());
+      if (isComposing) target.addEventListener?.('compositionend', onComposed, { once: true });
+      type(target.value, isComposing);
     },
     [client, key, draft],
   );

@@ -21,8 +21,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    */
   readonly invitation?: string | undefined;
   /**
-   * The `roomId` of a cluster that this browser has. Any other throws `bad-invitation`, and founds nothing. An `invitation`
-   * beside it counts until this tab has opened that link once.
+   * The `roomId` of a cluster that this browser has. Any other throws `bad-invitation`, and founds nothing. A member's link
+   * beside it decides, unless it is the link of `takeLink` and this tab has opened it before.
    */
   readonly roomId?: string | null | undefined;
   /**

@@ -126,7 +126,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   async #start(): Promise<this> {
-    const { network, keeper, onNotice } = this.#setup;
+    const { platform, app, secret, network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
     this.#setup.onCreated?.(this, this.#tab);
     try {
@@ -143,6 +143,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
       // The node's first report may still be in flight. Without it, the status would name no members.
       if (supervisor.run?.status === null) await supervisor.run.refresh();
+      new TabRoom(platform, app).onOpened(supervisor.keys, secret);
       return this;
     } catch (error) {
       // Nobody knows the secret of a cluster whose creation has failed.

@@ -1,6 +1,7 @@
 import { badInvitation } from '../api/cluster-error.ts';
 import type { ParsedOptions } from '../api/options.ts';
-import { forgetTakenLink, USED_LINK_KEY } from '../api/taken-link.ts';
+import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
+import { selfKeyOf } from '../member/identity.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { Platform } from '../supervisor/platform.ts';
 
@@ -26,27 +27,26 @@ export class TabRoom {
     if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
     if (secret !== null) {
       // `takeLink` returns its link again and again, also after the tab has moved on to another room.
-      const linked = await this.platform.roomIdOf(secret);
-      if (linked === roomId || linked !== tabStorage.getItem(USED_LINK_KEY)) return secret;
+      const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
+      if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
     }
     const known = await this.#findSecret(roomId);
     if (known === null) throw badInvitation(UNKNOWN_ROOM);
     return known;
   }
 
-  /** `secret` is that of the app's `invitation`. */
-  async onOpened(roomId: string, { secret }: Wish): Promise<void> {
+  /** `asked` is the secret with which the room was opened. It may be a predecessor's. */
+  onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
-    if (secret !== null) tabStorage.setItem(USED_LINK_KEY, await this.platform.roomIdOf(secret));
+    if (asked !== null) onLinkOpened(tabStorage, asked, selfKeyOf(clusterId));
   }
 
   /** The browser has left or deleted the room. */
   forget({ secret, roomId }: ClusterKeys): void {
     const { tabStorage } = this.platform;
     forgetTakenLink(tabStorage, secret);
-    for (const key of [this.#key, USED_LINK_KEY])
-      if (tabStorage.getItem(key) === roomId) tabStorage.removeItem(key);
+    if (tabStorage.getItem(this.#key) === roomId) tabStorage.removeItem(this.#key);
   }
 
   /** An id is so short that a link can be made to match it. Then neither room counts. */

@@ -101,29 +101,30 @@ export class Identity {
     if (this.tab.bootstrap && run?.isRunning !== true) return;
     if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);
     this.#clusterId = keys.clusterId;
-    if (browserStorage.getItem(this.#keyOf('self')) === null)
-      browserStorage.setItem(this.#keyOf('self'), this.id);
+    if (browserStorage.getItem(selfKeyOf(keys.clusterId)) === null)
+      browserStorage.setItem(selfKeyOf(keys.clusterId), this.id);
     if (this.#aheadMs !== null) browserStorage.setItem(this.#keyOf('clock'), this.#aheadMs);
     if (this.#stepBack === null) browserStorage.removeItem(this.#keyOf('step-back'));
     else browserStorage.setItem(this.#keyOf('step-back'), textOf(this.#stepBack));
   }
 
   #keyOf(name: string): string {
-    return keyOf(this.tab, name);
+    return `tabraft/${this.tab.supervisor.keys.clusterId}/${name}`;
   }
 }
 
 /** The id that this browser has in the cluster, or else a new one. */
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;
-  const known = platform.browserStorage.getItem(keyOf(tab, 'self'));
+  const { clusterId } = tab.supervisor.keys;
+  const known = platform.browserStorage.getItem(selfKeyOf(clusterId));
   if (known !== null) return known;
   const id = platform.createSecret();
-  return tab.bootstrap ? id : platform.claimSelfId(tab.supervisor.keys.clusterId, id);
+  return tab.bootstrap ? id : platform.claimSelfId(clusterId, id);
 }
 
-function keyOf({ supervisor }: Tab, name: string): string {
-  return `tabraft/${supervisor.keys.clusterId}/${name}`;
+export function selfKeyOf(clusterId: string): string {
+  return `tabraft/${clusterId}/self`;
 }
 
 function textOf({ byMs, toDate, seenDate }: StepBack): string {

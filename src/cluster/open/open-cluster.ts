@@ -19,9 +19,8 @@ import { browserPlatform } from '../browser/platform.ts';
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepare<V>(options, call);
-  const tabRoom = new TabRoom(platform, parsed.app);
   const isNew = call === 'createCluster';
-  const secret = isNew ? null : await tabRoom.choose(parsed);
+  const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
   await network.iceServers.renew();
   const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
@@ -46,7 +45,6 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   };
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) forgetTakenLink(platform.tabStorage);
-  await tabRoom.onOpened(cluster.roomId, parsed);
   return cluster;
 }
 

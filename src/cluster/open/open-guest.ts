@@ -5,7 +5,7 @@ import { findMissingPage } from '../net/needs.ts';
 import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
 import { withEarlySocket } from '../browser/early-socket.ts';
 import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
-import { forgetTakenLink } from '../api/taken-link.ts';
+import { forgetTakenLink, onLinkOpened } from '../api/taken-link.ts';
 import { onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
 import { ClusterError } from '../api/cluster-error.ts';
@@ -53,6 +53,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
   platform.browserStorage.setItem(secretKey, secret);
+  onLinkOpened(platform.tabStorage, address, secretKey);
   const paths = openNetwork(parsed, simulated !== undefined);
   const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
   const grant = { invitation: id, guest: guestIdOf(digest) };

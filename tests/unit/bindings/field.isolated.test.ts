@@ -161,6 +161,14 @@ test('a field keeps its text while an input method composes', async () => {
   expect(last()).toMatchObject({ value: 'に', pending: false });
   flushSync(() => target.dispatchEvent(new Event('compositionend')));
   expect(last().value).toBe('of the host');
+
+  for (let letter = 0; letter < 2; letter += 1)
+    last().onChange({ target, nativeEvent: { isComposing: true } });
+  await sleep(2000);
+  target.value = '二';
+  flushSync(() => target.dispatchEvent(new Event('compositionend')));
+  await sleep(1000);
+  expect([last().value, (await host.get('title'))?.value]).toEqual(['二', '二']);
 });
 
 test('a guest saves through an action, and is told so if it has none', async () => {

@@ -1,6 +1,6 @@
 // @vitest-environment jsdom
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { forgetTakenLink } from '../../../../src/cluster/api/taken-link.ts';
+import { forgetTakenLink, onLinkOpened } from '../../../../src/cluster/api/taken-link.ts';
 import * as guest from '../../../../src/cluster/guest.ts';
 import { redactLinks, takeLink } from '../../../../src/cluster/index.ts';
 import { hintStorage } from '../../../../src/sim/platform/device/browser.ts';
@@ -79,6 +79,38 @@ describe('takeLink', () => {
     expect(takeLink()).toBe('');
     visit(`/${GUEST}`);
     expect([takeLink(), address()]).toEqual([GUEST, `/${GUEST}`]);
+  });
+
+  it.each([
+    ['reload', MEMBER],
+    ['back_forward', MEMBER],
+    ['navigate', ''],
+  ])('after a load of the type %s, returns "%s"', (type, link) => {
+    const load = (timeOrigin: number, how: string) =>
+      vi.stubGlobal('performance', {
+        timeOrigin,
+        getEntriesByType: (of: string) => (of === 'navigation' ? [{ type: how }] : []),
+      });
+    load(1, 'navigate');
+    visit(`/${MEMBER}`);
+    expect([takeLink(), takeLink()]).toEqual([MEMBER, MEMBER]);
+    load(2, type);
+    expect(takeLink()).toBe(link);
+    load(3, 'reload');
+    expect(takeLink()).toBe(link);
+  });
+
+  it('forgets a link once the browser has signed out of its room, unless that left no trace before', () => {
+    const shared = new Map([['signed in', 'yes']]);
+    vi.stubGlobal('localStorage', hintStorage(shared));
+    visit(`/${MEMBER}`);
+    takeLink();
+    onLinkOpened(sessionStorage, SECRET, 'never stored');
+    expect(takeLink()).toBe(MEMBER);
+    onLinkOpened(sessionStorage, SECRET, 'signed in');
+    expect(takeLink()).toBe(MEMBER);
+    shared.clear();
+    expect([takeLink(), stored.size]).toEqual(['', 0]);
   });
 
   it('returns nothing if the storage is blocked', () => {

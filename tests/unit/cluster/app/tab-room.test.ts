@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { TabRoom } from '../../../../src/cluster/app/tab-room.ts';
 import { TAKEN_LINK_KEY } from '../../../../src/cluster/api/taken-link.ts';
 import type { ClusterOptions } from '../../../../src/cluster/index.ts';
@@ -11,7 +11,14 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 const UNKNOWN = { code: 'bad-invitation', message: expect.stringContaining('its link') as string };
 
+// A taken link looks for its room in the real storage, of which Node warns.
+vi.stubGlobal('localStorage', undefined);
+afterAll(() => void vi.unstubAllGlobals());
+
 const storageOf = (tab: SimTab) => (tab.hook().simulated?.platform ?? expect.unreachable()).tabStorage;
+
+const take = (tab: SimTab, link: string) =>
+  storageOf(tab).setItem(TAKEN_LINK_KEY, JSON.stringify({ link, page: 0 }));
 
 /** The id of the room that the tab opens after a reload. */
 async function roomAfterReload(tab: SimTab, options: Partial<ClusterOptions> = {}): Promise<string> {
@@ -65,16 +72,18 @@ it(
 );
 
 it(
-  'beside an id, a link counts the first time, and always for its own room',
+  'beside an id, a taken link counts the first time, and always for its own room',
   inTabs(async (tabs) => {
     const founder = tabs.openTab();
     const { roomId, invitation } = await founder.createCluster(OPTIONS);
     founder.closeWithGoodbye();
     const tab = tabs.openTab();
     const own = await tab.createCluster(OPTIONS);
+    take(tab, invitation);
     expect(await roomAfterReload(tab, { invitation, roomId: own.roomId })).toBe(roomId);
     // The tab has reached no member, so its browser does not know the room yet.
     expect(await roomAfterReload(tab, { invitation, roomId })).toBe(roomId);
+    await roomAfterReload(tab, { invitation: own.invitation });
     expect(await roomAfterReload(tab, { invitation, roomId: own.roomId })).toBe(own.roomId);
     await expect(roomAfterReload(tab, { invitation, roomId: '00000000' })).rejects.toMatchObject(UNKNOWN);
     const mixed = { ...OPTIONS, invitation, roomId: own.roomId };
@@ -115,7 +124,7 @@ it(
     const [, creator, leaver, deleter, sibling] = await tabs.gather('ABCDD');
     const closed = tabs.openTab(deleter.tab.browser);
     const all = [creator.tab, leaver.tab, sibling.tab, closed];
-    for (const tab of all) storageOf(tab).setItem(TAKEN_LINK_KEY, tabs.invitation);
+    for (const tab of all) take(tab, tabs.invitation);
     const kept = () => all.map((tab) => storageOf(tab).getItem(TAKEN_LINK_KEY) !== null);
     await closed.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
     expect(kept()).toEqual([true, true, true, true]);

@@ -61,7 +61,8 @@ it(
 it(
   'forget works after close, and leaves the guests of other rooms',
   inTabs(async (tabs) => {
-    const [one, other] = [await openRoom(tabs), await openRoom(tabs)];
+    const one = await openRoom(tabs);
+    const other = await openRoom(tabs);
     const { tab, guest } = await answer(tabs, one.links[0], 'erased');
     const staying = await answer(tabs, other.links[0], 'kept', tabs.openTab(tab.browser));
     await guest.close();
