@@ -83,9 +83,10 @@ export class ActionViews {
     this.#open.add(view);
     this.#index.add(scope, view);
     this.#unsettled.add(view);
-    if (seam.kind === 'guest') this.#dropIfForbidden(view, seam);
     this.#areScopesOutdated = true;
-    void Promise.resolve().then(() => this.#updateOutdatedScopes());
+    // The views that a member opens together share one update. A guest has few, and must know at once if one is forbidden.
+    if (seam.kind === 'guest') this.updateScopes();
+    else void Promise.resolve().then(() => this.#updateOutdatedScopes());
     view.round = this.confirmation.request();
     view.stopListening = view.pendingWrites?.listen(scope, (written) => this.#onWrite(view, written));
     return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close: () => this.#close(view) };
@@ -120,7 +121,13 @@ export class ActionViews {
     const { readScopes } = this.#predictor;
     this.#areScopesOutdated = false;
     if (seam.kind === 'guest') {
-      for (const view of this.#open) this.#dropIfForbidden(view, seam);
+      // One forbidden scope would end the mirror's watch.
+      for (const view of this.#open) {
+        const error = seam.refusal(view.scope);
+        if (error === null) continue;
+        this.#drop(view);
+        view.fail(error);
+      }
       for (const [id, scope] of readScopes) if (seam.refusal(scope) !== null) readScopes.delete(id);
     }
     if (this.#open.size === 0) readScopes.clear();
@@ -138,14 +145,6 @@ export class ActionViews {
     if (!this.#areScopesOutdated)
       this.context.seam.clock.after(CLOSING_MS, () => this.#updateOutdatedScopes());
     this.#areScopesOutdated = true;
-  }
-
-  /** One forbidden scope would end the mirror's watch. */
-  #dropIfForbidden(view: OpenView, seam: GuestSeam): void {
-    const error = seam.refusal(view.scope);
-    if (error === null) return;
-    this.#drop(view);
-    view.fail(error);
   }
 
   #drop(view: OpenView): void {

@@ -1,5 +1,5 @@
 /** What a field shows in place of its stored text. */
-export interface Draft {
+export interface DraftState {
   /** Null: the field shows the stored text again. */
   readonly text: string | null;
   /** The text is not stored yet. */
@@ -11,7 +11,7 @@ export interface Draft {
 /** Stores a field's text, and resolves once that is done. */
 export type SaveText = (text: string) => PromiseLike<unknown>;
 
-const NO_DRAFT: Draft = { text: null, pending: false, error: null };
+const NO_DRAFT: DraftState = { text: null, pending: false, error: null };
 
 /** The typed text of one key. One write is in flight at a time, and only the newest text waits for it. */
 export class FieldDraft {
@@ -23,7 +23,7 @@ export class FieldDraft {
   /** An input method is composing a word. Another text in the field would break that off. */
   #isComposing = false;
 
-  readonly read = (): Draft => this.#draft;
+  readonly read = (): DraftState => this.#draft;
 
   readonly subscribe = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);
@@ -69,7 +69,7 @@ export class FieldDraft {
     this.#publish({ text: this.#isComposing ? this.#draft.text : null, pending: false, error });
   }
 
-  #publish(draft: Draft): void {
+  #publish(draft: DraftState): void {
     this.#draft = draft;
     for (const listener of this.#listeners) listener();
   }

@@ -1,4 +1,4 @@
-import { afterAll, expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { TabRoom } from '../../../../src/cluster/app/tab-room.ts';
 import { TAKEN_LINK_KEY } from '../../../../src/cluster/api/taken-link.ts';
 import type { ClusterOptions } from '../../../../src/cluster/index.ts';
@@ -10,10 +10,6 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 const UNKNOWN = { code: 'bad-invitation', message: expect.stringContaining('its link') as string };
-
-// A taken link looks for its room in the real storage, of which Node warns.
-vi.stubGlobal('localStorage', undefined);
-afterAll(() => void vi.unstubAllGlobals());
 
 const storageOf = (tab: SimTab) => (tab.hook().simulated?.platform ?? expect.unreachable()).tabStorage;
 
@@ -80,6 +76,9 @@ it(
     const tab = tabs.openTab();
     const own = await tab.createCluster(OPTIONS);
     take(tab, invitation);
+    // A taken link looks for its room in the real storage, of which Node warns.
+    vi.stubGlobal('localStorage', undefined);
+    onTestFinished(() => void vi.unstubAllGlobals());
     expect(await roomAfterReload(tab, { invitation, roomId: own.roomId })).toBe(roomId);
     // The tab has reached no member, so its browser does not know the room yet.
     expect(await roomAfterReload(tab, { invitation, roomId })).toBe(roomId);
