@@ -31,7 +31,7 @@ export {
 } from '../core/kv/range.ts';
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
 export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
-export { covers, scopeId, type KeyScope } from '../node/contract/key-scope.ts';
+export { scopeId, type KeyScope } from '../node/contract/key-scope.ts';
 export { ScopeIndex } from '../node/contract/scope-index.ts';
 export { PredictedItems } from './data/reads/predicted-items.ts';
 export type { Claim } from './data/calls/claims.ts';

@@ -1,5 +1,4 @@
 import {
-  covers,
   PredictedItems,
   ScopeIndex,
   type ClusterError,
@@ -79,7 +78,6 @@ export class ActionViews {
     view.publish({ pending: false, error: this.#error });
     this.#showCached(view);
     for (const key of mirror.keysIn(scope)) view.items.touch({ key });
-    for (const key of this.#predicted.keys()) if (covers(scope, key)) view.items.touch({ key });
     this.#open.add(view);
     this.#index.add(scope, view);
     this.#unsettled.add(view);

@@ -1,4 +1,3 @@
-// @vitest-environment jsdom
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { forgetTakenLink, onLinkOpened } from '../../../../src/cluster/api/taken-link.ts';
 import * as guest from '../../../../src/cluster/guest.ts';
@@ -10,7 +9,15 @@ const MEMBER = `#c=${SECRET}`;
 const GUEST = `#g=${'Zy-x_'.repeat(17)}wv`;
 
 function visit(address: string): void {
-  history.replaceState({ of: 'router' }, '', address);
+  const history = {
+    state: { of: 'router' } as unknown,
+    replaceState(state: unknown, _: string, url: URL) {
+      history.state = state;
+      vi.stubGlobal('location', new URL(url));
+    },
+  };
+  vi.stubGlobal('history', history);
+  vi.stubGlobal('location', new URL(address, 'https://app.test'));
 }
 
 const address = () => location.href.slice(location.origin.length);
@@ -49,10 +56,13 @@ describe('takeLink', () => {
     [`#c=short${MEMBER}`, ''],
   ])('takes the link out of %s, and leaves "%s"', (fragment, rest) => {
     visit(`/app/?list=1${fragment}`);
-    const entries = history.length;
     expect([takeLink(), address()]).toEqual([MEMBER, `/app/?list=1${rest}`]);
-    expect([history.length, history.state]).toEqual([entries, { of: 'router' }]);
+    expect(history.state).toEqual({ of: 'router' });
     expect([takeLink(), guest.takeLink()]).toEqual([MEMBER, MEMBER]);
+  });
+
+  it('returns nothing on a server', () => {
+    expect(takeLink()).toBe('');
   });
 
   it('returns nothing without a link, and leaves a route', () => {

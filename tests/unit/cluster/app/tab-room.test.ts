@@ -38,6 +38,7 @@ it(
       { roomId: work.roomId },
     ]);
     expect((await tabs.openTab(first.browser).openCluster(OPTIONS)).roomId).toBe(home.roomId);
+    await first.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
     expect(await roomAfterReload(first)).toBe(work.roomId);
     expect(await roomAfterReload(first, { app: 'other' })).not.toBe(work.roomId);
     expect(await roomAfterReload(first, { roomId: null })).toBe(work.roomId);

@@ -63,6 +63,23 @@ class Rig {
 const MEBI = 1024 * 1024;
 
 describe('the node’s end of a watch', () => {
+  it('lists all changed keys for a reader that asks, unless they are too many, and leaves nothing when it ends', () => {
+    const rig = new Rig();
+    const listing = rig.open({ key: 'own', listsKeys: true });
+    const plain = rig.open({ key: 'own' });
+    const keysAfter = (keys: string[]) => {
+      for (const key of keys) rig.set(key, '1');
+      for (const { answer } of [listing, plain]) answer('more');
+      return [listing, plain].map(({ messages }) => messages.at(-1)?.changedKeys);
+    };
+    expect(listing.messages[0]?.changedKeys).toBeUndefined();
+    expect(keysAfter(['a', 'b', 'a', 'own'])).toEqual([['a', 'b', 'own'], undefined]);
+    expect(keysAfter(Array.from({ length: 8193 }, (_, at) => String(at)))).toEqual([undefined, undefined]);
+    expect(keysAfter(['c', 'own'])).toEqual([['c', 'own'], undefined]);
+    for (const { answer } of [listing, plain]) answer('end');
+    expect(rig.watches.isIdle).toBe(true);
+  });
+
   it('starts over once for a reader of another history, and continues for one of its own', () => {
     const rig = new Rig();
     rig.mark = 7;

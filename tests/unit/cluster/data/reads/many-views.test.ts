@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { withActions } from '../../../../../src/actions/index.ts';
 import { Watch } from '../../../../../src/cluster/data/reads/watch.ts';
 import { PredictedItems } from '../../../../../src/cluster/data/reads/predicted-items.ts';
+import { inTabs } from '../../../../support/sim-tabs.ts';
 import { createTestNetwork } from '../../../../../src/testing/index.ts';
 
 // `npm run bench -- views` measures the time. These tests count the work.
@@ -62,3 +63,18 @@ it('views of actions that close one after the other share an update of their mir
   expect(updates.mock.calls).toEqual([[[expect.anything(), { key: 'cell/0' }]]]);
   vi.restoreAllMocks();
 });
+
+it(
+  'an action waits for a slow view of its key',
+  inTabs(async (tabs) => {
+    const { tab, cluster } = await tabs.open();
+    const actions = withActions(cluster, { version: 1, actions: { paint: (tx) => tx.put('cell', 'x') } });
+    const slow = cluster.live({ key: 'cell' });
+    await tabs.sleep(1000);
+    const isOnlyOfCell = (message: unknown) =>
+      (message as { changes?: { key: string }[] } | null)?.changes?.[0]?.key === 'cell';
+    tab.stallPorts(2000, (_, message) => isOnlyOfCell(message));
+    await actions.run('paint');
+    expect(slow.getSnapshot().entries).toMatchObject([{ value: 'x' }]);
+  }),
+);

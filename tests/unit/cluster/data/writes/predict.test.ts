@@ -197,6 +197,45 @@ it('an update whose result is lost does not count again on top of a later write'
   expect(seen).toEqual(['a=0', 'a=1? pending', 'a=101']);
 });
 
+it('a view keeps its predictions when another one closes', async () => {
+  const { cluster, now } = await setUp();
+  const other = cluster.live({ key: 'a', predict: true });
+  const written = [cluster.put('a', '5')];
+  other.close();
+  written.push(cluster.update('a', increment));
+  expect(now()).toBe('a=6? pending');
+  await Promise.all(written);
+});
+
+it('an update that has met a conflict is predicted on the new value, and after a write that overtakes it', async () => {
+  const { network, cluster, other, view, now } = await setUp();
+  const seen = record(view);
+  const written = [other.put('a', '100'), cluster.update('a', increment)];
+  await network.until(() => now() === 'a=101? pending');
+  written.push(cluster.put('a', '200'));
+  expect(now()).toBe('a=201? pending');
+  await Promise.all(written);
+  expect(seen.slice(0, 4)).toEqual(['a=0', 'a=1? pending', 'a=101? pending', 'a=201? pending']);
+});
+
+it('a view of actions that opens later shows the pending actions of its own keys', async () => {
+  const { network, tab, cluster } = await setUp();
+  const { live, run } = withActions(cluster, {
+    version: 1,
+    actions: { set: (tx, key: string) => tx.put(key, 'x') },
+  });
+  const first = live({ prefix: '' });
+  await run('set', 'a');
+  const fault = await network.hold({ from: tab });
+  const written = Promise.all([run('set', 'b'), run('set', 'c')]);
+  await network.until(() => first.getSnapshot().pending);
+  const later = live({ key: 'b' });
+  await network.until(() => later.getSnapshot().loaded);
+  expect(textOf(later.getSnapshot())).toBe('b=x? pending');
+  await fault.heal();
+  await written;
+});
+
 it('a view of actions shows plain writes only with predict', async () => {
   const { network, cluster } = await setUp();
   const actions = withActions(cluster, { version: 1, actions: { set: (tx) => tx.put('c', 'action') } });
