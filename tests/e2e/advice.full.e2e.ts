@@ -82,7 +82,7 @@ async function open(scope: Scope, options = '', library = "await import('/lib/in
     const cluster = await (${library}).openCluster({ app: 'advice', signaling: '/signaling', ${options} });
     await cluster.put('key', 'value', { timeoutMs: 60000 });
     while (cluster.status.signaling === 'connecting')
-      await new Promise((resolve) => cluster.addEventListener('status', resolve, { once: true }));
+      await new Promise((resolve) => cluster.addEventListener('change', resolve, { once: true }));
     const { signaling, message } = cluster.status;
     await cluster.close();
     return signaling === 'lost' ? message : '${WORKS}';

@@ -68,8 +68,10 @@ test('each list has an address that founds nothing elsewhere, and signing out le
   const home = await TodoTab.open(context, todoUrl);
   await home.follow('New list');
   await expect(home.page.getByRole('link', { name: 'Work' })).toBeVisible();
+  await home.loaded();
   await home.title.pressSequentially('Home');
   await home.saved();
+  await expect(home.title).toHaveValue('Home');
   await work.follow('Active');
   await work.page.reload();
   await expect(work.title).toHaveValue('Work');
