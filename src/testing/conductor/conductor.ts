@@ -4,6 +4,7 @@ import { presetRules } from '../../faults/presets.ts';
 import type { FaultKind, FaultRule } from '../../faults/rule.ts';
 import type { OpeningStatus } from '../contract/contract.ts';
 import type { BookedFault } from './fault-book.ts';
+import { whyNoFork, type TabOpenings } from './fork-problem.ts';
 import { hasSucceeded } from '../history/call-log.ts';
 import { problemOf } from '../history/verdict.ts';
 import { faultKindsOf, TabNemesis } from './nemesis.ts';
@@ -109,6 +110,33 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     await this.session.act('restart', found);
   }
 
+  async stageFork(handle: H): Promise<void> {
+    const tab = this.tabOf(handle);
+    const others = await this.#fellowsOf(tab);
+    const room = [tab, ...others];
+    // The votes must have settled before they tell whether the others can do without the tab.
+    if ((await this.session.statusesOf(tab)).some(({ isForked }) => !isForked)) await this.#ready(room, true);
+    const openingsOf = async (one: SessionTab): Promise<TabOpenings> => ({
+      name: one.name,
+      browser: one.browser,
+      statuses: await this.session.statusesOf(one),
+    });
+    const problem = whyNoFork(await openingsOf(tab), await Promise.all(others.map(openingsOf)));
+    if (problem !== null) throw new Error(`stageFork: ${problem}`);
+    const fault = await this.isolate(handle);
+    try {
+      await this.#untilAll('The tab has not lost its majority', [tab], ({ lacksMajority }) => lacksMajority);
+      await Promise.all(tab.agents().map((agent) => agent.startApart()));
+    } finally {
+      await fault.heal();
+    }
+    await this.#untilAll(
+      'The tabs have not reported the fork',
+      room,
+      (status) => status.isForked && status.isReady,
+    );
+  }
+
   async nemesis(work: (round: number) => unknown, options: T.NemesisOptions = {}): Promise<string[]> {
     if (typeof work !== 'function') throw new TypeError('nemesis: expected a function');
     checkOptions('nemesis', options, ['faults', 'durationMs', 'seed']);
@@ -159,14 +187,17 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
   }
 
   async ready(given?: readonly H[]): Promise<void> {
-    const tabs = this.#tabsOf(given);
+    await this.#ready(this.#tabsOf(given), given !== undefined);
+  }
+
+  async #ready(tabs: readonly SessionTab[], awaitsRevoked: boolean): Promise<void> {
     if (tabs.length === 0) throw new Error('ready: there is no open tab.');
     await this.poll('The tabs have not become ready', tabs, async () => {
       const statuses = await Promise.all(tabs.map((tab) => this.session.statusesOf(tab)));
       const all = tabs.flatMap(({ browser }, at) =>
         (statuses[at] ?? []).map((status) => ({ ...status, browser })),
       );
-      const awaited = all.filter(({ guest }) => given !== undefined || guest !== 'revoked');
+      const awaited = all.filter(({ guest }) => awaitsRevoked || guest !== 'revoked');
       return (
         (statuses.every(({ length }) => length > 0) && awaited.every((one) => isFormed(one, all))) ||
         undefined
@@ -206,6 +237,29 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
 
   #tabsOf(handles: readonly H[] | undefined): SessionTab[] {
     return handles === undefined ? this.session.openTabs : [handles].flat().map((each) => this.tabOf(each));
+  }
+
+  /** The other tabs that run a member of the tab's room. */
+  async #fellowsOf(tab: SessionTab): Promise<SessionTab[]> {
+    const { session } = this;
+    const [own] = await session.statusesOf(tab);
+    const others = session.openTabs.filter((other) => other !== tab && other.isSuspended?.() !== true);
+    const statuses = await Promise.all(others.map((other) => session.statusesOf(other)));
+    return others.filter((_, at) =>
+      statuses[at]?.some(({ cluster, guest }) => cluster === own?.cluster && guest === null),
+    );
+  }
+
+  /** Waits until each tab has an open cluster for which the condition holds. */
+  async #untilAll(
+    failure: string,
+    tabs: readonly SessionTab[],
+    holds: (status: OpeningStatus) => boolean,
+  ): Promise<void> {
+    await this.poll(failure, tabs, async () => {
+      const statuses = await Promise.all(tabs.map((tab) => this.session.statusesOf(tab)));
+      return statuses.every((ofTab) => ofTab.some(holds)) || undefined;
+    });
   }
 
   #namesOf(handles: H | readonly H[]): string[] {

@@ -108,6 +108,11 @@ export interface OpeningStatus {
   /** The term in which this tab leads a quorum. Null: it does not. */
   readonly leads: number | null;
   readonly message: string | null;
+  readonly isForked: boolean;
+  /** The voters that this tab reaches are no majority. */
+  readonly lacksMajority: boolean;
+  /** The other tabs have no majority without this one. */
+  readonly isEssential: boolean;
   /** The number of voters. 0: it is changing. */
   readonly voters: number;
   readonly maxVoters: number;
@@ -125,6 +130,8 @@ export interface AgentCalls {
   statuses(): Promise<OpeningStatus[]>;
   /** Reads the keys, if the page has this cluster open and reaches a quorum. */
   readBack(cluster: string, keys: readonly string[]): Promise<void>;
+  /** Founds a successor, and tells no other page. The page's node must be cut off. */
+  startApart(): Promise<void>;
   /** Resolves once all reports so far are sent. */
   flush(): Promise<void>;
 }

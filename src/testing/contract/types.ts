@@ -89,6 +89,11 @@ export interface Faults<T> {
   heal(): Promise<void>;
   /** Ends the tab's worker in the middle of its work. The library starts another one. */
   crashWorker(tab: T): Promise<void>;
+  /**
+   * Cuts the tab off, starts its room anew there, and connects it again. The other tabs keep the old room. Resolves once
+   * both sides can write, and all their members report the fork.
+   */
+  stageFork(tab: T): Promise<void>;
   /** Injects random faults while `work` runs, and heals them. Resolves with a description of each. */
   nemesis(work: (round: number) => unknown, options?: NemesisOptions): Promise<string[]>;
   /** Waits until one of the tabs leads a quorum, and returns it. Absent: all open tabs. */

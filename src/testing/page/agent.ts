@@ -19,7 +19,7 @@ import { WireFaults } from './wire-faults.ts';
 export type OpenedTab<V> = Parameters<NonNullable<AppSetup<V>['onCreated']>>[1];
 
 interface Opening {
-  readonly cluster: Pick<Cluster, 'status' | 'invitation'>;
+  readonly cluster: Pick<Cluster, 'status' | 'invitation' | 'startAnew'>;
   readonly tab: Pick<OpenedTab<unknown>, 'supervisor'> & { readonly setup: { readonly keeper?: boolean } };
   readonly data: Pick<OpenedTab<unknown>['data'], 'items'>;
   readonly faults: PageFaults;
@@ -123,6 +123,17 @@ export class PageAgent implements AgentCalls {
     await Promise.allSettled(readers.flatMap(({ data }) => keys.map((key) => data.items([key], {}))));
   }
 
+  async startApart(): Promise<void> {
+    for (const { cluster, tab } of this.#open()) {
+      // No fault rule stops the messages with which a page asks others for their majority. The successor gets a new mesh.
+      const { mesh = null } = tab.supervisor.run ?? {};
+      if (mesh === null) throw new Error('stageFork: the tab’s node has stopped.');
+      const send = mesh.send.bind(mesh);
+      mesh.send = () => false;
+      await cluster.startAnew().finally(() => (mesh.send = send));
+    }
+  }
+
   async flush(): Promise<void> {
     await Promise.all([...this.workers].map((worker) => worker.flush()));
   }
@@ -160,6 +171,9 @@ function statusOf({ cluster: { status, invitation }, tab: { supervisor, setup } 
     isReady: status.phase === 'ready',
     leads: status.role === 'leader' && status.hasQuorum ? term : null,
     message: status.message,
+    isForked: status.isForked,
+    lacksMajority: (status.outage?.needed ?? 0) > 0,
+    isEssential: status.isEssential,
     voters: voting?.isSettled === true ? (voting.electorates[0]?.length ?? 0) : 0,
     maxVoters: voting?.policy.voters ?? 1,
     isKeeper:

@@ -1,7 +1,10 @@
-import type { SimBrowser } from '../../sim/platform/device/browser.ts';
+import type { SimBrowser, SimProfile } from '../../sim/platform/device/browser.ts';
 import type { TestSession } from '../conductor/session.ts';
 import type { SimulatedTab } from './tab.ts';
-import type { TabOptions, TestBrowser } from './types.ts';
+import type { BrowserBackup, TabOptions, TestBrowser } from './types.ts';
+
+/** The content of each backup. A test gets only a handle. */
+const profiles = new WeakMap<BrowserBackup, SimProfile>();
 
 /** What a test does with a simulated browser and its device. */
 export class SimulatedBrowser implements TestBrowser {
@@ -30,6 +33,21 @@ export class SimulatedBrowser implements TestBrowser {
         `setDate: expected a Date after 1970, or its milliseconds, received ${String(date)}`,
       );
     this.#device.epochMs += dateMs - this.date;
+  }
+
+  backUp(): BrowserBackup {
+    const backup = { [Symbol.toStringTag]: 'BrowserBackup' } as const;
+    profiles.set(backup, this.#device.backUp());
+    return backup;
+  }
+
+  restore(backup: BrowserBackup): void {
+    const profile = profiles.get(backup);
+    if (profile === undefined) throw new TypeError('restore: expected the result of a browser’s backUp()');
+    const open = this.#session.openTabs.filter(({ browser }) => browser === this).map(({ name }) => name);
+    if (open.length > 0)
+      throw new Error(`restore: this browser has open tabs. Close them first: ${open.join(', ')}.`);
+    this.#device.restore(profile);
   }
 
   async sleep(): Promise<void> {

@@ -49,6 +49,11 @@ export interface TabOptions {
   readonly name?: string;
 }
 
+/** All that a simulated browser had stored at one moment. It can be restored any number of times. */
+export interface BrowserBackup {
+  readonly [Symbol.toStringTag]: 'BrowserBackup';
+}
+
 /** A browser on a device of its own. Its tabs share storage and Web Locks. */
 export interface TestBrowser {
   openTab(options?: TabOptions): TestTab;
@@ -56,6 +61,10 @@ export interface TestBrowser {
   readonly date: number;
   /** Sets the device's date, as its user can. */
   setDate(date: number | Date): void;
+  /** Copies the browser's storage. With open tabs, the copy is what a crash at this moment would leave. */
+  backUp(): BrowserBackup;
+  /** Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open. */
+  restore(backup: BrowserBackup): void;
   /** The device sleeps until `wake`. Its pages, workers and monotonic clocks stop without notice, and its date goes on. */
   sleep(): Promise<void>;
   wake(): Promise<void>;
