@@ -1,3 +1,4 @@
+import type { Advice } from './advice.ts';
 import type { NoSchemas, Schemas } from './schemas.ts';
 import type { PathKind } from '../net/path.ts';
 import type { ClusterOptions } from './options.ts';
@@ -37,6 +38,8 @@ export interface GuestStatus {
   readonly code: GuestCode | null;
   /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
+  /** The one thing that the user can do about `message`. A guest never has to call anything. Null: there is no problem. */
+  readonly advice: Advice | null;
   /** The phase is `ready`. */
   readonly hasQuorum: boolean;
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';

@@ -1,16 +1,9 @@
 import type { Quorum } from '../../core/session/voting.ts';
 import type { MemberView, NodeStatus, Role } from '../../node/contract/contract.ts';
-import type { QuotaState } from '../../node/space/space.ts';
-import type { SignalingState } from '../net/signaling-client.ts';
-import {
-  awaitsSilentSibling,
-  describeOutage,
-  isEssential,
-  outageOf,
-  type Outage,
-  type Surroundings,
-} from './outage.ts';
-import { describeArrival, phaseOf, type MemberPhase } from '../supervisor/phase.ts';
+import type { Advice } from '../api/advice.ts';
+import { isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
+import { phaseOf } from '../supervisor/phase.ts';
+import { problemOf } from './problem.ts';
 
 /**
  * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
@@ -30,6 +23,8 @@ export interface ClusterStatus {
   readonly phase: Phase;
   /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
+  /** The one thing that this tab's user can do about `message`. Null: there is nothing to do. */
+  readonly advice: Advice | null;
   /** A leader can commit writes now. */
   readonly hasQuorum: boolean;
   /** Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`. */
@@ -84,6 +79,7 @@ export interface StatusSources extends Surroundings {
 export const CLOSED: ClusterStatus = {
   phase: 'closed',
   message: 'This cluster was closed.',
+  advice: null,
   hasQuorum: false,
   outage: null,
   isEssential: false,
@@ -109,9 +105,11 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const { isForked, isSuccessorOlder } = sources;
   const hasQuorum = phase === 'alone' || phase === 'ready';
   const successor = isSuccessorOlder ? OLDER_SUCCESSOR : SUCCESSOR;
+  const problem = problemOf(phase, outage, sources);
   return {
     phase: hasQuorum ? (sources.lacksTime ? 'joining' : 'ready') : phase,
-    message: hasSuccessor ? successor : messageFor(phase, outage, sources),
+    message: hasSuccessor ? successor : (problem?.message ?? null),
+    advice: problem?.advice ?? null,
     hasQuorum,
     outage,
     isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
@@ -138,90 +136,6 @@ function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly Cluster
   return all.map((member) => ({ ...member, kind: former.includes(member.id) ? 'voter' : 'learner' }));
 }
 
-const NO_CONNECTION =
-  'Another tab is there, but no connection to it comes about. The network may block connections between devices.';
-const SILENT_SIBLING =
-  'This tab waits for another tab of this browser, which does not respond. Switch to that tab once, or close it.';
-const PERMISSION = {
-  prompt: 'The browser asks whether this page may use the local network. Allow that to reach the other tabs.',
-  denied:
-    'The browser keeps this page from the local network. Allow that in the site’s settings to reach the other tabs.',
-};
-const OUTDATED = 'This page runs an older version of the app, and can run no actions. Reload it.';
 const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
 const OLDER_SUCCESSOR =
   'Too many tabs have left, and another tab has started anew from an older copy. It may lack changes that this tab has.';
-const FORKED =
-  'A tab has started anew, or a browser was restored or copied, so there are now two versions of the data. Changes in one do not reach the other.';
-const RENEWING =
-  'This tab replaces its copy of the data by that of another tab, because a browser was restored or copied.';
-
-function messageFor(phase: MemberPhase, outage: Outage | null, sources: StatusSources): string | null {
-  const { isSettled, status, stoppedReason, signaling, isLinked, permission, isForked } = sources;
-  if (phase === 'joining' || phase === 'no-quorum') {
-    if (status?.copies?.isOutdated === true) return RENEWING;
-    // The missing voters may be open, on the other side.
-    if (status?.copies?.isForked === true) return FORKED;
-    if (!isSettled) return null;
-    if (status !== null && awaitsSilentSibling(status, sources)) return SILENT_SIBLING;
-  }
-  const lost = signaling.state === 'lost' ? lossOf(signaling) : null;
-  const unconnected = permission
-    ? PERMISSION[permission]
-    : sources.failedConnections > 0
-      ? NO_CONNECTION
-      : null;
-  const arrival = status && describeArrival(status);
-  switch (phase) {
-    case 'starting':
-      return stoppedReason ?? 'This tab opens its storage.';
-    case 'joining':
-      if (arrival !== null) return `${arrival}.`;
-      if (typeof status?.joinRefusal === 'string') return `This tab cannot join yet. ${status.joinRefusal}`;
-      if (unconnected !== null) return unconnected;
-      if (isLinked) return whyNotAdded(sources);
-      return withReason('This tab looks for another tab of its cluster. At least one must be open.', lost);
-    case 'no-quorum':
-      return outage && withReason(describeOutage(outage), lost ?? unconnected);
-    case 'removed':
-      return 'This tab joins the cluster again as a new member.';
-    case 'stopped':
-      return stoppedReason;
-    case 'alone':
-    case 'ready':
-      return (
-        (status && spaceMessage(status)) ??
-        (isForked ? FORKED : null) ??
-        (sources.isOutdated ? OUTDATED : null) ??
-        sources.waitMessage ??
-        (lost === null ? unconnected : `Tabs of other devices cannot join now. ${lost}`)
-      );
-  }
-}
-
-function whyNotAdded(sources: StatusSources): string {
-  const outage = sources.status && outageOf(sources.status, sources);
-  if (outage?.cause === 'keeper-away') return describeOutage(outage);
-  return 'This tab waits until the others add it. Most of them must be open for that.';
-}
-
-function spaceMessage({ room = 'ample', fullMembers }: NodeStatus): string | null {
-  if (room === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[room];
-  return `The browser of tab ${fullMembers.join(', ')} has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
-}
-
-const QUOTA_MESSAGES = {
-  ample: null,
-  low: 'This browser has used most of the space that it allows this site. Delete data that is no longer needed, or free space on this device.',
-  short:
-    'This browser has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, or free space on this device.',
-} as const satisfies Record<QuotaState, string | null>;
-
-function lossOf({ refusal, detail }: Extract<SignalingState, { state: 'lost' }>): string {
-  const loss = refusal === 'full' ? 'This cluster is full' : 'The signaling server cannot be used';
-  return `${loss}: ${detail}.`;
-}
-
-function withReason(text: string, reason: string | null): string {
-  return reason === null ? text : `${text} ${reason}`;
-}

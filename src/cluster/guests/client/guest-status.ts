@@ -1,3 +1,4 @@
+import type { Problem } from '../../api/advice.ts';
 import type { GuestCode, GuestPhase, GuestStatus } from '../../api/guest-types.ts';
 import type { RefusalReason, RoomProblem } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
@@ -6,45 +7,61 @@ import type { Dialer } from './dialer.ts';
 const SETTLING_MS = 2000;
 
 /** Guests are not expected to know how the app works, so no message names a part of it. */
-export const PROBLEMS: Readonly<Record<GuestCode, { readonly phase: GuestPhase; readonly message: string }>> =
-  {
-    offline: {
-      phase: 'waiting',
-      message:
-        'This page cannot connect. Check your internet connection. If it works, tell the site’s owner.',
-    },
-    'no-host': { phase: 'waiting', message: 'No host has this room open. Waiting for one.' },
-    'host-silent': { phase: 'waiting', message: 'No host responds. Waiting for one.' },
-    'no-quorum': { phase: 'no-quorum', message: 'Too few of the hosts are here. Waiting for more.' },
-    full: {
-      phase: 'waiting',
-      message: 'The hosts serve as many guests as they can. Waiting for a free place.',
-    },
-    'no-path': { phase: 'waiting', message: 'No host can be reached from this network. Try another one.' },
-    version: {
-      phase: 'waiting',
-      message: 'This page and the hosts run different versions of the app. Reload it.',
-    },
-    'other-copy': {
-      phase: 'waiting',
-      message: 'The hosts have two different copies of this room. Waiting for a host that accepts this link.',
-    },
-    forked: {
-      phase: 'ready',
-      message:
-        'The hosts have two different copies of this room. Others may not see what you see or do here.',
-    },
-    'older-tabs': {
-      phase: 'ready',
-      message: 'The hosts run an older version of the app. One of them has to reload it.',
-    },
-    slow: { phase: 'ready', message: 'The host is busy, or the connection is slow. Please wait.' },
-    revoked: {
-      phase: 'revoked',
-      message: 'This invitation is no longer valid. Ask the host for a new link.',
-    },
-    removed: { phase: 'revoked', message: 'A host has removed you from this room.' },
-  };
+export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: GuestPhase }>> = {
+  offline: {
+    phase: 'waiting',
+    advice: 'follow-message',
+    message: 'This page cannot connect. Check your internet connection. If it works, tell the site’s owner.',
+  },
+  'no-host': { phase: 'waiting', advice: 'wait', message: 'No host has this room open. Waiting for one.' },
+  'host-silent': { phase: 'waiting', advice: 'wait', message: 'No host responds. Waiting for one.' },
+  'no-quorum': {
+    phase: 'no-quorum',
+    advice: 'wait',
+    message: 'Too few of the hosts are here. Waiting for more.',
+  },
+  full: {
+    phase: 'waiting',
+    advice: 'wait',
+    message: 'The hosts serve as many guests as they can. Waiting for a free place.',
+  },
+  'no-path': {
+    phase: 'waiting',
+    advice: 'follow-message',
+    message: 'No host can be reached from this network. Try another one.',
+  },
+  version: {
+    phase: 'waiting',
+    advice: 'reload',
+    message: 'This page and the hosts run different versions of the app. Reload it.',
+  },
+  'other-copy': {
+    phase: 'waiting',
+    advice: 'wait',
+    message: 'The hosts have two different copies of this room. Waiting for a host that accepts this link.',
+  },
+  forked: {
+    phase: 'ready',
+    advice: 'wait',
+    message: 'The hosts have two different copies of this room. Others may not see what you see or do here.',
+  },
+  'older-tabs': {
+    phase: 'ready',
+    advice: 'ask-owner',
+    message: 'The hosts run an older version of the app. One of them has to reload it.',
+  },
+  slow: {
+    phase: 'ready',
+    advice: 'wait',
+    message: 'The host is busy, or the connection is slow. Please wait.',
+  },
+  revoked: {
+    phase: 'revoked',
+    advice: 'ask-owner',
+    message: 'This invitation is no longer valid. Ask the host for a new link.',
+  },
+  removed: { phase: 'revoked', advice: 'ask-owner', message: 'A host has removed you from this room.' },
+};
 
 /** If members give different reasons, the first of this list is shown. */
 const REFUSALS: readonly (RefusalReason & GuestCode)[] = [
@@ -76,11 +93,14 @@ export function statusOf(facts: GuestFacts): GuestStatus {
   const { dialer, ending, invitation } = facts;
   const state = stateOf(facts);
   const isProblem = state !== 'joining' && state !== 'ready' && state !== 'closed';
-  const { phase, message } = isProblem ? PROBLEMS[state] : { phase: state, message: null };
+  const { phase, message, advice } = isProblem
+    ? PROBLEMS[state]
+    : { phase: state, message: null, advice: null };
   return {
     phase,
     code: isProblem ? state : null,
     message,
+    advice,
     hasQuorum: phase === 'ready',
     signaling: ending === null ? dialer.search.signaling : 'none',
     path: dialer.stream?.wire.path ?? null,
