@@ -21,7 +21,7 @@ export async function openGuest(options: unknown): Promise<unknown> {
   return open(options);
 }
 
-export type { Advice } from './api/advice.ts';
+export type { Advice } from './status/advice.ts';
 export { ClusterError } from './api/cluster-error.ts';
 export { isGuestLink } from './api/guest-link.ts';
 export { redactLinks } from './api/link-text.ts';

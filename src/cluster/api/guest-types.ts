@@ -1,4 +1,4 @@
-import type { Advice } from './advice.ts';
+import type { Advice } from '../status/advice.ts';
 import type { NoSchemas, Schemas } from './schemas.ts';
 import type { PathKind } from '../net/path.ts';
 import type { ClusterOptions } from './options.ts';

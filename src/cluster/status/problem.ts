@@ -1,6 +1,6 @@
 import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { QuotaState } from '../../node/space/space.ts';
-import type { Advice, Problem } from '../api/advice.ts';
+import type { Advice, Problem } from './advice.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
 import { describeArrival, type MemberPhase } from '../supervisor/phase.ts';
 import { RELOAD } from '../supervisor/platform.ts';

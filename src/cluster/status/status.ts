@@ -1,6 +1,6 @@
 import type { Quorum } from '../../core/session/voting.ts';
 import type { MemberView, NodeStatus, Role } from '../../node/contract/contract.ts';
-import type { Advice } from '../api/advice.ts';
+import type { Advice } from './advice.ts';
 import { isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
 import { phaseOf } from '../supervisor/phase.ts';
 import { problemOf } from './problem.ts';

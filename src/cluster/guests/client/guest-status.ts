@@ -1,4 +1,4 @@
-import type { Problem } from '../../api/advice.ts';
+import type { Problem } from '../../status/advice.ts';
 import type { GuestCode, GuestPhase, GuestStatus } from '../../api/guest-types.ts';
 import type { RefusalReason, RoomProblem } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
