@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { ROOT } from '../setup/setup.mjs';
+import { slimComlink, slimIdb } from './slim-dependencies.mjs';
 import { slimPeer } from './slim-peer.mjs';
 
 /** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
@@ -45,7 +46,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       platform: 'browser',
       transform: FOR_BROWSERS,
       checks: { pluginTimings: false },
-      plugins: [builtWorker(), opfsOnDemand(), slimPeer()],
+      plugins: [builtWorker(), opfsOnDemand(), slimPeer(), slimComlink(), slimIdb()],
       // The page imports some constants from the node's modules, and must not get their tables with them.
       treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
     });
@@ -55,6 +56,8 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       codeSplitting: false,
       sourcemap: true,
       minify: minify || minifyAll,
+      // These annotations only help a bundler to drop code, and a worker has none left to drop.
+      comments: { annotation: !minify },
     });
     await bundle.close();
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));

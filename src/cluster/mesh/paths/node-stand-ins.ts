@@ -48,9 +48,6 @@ function randomBytes(length: number): { toString(): string } {
 export const STAND_INS = {
   // `Connection` drops binary messages, so they need no conversion.
   buffer: { Buffer: { from: (data: ArrayBuffer): ArrayBuffer => data } },
-  debug: () => (): void => undefined,
-  // `Connection` reads only the message of an error.
-  'err-code': (error: Error): Error => error,
   'get-browser-rtc': (): object | null => (typeof RTCPeerConnection === 'undefined' ? null : globalThis),
   'queue-microtask': (task: () => void): void => queueMicrotask(task),
   randombytes: randomBytes,

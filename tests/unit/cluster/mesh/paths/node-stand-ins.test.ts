@@ -3,10 +3,13 @@ import { createRequire } from 'node:module';
 import { expect, it } from 'vitest';
 import { STAND_INS } from '../../../../../src/cluster/mesh/paths/node-stand-ins.ts';
 
-it('each module that simple-peer requires has a stand-in', () => {
+/** The build removes the calls of these modules. */
+const LEFT_OUT = ['debug', 'err-code'];
+
+it('each module that simple-peer requires has a stand-in, or is left out', () => {
   const source = readFileSync(createRequire(import.meta.url).resolve('simple-peer'), 'utf8');
   const required = Array.from(source.matchAll(/\brequire\('(.+?)'\)/g), ([, name]) => name);
-  expect(required.sort()).toEqual(Object.keys(STAND_INS));
+  expect(required.sort()).toEqual([...Object.keys(STAND_INS), ...LEFT_OUT].sort());
 });
 
 it('a stream calls its listeners in order, and those of `once` only once', () => {
