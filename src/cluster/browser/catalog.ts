@@ -1,61 +1,51 @@
-import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
 import type { Catalog, CatalogEntry } from '../supervisor/platform.ts';
-
-interface CatalogSchema extends DBSchema {
-  clusters: { key: string; value: CatalogEntry };
-}
-
-const VERSION = 1;
+import { resultOf, withStore, type StoreAddress } from './database.ts';
 
 /**
  * The clusters of one app that this browser knows. Their members have databases of their own. The lab uses the
  * catalogue without a name.
  */
 export class ClusterCatalog implements Catalog {
-  readonly #database: string;
+  readonly #address: StoreAddress;
   readonly #lock: string;
 
   constructor(app: string | null) {
-    this.#database = app === null ? 'tabraft' : `tabraft-app/${app}`;
+    const database = app === null ? 'tabraft' : `tabraft-app/${app}`;
+    this.#address = { database, store: 'clusters', keyPath: 'secret' };
     this.#lock = app === null ? 'tabraft/catalog' : `tabraft/catalog/${app}`;
   }
 
   async remember(secret: string): Promise<void> {
-    await this.#with((db) => put(db, secret));
+    await this.#put(secret);
   }
 
   /** On a full disk the cluster stays known, but does not become the most recent one. */
   async rememberKnown(secret: string): Promise<void> {
-    await this.#with(async (db) => {
-      if ((await db.get('clusters', secret)) === undefined) return;
-      await put(db, secret).catch((error: unknown) => {
-        if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
-      });
+    if ((await withStore(this.#address, 'readonly', (store) => entryIn(store, secret))) === undefined) return;
+    await this.#put(secret).catch((error: unknown) => {
+      if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
     });
   }
 
   async redirect(secret: string, successor: string): Promise<void> {
-    await this.#with(async (db) => {
-      await put(db, secret, { successor, isWhole: true });
-      await put(db, successor);
-    });
+    await this.#put(secret, { successor, isWhole: true });
+    await this.#put(successor);
   }
 
   async undoRedirect(secret: string): Promise<void> {
-    await this.#with(async (db) => {
-      const transaction = db.transaction('clusters', 'readwrite', { durability: 'strict' });
-      const known = await transaction.store.get(secret);
-      if (known?.successor !== undefined) await transaction.store.put({ secret, openedAt: known.openedAt });
-      await transaction.done;
+    await this.#write(async (store) => {
+      const known = await entryIn(store, secret);
+      if (known?.successor !== undefined) await resultOf(store.put({ secret, openedAt: known.openedAt }));
     });
   }
 
   async list(): Promise<CatalogEntry[]> {
-    return (await this.#with((db) => db.getAll('clusters'))).sort((a, b) => b.openedAt - a.openedAt);
+    const all: unknown = await withStore(this.#address, 'readonly', (store) => resultOf(store.getAll()));
+    return (all as CatalogEntry[]).sort((a, b) => b.openedAt - a.openedAt);
   }
 
   async forget(secret: string): Promise<void> {
-    await this.#with((db) => db.delete('clusters', secret));
+    await withStore(this.#address, 'readwrite', (store) => resultOf(store.delete(secret)));
   }
 
   async withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T> {
@@ -66,25 +56,18 @@ export class ClusterCatalog implements Catalog {
     return (await this.list()).find(({ successor }) => successor === undefined)?.secret ?? null;
   }
 
-  async #with<T>(use: (db: IDBPDatabase<CatalogSchema>) => Promise<T>): Promise<T> {
-    const db = await openDB<CatalogSchema>(this.#database, VERSION, {
-      upgrade: (created) => void created.createObjectStore('clusters', { keyPath: 'secret' }),
+  async #put(secret: string, more: Partial<CatalogEntry> = {}): Promise<void> {
+    await this.#write(async (store) => {
+      const known = await entryIn(store, secret);
+      await resultOf(store.put({ ...known, secret, openedAt: Date.now(), ...more }));
     });
-    try {
-      return await use(db);
-    } finally {
-      db.close();
-    }
+  }
+
+  async #write(change: (store: IDBObjectStore) => Promise<void>): Promise<void> {
+    await withStore(this.#address, 'readwrite', change, 'strict');
   }
 }
 
-async function put(
-  db: IDBPDatabase<CatalogSchema>,
-  secret: string,
-  more: Partial<CatalogEntry> = {},
-): Promise<void> {
-  const transaction = db.transaction('clusters', 'readwrite', { durability: 'strict' });
-  const known = await transaction.store.get(secret);
-  await transaction.store.put({ ...known, secret, openedAt: Date.now(), ...more });
-  await transaction.done;
+async function entryIn(store: IDBObjectStore, secret: string): Promise<CatalogEntry | undefined> {
+  return (await resultOf(store.get(secret))) as CatalogEntry | undefined;
 }
