@@ -22,7 +22,7 @@ export type { WebCrypto } from './net/web.ts';
 // The library's parts from which a platform builds that
 export { watchWorker } from './browser/node-worker.ts';
 export { guestNetworkOf } from './guests/network/guest-network.ts';
-export type { GuestKeys, GuestNetwork, MemberSearch, Wire } from './guests/network/network.ts';
+export type { GuestKeys, GuestNetwork, GuestSide, MemberSearch, Wire } from './guests/network/network.ts';
 export { Mesh, type MeshHandlers } from './mesh/mesh.ts';
 export { IceServers } from './net/ice-servers.ts';
 export type { PathKind } from './net/path.ts';

@@ -118,6 +118,7 @@ const NAMES = {
   createCluster: ['app', 'signaling', 'from', ...COMMON],
 };
 export type OpeningCall = keyof typeof NAMES;
+type MemberCall = OpeningCall | 'listClusters' | 'deleteCluster';
 const MAX_APP_LENGTH = 100;
 
 /**
@@ -127,7 +128,21 @@ const MAX_APP_LENGTH = 100;
 export function parseOptions<V>(
   options: unknown,
   base: string,
-  call: OpeningCall | 'listClusters' | 'deleteCluster' | 'openGuest' = 'openCluster',
+  call: MemberCall = 'openCluster',
+): ParsedOptions<V> {
+  return parseWith(options, base, call, parseInvitation);
+}
+
+/** A guest's link holds no secret of a cluster, and `parseGuestLink` reads it. */
+export function parseGuestOptions<V>(options: unknown, base: string): ParsedOptions<V> {
+  return parseWith(options, base, 'openGuest', () => null);
+}
+
+function parseWith<V>(
+  options: unknown,
+  base: string,
+  call: MemberCall | 'openGuest',
+  secretOf: typeof parseInvitation,
 ): ParsedOptions<V> {
   if (typeof options !== 'object' || options === null)
     throw new TypeError(`${call}: expected an object of options`);
@@ -144,7 +159,7 @@ export function parseOptions<V>(
   return {
     app: parseApp(app),
     signalingUrl: parseSignaling(signaling, base),
-    secret: call === 'openGuest' ? null : parseInvitation(invitation, roomId !== ''),
+    secret: secretOf(invitation, roomId !== ''),
     ...(roomId !== '' && { roomId }),
     iceServers: parseIceServers(iceServers),
     ...(relay !== undefined && relay !== null && { relay: parseBoolean('relay', relay) }),

@@ -10,12 +10,12 @@ import { onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import { openNetwork, warn } from './open-network.ts';
-import { parseOptions } from '../api/options.ts';
+import { parseGuestOptions } from '../api/options.ts';
 import { testHook } from './test-hook.ts';
 import { guestIdOf } from '../guests/protocol/grants.ts';
 import { parseGuestLink } from '../api/guest-link.ts';
 import { checkX25519 } from '../guests/network/guest-keys.ts';
-import { guestNetworkOf } from '../guests/network/guest-network.ts';
+import { guestSideOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import { CacheStore } from '../guests/cache/cache-store.ts';
 import { AppGuest } from '../guests/client/app-guest.ts';
@@ -29,7 +29,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const simulated = hook?.simulated;
   const missing = simulated ? null : findMissingPage();
   if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
-  const parsed = parseOptions<V>(options, simulated?.baseUrl ?? document.baseURI, 'openGuest');
+  const parsed = parseGuestOptions<V>(options, simulated?.baseUrl ?? document.baseURI);
   const { invitation } = options as { invitation?: unknown };
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
@@ -46,7 +46,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     tabStorage: hintStorage('sessionStorage', () => undefined),
     browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
   };
-  const given = simulated?.guestNetwork ?? guestNetworkOf(withEarlySocket(browserWeb));
+  const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.
   const secretKey = `tabraft/guest/${address}`;

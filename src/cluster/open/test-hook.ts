@@ -1,5 +1,5 @@
 import type { AppSetup } from '../app/app-cluster.ts';
-import type { GuestNetwork } from '../guests/network/network.ts';
+import type { GuestNetwork, GuestSide } from '../guests/network/network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import type { Platform } from '../supervisor/platform.ts';
 
@@ -19,7 +19,7 @@ export interface TestHook {
   /** Returns the setup with which a cluster is opened. `options` are those of the app. */
   adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
   /** Returns the network over which a guest connects. */
-  adjustGuestNetwork?(network: GuestNetwork, clock: Platform['clock']): GuestNetwork;
+  adjustGuestNetwork?(network: GuestSide, clock: Platform['clock']): GuestSide;
   /** Called with each new guest, before it connects. */
   adjustGuest?<V>(guest: Guest<V>, options: unknown): void;
 }

@@ -1,4 +1,4 @@
-import type { GuestNetwork, Wire } from '../../cluster/platform.ts';
+import type { GuestNetwork, GuestSide, Wire } from '../../cluster/platform.ts';
 import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
 import { judge } from '../../faults/rules.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -29,23 +29,31 @@ export class WireFaults {
 
   /** Returns a network whose wires obey the rules. */
   wrap(network: GuestNetwork, clock: Clock): GuestNetwork {
-    const faulty = (wire: Wire): Wire =>
-      new FaultyWire(wire, this.page, clock, (from) => this.#delayOfText(from));
     return {
-      digest: (text) => network.digest(text),
+      ...this.wrapGuestSide(network, clock),
       createGuestKeys: () => network.createGuestKeys(),
       listen: (guestKeys, options, onWire, onFailure) => {
         this.#introduce();
-        return network.listen(guestKeys, options, (wire) => onWire(faulty(wire)), onFailure);
+        return network.listen(guestKeys, options, (wire) => onWire(this.#faulty(wire, clock)), onFailure);
       },
+    };
+  }
+
+  wrapGuestSide(network: GuestSide, clock: Clock): GuestSide {
+    return {
+      digest: (text) => network.digest(text),
       search: (...given) => {
         this.#introduce();
         const search = network.search(...given);
         const dial = search.dial.bind(search);
-        search.dial = (host) => faulty(dial(host));
+        search.dial = (host) => this.#faulty(dial(host), clock);
         return search;
       },
     };
+  }
+
+  #faulty(wire: Wire, clock: Clock): Wire {
+    return new FaultyWire(wire, this.page, clock, (from) => this.#delayOfText(from));
   }
 
   #introduce(): void {

@@ -70,7 +70,7 @@ const hook: TestHook = {
       onCreated: (cluster, tab) => agent.attach(cluster, tab),
     };
   },
-  adjustGuestNetwork: (network, clock) => agent.wires.wrap(network, clock),
+  adjustGuestNetwork: (network, clock) => agent.wires.wrapGuestSide(network, clock),
   adjustGuest: (guest, options) => void agent.attachGuest(guest, options),
 };
 

@@ -63,7 +63,7 @@ export class InstrumentedTab extends SimTab {
     const { page, agent } = this.#load();
     return {
       ...super.hook(),
-      adjustGuestNetwork: (network, clock) => agent.wires.wrap(network, clock),
+      adjustGuestNetwork: (network, clock) => agent.wires.wrapGuestSide(network, clock),
       adjustGuest: (guest, options) => this.#guardGuest(page, guest, agent.attachGuest(guest, options)),
     };
   }

@@ -20,6 +20,9 @@ export interface GuestNetwork {
   search(address: string, options: GuestNetworkOptions, onChange: () => void): MemberSearch;
 }
 
+/** What a guest uses. Its bundle leaves out the code with which a member listens. */
+export type GuestSide = Pick<GuestNetwork, 'digest' | 'search'>;
+
 export interface WireListener {
   /** Also closes the wires. */
   close(): void;
