@@ -32,8 +32,7 @@ export {
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
 export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
 export { scopeId, type KeyScope } from '../node/contract/key-scope.ts';
-export { ScopeIndex } from '../node/contract/scope-index.ts';
-export { PredictedItems } from './data/reads/predicted-items.ts';
+export type { ScopeIndex } from '../node/contract/scope-index.ts';
 export type { Claim } from './data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/reads/mirror.ts';
 export type { ReadSet } from './data/transactions/read-set.ts';

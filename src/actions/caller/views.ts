@@ -1,12 +1,11 @@
-import {
-  PredictedItems,
+import type {
+  ClusterError,
+  GuestSeam,
+  KeyScope,
+  MemberSeam,
   ScopeIndex,
-  type ClusterError,
-  type GuestSeam,
-  type KeyScope,
-  type MemberSeam,
-  type ViewParts,
-  type Write,
+  ViewParts,
+  Write,
 } from '../../cluster/addon.ts';
 import type { LiveOptions } from '../../cluster/index.ts';
 import type { ActionContext } from '../common/context.ts';
@@ -21,7 +20,6 @@ const MAX_GUEST_VIEWS = 64;
 const CLOSING_MS = 50;
 
 interface OpenView extends ViewParts {
-  readonly items: PredictedItems;
   /** Null: the view predicts only actions. */
   readonly pendingWrites: MemberSeam['pendingWrites'] | null;
   stopListening: (() => void) | undefined;
@@ -36,7 +34,7 @@ interface OpenView extends ViewParts {
 export class ActionViews {
   readonly confirmation: MirrorConfirmation;
   readonly #open = new Set<OpenView>();
-  readonly #index = new ScopeIndex<OpenView>();
+  readonly #index: ScopeIndex<OpenView>;
   /** The views that have a touched key, or are not confirmed yet. A refresh visits no others. */
   readonly #unsettled = new Set<OpenView>();
   readonly #predictor: Predictor;
@@ -58,6 +56,7 @@ export class ActionViews {
     /** The further scopes that the mirror always has. */
     private readonly fixedScopes: readonly KeyScope[],
   ) {
+    this.#index = context.seam.createScopeIndex();
     this.#predictor = new Predictor(context, () => this.updateScopes());
     this.confirmation = new MirrorConfirmation(context, () => void this.refresh('confirmed'));
   }
@@ -70,7 +69,6 @@ export class ActionViews {
     const { scope } = parts;
     const view: OpenView = {
       ...parts,
-      items: new PredictedItems(),
       pendingWrites: options.predict === true && seam.kind === 'member' ? seam.pendingWrites : null,
       stopListening: undefined,
       round: Infinity,

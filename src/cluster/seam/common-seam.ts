@@ -1,8 +1,10 @@
 import { checkValue } from '../../base/text-checks.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
+import { ScopeIndex } from '../../node/contract/scope-index.ts';
 import { toJson } from '../api/to-json.ts';
 import { liveScopeOf } from '../data/reads/live.ts';
 import { Mirror } from '../data/reads/mirror.ts';
+import { PredictedItems } from '../data/reads/predicted-items.ts';
 import type { ReadableData } from '../data/reads/readable-data.ts';
 import { ViewEntries } from '../data/reads/view-entries.ts';
 import { createViewStore } from '../data/reads/view-store.ts';
@@ -48,11 +50,13 @@ export function createCommonSeam(
       const entries = new ViewEntries(data);
       return {
         scope: liveScopeOf(data, options),
+        items: new PredictedItems(),
         entries,
         decode: (items) => entries.replace(items),
         ...createViewStore(clock),
       };
     },
+    createScopeIndex: () => new ScopeIndex(),
 
     layer: (below, writes) => new Layer(below, writes),
     openScope: (source) => openScope(data, source),

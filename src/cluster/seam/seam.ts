@@ -9,6 +9,7 @@ import type { KeyRange } from '../../core/kv/range.ts';
 import type { WatchScope } from '../../node/contract/contract.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { KeyScope } from '../../node/contract/key-scope.ts';
+import type { ScopeIndex } from '../../node/contract/scope-index.ts';
 import type { ClusterError } from '../api/cluster-error.ts';
 import type {
   LiveOptions,
@@ -19,6 +20,7 @@ import type {
 } from '../api/types.ts';
 import type { Claim } from '../data/calls/claims.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
+import type { PredictedItems } from '../data/reads/predicted-items.ts';
 import type { ViewCache } from '../data/reads/view-cache.ts';
 import type { ViewEntries } from '../data/reads/view-entries.ts';
 import type { ViewStore } from '../data/reads/view-store.ts';
@@ -35,7 +37,7 @@ import type { PageLimits } from '../supervisor/page-limits.ts';
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
 /** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
-export const SEAM_ADDITIONS = 3;
+export const SEAM_ADDITIONS = 4;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -70,6 +72,8 @@ export interface CommonSeam {
   untilShown(revision: number, deadline?: number, keys?: readonly string[]): Promise<void>;
   /** The parts of a live view. Throws for an invalid scope. */
   createView(options: LiveOptions): ViewParts;
+  /** An empty index, which finds the views of a key. */
+  createScopeIndex<T>(): ScopeIndex<T>;
 
   /** Puts uncommitted writes on top of a source. */
   layer(below: Source, writes?: Map<string, Write>): Layer;
@@ -83,6 +87,7 @@ export interface CommonSeam {
 
 export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>> {
   readonly scope: KeyScope;
+  readonly items: PredictedItems;
   readonly entries: ViewEntries<unknown>;
   /** The add-on of release 0.4.0 gives all items each time. */
   decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
