@@ -1,4 +1,4 @@
-import * as v from 'valibot';
+import * as v from './schema.ts';
 
 /**
  * Defines the messages between the signaling server and its clients: JSON text frames over a WebSocket at
@@ -142,23 +142,19 @@ export function parseServerMessage(text: string): Parsed<ServerMessage> {
   return parse(ServerMessageSchema, text);
 }
 
-function parse<Schema extends typeof ClientMessageSchema | typeof ServerMessageSchema>(
-  schema: Schema,
-  text: string,
-): Parsed<v.InferOutput<Schema>> {
+type Options = (typeof ClientMessageSchema | typeof ServerMessageSchema)['options'];
+
+function parse<M>(schema: v.Schema<M> & { options: Options }, text: string): Parsed<M> {
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch {
     return { ok: false, isUnknown: false, reason: 'not JSON' };
   }
-  const result = v.safeParse(schema, json, { abortEarly: true });
+  const result = v.safeParse(schema, json);
   if (result.success) return { ok: true, message: result.output };
   const type = typeof json === 'object' && json !== null && 'type' in json ? json.type : null;
   const types: readonly unknown[] = schema.options.map(({ entries }) => entries.type.literal);
   const isUnknown = typeof type === 'string' && !types.includes(type);
-  const [issue] = result.issues;
-  const path = v.getDotPath(issue);
-  const reason = path === null ? issue.message : `${path}: ${issue.message}`;
-  return { ok: false, isUnknown, reason: reason.slice(0, MAX_REASON_CHARS) };
+  return { ok: false, isUnknown, reason: result.reason.slice(0, MAX_REASON_CHARS) };
 }

@@ -1,4 +1,4 @@
-import * as v from 'valibot';
+import * as v from '../../../signaling/protocol/schema.ts';
 import { DEPARTURE_INTENTS } from '../../runtime/departures/placement.ts';
 import { Id, MAX_PAGES } from '../mesh/messages/messages.ts';
 import type { PageMesh } from './platform.ts';

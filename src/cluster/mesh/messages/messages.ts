@@ -1,5 +1,5 @@
 import type { SignalData } from 'simple-peer';
-import * as v from 'valibot';
+import * as v from '../../../../signaling/protocol/schema.ts';
 import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import type { Capabilities } from '../../../node/contract/contract.ts';
 import { FRAME_VERSIONS } from '../../../transport/framing.ts';
@@ -9,7 +9,8 @@ import { FRAME_VERSIONS } from '../../../transport/framing.ts';
  * cluster's secret can send them. They are still parsed, because another tab may run another version or have a bug.
  */
 
-export const Id = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{16,64}$/));
+export const ID_PATTERN = /^[A-Za-z0-9_-]{16,64}$/;
+export const Id = v.pipe(v.string(), v.regex(ID_PATTERN));
 const Payload = v.pipe(v.string(), v.maxLength(48 * 1024));
 
 const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
@@ -85,7 +86,7 @@ const ControlSchema = v.variant('type', [
     unheard: v.exactOptional(v.pipe(v.array(Id), v.maxLength(MAX_PAGES))),
   }),
   /** A message between two pages that are connected only through a third one. */
-  v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
+  v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.looseRecord() }),
   /** The last message over a path that another one has replaced. */
   v.object({ type: v.literal('moved') }),
   /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
@@ -144,7 +145,7 @@ const SignalSchema = v.variant('type', [
   /** The side that does not dial asks the other one to dial. */
   v.object({ type: v.literal('dial-me') }),
   /** The last message of a page that leaves (`last-words.ts`). */
-  v.object({ type: v.literal('last-words'), message: v.record(v.string(), v.unknown()) }),
+  v.object({ type: v.literal('last-words'), message: v.looseRecord() }),
 ]);
 export type SignalMessage = v.InferOutput<typeof SignalSchema>;
 

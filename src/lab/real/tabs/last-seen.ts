@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Id } from '../../../cluster/lab.ts';
+import { Id } from './id.ts';
 import type { BriefEntry } from '../../node/contract.ts';
 import { stopped, type LiveNode } from '../../model/view.ts';
 import { BriefEntrySchema, LiveNodeSchema, Time } from './messages.ts';

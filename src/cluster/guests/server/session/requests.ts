@@ -3,7 +3,7 @@
  * and fields that the member sets itself are dropped.
  */
 
-import * as v from 'valibot';
+import * as v from '../../../../../signaling/protocol/schema.ts';
 import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
 import { decodePacket } from '../../../topics/channel-packet.ts';
 import {
