@@ -10,8 +10,13 @@ import {
 } from '../cluster/addon.ts';
 import { ActionCaller } from './caller/caller.ts';
 import { ActionViews } from './caller/views.ts';
-import { TICK_MS, type ActionContext, type AnyActionsOptions } from './common/context.ts';
-import { OLDER_MEMBERS } from './common/errors.ts';
+import {
+  describeOlderMembers,
+  reviewVersion,
+  TICK_MS,
+  type ActionContext,
+  type AnyActionsOptions,
+} from './common/context.ts';
 
 /** Besides its own receipt, a guest may read only these keys of actions. */
 const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
@@ -62,7 +67,9 @@ export class GuestRuntime implements ActionContext {
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     this.views.confirmation.retry();
     this.caller.recentRevision.renew();
-    if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', OLDER_MEMBERS);
+    // A later `withActions` may have changed this tab's version.
+    reviewVersion(this);
+    if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', describeOlderMembers(this));
     if (this.caller.pending.size > 0) this.caller.ask();
   }
 

@@ -14,6 +14,7 @@ import {
 import { ActionCaller } from './caller/caller.ts';
 import { ActionViews } from './caller/views.ts';
 import {
+  describeOlderMembers,
   executorOf,
   isExecutor,
   standingOf,
@@ -22,7 +23,7 @@ import {
   type AnyActionsOptions,
   type MemberContext,
 } from './common/context.ts';
-import { failed, OLDER_MEMBERS, storedError } from './common/errors.ts';
+import { failed, storedError } from './common/errors.ts';
 import type { ExecutorRecord } from './common/stored-state.ts';
 import { TimerIndex } from './common/timers.ts';
 import { diagnoseActions } from './diagnosis.ts';
@@ -102,7 +103,7 @@ export class MemberRuntime implements MemberContext {
     }
     this.seam.send(page, GUEST_RESPONSE_TOPIC, {
       opening: request.opening,
-      error: storedError(failed('older-tabs', OLDER_MEMBERS)),
+      error: storedError(failed('older-tabs', describeOlderMembers(this))),
     } satisfies ExecutorResponse);
   }
 

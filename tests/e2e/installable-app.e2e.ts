@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -19,6 +19,7 @@ import { show } from './support/window.ts';
 declare global {
   /** Runs an action. Returns the number of its runs so far, or the error's code. */
   var countUp: () => Promise<number | string>;
+  var statusMessage: () => string | null;
 }
 
 const PAGE = `<!doctype html><title>An app</title><h1></h1>
@@ -39,6 +40,7 @@ async function count(tx) {
 const cluster = await openCluster({ app: 'installable', signaling: '/signaling' });
 const rules = withActions(cluster, { version: ${version}, actions: { count } });
 window.countUp = () => rules.run('count').catch((error) => error.code);
+window.statusMessage = () => cluster.status.message;
 await cluster.ready();
 document.querySelector('h1').textContent = 'Version ${version}';`;
 
@@ -47,6 +49,8 @@ interface Host {
   readonly url: string;
   /** Builds the app as the recipe says, in place of the last build. */
   deploy(version: number): Promise<void>;
+  /** Makes later builds' service workers wait until all tabs have closed, as most do. */
+  removeSkipWaiting(): Promise<void>;
   /** Served in place of the build's HTML, as by a server that a deploy has not reached yet. */
   stalePage: string | null;
   stop(): Promise<void>;
@@ -77,6 +81,10 @@ const test = base.extend<{ host: Host }>({
         await writeFile(join(root, 'main.js'), scriptOf(version));
         await build({ root, configFile: false, logLevel: 'error' });
         expect(await runNode(['build-sw.js'], process.env, '', root)).toMatchObject({ status: 0, err: '' });
+      },
+      async removeSkipWaiting() {
+        const code = await readFile(join(root, 'sw.js'), 'utf8');
+        await writeFile(join(root, 'sw.js'), code.replace('await self.skipWaiting();', ''));
       },
       async stop() {
         await signaling.close();
@@ -178,4 +186,51 @@ test('two tabs of an installable app get a deploy, and then start offline', asyn
     await expectVersion(page, 2);
     expect(await countIn(page)).toBe(4);
   });
+});
+
+test('behind a service worker that waits, the status gives the advice that helps', async ({
+  context,
+  host,
+}) => {
+  await host.removeSkipWaiting();
+  await host.deploy(1);
+  const page = await context.newPage();
+  const expectAdvice = (text: RegExp) =>
+    expect.poll(() => page.evaluate(() => statusMessage())).toMatch(text);
+  await page.goto(host.url);
+  await expectVersion(page, 1);
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  await host.deploy(2);
+  expect(await tryToInstall(page)).toBe('installed');
+
+  // This tab gets the new build from the server, as another device would.
+  const other = await context.newPage();
+  const session = await context.newCDPSession(other);
+  await session.send('Network.enable');
+  await session.send('Network.setBypassServiceWorker', { bypass: true });
+  await session.send('Network.setCacheDisabled', { cacheDisabled: true });
+  await other.goto(host.url);
+  await expectVersion(other, 2);
+  expect(await countIn(other)).toBe(1);
+  await expectAdvice(/Reload it/);
+
+  await page.reload();
+  await expectVersion(page, 1);
+  await expectAdvice(/actions\. Close all tabs of this site/);
+
+  const next = await context.newPage();
+  const workers = await context.newCDPSession(next);
+  const isReplaced = new Promise<void>((resolve) => {
+    workers.on('ServiceWorker.workerVersionUpdated', ({ versions }) => {
+      if (versions.some(({ status }) => status === 'redundant')) resolve();
+    });
+  });
+  await workers.send('ServiceWorker.enable');
+  await other.close();
+  await page.close();
+  await isReplaced;
+  await next.goto(host.url);
+  await expectVersion(next, 2);
+  expect(await countIn(next)).toBe(2);
+  expect(await next.evaluate(() => statusMessage())).toBeNull();
 });

@@ -10,8 +10,15 @@ import {
   type ExecutorResponse,
 } from '../../cluster/addon.ts';
 import type { ErrorCode } from '../../cluster/index.ts';
-import { executorOf, standingOf, timeOf, type ActionContext } from '../common/context.ts';
-import { failed, OLDER_MEMBERS, restoredError } from '../common/errors.ts';
+import {
+  describeOlderMembers,
+  executorOf,
+  reviewVersion,
+  standingOf,
+  timeOf,
+  type ActionContext,
+} from '../common/context.ts';
+import { failed, restoredError } from '../common/errors.ts';
 import { invocationOf } from '../common/invocation.ts';
 import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
 import type { PendingCall } from './pending-call.ts';
@@ -21,7 +28,6 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 /** A call may have blocked its executor's page by an endless loop. So it goes to no more than this many. */
 const MAX_EXECUTORS = 4;
 
-const OUTDATED = 'This page runs an older version of the app. Reload it.';
 const IN_DOUBT =
   'This tab was away for so long that the cluster has forgotten whether the action was executed.';
 const RESTORED = 'The room was restored from a backup, which does not say whether the action was executed.';
@@ -90,7 +96,8 @@ export class ActionCaller {
     const executor = executorOf(context);
     // This goes first, because `outdated` says that a call has had no effect.
     this.#failInDoubt(executor?.collected ?? 0);
-    if (standingOf(context) === 'outdated') this.fail('outdated', OUTDATED);
+    const outdated = reviewVersion(context);
+    if (outdated !== null) this.fail('outdated', outdated);
     const isReplaced = (executor?.page ?? null) !== this.#executorPage;
     if (isReplaced) this.#switchTo(executor);
     // A call that has ended makes room in the window.
@@ -139,7 +146,8 @@ export class ActionCaller {
     const { seam } = this.context;
     const refusal = seam.failure() ?? this.#refusalOfGuest(action);
     if (refusal !== null) throw refusal;
-    if (standingOf(this.context) === 'outdated') throw failed('outdated', OUTDATED);
+    const outdated = reviewVersion(this.context);
+    if (outdated !== null) throw failed('outdated', outdated);
     const maxCalls = Math.min(seam.limits.pendingCalls, seam.kind === 'guest' ? MAX_GUEST_CALLS : Infinity);
     if (this.pending.size >= maxCalls)
       throw failed('overloaded', `This tab has ${maxCalls} pending actions.`);
@@ -153,9 +161,9 @@ export class ActionCaller {
     if (refusal !== null) return refusal;
     // A member with a newer version becomes the executor. A guest cannot.
     const isNewer = mirror.items.has(VERSION_KEY) && standingOf(this.context) === 'newer';
-    // An outdated guest has to reload in any case, and is told that.
+    // An outdated guest needs new code in any case, and is told that.
     const isStalled = seam.lacksExecutor() && standingOf(this.context) === 'current';
-    return isNewer || isStalled ? failed('older-tabs', OLDER_MEMBERS) : null;
+    return isNewer || isStalled ? failed('older-tabs', describeOlderMembers(this.context)) : null;
   }
 
   /** A guest may call before it knows its rights. Nothing was sent then, so the remaining calls can get new numbers. */

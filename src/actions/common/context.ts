@@ -46,6 +46,17 @@ export function standingOf({ mirror, options }: ActionContext): VersionStanding 
   return options.version < executed ? 'outdated' : 'newer';
 }
 
+/** Why this tab can call no action, and what helps. Null: it is not outdated. The status learns the same by this call. */
+export function reviewVersion(context: ActionContext): string | null {
+  const highest = versionIn(context.mirror.items.get(VERSION_KEY));
+  const remedy = context.seam.noteVersion(highest, standingOf(context) === 'outdated');
+  return remedy && `This page runs an older version of the app. ${remedy}`;
+}
+
+export function describeOlderMembers({ seam }: ActionContext): string {
+  return `The members run an older version of the app. ${seam.remedyForMembers()}`;
+}
+
 /** Null: no page has executed yet, or the mirror has not loaded. */
 export function executorOf({ mirror }: ActionContext): ExecutorRecord | null {
   return executorIn(mirror.items.get(EXECUTOR_KEY));

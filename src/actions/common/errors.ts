@@ -3,8 +3,6 @@ import type { ErrorCode } from '../../cluster/index.ts';
 
 const MAX_TEXT_LENGTH = 2000;
 
-export const OLDER_MEMBERS = 'The members run an older version of the app. One of them has to reload it.';
-
 export function failed(code: ErrorCode, message: string): ClusterError {
   return new ClusterError(code, 'failed', message);
 }

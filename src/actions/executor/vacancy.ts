@@ -1,5 +1,5 @@
 import type { ActionsHealth } from '../../cluster/addon.ts';
-import { executorOf, standingOf, TICK_MS, type MemberContext } from '../common/context.ts';
+import { executorOf, reviewVersion, standingOf, TICK_MS, type MemberContext } from '../common/context.ts';
 
 /** A member with the current version takes over within this time once it hears that somebody waits. Its commit takes longer. */
 const TAKEOVER_MS = 3 * TICK_MS;
@@ -37,6 +37,7 @@ export class ExecutorVacancy {
   }
 
   report(): void {
+    reviewVersion(this.context);
     this.context.seam.setHealth(this.health);
   }
 }

@@ -322,6 +322,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const problems: RoomProblem[] = [];
     if (isForked) problems.push('forked');
     if (this.actionsReport.health === 'no-executor') problems.push('older-tabs');
+    if (this.actionsReport.remedy?.advice === 'ask-owner') problems.push('needs-deploy');
     return problems;
   }
 
@@ -371,7 +372,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       isLinked: peers.some(({ state }) => state === 'connected'),
       permission: missingPermission(peers),
       lacksTime: !this.identity.clock.isSet,
-      isOutdated: this.actionsReport.health !== 'current',
+      outdated: this.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });
   }

@@ -9,6 +9,7 @@ import type { MemberTab } from '../member/cluster-tab.ts';
 import { GUESTS_WAIT_TOPIC } from '../seam/action-protocol.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
+import { remedyFor, remedyForHosts } from '../status/remedy.ts';
 import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -26,7 +27,7 @@ export function createMemberSeam<V>(
   report: ActionsReport,
 ): MemberSeam {
   const { data, topics, listeners, supervisor } = tab;
-  const { platform } = tab.setup;
+  const { platform, app } = tab.setup;
   const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
   return {
     ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
@@ -67,6 +68,12 @@ export function createMemberSeam<V>(
     routeGuestCalls: (executor) => guests.calls.routeTo(executor),
     askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
 
+    noteVersion(highest, isOutdated) {
+      const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
+      report.setRemedy(remedy);
+      return remedy?.text ?? null;
+    },
+    remedyForMembers: () => remedyForHosts(report.remedy?.advice === 'ask-owner').text,
     setHealth: (health) => report.setHealth(health),
     onDiagnose(diagnose) {
       report.diagnose = diagnose;

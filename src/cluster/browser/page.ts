@@ -16,6 +16,15 @@ export function onPageEvent(listener: (event: PageEvent) => void): () => void {
   return () => listening.abort();
 }
 
+export function hasServiceWorker(): boolean {
+  try {
+    return navigator.serviceWorker.controller !== null;
+  } catch {
+    // Some private windows have no service workers, and a sandboxed frame may not ask.
+    return false;
+  }
+}
+
 /** iOS suspends a hidden page without a `freeze` event. No feature shows that, so this looks at the device. */
 function suspendsHiddenPages(): boolean {
   if ('onfreeze' in document) return false;

@@ -9,7 +9,7 @@ import { announceDeletion, onDeletion } from './deletion-notices.ts';
 import { erase } from './deletion.ts';
 import { hintStorage } from './hint-storage.ts';
 import { browserMeshWeb } from './mesh-web.ts';
-import { onPageEvent } from './page.ts';
+import { hasServiceWorker, onPageEvent } from './page.ts';
 import { claimSelfId } from './self-ids.ts';
 import { usedKeys } from './used-keys.ts';
 
@@ -38,6 +38,7 @@ export function browserPlatform(
     tabStorage: hintStorage('sessionStorage', warn),
     browserStorage: hintStorage('localStorage', warn),
     usedKeys,
+    hasServiceWorker,
     announceDeletion,
     onDeletion,
     erase,

@@ -6,7 +6,7 @@ import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
 import { withEarlySocket } from '../browser/early-socket.ts';
 import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
 import { forgetTakenLink, onLinkOpened } from '../api/taken-link.ts';
-import { onPageEvent } from '../browser/page.ts';
+import { hasServiceWorker, onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import { openNetwork, warn } from './open-network.ts';
@@ -41,6 +41,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     limits: PAGE_LIMITS,
     createSecret: createId,
     onPageEvent,
+    hasServiceWorker,
     announceDeletion,
     onDeletion,
     tabStorage: hintStorage('sessionStorage', () => undefined),

@@ -28,7 +28,7 @@ const ALL_KEYS = [{ prefix: '' }, { prefix: RESERVED }];
 export function createCommonSeam(
   { data, topics, sharedClock }: TabParts<ReadableData<unknown>>,
   { clock, limits }: Pick<CommonSeam, 'clock' | 'limits'>,
-): CommonSeam {
+): Omit<CommonSeam, 'noteVersion' | 'remedyForMembers'> {
   const { valueBytes } = data.deps.config.limits;
   return {
     additions: SEAM_ADDITIONS,

@@ -53,6 +53,13 @@ export interface CommonSeam {
   failure(): ClusterError | null;
   /** Lets the status explain a call that waits long for the executor. Call the result when the wait has ended. */
   beginWait(): () => void;
+  /**
+   * Tells the status the highest version that has executed, and whether this page has a lower one. Returns what helps then, as
+   * sentences for the user. Null: the page is not outdated.
+   */
+  noteVersion(highest: number, isOutdated: boolean): string | null;
+  /** What helps if the members are too old for a guest, as sentences for the guest's user. */
+  remedyForMembers(): string;
 
   /** The id of this page. Null: it has no connections now. */
   page(): string | null;

@@ -18,10 +18,7 @@ const PERMISSION = {
   denied:
     'The browser keeps this page from the local network. Allow that in the site’s settings to reach the other tabs.',
 };
-const OUTDATED: Problem = {
-  message: 'This page runs an older version of the app, and can run no actions. Reload it.',
-  advice: 'reload',
-};
+const OUTDATED = 'This page runs an older version of the app, and can run no actions.';
 const FORKED =
   'A tab has started anew, or a browser was restored or copied, so there are now two versions of the data. Changes in one do not reach the other.';
 const RENEWING =
@@ -88,11 +85,11 @@ function duringOutage(outage: Outage, sources: StatusSources): Problem {
 }
 
 function whileReady(sources: StatusSources): Problem | null {
-  const { status, waitMessage } = sources;
+  const { status, outdated, waitMessage } = sources;
   const space = status && spaceMessage(status);
   if (space !== null) return follow(space);
   if (sources.isForked) return wait(FORKED);
-  if (sources.isOutdated) return OUTDATED;
+  if (outdated !== null) return { message: `${OUTDATED} ${outdated.text}`, advice: outdated.advice };
   if (waitMessage !== null) return wait(waitMessage);
   const lost = lossOf(sources.signaling);
   if (lost !== null) return wait(`Tabs of other devices cannot join now. ${lost}`);

@@ -4,6 +4,7 @@ import type { Advice } from './advice.ts';
 import { isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
 import { phaseOf } from '../supervisor/phase.ts';
 import { problemOf } from './problem.ts';
+import type { Remedy } from './remedy.ts';
 
 /**
  * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
@@ -70,8 +71,8 @@ export interface StatusSources extends Surroundings {
   readonly permission: 'prompt' | 'denied' | null;
   /** The tab does not know the cluster's time yet. */
   readonly lacksTime: boolean;
-  /** A higher version of the app's actions has executed. */
-  readonly isOutdated: boolean;
+  /** A higher version of the app's actions has executed, and this helps. Null: none has. */
+  readonly outdated: Remedy | null;
   /** Why a call has waited for long. */
   readonly waitMessage: string | null;
 }

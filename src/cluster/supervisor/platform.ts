@@ -28,6 +28,8 @@ export interface Platform {
   /** Shared by all tabs of this browser. */
   readonly browserStorage: HintStorage;
   readonly usedKeys: UsedKeys;
+  /** A service worker controls the page, so a reload may bring the same code again. */
+  hasServiceWorker(): boolean;
   /** Tells all pages of this browser, this one included, that a cluster or a guest is being deleted. */
   announceDeletion(id: string): void;
   /** Returns a function that removes the listener. */

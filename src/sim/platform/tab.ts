@@ -298,6 +298,7 @@ export class SimTab {
       tabStorage: hintStorage(this.#sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
       usedKeys: this.#usedKeys,
+      hasServiceWorker: () => browser.hasServiceWorker,
       announceDeletion: (clusterId) => {
         for (const [listener, thread] of browser.deletionListeners)
           thread.after(1, () => listener(clusterId));

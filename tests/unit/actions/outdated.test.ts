@@ -55,7 +55,7 @@ describe('a member with outdated actions', () => {
       laptop.tab.browser.epochMs += 24 * 3_600_000;
       const cached = await openWith(tabs, OLD, laptop.tab);
       await tabs.sleep(10_000);
-      expect(cached.cluster.status).toMatchObject(RELOAD);
+      expect(cached.cluster.status.message).toMatch(/older version.*A reload has not helped/);
       await expect(run('add', 'n')).rejects.toMatchObject(REFUSED);
 
       laptop.tab.closeWithGoodbye();

@@ -5,6 +5,7 @@ import type * as T from '../../api/types.ts';
 import { createLiveView } from '../../data/reads/live.ts';
 import type { ReadDeps } from '../../data/reads/readable-data.ts';
 import { createCommonSeam, TAB_PARTS, type TabParts } from '../../seam/common-seam.ts';
+import { remedyFor, remedyForHosts, type Remedy, type RemedyPlatform } from '../../status/remedy.ts';
 import { SEAM, type GuestSeam } from '../../seam/seam.ts';
 import { nextChange } from '../../status/next-change.ts';
 import type { Platform } from '../../supervisor/platform.ts';
@@ -32,10 +33,9 @@ import { PROBLEMS, statusOf, type GuestEnding } from './guest-status.ts';
 import { GuestTopics, MEMBER } from './guest-topics.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
-  readonly platform: Pick<
-    Platform,
-    'clock' | 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'
-  >;
+  readonly platform: RemedyPlatform &
+    Pick<Platform, 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'>;
+  readonly app: string;
   readonly grant: Grant;
   /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
   readonly token: string;
@@ -62,6 +62,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   #ending: GuestEnding | null = null;
   /** As the last member has reported them. */
   #problems: readonly RoomProblem[] = [];
+  /** Null: the guest's actions are not outdated. */
+  #outdated: Remedy | null = null;
   /** Null: no member has welcomed the guest yet. */
   #lastWelcome: Welcome | null = null;
   /** As `tabOf` names it. */
@@ -207,7 +209,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     void this.close();
   }
 
-  #createSeam({ platform }: GuestSetup<V>): GuestSeam {
+  #createSeam({ platform, app }: GuestSetup<V>): GuestSeam {
     return {
       ...createCommonSeam(this[TAB_PARTS], platform),
       kind: 'guest',
@@ -216,6 +218,14 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       invitation: () => (this.#terms === null ? null : { id: this.#terms.id, label: this.#terms.label }),
       refusal: (want) => this.#data.permit?.refusal(want) ?? null,
       lacksExecutor: () => this.#dialer.stream !== null && this.#problems.includes('older-tabs'),
+      remedyForMembers: () => remedyForHosts(this.#problems.includes('needs-deploy')).text,
+      noteVersion: (highest, isOutdated) => {
+        const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
+        // The add-on is in the middle of its work, and the app's listeners may make new calls.
+        if (remedy !== this.#outdated) this.#clock.soon(() => this.#onChange());
+        this.#outdated = remedy;
+        return remedy?.text ?? null;
+      },
       onWelcome: (listener) => void this.#welcomeListeners.add(listener),
     };
   }
@@ -269,12 +279,17 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   #buildStatus(): GuestStatus {
+    const { platform, app } = this.#setup;
     return statusOf({
       dialer: this.#dialer,
       now: this.#clock.now(),
       ending: this.#ending,
       isSlow: this.#data.waits.awaited !== null,
       problems: this.#problems,
+      outdated: this.#outdated,
+      // A refusal does not name the member's protocol, so it counts as the next one.
+      remedyForProtocol: () =>
+        remedyFor(platform, `protocol/${app}`, { highest: GUEST_PROTOCOL + 1, isOutdated: true }),
       invitation: this.#terms ?? this.#cache?.terms ?? null,
     });
   }

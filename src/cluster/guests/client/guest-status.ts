@@ -1,5 +1,6 @@
 import type { Problem } from '../../status/advice.ts';
 import type { GuestCode, GuestPhase, GuestStatus } from '../../api/guest-types.ts';
+import { remedyForHosts, type Remedy } from '../../status/remedy.ts';
 import type { RefusalReason, RoomProblem } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
 
@@ -33,7 +34,7 @@ export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: Gu
   version: {
     phase: 'waiting',
     advice: 'reload',
-    message: 'This page and the hosts run different versions of the app. Reload it.',
+    message: 'This page and the hosts run different versions of the app.',
   },
   'other-copy': {
     phase: 'waiting',
@@ -45,11 +46,7 @@ export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: Gu
     advice: 'wait',
     message: 'The hosts have two different copies of this room. Others may not see what you see or do here.',
   },
-  'older-tabs': {
-    phase: 'ready',
-    advice: 'ask-owner',
-    message: 'The hosts run an older version of the app. One of them has to reload it.',
-  },
+  'older-tabs': { phase: 'ready', advice: 'wait', message: 'The hosts run an older version of the app.' },
   slow: {
     phase: 'ready',
     advice: 'wait',
@@ -71,8 +68,6 @@ const REFUSALS: readonly (RefusalReason & GuestCode)[] = [
   'version',
   'other-copy',
 ];
-/** If the room has several problems, the first of this list is shown. A later release may report further ones. */
-const ROOM_PROBLEMS: readonly RoomProblem[] = ['forked', 'older-tabs'];
 
 /** Why a guest has ended. */
 export type GuestEnding = 'closed' | 'revoked' | 'removed';
@@ -86,6 +81,10 @@ interface GuestFacts {
   readonly isSlow: boolean;
   /** What the member that serves the guest has reported. */
   readonly problems: readonly RoomProblem[];
+  /** Null: the guest's actions are not outdated. */
+  readonly outdated: Remedy | null;
+  /** Call this only for a status that shows the result, because the next page then gives other advice. */
+  remedyForProtocol(): Remedy | null;
   readonly invitation: GuestStatus['invitation'];
 }
 
@@ -96,16 +95,25 @@ export function statusOf(facts: GuestFacts): GuestStatus {
   const { phase, message, advice } = isProblem
     ? PROBLEMS[state]
     : { phase: state, message: null, advice: null };
+  const remedy = remedyOf(state, facts);
+  // A guest with outdated actions is still served.
+  const isReady = phase === 'ready' || (state === 'version' && dialer.stream !== null);
   return {
-    phase,
+    phase: isReady ? 'ready' : phase,
     code: isProblem ? state : null,
-    message,
-    advice,
-    hasQuorum: phase === 'ready',
+    message: remedy === null ? message : `${message} ${remedy.text}`,
+    advice: remedy?.advice ?? advice,
+    hasQuorum: isReady,
     signaling: ending === null ? dialer.search.signaling : 'none',
     path: dialer.stream?.wire.path ?? null,
     invitation,
   };
+}
+
+/** Null: the problem has nothing to do with versions. */
+function remedyOf(state: string, facts: GuestFacts): Remedy | null {
+  if (state === 'version') return facts.dialer.stream === null ? facts.remedyForProtocol() : facts.outdated;
+  return state === 'older-tabs' ? remedyForHosts(facts.problems.includes('needs-deploy')) : null;
 }
 
 /** The code of a problem, or else the phase. */
@@ -115,10 +123,15 @@ function stateOf({
   ending,
   isSlow,
   problems,
+  outdated,
 }: GuestFacts): GuestCode | 'joining' | 'ready' | 'closed' {
   if (ending !== null) return ending;
-  if (dialer.stream !== null)
-    return ROOM_PROBLEMS.find((code) => problems.includes(code)) ?? (isSlow ? 'slow' : 'ready');
+  if (dialer.stream !== null) {
+    if (problems.includes('forked')) return 'forked';
+    if (outdated !== null) return 'version';
+    if (problems.includes('older-tabs')) return 'older-tabs';
+    return isSlow ? 'slow' : 'ready';
+  }
   if (dialer.hasFreshAttempt) return 'joining';
 
   const { refusals, search } = dialer;

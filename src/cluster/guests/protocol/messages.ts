@@ -103,8 +103,11 @@ export interface Welcome {
   readonly roundTripMs?: number;
 }
 
-/** What is wrong with a cluster that serves its guests all the same. `older-tabs`: no open member may execute actions. */
-export type RoomProblem = 'forked' | 'older-tabs';
+/**
+ * What is wrong with a cluster that serves its guests all the same. `older-tabs`: no open member may execute actions.
+ * `needs-deploy`: this member has tried in vain to load the current actions. A guest of 0.5.0 ignores that one.
+ */
+export type RoomProblem = 'forked' | 'older-tabs' | 'needs-deploy';
 
 /** The topic on which a member sends all `problems` again after a change. A guest of 0.4.0 ignores it. */
 export const PROBLEMS_TOPIC = 'problems';

@@ -40,6 +40,8 @@ export class SimBrowser implements Device {
   readonly blocked = new Set<SimBrowser>();
   /** Each message between this browser and another one takes this much longer. */
   extraDelayMs = 0;
+  /** A service worker controls the site's pages. The scenario decides which version a page gets. */
+  hasServiceWorker = false;
   /** Each message on one of this browser's links takes this much longer still. */
   readonly linkDelaysMs = new Map<SimBrowser | 'server', number>();
   /** Messages between this browser and another one are kept until this virtual time, and then all arrive. */

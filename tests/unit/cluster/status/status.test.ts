@@ -73,7 +73,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     isForked: false,
     permission: null,
     lacksTime: false,
-    isOutdated: false,
+    outdated: null,
     waitMessage: null,
     ...others,
   };

@@ -12,6 +12,8 @@ const statusWith = (facts: object) => {
     ending: null,
     isSlow: false,
     problems: [],
+    outdated: null,
+    remedyForProtocol: () => null,
     invitation: null,
     ...facts,
   });

@@ -1,0 +1,76 @@
+/** What helps a page whose code is too old. The advice moves on once it has been tried (docs/decisions/0088). */
+
+import type { HintStorage, Platform } from '../supervisor/platform.ts';
+import type { Advice } from './advice.ts';
+
+export interface Remedy {
+  readonly advice: Advice;
+  /** The sentences that follow the problem in a message. */
+  readonly text: string;
+}
+
+export type RemedyPlatform = Pick<Platform, 'clock' | 'tabStorage' | 'browserStorage' | 'hasServiceWorker'>;
+
+const MUST_DEPLOY = 'the site’s owner must deploy a higher version.';
+
+/** A page cannot tell a cached build from a rollback, and its storage may be blocked. So each text names the last step too. */
+export const TRY_RELOAD: Remedy = {
+  advice: 'reload',
+  text: `Reload it. If that does not help, ${MUST_DEPLOY}`,
+};
+const CLOSE_TABS: Remedy = {
+  advice: 'follow-message',
+  text: `Close all tabs of this site, and open it again. If that does not help, ${MUST_DEPLOY}`,
+};
+const ASK_AFTER_RELOAD: Remedy = { advice: 'ask-owner', text: `A reload has not helped, so ${MUST_DEPLOY}` };
+/** A new tab cannot tell whether the others were closed first. */
+const ASK_AFTER_CLOSING: Remedy = {
+  advice: 'ask-owner',
+  text: `If closing all tabs of this site has not helped, ${MUST_DEPLOY}`,
+};
+
+const AWAIT_HOSTS: Remedy = {
+  advice: 'wait',
+  text: `One of them has to update it. If that does not help, ${MUST_DEPLOY}`,
+};
+
+/** What a guest is told about hosts that are too old. `hasHostTried`: its own host is told to ask the owner. */
+export function remedyForHosts(hasHostTried: boolean): Remedy {
+  return hasHostTried ? ASK_AFTER_RELOAD : AWAIT_HOSTS;
+}
+
+/** The highest version that an earlier page of this tab knew, and the highest for which this browser was told to close its tabs. */
+interface EarlierPages {
+  readonly knew: number;
+  readonly closedFor: number;
+}
+
+/** By the page's clock, and then by the key. A page may open a room again, and that is no reload. */
+const earlierPages = new WeakMap<object, Map<string, EarlierPages>>();
+
+/**
+ * Call this whenever the page learns of a version, also if it has that one. A page that was loaded after its tab knew of
+ * a version, and still lacks it, gains nothing by a reload. Null: the page is not outdated.
+ */
+export function remedyFor(
+  platform: RemedyPlatform,
+  subject: string,
+  { highest, isOutdated }: { readonly highest: number; readonly isOutdated: boolean },
+): Remedy | null {
+  const { clock, tabStorage, browserStorage } = platform;
+  const key = `tabraft/version/${subject}`;
+  const versionIn = (storage: HintStorage): number => Number(storage.getItem(key) ?? 0);
+  const byKey = earlierPages.get(clock) ?? new Map<string, EarlierPages>();
+  const earlier = byKey.get(key) ?? { knew: versionIn(tabStorage), closedFor: versionIn(browserStorage) };
+  earlierPages.set(clock, byKey.set(key, earlier));
+
+  const wasReloaded = earlier.knew >= highest;
+  // This tab stores nothing, so a reload does not lead back to the earlier step.
+  if (isOutdated && !wasReloaded && earlier.closedFor >= highest) return ASK_AFTER_CLOSING;
+  if (highest > versionIn(tabStorage)) tabStorage.setItem(key, String(highest));
+  if (!isOutdated) return null;
+  if (!wasReloaded) return TRY_RELOAD;
+  if (!platform.hasServiceWorker()) return ASK_AFTER_RELOAD;
+  browserStorage.setItem(key, String(highest));
+  return CLOSE_TABS;
+}
