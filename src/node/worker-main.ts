@@ -345,5 +345,6 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     voting,
     status.copies,
     status.hasForkedSibling,
+    status.hasLostWrite,
   ];
 }

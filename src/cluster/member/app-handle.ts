@@ -7,6 +7,7 @@ import { Lineage, type Base } from '../successors/lineage.ts';
 import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { LastVoters } from './last-voters.ts';
+import { SeenWrites } from './seen-writes.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
 import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
@@ -44,6 +45,7 @@ export class AppHandle extends NodeHandle {
   readonly lastVoters: LastVoters;
   /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
   readonly #shownKey: string | null;
+  readonly #seen: SeenWrites;
   #announcements: Announcements | null = null;
   /** Resolves once the worker has written all backups that were requested so far. */
   #backups: Promise<void> = Promise.resolve();
@@ -57,6 +59,9 @@ export class AppHandle extends NodeHandle {
     super(options);
     this.lineage = new Lineage(options.platform, options.keys.clusterId);
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
+    this.#seen = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
+      this.command(hint),
+    );
     this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
     if (this.#shownKey !== null)
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
@@ -66,6 +71,7 @@ export class AppHandle extends NodeHandle {
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
     this.operations.isReplaceable = true;
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
+    this.operations.onSeen = (write) => this.#seen.note(write);
   }
 
   /** The newest log that this tab knows of. Null: it has a quorum, or has not started. */
@@ -134,6 +140,8 @@ export class AppHandle extends NodeHandle {
     this.abortLocks();
     await this.#retire();
     await this.node.adoptCopy(copy, newMember);
+    // The closed copies of the side that the user has left may have been replaced too.
+    if (this.lineage.isForked) this.#seen.forgetClosed();
     if (this.lineage.fork === null) this.lineage.setForked(false);
     if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
     if (this.#shownKey !== null) platform.tabStorage.removeItem(this.#shownKey);
@@ -163,6 +171,7 @@ export class AppHandle extends NodeHandle {
   /** The next node takes over the calls that this one has refused. */
   async #retire(): Promise<void> {
     if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
+    this.#seen.close();
     await this.operations.retire();
     await this.within(STOP_MS, this.#backups);
   }
@@ -197,6 +206,7 @@ export class AppHandle extends NodeHandle {
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#noteCopy(this.status);
+    if (this.status !== null && this.#seen.onStatus(this.status)) this.survivors?.gossip.setForked(true);
     this.survivors?.onChange();
     for (const check of this.#waiting) check();
     super.onChange();
@@ -281,6 +291,7 @@ export class AppHandle extends NodeHandle {
 
   #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
+    this.#seen.open(member);
     this.#announcements = new Announcements(
       {
         platform,

@@ -11,8 +11,9 @@ import type {
   OperationResultOf,
   NodeEvent,
   PageRequest,
+  SeenWrite,
 } from '../../node/contract/contract.ts';
-import { readResponse, writeCall } from '../../node/contract/operation-codec.ts';
+import { readResponse, SEEN_ID, writeCall } from '../../node/contract/operation-codec.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** The worker enforces each deadline. If it hangs, the page gives up this much later. */
@@ -65,6 +66,8 @@ export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
+  /** Called before the callers of that write continue. */
+  onSeen: (write: SeenWrite) => void = () => undefined;
   /** Gets each call that the next node must repeat, in their order. */
   onHandedBack: (open: OpenCall) => void = () => undefined;
   /** A new member replaces this one if the cluster has removed it. So calls that are refused for that reason wait. */
@@ -169,6 +172,10 @@ export class OperationCalls {
     const reader = new Reader(bytes);
     while (!reader.isAtEnd) {
       const id = reader.integer();
+      if (id === SEEN_ID) {
+        this.onSeen({ index: reader.integer(), term: reader.integer() });
+        continue;
+      }
       const response = readResponse(reader);
       const pending = this.#pending.get(id);
       if (pending !== undefined && this.#isRefusal(pending.call, response)) pending.refusal = response;

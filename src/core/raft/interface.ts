@@ -67,6 +67,8 @@ export type Input =
   | { readonly type: 'hurry'; readonly member: MemberId | null }
   /** This server's disk cannot be trusted. It acts as a removed one from now on. */
   | { readonly type: 'withdraw' }
+  /** An earlier run of this server has applied the entry with this index and term. Its disk may not record that. */
+  | { readonly type: 'committed'; readonly index: number; readonly term: number }
   /** A hint to a leader: a client of `member` waits for what is committed, although it has forwarded nothing. */
   | { readonly type: 'supply'; readonly member: MemberId }
   /** The longest typical round trip to a voter. The election timeouts follow it. */

@@ -113,6 +113,12 @@ function handleInput(raft: Raft, input: Input): void {
     case 'hurry':
       election.handleEarlyElection(raft, input.member);
       return;
+    case 'committed': {
+      // The entries of one term are a prefix of their leader's log, and so are all before them (Log Matching).
+      const index = Math.min(input.index, raft.log.lastIndex);
+      if (raft.log.termAt(index) === input.term) raft.commitIndex = Math.max(raft.commitIndex, index);
+      return;
+    }
     case 'withdraw':
       membership.becomeRemoved(raft);
       return;

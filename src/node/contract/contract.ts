@@ -142,6 +142,8 @@ export interface NodeStatus {
   readonly copies?: CopiesStatus;
   /** A closed copy of this browser has writes that this node's history lacks. */
   readonly hasForkedSibling?: true;
+  /** The history lacks a write that this member has seen, and that never reached its disk. */
+  readonly hasLostWrite?: true;
   /** Guests have been invited, so the page must serve them. */
   readonly hasGuestKeys?: true;
   /** The cluster version in force. */
@@ -210,6 +212,12 @@ export type DepartureHint = { readonly member: string; readonly page: string } &
   | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
 );
 
+/** The entry of the last write that a member has applied. Its page may have acknowledged or shown that write. */
+export interface SeenWrite {
+  readonly index: number;
+  readonly term: number;
+}
+
 /** An event, described for the user. */
 export interface NodeNotice {
   readonly level: 'info' | 'warning' | 'error';
@@ -254,6 +262,8 @@ export type LinkCommand =
   | { readonly type: 'probe'; readonly link: string }
   | { readonly type: 'remove'; readonly link: string }
   /** A goodbye follows the removal of its tab's link. */
+  /** What this browser has noted of the node's own member, or of a closed one. */
+  | (SeenWrite & { readonly type: 'seen'; readonly member: string })
   | DepartureHint;
 
 /** The worker has taken over the link or has closed it, or a probe of the link brought no message in time. */

@@ -207,3 +207,6 @@ function readTexts(reader: Reader): string[] {
   for (let left = reader.integer(); left > 0; left -= 1) texts.push(reader.text(ANY_LENGTH));
   return texts;
 }
+
+/** No call has this id. Among the responses, it precedes the index and the term of a `SeenWrite`. */
+export const SEEN_ID = 0;

@@ -1,6 +1,7 @@
 import { electorates, isQuorum } from '../../core/raft/configuration.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { configurationUpTo } from '../../core/raft/state.ts';
+import type { SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { CopyHistory, CopySummary } from './comparison.ts';
 import { lastWriteIn, marksInState, shortId, withMarksOf, type StoredMark } from './marks.ts';
@@ -10,11 +11,17 @@ export class OwnHistory implements CopyHistory {
   #marks: readonly StoredMark[] = [];
   /** The last term of the log that `#marks` describes. Only an entry of another term changes the marks. */
   #markedTerm = 0;
+  /** The last write that earlier runs of this member have seen. The log may lack it. */
+  #seen: SeenWrite = { index: 0, term: 0 };
+  /** The disk or the page records that the writes up to here are committed. */
+  #notedIndex: number;
 
   constructor(
     private readonly node: Pick<Replica, 'raft' | 'values' | 'driver'>,
     readonly run: number,
-  ) {}
+  ) {
+    this.#notedIndex = node.raft.commitIndex;
+  }
 
   get term(): number {
     return this.node.raft.term;
@@ -33,7 +40,29 @@ export class OwnHistory implements CopyHistory {
   }
 
   get lastWrite(): number {
-    return lastWriteIn(this.#unapplied()) || this.node.values.lastWrite;
+    const { index } = this.#seen;
+    return index > this.lastIndex ? index : lastWriteIn(this.#unapplied()) || this.node.values.lastWrite;
+  }
+
+  /** A later leader has committed another entry in the place of the write that this member has seen. */
+  get hasLostWrite(): boolean {
+    const { index, term } = this.#seen;
+    return this.marks.some((mark) => mark.term > term && mark.index <= Math.min(index, this.commitIndex));
+  }
+
+  setSeen(write: SeenWrite): void {
+    this.#seen = write;
+    this.#notedIndex = Math.max(this.#notedIndex, write.index);
+    this.node.driver.noteCommitted(write.index, write.term);
+  }
+
+  /** The last applied write, once. Null: the page has it already, or a snapshot covers it. */
+  takeNewWrite(): SeenWrite | null {
+    const index = this.node.values.lastWrite;
+    if (index <= this.#notedIndex) return null;
+    this.#notedIndex = index;
+    const term = this.node.raft.log.termAt(index);
+    return term === null ? null : { index, term };
   }
 
   /** The same array until the marks change. */

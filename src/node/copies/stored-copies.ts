@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { StorageError, type Storage, type StoredState } from '../../storage/common/storage.ts';
-import type { StorageKind } from '../contract/contract.ts';
+import type { SeenWrite, StorageKind } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import { createState } from '../replica/replica.ts';
@@ -12,6 +12,9 @@ const NOTHING = (): void => undefined;
 
 /** The copies of one cluster in this browser. A caller must hold the lock of each member that it reads or changes. */
 export class StoredCopies {
+  /** The last write that each closed copy has seen. */
+  readonly seen = new Map<MemberId, SeenWrite>();
+
   constructor(
     private readonly platform: WorkerPlatform,
     private readonly clusterId: string,
@@ -28,17 +31,18 @@ export class StoredCopies {
     if (release !== null) await work().finally(release);
   }
 
-  /** `assumed`: as for `historyOf`. Null: no node of this release can read the copy. */
-  async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory | null> {
-    try {
-      return historyOf(await this.#use(member, false, (storage) => storage.load()), assumed);
-    } catch (error) {
-      if (error instanceof StorageError && error.isTransient) throw error;
-      return null;
-    }
+  /** `assumed`: as for `historyOf`. Throws if the copy cannot be read. */
+  async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory> {
+    const stored = await this.#use(member, false, (storage) => storage.load());
+    const history = historyOf(stored, assumed);
+    const { index = 0, term } = this.seen.get(member) ?? {};
+    const reached = stored.entries.findLast((entry) => entry.index <= index)?.term ?? history.lastTerm;
+    if (index <= history.commitIndex || reached !== term) return history;
+    const lastWrite = Math.max(index, history.lastWrite);
+    return { ...history, commitIndex: index, lastIndex: Math.max(index, history.lastIndex), lastWrite };
   }
 
-  /** Runs `work` for each closed copy that has parted from `history`, under its lock. `assumed`: as for `historyOf`. */
+  /** Runs `work` for each closed copy that is read and has parted from `history`, under its lock. `assumed`: as for `historyOf`. */
   async eachParted(
     history: CopyHistory,
     assumed: readonly StoredMark[],
@@ -46,7 +50,7 @@ export class StoredCopies {
   ): Promise<void> {
     for (const member of await this.list()) {
       await this.ifClosed(member, async () => {
-        const closed = await this.read(member, assumed);
+        const closed = await this.read(member, assumed).catch(unlessTransient);
         if (closed !== null && haveParted(closed, history, differenceOf(closed, history)))
           await work(member, closed);
       });
@@ -80,6 +84,12 @@ export class StoredCopies {
     );
     return use(storage).finally(() => storage.close());
   }
+}
+
+/** The caller may try again after a transient error. `Siblings` reports a copy that stays unreadable. */
+function unlessTransient(error: unknown): null {
+  if (error instanceof StorageError && error.isTransient) throw error;
+  return null;
 }
 
 /** A snapshot in chunks is too large to be read for its marks. It is taken to have those of `assumed`. */

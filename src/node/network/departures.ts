@@ -11,7 +11,7 @@ import { VotePlacer } from '../../runtime/departures/vote-placer.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Request } from '../../runtime/session/session.ts';
-import type { DepartureHint, VotingStatus } from '../contract/contract.ts';
+import type { DepartureHint, NodeNotice, VotingStatus } from '../contract/contract.ts';
 import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
@@ -29,6 +29,7 @@ interface DeparturesDeps {
   readonly core: Replica;
   readonly pinger: Pinger;
   onChange(): void;
+  onNotice?(notice: NodeNotice): void;
 }
 
 /** The worker's side of keeping a cluster working while its tabs come and go (docs/decisions/0049). */

@@ -5,7 +5,14 @@ import type { Carrier } from '../../transport/link.ts';
 import { PortCarrier } from '../../transport/port.ts';
 import { MemberLink } from '../../transport/member-link.ts';
 import type { LinkStamps } from '../../transport/stamps.ts';
-import type { DepartureHint, LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
+import type {
+  DepartureHint,
+  LinkCommand,
+  LinkEvent,
+  LinkView,
+  Capabilities,
+  SeenWrite,
+} from '../contract/contract.ts';
 import type { CopyGuard } from '../copies/copy-guard.ts';
 import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
 
@@ -21,6 +28,7 @@ export interface LinkTableHandlers<S> {
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
   onHint?(hint: DepartureHint): void;
+  onSeen?(member: MemberId, write: SeenWrite): void;
   onRejected(reason: string): void;
 }
 
@@ -133,6 +141,9 @@ export class LinkTable<S = never> {
       case 'remove':
         this.#capabilities.delete(command.link);
         this.#sessions.get(command.link)?.close();
+        return;
+      case 'seen':
+        this.handlers.onSeen?.(command.member as MemberId, command);
         return;
       case 'presence':
       case 'goodbye':

@@ -17,7 +17,7 @@ import { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { slowestRoundTripMs, writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Storage, StorageError } from '../../storage/common/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../../transport/stamps.ts';
-import type { NodeApi, NodeStatus, Role } from '../contract/contract.ts';
+import type { NodeApi, NodeNotice, NodeStatus, Role } from '../contract/contract.ts';
 import { createCopyCalls, type CopyCalls } from '../copies/copy-calls.ts';
 import { CopyGuard } from '../copies/copy-guard.ts';
 import { firstEntryOf } from '../copies/marks.ts';
@@ -57,6 +57,7 @@ export interface RunningParts {
   readonly shownIndex?: number;
   /** Something in `status` may have changed. */
   onChange(): void;
+  onNotice?(notice: NodeNotice): void;
 }
 
 /**
@@ -92,6 +93,7 @@ export class NetworkedReplica<S = never> {
   readonly #departures: Departures | null = null;
   /** Null in the same case. */
   readonly copyCalls: CopyCalls | null = null;
+  readonly #copies: StoredCopies | null = null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
@@ -161,6 +163,7 @@ export class NetworkedReplica<S = never> {
     if (config.voting !== undefined) {
       const guard = new CopyGuard({ ...core, clock, run, onChange: () => this.#links.review() });
       const copies = new StoredCopies(platform, clusterId, config.storage.kind);
+      this.#copies = copies;
       this.#links.guard = guard;
       this.copyCalls = createCopyCalls(this, guard, copies);
       this.#departures = new Departures({ ...parts, core, pinger, copies, history: guard.own });
@@ -194,6 +197,10 @@ export class NetworkedReplica<S = never> {
         extension?.onLinks(linked);
       },
       onHint: (hint) => this.#departures?.onHint(hint),
+      onSeen: (member, write) => {
+        if (member === memberId) this.#links.guard?.own.setSeen(write);
+        else this.#copies?.seen.set(member, write);
+      },
       onCapabilities: (member, { level, observers = false, batches }) =>
         this.core.driver.setMemberVersion(member, level, observers, batches),
       onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
@@ -261,6 +268,7 @@ export class NetworkedReplica<S = never> {
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
       ...(copies !== null && { copies }),
       ...(this.#departures?.hasForkedSibling === true && { hasForkedSibling: true }),
+      ...(this.#links.guard?.own.hasLostWrite === true && { hasLostWrite: true }),
       ...(this.#hasGuestKeys && { hasGuestKeys: true }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
@@ -366,6 +374,8 @@ export class NetworkedReplica<S = never> {
         this.#onEvent(event);
       },
       onTurn: () => {
+        const write = this.#links.guard?.own.takeNewWrite();
+        if (write) this.subscriptions.postSeen(write);
         this.#departures?.onTurn();
         this.subscriptions.showEarlyCopy();
         this.parts.onChange();

@@ -1,7 +1,9 @@
+import { messageOf } from '../../core/common/error-text.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import type { TabPresence } from '../../runtime/departures/roster.ts';
+import type { NodeNotice } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { differenceOf, hasOwnWrites, haveParted } from '../copies/comparison.ts';
@@ -16,6 +18,8 @@ const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
 const CONFIRM_MS = 2000;
 /** For this long, a closed tab may still count as reachable, and a new member may not have started yet. */
 const SETTLED_MS = 5000;
+/** A copy counts as unreadable after this many failed reads. */
+const READS = 3;
 
 export type SiblingList = Pick<TabPresence, 'stored' | 'closed'>;
 
@@ -26,6 +30,7 @@ interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
   readonly history: OwnHistory;
   readonly pinger: Pinger;
   onChange(): void;
+  onNotice?(notice: NodeNotice): void;
 }
 
 /** Watches the members that this browser stores, and deletes the copies of those that are removed or run in another browser. */
@@ -34,6 +39,9 @@ export class Siblings {
   list: SiblingList | null = null;
   /** The closed copies that have writes of their own. They stay until their user chooses. */
   #forked: readonly string[] = [];
+  readonly #failedReads = new Map<MemberId, number>();
+  /** Each function releases the lock of an unreadable copy. */
+  readonly #releases: (() => void)[] = [];
   /** When this browser last got a new member. */
   #grownAt = Number.NEGATIVE_INFINITY;
   #pauseMs = POLL_MS.first;
@@ -60,6 +68,7 @@ export class Siblings {
 
   close(): void {
     this.#isClosed = true;
+    for (const release of this.#releases) release();
     this.#cancel?.();
   }
 
@@ -122,15 +131,36 @@ export class Siblings {
   }
 
   async #delete(member: MemberId): Promise<void> {
-    const { copies } = this.deps;
-    await copies.ifClosed(member, async () => {
+    const { copies, platform, clusterId } = this.deps;
+    const release = await platform.acquireLock(memberLock(clusterId, member), 0);
+    if (release === null) return;
+    try {
       if (!(await this.#isSpare(member))) return;
-      if (await this.hasOwnWrites(member)) {
+      const isForked = await this.hasOwnWrites(member).catch((error: unknown) =>
+        this.#onFailedRead(member, error),
+      );
+      if (isForked === null) return;
+      if (isForked) {
         this.#forked = [...this.#forked, member];
         this.deps.onChange();
       } else await copies.delete(member);
       this.#pauseMs = POLL_MS.first;
-    });
+    } finally {
+      // While this node holds the lock, no tab reads the copy again, and no new tab gets it as its member.
+      if (this.#failedReads.get(member) === READS && !this.#isClosed) this.#releases.push(release);
+      else release();
+    }
+  }
+
+  #onFailedRead(member: MemberId, error: unknown): null {
+    const count = (this.#failedReads.get(member) ?? 0) + 1;
+    this.#failedReads.set(member, count);
+    if (count === READS)
+      this.deps.onNotice?.({
+        level: 'warning',
+        text: `The copy of a closed tab cannot be read (${messageOf(error)}). It is kept, because it may have writes that the room lacks. A reload tries again. If another browser has the room, deleteCluster() removes this browser’s copies, and the link opens it again.`,
+      });
+    return null;
   }
 
   /**
@@ -147,10 +177,10 @@ export class Siblings {
     return outcome === 'ok' && (!this.#isMember(member) || roundTripMs !== null);
   }
 
+  /** Throws if the copy cannot be read. */
   async hasOwnWrites(member: MemberId): Promise<boolean> {
     const { copies, history } = this.deps;
     const closed = await copies.read(member, history.marks);
-    if (closed === null) return false;
     const difference = differenceOf(closed, history);
     return haveParted(closed, history, difference) && hasOwnWrites(closed, difference);
   }

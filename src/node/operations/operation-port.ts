@@ -1,7 +1,7 @@
 import { Reader } from '../../core/common/bytes.ts';
 import { createBatchWriter } from '../../transport/batch-writer.ts';
 import type { OperationHandlers, OperationResponse, PageRequest } from '../contract/contract.ts';
-import { readCall, writeResponse, writeBug } from '../contract/operation-codec.ts';
+import { readCall, SEEN_ID, writeResponse, writeBug } from '../contract/operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 /**
@@ -11,7 +11,7 @@ import type { Subscriptions } from './subscriptions.ts';
 export function serveOperations(
   port: MessagePort,
   handlers: OperationHandlers,
-  subscriptions: Pick<Subscriptions, 'post' | 'handle'>,
+  subscriptions: Pick<Subscriptions, 'post' | 'postSeen' | 'handle'>,
 ): void {
   const write = createBatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
   const respond = (id: number, result: OperationResponse): void =>
@@ -20,6 +20,10 @@ export function serveOperations(
     write.flush();
     port.postMessage(event);
   };
+  subscriptions.postSeen = ({ index, term }) =>
+    write((writer) => {
+      for (const value of [SEEN_ID, index, term]) writer.integer(value);
+    });
   port.onmessage = ({ data }: MessageEvent<Uint8Array | PageRequest>) => {
     if ('type' in data) {
       subscriptions.handle(data);

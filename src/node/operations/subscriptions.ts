@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { LockMessage, Release } from '../../runtime/calls/held-locks.ts';
-import type { CopyStanding, NodeEvent, PageRequest } from '../contract/contract.ts';
+import type { CopyStanding, NodeEvent, PageRequest, SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Watches, type MarkAt, type ServedWatch } from './watches.ts';
 
@@ -21,6 +21,8 @@ interface StartingWatch {
 export class Subscriptions {
   /** Sends an event to the page. */
   post: (event: NodeEvent) => void = () => undefined;
+  /** Tells the page of a write, in one message with the responses of this task. */
+  postSeen: (write: SeenWrite) => void = () => undefined;
   readonly watches: Watches;
   readonly #releases = new Map<number, Release>();
   /** Their readers take an early copy, and this node has none yet. */

@@ -161,6 +161,11 @@ export class Driver {
     this.#feed({ type: 'withdraw' });
   }
 
+  /** An earlier run of this member has applied this entry. */
+  noteCommitted(index: number, term: number): void {
+    this.#feed({ type: 'committed', index, term });
+  }
+
   /** Lets so many ticks pass at once, as on a clock that jumps. */
   skipTicks(count: number): void {
     this.#ticker.catchUp();

@@ -58,6 +58,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'woke':
     case 'compact':
     case 'withdraw':
+    case 'committed':
     case 'campaign':
     case 'hurry':
     case 'supply':

@@ -122,6 +122,7 @@ function renderInput(node: string, input: Input): string {
     case 'woke':
     case 'compact':
     case 'withdraw':
+    case 'committed':
     case 'campaign':
       return `${node} ${input.type}`;
     default:

@@ -39,7 +39,7 @@ export class Histories {
       .map(({ key }) => key);
   }
 
-  /** Call it when the tabs have been idle for long enough to store what they show. */
+  /** The tabs must stay open until their disks have what they show now. */
   noteHeld(): void {
     for (const person of this.room.present) {
       const shown = person.visits.flatMap((visit) => this.keysOf(visit));

@@ -2,6 +2,9 @@ import { isReady } from '../days/judge.ts';
 import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 import { EPHEMERAL, type Histories } from './histories.ts';
 
+/** A view shows its tab's write within this time. */
+const VIEW_MS = 10;
+
 /** What people do before and after a disk is restored or copied. */
 export class Life {
   /** A write has ended without an answer, so a log may hold one that no tab has shown. */
@@ -37,6 +40,19 @@ export class Life {
   close(people: readonly DayPerson[]): void {
     const { room } = this;
     for (const visit of people.flatMap(({ visits }) => visits)) room.close(visit, room.chance(0.8));
+  }
+
+  /** All tabs close as soon as their disks have what they show, and before those record that it is committed. */
+  async writeAndClose(): Promise<void> {
+    const { room } = this;
+    const writer = room.visits.findLast(isReady);
+    if (writer === undefined) return;
+    if ((await room.write(writer)) === null) this.hasUnknownWrite = true;
+    await room.sleep(VIEW_MS);
+    this.histories.noteHeld();
+    await room.sleep(3 * room.network.options.diskMs[1]);
+    this.close(room.people);
+    room.referee.note('closed after a write');
   }
 
   /** The people write, if their tabs become ready. Then the room is idle for a moment. */

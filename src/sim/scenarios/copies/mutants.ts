@@ -1,3 +1,4 @@
+import { SeenWrites } from '../../../cluster/member/seen-writes.ts';
 import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
 import { Adoption } from '../../../node/copies/adoption.ts';
 import { CopyGuard } from '../../../node/copies/copy-guard.ts';
@@ -32,6 +33,11 @@ const BUGS: readonly TabMutant[] = [
       Object.defineProperty(guard.own, 'lastWrite', { value: 0 });
       onSummary(id, bytes);
     }),
+  },
+  {
+    name: 'forgets-seen-write',
+    bug: 'a tab that closes just after a write lets a restored leader overwrite it',
+    patchTabs: patch(SeenWrites.prototype, 'note', () => NOTHING),
   },
 ];
 

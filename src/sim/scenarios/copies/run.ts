@@ -1,3 +1,4 @@
+import { createRandom, mixSeed, nextFraction } from '../../../core/common/random.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import type { SimProfile } from '../../platform/device/browser.ts';
 import { DayRoom, type DayPerson } from '../days/room.ts';
@@ -14,6 +15,7 @@ export const MUST_HAPPEN_TO_COPIES = [
   ),
   'with a snapshot',
   'without a snapshot',
+  'closed after a write',
   'others open',
   'others closed',
   'fork reported',
@@ -30,7 +32,7 @@ interface Backup {
 /** Runs one seed in which a browser's storage returns to an earlier moment, or is copied to a second browser. */
 export async function runCopies({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
   const room = new DayRoom(seed, nodes, narrate, false);
-  const story = new CopyStory(room);
+  const story = new CopyStory(room, nextFraction(createRandom(mixSeed(seed, 'haste'))) < 0.4);
   await room.referee.play(() => story.play(), mutant, LIMIT_MS);
   return room.referee.resultOf({
     seed,
@@ -45,7 +47,11 @@ class CopyStory {
   readonly #histories: Histories;
   readonly #life: Life;
 
-  constructor(private readonly room: DayRoom) {
+  /** `isHasty`: all tabs close just after the last write before the fault. */
+  constructor(
+    private readonly room: DayRoom,
+    private readonly isHasty: boolean,
+  ) {
     this.#histories = new Histories(room);
     this.#life = new Life(room, this.#histories);
     // Histories part most often in small rooms, where one browser is a large share of the votes.
@@ -72,6 +78,7 @@ class CopyStory {
     const owner = room.chance(0.6) ? founder : room.pick(room.people);
     const backup = this.#backUp(owner);
     for (let left = room.draw([0, 2]); left > 0; left -= 1) await this.#goOn();
+    if (this.isHasty) await life.writeAndClose();
     const members = owner.browser.storage.members;
     const victim = this.#strike(owner, backup);
     const wiped = members.filter((member) => room.ownerOf(member) === undefined);

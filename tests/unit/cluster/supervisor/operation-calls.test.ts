@@ -33,7 +33,11 @@ function connected(handlers: Partial<OperationHandlers>): {
 } {
   const { port1, port2 } = new MessageChannel();
   const messages = { count: 0 };
-  serveOperations(port2, handlers as OperationHandlers, { post: () => undefined, handle: () => undefined });
+  serveOperations(port2, handlers as OperationHandlers, {
+    post: () => undefined,
+    postSeen: () => undefined,
+    handle: () => undefined,
+  });
   const { onmessage } = port2;
   port2.onmessage = (event: MessageEvent<Uint8Array>) => {
     messages.count += 1;

@@ -10,12 +10,16 @@ function rig(running: string) {
   const stored = Array.from(running, (name) => id(name));
   const held = stored.map((member) => memberLock('cluster', member));
   const tried: string[] = [];
+  const acquireLock = (name: string) => {
+    tried.push(name);
+    return Promise.resolve(null);
+  };
   raft.leader = id('C');
   const siblings = new Siblings({
     raft,
     clusterId: 'cluster',
-    platform: { clock, queryLocks: () => Promise.resolve({ held }) },
-    copies: { list: () => Promise.resolve([...stored]), ifClosed: (member: string) => tried.push(member) },
+    platform: { clock, queryLocks: () => Promise.resolve({ held }), acquireLock },
+    copies: { list: () => Promise.resolve([...stored]) },
     onChange: () => undefined,
   } as never);
   const pass = async (ms: number): Promise<void> => {
@@ -44,5 +48,5 @@ it('a node leaves a new member time to start, before it takes that for a removed
   await pass(4500);
   expect(tried).toEqual([]);
   await pass(4000);
-  expect(tried).toEqual([id('N')]);
+  expect(tried).toEqual([memberLock('cluster', id('N'))]);
 });
