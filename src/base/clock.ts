@@ -52,6 +52,16 @@ export interface DeviceClock extends Clock {
   deviceNow(): number;
   /** Like `now`, but it also advances within a task, and may have another start. Absent: `now` does. */
   exactNow?(): number;
+  /** Whether an app's test has replaced the date. Absent: it has not. */
+  isFaked?(): boolean;
+}
+
+/** The date and the monotonic clock have parted if one has gained more than this on the other. */
+export const PARTED_MS = 1000;
+
+/** The date minus the monotonic time. It changes when the device sleeps, and when its date is set. */
+export function dateLeadOf(clock: Clock & Partial<DeviceClock>): number {
+  return (clock.deviceNow?.() ?? clock.now()) - (clock.exactNow?.() ?? clock.now());
 }
 
 export const deviceClock: DeviceClock = {

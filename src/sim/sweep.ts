@@ -7,6 +7,7 @@ import { run } from './run.ts';
 import {
   ACTION_TRANSITIONS,
   APP_FAULT_KINDS,
+  HIDDEN_SLEEP_KIND,
   TIMING_FAULT_KINDS,
   FAULT_KINDS,
   LAST_FAULT_KIND,
@@ -87,6 +88,7 @@ const MUST_HAPPEN_IN_TABS = [
   ...TAB_FAULT_KINDS,
   ...PATH_FAULT_KINDS,
   ...APP_FAULT_KINDS,
+  HIDDEN_SLEEP_KIND,
   ...TIMING_FAULT_KINDS,
   SERIES_FAULT_KIND,
   ...ACTION_TRANSITIONS.map((transition) => `fault in ${transition}`),

@@ -18,6 +18,7 @@ export const pageClock: DeviceClock = {
   ...deviceClock,
   now: () => taskTime() + pausedMs,
   exactNow: withoutStepsBack(() => performance.now()),
+  isFaked: () => !String(Date.now).includes('[native code]'),
   after(delayMs, callback) {
     const { scheduler } = globalThis as { scheduler?: TaskScheduler };
     const needsRealTimer = scheduler?.postTask !== undefined && performance.now !== Performance.prototype.now;

@@ -134,6 +134,7 @@ export class NetworkedReplica<S = never> {
       inShortTasks: parts.platform.inShortTasks,
       maxPausedMessages: MAX_PAUSED_MESSAGES,
       roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
+      provenRoundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger, 'provenMs'),
       options: { ...raftOptions(memberId, config, extension?.seed ?? 1), maxMembers, maxChildren },
       limits,
       random: createRandom(run),

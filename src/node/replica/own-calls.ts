@@ -18,6 +18,7 @@ interface OwnCallsDeps {
   readonly session: NodeSession;
   readonly rules: LockRules;
   readonly roundTripMs: () => number;
+  readonly provenRoundTripMs: () => number;
 }
 
 /** The parts of a replica that serve its own tab. */
@@ -37,6 +38,7 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
     isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.respondedIndex,
     onEnd: (id) => locks.onLeaseEnd(id),
     roundTripMs: deps.roundTripMs,
+    provenRoundTripMs: deps.provenRoundTripMs,
   });
   const isLeaseExpired = (): boolean =>
     lease.id !== null && values.revision >= lease.id && machine.lastAppliedOf(lease.id) === null;

@@ -51,6 +51,8 @@ export interface NodeParts {
   readonly send: (message: Message) => void;
   /** The round trip that this node's own writes take, up to twice. Absent: the network is fast. */
   readonly roundTripMs?: () => number;
+  /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
+  readonly provenRoundTripMs?: () => number;
   /** Adds the quorum registers (`withRegisters`). Absent: this node has no registers. */
   readonly registers?: RegisterPart;
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
@@ -190,7 +192,8 @@ export function createReplica(parts: NodeParts): Replica {
   });
   const expiry = new Expiry(clock, raft, machine, request);
   const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
-  const { onTurn, ...own } = createOwnCalls({ ...ownDeps, roundTripMs: parts.roundTripMs ?? (() => 0) });
+  const { roundTripMs = () => 0, provenRoundTripMs = roundTripMs } = parts;
+  const { onTurn, ...own } = createOwnCalls({ ...ownDeps, roundTripMs, provenRoundTripMs });
   return {
     ...own,
     raft,

@@ -193,6 +193,11 @@ export class Pinger {
     return samples.length === 0 ? 0 : Math.min(...samples);
   }
 
+  /** The typical round trip, or 0 while it rests on so few pings that one stall may explain it. */
+  provenMs(id: MemberId): number {
+    return this.#peers.get(id)?.samples.length === SAMPLES ? this.typicalMs(id) : 0;
+  }
+
   /** The typical round trip, or a longer one that a silence suggests and no ping has refuted yet. */
   cautiousMs(id: MemberId): number {
     const rise = this.#peers.get(id)?.rise ?? null;

@@ -5,7 +5,7 @@ import type { Pinger } from './pinger.ts';
 
 /** The round trips that a node's durations follow (docs/internals/time-and-limits.md). */
 
-type Measured = Pick<Pinger, 'typicalMs' | 'cautiousMs' | 'isReachable'>;
+type Measured = Pick<Pinger, 'typicalMs' | 'provenMs' | 'cautiousMs' | 'isReachable'>;
 
 /** For the election timeouts. The slowest voter counts: after the loss of another one, the quorum needs it. */
 export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
@@ -20,10 +20,14 @@ export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
  * For this node's own writes, which take at most two of them: one to the leader, and one to a majority. The node knows only its
  * own way to that majority. A slow minority does not count, unless the majority needs it because others are gone.
  */
-export function writeRoundTripMs(raft: Raft, pinger: Measured): number {
-  const typicalMs = (id: MemberId | null): number => (id === null ? 0 : pinger.typicalMs(id));
+export function writeRoundTripMs(
+  raft: Raft,
+  pinger: Measured,
+  measure: 'typicalMs' | 'provenMs' = 'typicalMs',
+): number {
+  const msTo = (id: MemberId | null): number => (id === null ? 0 : pinger[measure](id));
   const all = voters(configurationInForce(raft).configuration);
-  const toPresent = all.filter((id) => id === raft.id || pinger.isReachable(id)).map(typicalMs);
+  const toPresent = all.filter((id) => id === raft.id || pinger.isReachable(id)).map(msTo);
   const toMajority = toPresent.sort((one, other) => one - other).slice(0, Math.floor(all.length / 2) + 1);
-  return Math.max(...toMajority, typicalMs(raft.leader));
+  return Math.max(...toMajority, msTo(raft.leader));
 }

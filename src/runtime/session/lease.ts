@@ -2,7 +2,7 @@ import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { ClientSession, openingRequest, requestInSession } from '../../core/session/client.ts';
 import { ReplyDecoder } from '../../core/session/envelope.ts';
 import type { OperationResult } from '../../core/raft/message.ts';
-import type { Clock, DeviceClock } from '../../base/clock.ts';
+import { dateLeadOf, PARTED_MS, type Clock, type DeviceClock } from '../../base/clock.ts';
 import type { Failure, SessionResult } from '../../base/results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 
@@ -63,6 +63,8 @@ export class Lease {
       /** The session has ended, or may end any moment. */
       onEnd(id: number): void;
       roundTripMs(): number;
+      /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
+      provenRoundTripMs(): number;
     },
   ) {}
 
@@ -108,18 +110,26 @@ export class Lease {
   #open(): void {
     if (this.#isOpening) return;
     const roundTripMs = this.deps.roundTripMs();
-    if (roundTripMs > MAX_ROUND_TRIP_MS) {
+    if (this.deps.provenRoundTripMs() > MAX_ROUND_TRIP_MS) {
       this.#respond(tooSlow(roundTripMs));
       return;
     }
     this.#isOpening = true;
+    if (roundTripMs > MAX_ROUND_TRIP_MS) {
+      // The next pings show whether the link is slow, or has only stalled.
+      this.clock.after(RETRY_MS, () => {
+        this.#isOpening = false;
+        if (this.#waiting.size > 0) this.#open();
+      });
+      return;
+    }
     const { ttlMs } = this;
     const askedAt = this.clock.now();
-    const askedOn = this.date();
+    const announce = this.#prepareTerm();
     this.request(openingRequest(ttlMs), Math.max(RENEW_MS, OPEN_ROUND_TRIPS * roundTripMs), (result) => {
       this.#isOpening = false;
       const failure = this.#opened(result, askedAt, ttlMs);
-      this.#announce(askedOn);
+      announce();
       const { id } = this;
       if (id !== null) this.#respond({ outcome: 'ok', session: id });
       else if (failure !== null && !isWorthTrying(result)) this.#respond(failure);
@@ -157,13 +167,18 @@ export class Lease {
     return this.clock.deviceNow?.() ?? this.clock.now();
   }
 
-  #announce(askedOn: number): void {
-    const held = this.#held;
-    if (held === null) return;
-    this.onTerm(
-      { leftMs: this.#leftMs(held), endsAt: askedOn + CERTAIN_SHARE * held.ttlMs },
-      held.session.id,
-    );
+  /** Call it before a request, and its result after the response. A response that a sleep may have overtaken gives no term. */
+  #prepareTerm(): () => void {
+    const askedOn = this.date();
+    const leadMs = dateLeadOf(this.clock);
+    return () => {
+      const held = this.#held;
+      if (held === null || Math.abs(dateLeadOf(this.clock) - leadMs) > PARTED_MS) return;
+      this.onTerm(
+        { leftMs: this.#leftMs(held), endsAt: askedOn + CERTAIN_SHARE * held.ttlMs },
+        held.session.id,
+      );
+    };
   }
 
   #leftMs({ renewedAt, ttlMs }: Held): number {
@@ -179,7 +194,7 @@ export class Lease {
   #renew(held: Held): void {
     const { session } = held;
     const askedAt = this.clock.now();
-    const askedOn = this.date();
+    const announce = this.#prepareTerm();
     const leftMs = this.#leftMs(held);
     if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.deps.isUsed(session.id))) {
       this.#end(held);
@@ -196,7 +211,7 @@ export class Lease {
       }
       if (reply !== null) {
         held.renewedAt = askedAt;
-        this.#announce(askedOn);
+        announce();
       }
       this.#renewIn(held, reply === null ? RETRY_MS : RENEW_MS);
     });

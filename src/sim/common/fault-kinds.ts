@@ -66,6 +66,8 @@ export const PATH_FAULT_KINDS = [
 ] as const;
 /** The faults that concern actions and the cluster's time, in runs of whole tabs. */
 export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
+/** A device's date is set back while it sleeps. Runs of whole tabs draw it from a random stream of its own. */
+export const HIDDEN_SLEEP_KIND = 'date-back-in-sleep';
 /** The faults that change the order of events, in runs of whole tabs. */
 export const TIMING_FAULT_KINDS = [
   'burst',
@@ -86,6 +88,7 @@ export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as
 export type ScheduledFaultKind =
   | (typeof GUEST_FAULT_KINDS)[number]
   | (typeof APP_FAULT_KINDS)[number]
+  | typeof HIDDEN_SLEEP_KIND
   | (typeof PATH_FAULT_KINDS)[number]
   | (typeof TIMING_FAULT_KINDS)[number]
   | (typeof TAB_FAULT_KINDS)[number]

@@ -5,6 +5,7 @@ import { drawAimedFaults } from './aimed-faults.ts';
 import {
   ACTION_TRANSITIONS,
   APP_FAULT_KINDS,
+  HIDDEN_SLEEP_KIND,
   FAULT_KINDS,
   GUEST_FAULT_KINDS,
   GUEST_TRANSITIONS,
@@ -133,7 +134,12 @@ export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFaul
 
 function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): ScheduledFault[] {
   const transitions = hasGuests ? GUEST_TRANSITIONS : hasActions(seed) ? ACTION_TRANSITIONS : TAB_TRANSITIONS;
-  const faults = [...drawTabFaults(seed, random), ...drawPathFaults(seed), ...drawAppFaults(seed)];
+  const faults = [
+    ...drawTabFaults(seed, random),
+    ...drawPathFaults(seed),
+    ...drawAppFaults(seed),
+    ...drawHiddenSleep(seed),
+  ];
   if (!isCalm(seed) && !hasLastingFaults(seed))
     faults.push(...drawAimedFaults(seed, transitions, TABS_BUSY_MS));
   const first = hasGuests
@@ -216,6 +222,21 @@ function drawAppFaults(seed: number): ScheduledFault[] {
       strength: nextFraction(random),
     })),
   );
+}
+
+/** One run with faults in four has a sleep that outlasts a lease, and that the date hides. */
+function drawHiddenSleep(seed: number): ScheduledFault[] {
+  const random = createRandom(seed ^ 0x51ee);
+  if (isCalm(seed) || nextFraction(random) >= 0.25) return [];
+  return [
+    {
+      kind: HIDDEN_SLEEP_KIND,
+      atMs: nextInteger(random, 1000, TABS_BUSY_MS / 2),
+      forMs: nextInteger(random, 13_000, 18_000),
+      pick: nextInteger(random, 0, 1000),
+      strength: nextFraction(random),
+    },
+  ];
 }
 
 function drawGuestFaults(seed: number): ScheduledFault[] {

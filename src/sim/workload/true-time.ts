@@ -21,7 +21,8 @@ export class TrueTime {
     const { referee } = this;
     if (now === 0 || referee.hasStruck('date-set')) return;
     const aheadMs = now - this.epochMs - referee.time.now;
-    const errorMs = mayBeBehind ? aheadMs : Math.abs(aheadMs);
+    // A hidden sleep is lost to a tab that reaches nobody, but it never puts the time ahead.
+    const errorMs = mayBeBehind || referee.hasStruck('date-back-in-sleep') ? aheadMs : Math.abs(aheadMs);
     referee.check(
       errorMs <= this.#longestResponseMs + UNNOTICED_MS,
       'trueTime',

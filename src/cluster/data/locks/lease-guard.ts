@@ -1,4 +1,4 @@
-import type { DeviceClock } from '../../../base/clock.ts';
+import { dateLeadOf, PARTED_MS, type DeviceClock } from '../../../base/clock.ts';
 import type { LeaseTerm } from '../../../runtime/session/lease.ts';
 
 /** The page gives up this much earlier than its node, because timers of a hidden page fire up to a second late. */
@@ -18,19 +18,43 @@ export class LeaseGuard {
   #endsOnDate = -Infinity;
   /** The page's date is at least this far ahead of the worker's. It is 0 unless a test fakes the page's clock. */
   #aheadMs = 0;
+  /** `dateLeadOf` the page's clock, when the guard last looked. */
+  #leadMs: number;
+  /** The date when the clocks have parted. Terms may be from before that, until the worker responds to it. Null: it has. */
+  #partedOn: number | null = null;
 
   /** `askForDate` asks the worker, whose response goes to `compareDates`. */
   constructor(
     private readonly clock: DeviceClock,
     private readonly askForDate: (askedOn: number) => void,
-  ) {}
+  ) {
+    this.#leadMs = dateLeadOf(clock);
+  }
 
   get isValid(): boolean {
+    this.compareClocks();
     return this.clock.now() < this.#endsAt && this.clock.deviceNow() - this.#aheadMs < this.#endsOnDate;
   }
 
-  /** The date shows how long the message was in flight. The monotonic clock stays correct if the date is set back. */
+  /** Ends the term if the clocks have parted. A date that was set back may hide a sleep of any length (docs/decisions/0089). */
+  compareClocks(): void {
+    const { clock } = this;
+    const formerLeadMs = this.#leadMs;
+    this.#leadMs = dateLeadOf(clock);
+    if (Math.abs(this.#leadMs - formerLeadMs) <= PARTED_MS || clock.isFaked?.() === true) return;
+    this.#endsAt = -Infinity;
+    this.#partedOn = clock.deviceNow();
+    this.askForDate(this.#partedOn);
+  }
+
+  /** The date shows how long the message was in flight. */
   extend({ leftMs, endsAt }: LeaseTerm): void {
+    this.compareClocks();
+    if (this.#partedOn !== null) {
+      // The question may have gone to a node that has ended.
+      this.askForDate(this.#partedOn);
+      return;
+    }
     this.#endsAt = this.clock.now() + leftMs - MARGIN_MS;
     this.#endsOnDate = endsAt - MARGIN_MS;
     const date = this.clock.deviceNow();
@@ -44,6 +68,7 @@ export class LeaseGuard {
    * two dates is not after the worker's. So neither a sleep nor a slow message counts as a difference.
    */
   compareDates(askedOn: number, workerDate: number): void {
+    if (askedOn === this.#partedOn) this.#partedOn = null;
     this.#aheadMs = Math.max(0, Math.min(askedOn, this.clock.deviceNow()) - workerDate);
   }
 

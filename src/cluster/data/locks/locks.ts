@@ -42,7 +42,7 @@ export class ClusterLocks implements LockManager {
   #lastId = 0;
 
   constructor(private readonly deps: LockDeps) {
-    this.#lease = new LeaseGuard(deps.clock, (askedOn) => deps.calls.node?.post({ type: 'date', askedOn }));
+    this.#lease = new LeaseGuard(deps.clock, (askedOn) => deps.calls.post({ type: 'date', askedOn }));
   }
 
   async request<T>(name: unknown, second: unknown, third?: unknown): Promise<Awaited<T>> {
@@ -50,6 +50,8 @@ export class ClusterLocks implements LockManager {
     const given = parseLockArguments(name, second, third);
     if (calls.stop !== null) throw this.#errorOf(calls.stop);
     given.signal?.throwIfAborted();
+    // A sleep before this call must not void the term that the call brings.
+    this.#lease.compareClocks();
     const request = new PageLockRequest(given, {
       clock,
       lease: this.#lease,

@@ -1,9 +1,12 @@
-import type { APP_FAULT_KINDS } from '../../common/fault-kinds.ts';
+import { PARTED_MS } from '../../../base/clock.ts';
+import type { APP_FAULT_KINDS, HIDDEN_SLEEP_KIND } from '../../common/fault-kinds.ts';
 import type { Inject } from './nemesis.ts';
 
 const MAX_DELAY_MS = 2000;
+/** No sleep of a run is so long. No page can notice a step back that is as long as its sleep. */
+const BEYOND_SLEEP_MS = 60_000;
 
-export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number], Inject> = {
+export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number] | typeof HIDDEN_SLEEP_KIND, Inject> = {
   // The messages of all pages are lost, repeated or late, and so they overtake each other.
   'bad-messages': (_, { strength }, { gathering, network: { time } }) => {
     const delay = (): number => time.draw([0, Math.ceil(MAX_DELAY_MS * strength ** 2)]);
@@ -12,9 +15,23 @@ export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number], Inject> = 
   },
   // The date moves by up to three hours, in either direction, and stays so.
   'date-set': ({ tab: { browser } }, { pick, strength }) => {
-    // A date that is set back during a sleep hides that sleep, which the guarantees of locks exclude.
-    browser.epochMs += (pick % 2 === 0 || browser.isAsleep ? 1 : -1) * Math.round(10 ** (2 + 5 * strength));
+    const byMs = Math.round(10 ** (2 + 5 * strength)) + (browser.isAsleep ? BEYOND_SLEEP_MS : 0);
+    browser.epochMs += pick % 2 === 0 ? byMs : -byMs;
     return null;
+  },
+  // The holder of a lock sleeps, if there is one. By its date, the sleep was short, or has ended up to three hours before it began.
+  'date-back-in-sleep': (user, { pick, strength }, { users }) => {
+    const holder = users.find(({ app }) => app?.isOpen === true && app.heldLocks > 0) ?? user;
+    const { browser } = holder.tab;
+    if (browser.isAsleep) return null;
+    const seemingMs =
+      pick % 2 === 0 ? 1.1 * PARTED_MS + 4000 * strength : -1.1 * PARTED_MS * 10 ** (4 * strength ** 2);
+    const wakingDate = browser.dateMs + Math.round(seemingMs);
+    browser.sleep();
+    return () => {
+      browser.epochMs += wakingDate - browser.dateMs;
+      browser.wake();
+    };
   },
   // The other tabs keep the old version until they open the cluster again.
   deploy: (user, { forMs }, { gathering }) => {

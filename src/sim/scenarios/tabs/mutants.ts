@@ -37,6 +37,11 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
     ),
   },
   {
+    name: 'lease-trusts-date',
+    bug: 'a holder keeps its lock when its clocks part, so a date that is set back hides a sleep',
+    patchTabs: patch(LeaseGuard.prototype, 'compareClocks', () => NOTHING),
+  },
+  {
     name: 'lock-outlives-node',
     bug: 'a holder is not aborted when its node ends',
     patchTabs: patch(PageLockRequest.prototype, 'lose', (lose) => (reason) => {

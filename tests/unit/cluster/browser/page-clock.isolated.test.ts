@@ -26,3 +26,9 @@ test('under a paused clock, each timer waits in real time, and the time passes w
   expect(delays).toEqual([60_000, 30_000, 0]);
   expect(pageClock.now() - start).toBeCloseTo(89_999.5);
 });
+
+test('the clock knows whether a test has replaced the date', () => {
+  expect(pageClock.isFaked?.()).toBe(false);
+  vi.stubGlobal('Date', { now: () => 0 });
+  expect(pageClock.isFaked?.()).toBe(true);
+});

@@ -29,8 +29,9 @@ const timedOut = { outcome: 'unknown', code: 'timed-out', reason: '' } as const;
 /** A lease whose cluster is the test. */
 class Rig {
   readonly clock = Object.assign(new ManualClock(), {
-    deviceNow: (): number => 1e6 + this.clock.now() - this.start,
+    deviceNow: (): number => this.startDate + this.clock.now() - this.start,
   });
+  startDate = 1e6;
   readonly start: number = this.clock.now();
   readonly requests: { at: number; operation: Operation; timeoutMs: number }[] = [];
   readonly answers: ((result: OperationResult) => void)[] = [];
@@ -48,7 +49,12 @@ class Rig {
       this.answers.push(respond);
       this.clock.after(timeoutMs, () => respond(timedOut));
     },
-    { isUsed: () => this.isUsed, onEnd: (id) => this.ended.push(id), roundTripMs: () => 0 },
+    {
+      isUsed: () => this.isUsed,
+      onEnd: (id) => this.ended.push(id),
+      roundTripMs: () => 0,
+      provenRoundTripMs: () => 0,
+    },
   );
 
   open(timeoutMs = 1000): SessionResult[] {
@@ -63,6 +69,19 @@ class Rig {
 }
 
 describe('the session of a tab’s keys and locks', () => {
+  it.each([1001, -1001])('gives no term for a response before which the date has moved by %i ms', (byMs) => {
+    const rig = new Rig();
+    const terms: LeaseTerm[] = [];
+    rig.lease.onTerm = (term) => terms.push(term);
+    rig.open();
+    rig.startDate += byMs;
+    rig.answer(opened);
+    expect(terms).toEqual([]);
+    rig.clock.advance(LEASE_TTL_MS / 4);
+    rig.answer(done);
+    expect(terms).toHaveLength(1);
+  });
+
   it('is renewed for as long as it owns something', () => {
     const rig = new Rig();
     const results = rig.open();
