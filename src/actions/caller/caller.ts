@@ -24,7 +24,6 @@ import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
 import type { PendingCall } from './pending-call.ts';
 import { RecentRevision } from './recent-revision.ts';
 
-const DEFAULT_TIMEOUT_MS = 30_000;
 /** A call may have blocked its executor's page by an endless loop. So it goes to no more than this many. */
 const MAX_EXECUTORS = 4;
 
@@ -66,7 +65,7 @@ export class ActionCaller {
     return new Promise((resolve, reject) => {
       const invocation = invocationOf(context, action, args);
       this.#checkCanCall(action);
-      const timeoutMs = context.options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+      const timeoutMs = context.options.timeoutMs ?? seam.defaultTimeoutMs();
       this.#lastNumber += 1;
       const call: PendingCall = {
         number: this.#lastNumber,

@@ -69,7 +69,7 @@ export interface ActionsOptions<A> {
   readonly actions: A;
   /** For an action, a Standard Schema of each argument. The action gets their outputs. */
   readonly args?: { readonly [N in keyof A]?: readonly Schema[] };
-  /** How long a call of `run` may take. Default: 30,000. */
+  /** How long a call of `run` may take. Default: 30,000, or 40 round trips if that is longer. */
   readonly timeoutMs?: number;
   /** How long an action may run. All others wait for it. Default: 2000. */
   readonly deadlineMs?: number;

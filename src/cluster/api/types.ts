@@ -77,7 +77,7 @@ export interface Range<P extends string = string> {
 }
 
 export interface CallOptions {
-  /** How long the call may take. Default: 5000. A write that times out may still happen: see the error's `outcome`. */
+  /** How long the call may take. Default: 5000, or 20 round trips if that is longer. A write that times out may still happen: see the error's `outcome`. */
   readonly timeoutMs?: number;
 }
 
@@ -180,7 +180,7 @@ export interface LockManager {
 }
 
 export interface RetryOptions {
-  /** How long all attempts together may take. Default: 30,000. */
+  /** How long all attempts together may take. Default: 30,000, or 40 round trips if that is longer. */
   readonly timeoutMs?: number;
   /** Ends the call with the signal's reason, unless its commit is already in flight. */
   readonly signal?: AbortSignal;

@@ -158,7 +158,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     const call = { method: 'capture', consistency: consistencyOf(options) } as const;
     const captured = await data.calls.call(
       call,
-      timeoutOf(options, data.deps.config),
+      timeoutOf(options, data.defaultTimeoutMs),
       call.consistency === 'local' ? 'first' : 'last',
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });

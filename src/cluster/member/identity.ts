@@ -37,6 +37,7 @@ export class Identity {
       clock: platform.clock,
       topics: tab.topics,
       reference: () => this.#leaderPage(),
+      hasQuorum: () => tab.supervisor.run?.status?.hasQuorum === true,
       store: (aheadMs, stepBack) => {
         this.#stepBack = stepBack;
         this.#aheadMs = String(Math.round(aheadMs));
@@ -44,7 +45,8 @@ export class Identity {
         onTime();
       },
     });
-    if (tab.bootstrap || this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
+    if (this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
+    else if (tab.bootstrap) this.clock.found();
     this.#store();
     tab.listeners.add(() => this.#onChange());
   }
@@ -62,9 +64,10 @@ export class Identity {
     const leaderPage = this.#leaderPage();
     if (!clock.isSet) this.#reviewUnset(run, leaderPage);
     // A page gets no question before it has greeted. A third page may name its member earlier than that.
-    const asked = clock.isSet
-      ? (leaderPage ?? '')
-      : topics.peers.map(({ page }) => `${page}${run?.mesh?.reads(page, 'topic')}`).join();
+    const asked =
+      clock.isSet && (leaderPage !== null || !clock.isGuess)
+        ? (leaderPage ?? '')
+        : topics.peers.map(({ page }) => `${page}${run?.mesh?.reads(page, 'topic')}`).join();
     if (asked !== this.#asked) clock.ask();
     this.#asked = asked;
   }
@@ -87,10 +90,15 @@ export class Identity {
     }
   }
 
+  /** Null: this tab leads, or knows no leader. A copied profile runs the leader's member in a second page, which does not count. */
   #leaderPage(): string | null {
-    const { leader, members = [] } = this.tab.supervisor.run?.status ?? {};
+    const { run } = this.tab.supervisor;
+    if (run === null || run.status?.role === 'leader') return null;
+    const { leader, members = [] } = run.status ?? {};
     const id = members.find(({ name }) => name === leader)?.id;
-    return this.tab.topics.peers.find(({ memberId }) => memberId === id)?.page ?? null;
+    return (
+      this.tab.topics.peers.find(({ memberId, page }) => memberId === id && !run.isApart(page))?.page ?? null
+    );
   }
 
   #store(): void {

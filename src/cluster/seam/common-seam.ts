@@ -36,6 +36,7 @@ export function createCommonSeam(
     limits,
     clusterTime: () => sharedClock.estimate(),
     failure: () => data.failure,
+    defaultTimeoutMs: () => data.longTimeoutMs,
     beginWait: () => data.waits.begin('executor'),
 
     page: () => topics.page,

@@ -51,6 +51,8 @@ export interface CommonSeam {
   clusterTime(): number;
   /** Why all calls fail from now on. Null: they are served, or wait. */
   failure(): ClusterError | null;
+  /** The timeout of an action that is called now, and names none. It follows the round trip. */
+  defaultTimeoutMs(): number;
   /** Lets the status explain a call that waits long for the executor. Call the result when the wait has ended. */
   beginWait(): () => void;
   /**

@@ -8,6 +8,10 @@ const JUMP_MS = 250;
 /** A tab asks again after the first time while it is unsure, and otherwise after the second. */
 const UNSURE_MS = 1000;
 const SURE_MS = 20_000;
+/** A time that a page has taken from its device's date is a guess, until another tab tells the time or the page has had a quorum for this long. */
+const GUESS_MS = 20_000;
+/** A tab that guesses, and has no leader to ask, asks all this often. */
+const GUESS_ASK_MS = GUESS_MS / 4;
 /** A step back that nobody has undone for this long was itself the correction. */
 const SET_BACK_MS = 24 * 3_600_000;
 /** A person may correct a date in several steps. A step forward undoes a step back if it has this share of its size. */
@@ -23,8 +27,8 @@ export interface StepBack {
   readonly seenDate: number;
 }
 
-/** The asking tab's monotonic time and date. A response adds the time of the other tab. */
-type Message = readonly [askedAt: number, askedOn: number, time?: number];
+/** The asking tab's monotonic time and date. A response adds the time of the other tab. Tabs of 0.5.0 name no guess. */
+type Message = readonly [askedAt: number, askedOn: number, time?: number, isGuess?: boolean];
 
 export interface TimeQuestion {
   readonly askedAt: number;
@@ -40,13 +44,14 @@ interface SharedClockDeps {
   readonly topics: PeerTopics;
   /** The page whose time counts. Null: this one, or none is known. */
   reference(): string | null;
+  hasQuorum(): boolean;
   /** Stores how far the shared time is ahead of the device's date, and a step back that may yet be undone. */
   store(aheadMs: number, stepBack: StepBack | null): void;
 }
 
 /**
  * The time that the tabs of a cluster share (docs/decisions/0063). It starts as the founder's date. Each tab then follows the
- * leader's page, by Cristian's algorithm.
+ * leader's page, by Cristian's algorithm. A time that has kept running outranks a guess, even the leader's (docs/decisions/0089).
  */
 export class SharedClock {
   /** The shared time minus the monotonic time. Null: it is not known yet. */
@@ -56,8 +61,11 @@ export class SharedClock {
   /** The date has jumped forward. That counts as sleep, unless another tab tells the time before `until`. */
   #jump: { readonly byMs: number; readonly until: number } | null = null;
   #stepBack: StepBack | null = null;
+  #guessUntil = 0;
   /** A response that takes longer than this has waited somewhere, so it gives only bounds. */
   #usualMs = Infinity;
+  /** How long the last two responses took. */
+  #tookMs: readonly number[] = [];
   #shown = 0;
   #shownAt = 0;
   #cancel = (): void => undefined;
@@ -76,14 +84,31 @@ export class SharedClock {
     return this.estimate() !== 0 && this.#jump === null;
   }
 
-  /** Starts from the device's date, with what an earlier page has stored. */
+  /** The time comes from the device's date, which may have changed since this browser last knew the time. */
+  get isGuess(): boolean {
+    return this.deps.clock.now() < this.#guessUntil;
+  }
+
+  /** The round trip to the tab that tells the time. One slow response does not count. Null: none has come. */
+  get roundTripMs(): number | null {
+    return this.#tookMs.length === 0 ? null : Math.min(...this.#tookMs);
+  }
+
+  /** Starts from the device's date, as a guess, with what an earlier page has stored. */
   set(aheadMs: number, stepBack: StepBack | null = null): void {
     const date = this.deps.clock.deviceNow();
     this.#stepBack = stepBack;
+    this.#guessUntil = this.deps.clock.now() + GUESS_MS;
     const undoneMs = this.#undoStepBack(date - (stepBack?.seenDate ?? date));
     this.#setOffset(date + aheadMs - undoneMs - this.#monotonic());
     // A lone tab asks nobody, but it must notice a change of its date.
-    this.#askIn(SURE_MS);
+    this.#askIn(GUESS_ASK_MS);
+  }
+
+  /** Starts the time of a new cluster, which is the founder's date. */
+  found(): void {
+    this.set(0);
+    this.#guessUntil = 0;
   }
 
   /** Never runs backwards. If it is ahead of the estimate, it runs at half speed. */
@@ -111,15 +136,18 @@ export class SharedClock {
     return this.estimate() + (this.#jump?.byMs ?? 0);
   }
 
-  /** Asks the leader's page for the time. A tab that does not know the time asks all. */
+  /** Asks the leader's page for the time. A tab asks all if it does not know the time, or has a guess and no leader to ask. */
   ask(): void {
     const { topics, clock } = this.deps;
     const message = [this.#monotonic(), clock.deviceNow()];
     const reference = this.deps.reference();
     const isUnsure = !this.isSet || this.#jump !== null;
-    if (isUnsure) topics.broadcast(CLOCK_TOPIC, message);
+    const { isGuess } = this;
+    if (isGuess && !this.deps.hasQuorum()) this.#guessUntil = clock.now() + GUESS_MS;
+    if (isUnsure || (isGuess && reference === null)) topics.broadcast(CLOCK_TOPIC, message);
     else if (reference !== null) topics.send(reference, CLOCK_TOPIC, message);
-    this.#askIn(isUnsure || reference !== null ? UNSURE_MS : SURE_MS);
+    if (isUnsure || reference !== null) this.#askIn(UNSURE_MS);
+    else this.#askIn(isGuess ? GUESS_ASK_MS : SURE_MS);
   }
 
   close(): void {
@@ -140,6 +168,8 @@ export class SharedClock {
     const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
     const totalMs = byMs + (this.#jump?.byMs ?? 0);
     this.#dateMs += byMs;
+    // A step back may hide a sleep, too.
+    this.#guessUntil = this.deps.clock.now() + GUESS_MS;
     const date = at + this.#dateMs;
     if (totalMs < 0)
       this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
@@ -168,20 +198,26 @@ export class SharedClock {
     return Math.min(forwardMs, back.byMs);
   }
 
-  #onMessage([askedAt, askedOn, time]: Message, page: string): void {
+  #onMessage([askedAt, askedOn, time, isGuess = false]: Message, page: string): void {
     const { topics, clock } = this.deps;
     const own = this.estimate();
     const { isSure } = this;
     if (time === undefined) {
-      if (isSure) topics.send(page, CLOCK_TOPIC, timeResponseOf({ askedAt, askedOn }, own));
+      if (isSure) topics.send(page, CLOCK_TOPIC, [askedAt, askedOn, own, this.isGuess]);
       return;
     }
     const at = this.#monotonic();
     const tookMs = at - askedAt;
     // The device may have slept since it asked.
     const isCurrent = Math.abs(clock.deviceNow() - askedOn - tookMs) <= JUMP_MS;
-    if (!isCurrent || !(time > 0) || (isSure && page !== this.deps.reference())) return;
-    const isUsual = !isSure || tookMs <= this.#usualMs;
+    const isReference = page === this.deps.reference();
+    const needsTime = !isSure || this.isGuess;
+    const counts = isGuess ? (isReference && needsTime) || !this.isSet : isReference || needsTime;
+    if (!isCurrent || !(time > 0) || !counts) return;
+    if (!isGuess) this.#guessUntil = 0;
+    else if (!this.isSet) this.#guessUntil = clock.now() + GUESS_MS;
+    this.#tookMs = [...this.#tookMs.slice(-1), tookMs];
+    const isUsual = !isSure || (isReference && tookMs <= this.#usualMs);
     const next = isUsual ? time + tookMs / 2 : Math.min(Math.max(own, time), time + tookMs);
     this.#usualMs = Math.min(this.#usualMs, tookMs) * 1.2 + 1;
     this.#setOffset(next - at);

@@ -35,6 +35,8 @@ export class App<C = Shared> {
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Changes the length of each pause of `repeat`. */
   stretch = (pauseMs: number): number => pauseMs;
+  /** The timeout of a call that names none. It follows the round trip. */
+  defaultTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
   /** The timeout of a call that has no such option. It follows the election timeout. */
   ownTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
   /** The locks that this app holds, and that no tab may steal. */
@@ -97,7 +99,7 @@ export class App<C = Shared> {
   async call<T>(
     what: string,
     call: Promise<T>,
-    timeoutMs = DEFAULT_TIMEOUT_MS,
+    timeoutMs = this.defaultTimeoutMs(),
     causes: ErrorCauses = {},
   ): Promise<T | ClusterError> {
     const { referee } = this;

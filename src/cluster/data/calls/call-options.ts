@@ -1,4 +1,3 @@
-import type { NodeConfig } from '../../../config/node-config.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import type { Consistency } from '../../../base/results.ts';
 import { invalid } from '../../api/cluster-error.ts';
@@ -11,10 +10,10 @@ type Reject = (problem: string) => Error;
 
 export function timeoutOf(
   options: CallOptions | undefined,
-  { timing }: NodeConfig,
+  defaultMs: number,
   reject: Reject = invalid,
 ): number {
-  const timeoutMs = options?.timeoutMs ?? timing.requestTimeoutMs;
+  const timeoutMs = options?.timeoutMs ?? defaultMs;
   if (typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS) return timeoutMs;
   throw reject(`timeoutMs: expected a number above 0, at most ${MAX_TIMEOUT_MS}`);
 }

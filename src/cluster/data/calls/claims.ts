@@ -10,12 +10,14 @@ const RENEW_MS = 1000;
 /** A follower's read takes two round trips, and so does its commit. The others allow for lost packets. */
 const ATTEMPT_ROUND_TRIPS = 6;
 
-/** A claim, as pages send it. No keys: it has ended. */
-type Message = readonly [id: string, ticket: number, keys: readonly Bounds[]];
+/** A claim, as pages send it. No keys: it has ended. Tabs of 0.5.0 name no round trip. */
+type Message = readonly [id: string, ticket: number, keys: readonly Bounds[], roundTripMs?: number];
 
 interface Known {
   readonly ticket: number;
   readonly keys: readonly Bounds[];
+  /** The round trip of the claim's tab. */
+  readonly roundTripMs: number;
   readonly cancel: () => void;
 }
 
@@ -43,6 +45,13 @@ export class Claims {
     private readonly roundTripMs: () => number = () => 0,
   ) {
     topics?.on('claim', (message: Message) => this.#note(message));
+  }
+
+  /** A write may wait for a claim of a tab whose link is slower than its own. */
+  get slowestRoundTripMs(): number {
+    let slowestMs = 0;
+    for (const { roundTripMs } of this.#known.values()) if (roundTripMs > slowestMs) slowestMs = roundTripMs;
+    return slowestMs;
   }
 
   /** Returns a function that says whether a write must still wait for a claim from before this call. Null: it need not. */
@@ -76,7 +85,7 @@ export class Claims {
     const id = `${this.topics?.page ?? ''}/${ticket}`;
     let stopRenewing = (): void => undefined;
     const announce = (keys: readonly Bounds[]): void => {
-      this.topics?.broadcast('claim', [id, ticket, keys]);
+      this.topics?.broadcast('claim', [id, ticket, keys, this.roundTripMs()]);
       this.#note([id, ticket, keys]);
     };
     const turn = (instructions: readonly Instruction[]): Promise<void> =>
@@ -115,7 +124,7 @@ export class Claims {
     for (const id of [...this.#known.keys()]) this.#note([id, 0, []]);
   }
 
-  #note([id, ticket, given]: Message): void {
+  #note([id, ticket, given, roundTripMs = 0]: Message): void {
     const keys = given.map(({ from, to }) => ({ from, to }));
     this.#known.get(id)?.cancel();
     if (ticket > this.#lastTicket) this.#lastTicket = ticket;
@@ -124,6 +133,7 @@ export class Claims {
       this.#known.set(id, {
         ticket,
         keys,
+        roundTripMs,
         cancel: this.clock.after(CLAIM_MS, () => this.#note([id, 0, []])),
       });
     for (const listener of [...this.listeners]) listener();

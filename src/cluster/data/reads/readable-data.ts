@@ -31,6 +31,16 @@ import { Watch, type Unpack } from './watch.ts';
 /** A write without a deadline waits this long for the views. */
 const SHOWN_WITHIN_MS = 5000;
 
+/**
+ * A default timeout lasts at least so many round trips. A write may wait for a claim during half of them, and the claim's
+ * attempt must fit into that pause (docs/decisions/0089).
+ */
+const TIMEOUT_ROUND_TRIPS = 20;
+/** A longer round trip lengthens no timeout further. */
+const MAX_ROUND_TRIP_MS = 8000;
+/** The default timeout of a call with several steps is at least this, and twice that of a single call. */
+const LONG_TIMEOUT_MS = 30_000;
+
 /** Returns what a write must wait for, so that a view shows its revision. Null: the view shows it already. */
 export type UntilShown = (revision: number, withinMs: number) => Promise<void> | null;
 
@@ -50,6 +60,20 @@ export abstract class ReadableData<V> {
   constructor(readonly deps: ReadDeps<V>) {
     this.waits = new LongWaits(deps.platform.clock);
   }
+
+  /** The timeout of a read or write that is called now, and names none. */
+  get defaultTimeoutMs(): number {
+    const slowMs = TIMEOUT_ROUND_TRIPS * Math.min(this.callRoundTripMs, MAX_ROUND_TRIP_MS);
+    return Math.max(this.deps.config.timing.requestTimeoutMs, Math.ceil(slowMs));
+  }
+
+  /** The timeout of a transaction or an action that is called now, and names none. */
+  get longTimeoutMs(): number {
+    return Math.max(LONG_TIMEOUT_MS, 2 * this.defaultTimeoutMs);
+  }
+
+  /** The longest round trip that a call may have to wait for. 0: it is not known. */
+  protected abstract get callRoundTripMs(): number;
 
   /** Why all calls fail from now on. Null: they are served, or wait. */
   abstract get failure(): ClusterError | null;

@@ -13,8 +13,6 @@ import { ReadSet } from './read-set.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { openScope } from './transaction-scope.ts';
 
-const DEFAULT_TIMEOUT_MS = 30_000;
-
 /** One call with its deadline and its signal. */
 interface Limit {
   /** Rejects if the call must end before `work` does. */
@@ -111,13 +109,13 @@ export class Transactions<V> {
   }
 
   #limit(options: RetryOptions = {}, conflicts: () => number): [Limit, end: () => void] {
-    const { config, platform } = this.data.deps;
+    const { data } = this;
+    const { platform } = data.deps;
     const problem = checkNames(options, ['timeoutMs', 'signal']);
     if (problem !== null) throw invalid(problem);
-    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    const deadline = platform.clock.now() + timeoutOf({ timeoutMs }, config);
-    // By default, a missing leader ends this call after the same timeout as any other call.
-    const mostMs = timeoutOf(options, config);
+    const { signal } = options;
+    const timeoutMs = timeoutOf(options, data.longTimeoutMs);
+    const deadline = platform.clock.now() + timeoutMs;
     const expired = (): ClusterError =>
       conflicts() > 0
         ? new ClusterError('conflict', 'failed', 'Other writes came in between until the deadline.')
@@ -134,7 +132,8 @@ export class Transactions<V> {
         signal?.throwIfAborted();
         const leftMs = deadline - platform.clock.now();
         if (leftMs <= 0) throw expired();
-        return { timeoutMs: Math.min(leftMs, mostMs) };
+        // By default, a missing leader ends this call after the same timeout as any other call.
+        return { timeoutMs: Math.min(leftMs, timeoutOf(options, data.defaultTimeoutMs)) };
       },
     };
     return [limit, () => (cancel(), signal?.removeEventListener('abort', onAbort))];

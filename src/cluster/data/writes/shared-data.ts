@@ -74,10 +74,13 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return this.deps.roundTripMs?.() ?? 0;
   }
 
+  protected get callRoundTripMs(): number {
+    return Math.max(this.roundTripMs, this.calls.claims.slowestRoundTripMs);
+  }
+
   /** The timeout of a call that the library makes by itself. It grows on a slow network. */
   get ownTimeoutMs(): number {
-    const { config, electionTimeoutMs } = this.deps;
-    return Math.max(config.timing.requestTimeoutMs, OWN_TIMEOUTS * (electionTimeoutMs?.() ?? 0));
+    return Math.max(this.defaultTimeoutMs, OWN_TIMEOUTS * (this.deps.electionTimeoutMs?.() ?? 0));
   }
 
   /**
@@ -107,7 +110,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       consistency: consistencyOf(options),
       ...(place === 'apart' && { isUnordered: true }),
     } as const;
-    const result = await this.calls.call(call, timeoutOf(options, this.deps.config), place);
+    const result = await this.calls.call(call, timeoutOf(options, this.defaultTimeoutMs), place);
     // A read changes nothing, so there is nothing that may have happened.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
     return result.items;
@@ -135,7 +138,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const { codec, config, schemas, platform } = this.deps;
     const instructions = instructionsOfChange(change, codec, config.limits, schemas);
     const [instruction] = instructions as [Instruction];
-    const timeoutMs = timeoutOf(options, config);
+    const timeoutMs = timeoutOf(options, this.defaultTimeoutMs);
     const deadline = platform.clock.now() + timeoutMs;
     // A view's listener may write too, so this call must have its place before the views learn of it.
     const written = this.calls.write(instructions, timeoutMs);
@@ -155,7 +158,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
     const { codec, config, schemas } = this.deps;
     const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, schemas);
-    return this.commit(instructions, timeoutOf(options, config));
+    return this.commit(instructions, timeoutOf(options, this.defaultTimeoutMs));
   }
 
   /** Like `transact`, for instructions that are known to be valid. `pending`: views predict the commit as this write. */

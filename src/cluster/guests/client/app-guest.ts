@@ -95,6 +95,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#data = new GuestData(setup, {
       send: (request) => this.#dialer.stream?.send(request),
       status: () => this.#status,
+      roundTripMs: () => this.#roundTripMs(),
     });
     this.#data.waits.onChange = () => clock.soon(() => this.#onChange());
     this.#dialer = new Dialer({
@@ -123,6 +124,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       clock,
       topics,
       reference: () => (topics.page === null ? null : MEMBER),
+      hasQuorum: () => topics.page !== null,
       store: () => undefined,
     });
     this.#channels = new Channels(clock, topics, grant.guest, (channel) => this.#checkChannel(channel));
@@ -228,6 +230,12 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       },
       onWelcome: (listener) => void this.#welcomeListeners.add(listener),
     };
+  }
+
+  /** Until the member has told the time, the length of the admission stands for the round trip to it. */
+  #roundTripMs(): number {
+    const { admissionMs = 0, clusterTripMs = 0 } = this.#dialer.serving ?? {};
+    return Math.max(this.#sharedClock.roundTripMs ?? admissionMs, clusterTripMs);
   }
 
   /** Throws if the guest is revoked, or knows that it may not use the channel. */

@@ -100,6 +100,11 @@ export class Dialer {
     return this.#serving?.stream ?? null;
   }
 
+  /** Null: no member serves this guest. */
+  get serving(): MeasuredMember | null {
+    return this.#serving;
+  }
+
   get knowsMembers(): boolean {
     return this.#candidates.size > 0;
   }

@@ -44,6 +44,8 @@ export interface MemberConnection {
   /** Does nothing while no member serves the guest. */
   send(request: GuestRequest): void;
   status(): GuestStatus;
+  /** The longer of the round trips to the member, and from there to its cluster. */
+  roundTripMs(): number;
 }
 
 /** A guest's reads and watches. They wait while no member serves it, and go to the next one if theirs is lost. */
@@ -65,13 +67,17 @@ export class GuestData<V> extends ReadableData<V> {
     super(deps);
   }
 
+  protected get callRoundTripMs(): number {
+    return this.connection.roundTripMs();
+  }
+
   /** A guest reads one key at a time, so only the first of a list counts. */
   async items(
     of: readonly string[] | KeyRange,
     options: ReadOptions | undefined,
   ): Promise<readonly ItemView[]> {
     const isLocal = consistencyOf(options) === 'local';
-    const timeoutMs = timeoutOf(options, this.deps.config);
+    const timeoutMs = timeoutOf(options, this.defaultTimeoutMs);
     const keyOrRange = 'from' in of ? of : (of[0] ?? '');
     const { items } = await this.request({ type: 'read', of: keyOrRange, isLocal }, timeoutMs);
     return items;

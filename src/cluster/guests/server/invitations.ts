@@ -145,8 +145,9 @@ export class Invitations<V> {
 
   /** A call has one timeout for all its steps. The result says how much of it is left. */
   #startTimeout(options: ReadOptions | undefined): () => number {
-    const { config, platform } = this.server.data.deps;
-    const deadline = platform.clock.now() + timeoutOf(options, config);
+    const { deps, defaultTimeoutMs } = this.server.data;
+    const { platform } = deps;
+    const deadline = platform.clock.now() + timeoutOf(options, defaultTimeoutMs);
     return () => Math.max(1, Math.round(deadline - platform.clock.now()));
   }
 }

@@ -112,7 +112,7 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
   const { limits, timing } = config;
 
   async function transact(instructions: LabInstruction[], options: WriteOptions): Promise<WriteResult> {
-    const timeoutMs = timeoutOf(options, config, typeError);
+    const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
     const session = checkSession(options?.session);
     const problem = checkInstructions(instructions, limits);
     if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
@@ -127,7 +127,7 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
 
   return {
     async get(key, options) {
-      const timeoutMs = timeoutOf(options, config, typeError);
+      const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
       const consistency = consistencyOf(options, typeError);
@@ -145,7 +145,7 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
       ),
     transact,
     async openSession(options) {
-      const timeoutMs = timeoutOf(options, config, typeError);
+      const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
       return withNode<SessionResult>(timeoutMs, (node) => node.openSession(timeoutMs));
     },
     async states(keys, options) {
@@ -183,13 +183,13 @@ function createAbd({ config, calls }: OperationDeps): Tabraft['abd'] {
   const { limits } = config;
   return {
     async get(key, options) {
-      const timeoutMs = timeoutOf(options, config, typeError);
+      const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
       return calls.call({ method: 'readRegister', key }, timeoutMs);
     },
     async put(key, value, options) {
-      const timeoutMs = timeoutOf(options, config, typeError);
+      const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
       const problem = checkKey(key, limits.keyBytes) ?? checkValue(value, limits.valueBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
       return calls.call({ method: 'writeRegister', key, value }, timeoutMs);

@@ -22,6 +22,7 @@ export abstract class MemberPerson extends Person<Cluster> {
     // The goodbye of a page also ends its opening.
     if (cluster === null || !page.isAlive) return;
     this.app = new App(name, page, cluster, referee);
+    this.app.defaultTimeoutMs = () => partsOf(cluster).data.defaultTimeoutMs;
     this.app.ownTimeoutMs = () => partsOf(cluster).data.ownTimeoutMs;
     this.app.causes = commonCauses(this.app);
     reportTransitions(this.app);

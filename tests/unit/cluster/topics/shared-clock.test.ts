@@ -262,23 +262,24 @@ it(
   }),
 );
 
-it.each([0, 60, 120, 180])(
-  'now() ignores a response that a sleep has overtaken, %i ms after the question',
-  (afterMs) =>
-    inTabs(async (tabs) => {
-      const all = await openApart(tabs);
-      const { tab, cluster } = all[1];
-      partsOf(cluster).sharedClock.ask();
-      await tabs.sleep(afterMs);
-      tab.browser.sleep();
-      await tabs.sleep(3000);
-      tab.browser.wake();
-      // The old response would make the tab sure of a time that is three seconds behind, until the next response.
-      for (let waitedMs = 0; waitedMs < 400; waitedMs += 10) {
-        await tabs.sleep(10);
-        const spreadMs = spreadOf(all);
-        if (partsOf(cluster).sharedClock.isSure) expect(spreadMs).toBeLessThan(100);
-      }
-      expect(spreadOf(all)).toBeLessThan(100);
-    }, FAR)(),
+it(
+  'now() ignores a response that a sleep has overtaken',
+  inTabs(async (tabs) => {
+    const all = await openApart(tabs);
+    const { tab, cluster } = all[1];
+    const { topics, sharedClock } = partsOf(cluster);
+    const receive = vi.spyOn(topics, 'receive').mockReturnValue();
+    sharedClock.ask();
+    await tabs.until(() => receive.mock.calls.length > 0);
+    const [[page, response]] = receive.mock.calls as [Parameters<typeof topics.receive>];
+    receive.mockRestore();
+    tab.browser.sleep();
+    await tabs.sleep(3000);
+    tab.browser.wake();
+    topics.receive(page, response);
+    // The old response would make the tab sure of a time that is three seconds behind, until the next response.
+    expect([response.topic, sharedClock.isSure]).toEqual(['clock', false]);
+    await tabs.sleep(400);
+    expect(spreadOf(all)).toBeLessThan(100);
+  }, FAR),
 );
