@@ -17,9 +17,9 @@ import {
   describeOlderMembers,
   executorOf,
   isExecutor,
+  isTimerDue,
   standingOf,
   TICK_MS,
-  timeOf,
   type AnyActionsOptions,
   type MemberContext,
 } from './common/context.ts';
@@ -132,8 +132,7 @@ export class MemberRuntime implements MemberContext {
     this.#executorPage = executor?.page ?? null;
     this.#election.resetSilence();
     this.#vacancy.reset();
-    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former executor.
-    if (executor?.wasBlocked === true) this.#executor.forgetCalls();
+    this.#executor.onNewExecutor(executor);
   }
 
   /** Only a tab that waits for the executor asks it, so an idle cluster has no traffic. */
@@ -157,9 +156,8 @@ export class MemberRuntime implements MemberContext {
   get #isWaitingForExecutor(): boolean {
     if (standingOf(this) === 'outdated') return false;
     const doGuestsWait = this.seam.clock.now() < this.#guestsWaitUntil;
-    const isTimerDue =
-      this.mirror.standing !== 'early' && (this.timers.inOrder[0]?.at ?? Infinity) <= timeOf(this);
-    return this.caller.pending.size > 0 || doGuestsWait || isTimerDue;
+    const doesTimerWait = this.mirror.standing !== 'early' && isTimerDue(this);
+    return this.caller.pending.size > 0 || doGuestsWait || doesTimerWait;
   }
 
   #end(error: ClusterError | null): void {

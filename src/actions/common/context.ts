@@ -66,6 +66,10 @@ export function isExecutor(context: MemberContext): boolean {
   return executorOf(context)?.page === context.seam.page() && standingOf(context) === 'current';
 }
 
+export function isTimerDue(context: MemberContext): boolean {
+  return (context.timers.inOrder[0]?.at ?? Infinity) <= timeOf(context);
+}
+
 export function itemsUnder({ mirror }: MemberContext, prefix: string): ItemView[] {
   return mirror.range(rangeOfPrefix(prefix));
 }

@@ -17,6 +17,8 @@ import {
 export const TIMERS_PREFIX = `${BACKED_UP_PREFIX}timers/`;
 /** The last failures of timers. */
 export const FAILURES_KEY = `${TRANSIENT_PREFIX}failures`;
+/** Names the timers that an executor has begun to run alone, and has not ended. */
+export const TRIALS_KEY = `${TRANSIENT_PREFIX}trials`;
 
 /** The value of `EXECUTOR_KEY`. Each commit of actions has its revision as a condition, so a former executor commits nothing. */
 export interface ExecutorRecord {
@@ -25,6 +27,8 @@ export interface ExecutorRecord {
   readonly collected: number;
   /** The previous executor's page was blocked, perhaps by an action. */
   readonly wasBlocked: boolean;
+  /** The cluster's time of the takeover. Absent: the executor is of 0.5.0 or older. */
+  readonly since?: number;
 }
 
 /** How a call has ended. It has neither field if the action has returned nothing. */
@@ -88,6 +92,10 @@ export function versionIn(item: ItemView | undefined): number {
   return item === undefined ? -1 : Number(parse(item));
 }
 
+export function trialsIn(item: ItemView | undefined): readonly string[] {
+  return item === undefined ? [] : (parse(item) as string[]);
+}
+
 export function receiptIn(item: ItemView | undefined): Receipt {
   return item === undefined ? NO_RECEIPT : (parse(item) as Receipt);
 }
@@ -112,7 +120,7 @@ export function failuresIn(item: ItemView | undefined): FailedTimer[] {
   return encoded.map(([number, timer, action, error]) => ({ number, timer, action, error }));
 }
 
-export function writeOf(key: string, value: ExecutorRecord | Receipt | number): Write {
+export function writeOf(key: string, value: ExecutorRecord | Receipt | number | string[]): Write {
   return { op: 'SET', key, val: JSON.stringify(value) };
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../../cluster/addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
 import { executorOf, timeOf, type MemberContext } from '../common/context.ts';
-import { invalid, storedError } from '../common/errors.ts';
+import { failed, invalid, storedError } from '../common/errors.ts';
 import { invoke } from '../common/invoke.ts';
 import {
   deletionOf,
@@ -30,6 +30,7 @@ import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
 import type { LostRuns } from './lost-runs.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
+import type { TimerSuspects } from './suspects.ts';
 import type { TimerGate } from './timer-gate.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
@@ -48,6 +49,7 @@ export interface ExecutorState {
   readonly gate: TimerGate;
   readonly quota: ReceiptQuota;
   readonly lostRuns: LostRuns;
+  readonly suspects: TimerSuspects;
   /** The writes of earlier batches whose commits have not ended. */
   readonly inFlight: ReadonlyMap<string, Write>;
 }
@@ -66,7 +68,7 @@ interface ActionRun {
 
 /**
  * `full`: the batch takes no further action. `needs-commits`: the same, and the next action must not build on uncommitted
- * writes, because it is large or reads their numbers.
+ * writes, because it is large or reads their numbers. A timer's trial needs that before and after its run.
  */
 type BatchState = 'open' | 'full' | 'needs-commits';
 
@@ -251,11 +253,33 @@ export class ActionBatch {
     const id = key.slice(TIMERS_PREFIX.length);
     const { invocation, caller, invitation } = timer;
     const facts = { caller, invitation, now, arrivedAt: at, timer: id, isPrediction: false };
-    const run = await this.#attempt(`${key} ${at}`, invocation, facts);
+    const run = await this.#attemptTimer(`${key} ${at}`, invocation, facts);
     if (run === null) return;
     for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
     const { error } = run.outcome;
     if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
+  }
+
+  /** Null: the timer has to wait for a later batch. */
+  async #attemptTimer(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const { suspects, lostRuns } = this.executor;
+    const { action } = invocation;
+    const standing = suspects.standingOf(id, facts.arrivedAt);
+    // The commit that begins a trial counts as the timer's, so the timer fails if the cluster keeps rejecting that.
+    if (standing === 'suspect' && lostRuns.errorOf(id, action) === null) {
+      this.#write(suspects.beginTrial(id));
+      this.runIds.push(id);
+      this.state = 'needs-commits';
+      return null;
+    }
+    suspects.noteRun(facts.arrivedAt);
+    const run = standing === 'guilty' ? guiltyRun(action) : await this.#attempt(id, invocation, facts);
+    if (run !== null && standing !== 'trusted') {
+      this.#write(suspects.endTrial(id));
+      // An action that blocked the page before this commit would leave the blame on the timer.
+      this.state = 'needs-commits';
+    }
+    return run;
   }
 
   /** A call whose commit fails runs again, and a timer must not overtake it. So its receipt becomes a condition. */
@@ -338,6 +362,11 @@ export class ActionBatch {
     this.writes.set(write.key, write);
     this.#timers.noteWrite(write);
   }
+}
+
+function guiltyRun(action: string): ActionRun {
+  const message = `Two executors stopped before the action "${action}" had ended. It may have an endless loop.`;
+  return failedRun(failed('conflict', message));
 }
 
 function failedRun(error: Error): ActionRun {

@@ -10,6 +10,7 @@ import {
 } from '../../cluster/addon.ts';
 import {
   executorOf,
+  isTimerDue,
   itemsUnder,
   standingOf,
   TICK_MS,
@@ -87,6 +88,8 @@ export class ExecutorElection {
     const isLeader = cluster.status.role === 'leader';
     if (!seam.isReachable(executor.page)) return isLeader || this.#silentTicks > 1 ? 'other' : null;
     if (this.#silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
+    // A takeover in the middle of a timer would count against that timer.
+    if (isTimerDue(this.context)) return null;
     return isLeader && seam.clock.now() > this.#tookOverAt + REPLACED_MS ? 'other' : null;
   }
 
@@ -124,7 +127,7 @@ export class ExecutorElection {
       isUnchanged(EXECUTOR_KEY),
       isUnchanged(VERSION_KEY),
       ...stale.flatMap(({ key }) => [isUnchanged(key), deletionOf(key)]),
-      writeOf(EXECUTOR_KEY, { page, collected, wasBlocked: reason === 'blocked' }),
+      writeOf(EXECUTOR_KEY, { page, collected, wasBlocked: reason === 'blocked', since: timeOf(context) }),
     ];
     if (standingOf(context) === 'newer') instructions.push(writeOf(VERSION_KEY, context.options.version));
     return instructions;

@@ -14,11 +14,13 @@ import {
 import type { TransactionResult } from '../../cluster/index.ts';
 import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
+import type { ExecutorRecord } from '../common/stored-state.ts';
 import { ActionBatch } from './batch.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { LostRuns } from './lost-runs.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
 import { CallSchedule } from './schedule.ts';
+import { TimerSuspects } from './suspects.ts';
 import { TimerGate } from './timer-gate.ts';
 
 /** The pause after a commit has failed for another reason than a conflict. */
@@ -52,6 +54,7 @@ export class Executor {
   readonly #schedule: CallSchedule;
   readonly #quota: ReceiptQuota;
   readonly #lostRuns: LostRuns;
+  readonly #suspects: TimerSuspects;
   readonly #commits = new Set<Promise<void>>();
   /** It is 1 while an action waits for the commits to end. */
   #maxCommits: number;
@@ -71,6 +74,7 @@ export class Executor {
     this.#schedule = new CallSchedule(context, this.#gate);
     this.#quota = new ReceiptQuota(context);
     this.#lostRuns = new LostRuns(context);
+    this.#suspects = new TimerSuspects(context);
     this.#maxCommits = context.seam.limits.commitsInFlight;
   }
 
@@ -93,13 +97,16 @@ export class Executor {
   /** Call this after each message of the mirror. */
   review(): void {
     this.#gate.look();
+    this.#suspects.watch();
     if (isExecutor(this.context)) this.#setAlarm();
     this.#wake();
   }
 
-  /** Drops the queued calls. Callers that still want theirs send them again. */
-  forgetCalls(): void {
-    this.#schedule.forgetAll();
+  onNewExecutor(executor: ExecutorRecord | null): void {
+    this.#suspects.onNewExecutor();
+    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former executor.
+    // Callers that still want theirs send them again.
+    if (executor?.wasBlocked === true) this.#schedule.forgetAll();
   }
 
   /** The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a `review`. */
@@ -168,6 +175,7 @@ export class Executor {
       gate: this.#gate,
       quota: this.#quota,
       lostRuns: this.#lostRuns,
+      suspects: this.#suspects,
       inFlight: this.#inFlight,
     };
     const batch = new ActionBatch(context, state);

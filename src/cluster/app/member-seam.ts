@@ -29,6 +29,7 @@ export function createMemberSeam<V>(
   const { data, topics, listeners, supervisor } = tab;
   const { platform, app } = tab.setup;
   const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
+  const timersKey = (): string => `tabraft/${supervisor.keys.clusterId}/timers`;
   return {
     ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
     kind: 'member',
@@ -63,6 +64,9 @@ export function createMemberSeam<V>(
       const member = peerAt(page)?.memberId;
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
     },
+
+    timersBegunUpTo: () => Number(platform.browserStorage.getItem(timersKey())) || 0,
+    noteTimersBegun: (upTo) => platform.browserStorage.setItem(timersKey(), String(upTo)),
 
     readGrant: (grant, source) => guests.readGrant(grant as Grant, source),
     routeGuestCalls: (executor) => guests.calls.routeTo(executor),

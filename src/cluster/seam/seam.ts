@@ -129,6 +129,11 @@ export interface MemberSeam extends CommonSeam {
   /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
   pushCommitTo(page: string): void;
 
+  /** A page of this browser has begun to run the timers up to this cluster time. It is a hint. 0: none is known. */
+  timersBegunUpTo(): number;
+  /** The browser keeps the time, also if the page is blocked right afterwards. */
+  noteTimersBegun(upTo: number): void;
+
   /** Reads the `grant` of a guest's request from a source. A transaction that has read it fails after a revocation. */
   readGrant(grant: unknown, source: Source): Promise<InvitationAt>;
   /** From now on, the requests of this member's guests go to the page that `executor` names. Before, they go to all. */

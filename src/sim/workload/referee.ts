@@ -38,6 +38,7 @@ export const INVARIANTS = {
   fires: 'a timer that is due fires',
   deadline: 'a timer goes before the calls that come after it',
   timerError: 'each open tab learns once of a timer that fails',
+  blocks: 'a timer that blocks its executors fails, and no other does',
   predicted: 'a view shows each action once, and keeps it',
   monotonic: 'the time never runs backwards',
   agrees: 'the tabs agree on the time',

@@ -1,13 +1,25 @@
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
-import { withActions } from '../../../src/actions/index.ts';
+import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import { SEAM } from '../../../src/cluster/addon.ts';
+import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { COUNTER } from '../../support/counter-action.ts';
 import { hasReleases, withSources } from '../../support/release-sources.ts';
 import { inTabs } from '../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
+
+async function addOnOf(release: '0.4.0' | '0.5.0'): Promise<typeof withActions> {
+  let code = '';
+  await withSources(release, async (folder) => {
+    const entryPoints = [join(folder, 'src/actions/index.ts')];
+    const { outputFiles } = await build({ entryPoints, bundle: true, format: 'esm', write: false });
+    code = outputFiles[0]?.text ?? '';
+  });
+  const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
+  return ((await import(url)) as { withActions: typeof withActions }).withActions;
+}
 
 it('the add-on rejects the cluster of an earlier release', () => {
   expect(() => withActions({ [SEAM]: { kind: 'member' } } as never, COUNTER as never)).toThrow(
@@ -18,14 +30,7 @@ it('the add-on rejects the cluster of an earlier release', () => {
 it.runIf(hasReleases()).each(['0.4.0', '0.5.0'] as const)(
   'the add-on of %s calls and executes beside this one, and keeps its views',
   async (release) => {
-    let code = '';
-    await withSources(release, async (folder) => {
-      const entryPoints = [join(folder, 'src/actions/index.ts')];
-      const { outputFiles } = await build({ entryPoints, bundle: true, format: 'esm', write: false });
-      code = outputFiles[0]?.text ?? '';
-    });
-    const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
-    const earlier = ((await import(url)) as { withActions: typeof withActions }).withActions;
+    const earlier = await addOnOf(release);
     for (const [first, second] of [
       [earlier, withActions],
       [withActions, earlier],
@@ -41,5 +46,49 @@ it.runIf(hasReleases()).each(['0.4.0', '0.5.0'] as const)(
         for (const view of views)
           expect(view.getSnapshot().entries).toMatchObject([{ key: 'b', value: '2' }]);
       })();
+  },
+);
+
+it.runIf(hasReleases())(
+  'a timer that has blocked an executor of 0.5.0 fails after one more, and that tab goes on',
+  async () => {
+    const earlier = await addOnOf('0.5.0');
+    await inTabs(async (tabs) => {
+      const failed: string[] = [];
+      const blocked: SimTab[] = [];
+      const open = async (addOn: typeof withActions, tab = tabs.openTab()) => {
+        const { cluster } = await tabs.open(tab);
+        const actions = {
+          ...COUNTER.actions,
+          set: (tx: ActionScope<string>) => tx.schedule('t', { action: 'loop', at: tx.now + 500 }),
+          loop(): Promise<never> {
+            blocked.push(tab);
+            tab.page.freeze();
+            return new Promise(() => undefined);
+          },
+        };
+        return addOn(cluster, {
+          version: 1,
+          actions,
+          onTimerError: (_, { timer }) => void failed.push(timer),
+        });
+      };
+      const old = tabs.openTab();
+      const current = tabs.openTab();
+      const { run } = await open(earlier, old);
+      await open(withActions, current);
+      await tabs.sleep(5000);
+      await run('set');
+      await tabs.until(() => blocked.length === 2);
+      old.reload();
+      current.reload();
+      await open(withActions, current);
+      await tabs.open(old);
+      await tabs.until(() => failed.length > 0);
+
+      old.closeWithGoodbye();
+      expect(await (await open(earlier, old)).run('add', 'n')).toBe(1);
+      expect([blocked.length, failed]).toEqual([2, ['t']]);
+    })();
   },
 );

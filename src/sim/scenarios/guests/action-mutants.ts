@@ -1,5 +1,6 @@
 import { ActionCaller } from '../../../actions/caller/caller.ts';
 import { ReceiptQuota } from '../../../actions/executor/receipt-quota.ts';
+import { TimerSuspects } from '../../../actions/executor/suspects.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 function stampAnew(send: () => void, { pending, recentRevision }: ActionCaller): () => void {
@@ -24,5 +25,22 @@ export const RECEIPT_MUTANTS: readonly TabMutant[] = [
       patch(ActionCaller.prototype, 'ask', stampAnew),
       patch(ActionCaller.prototype, 'resend', stampAnew),
     ),
+  },
+];
+
+/** Bugs in the search for a timer that blocks its executors. */
+export const TRIAL_MUTANTS: readonly TabMutant[] = [
+  {
+    name: 'timer-always-trusted',
+    bug: 'each executor runs the timer that has blocked the former one',
+    patchTabs: patch(TimerSuspects.prototype, 'standingOf', () => () => 'trusted'),
+  },
+  {
+    name: 'suspect-is-guilty',
+    bug: 'each timer that a lost executor has left fails without a trial',
+    patchTabs: patch(TimerSuspects.prototype, 'standingOf', (standingOf) => (runId, at) => {
+      const standing = standingOf(runId, at);
+      return standing === 'suspect' ? 'guilty' : standing;
+    }),
   },
 ];

@@ -18,7 +18,7 @@ import { LiveSuccessors } from '../../../cluster/successors/live-successors.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
-import { RECEIPT_MUTANTS } from './action-mutants.ts';
+import { RECEIPT_MUTANTS, TRIAL_MUTANTS } from './action-mutants.ts';
 
 /** The permit also allows what this accepts. */
 function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): TabMutant['patchTabs'] {
@@ -244,7 +244,7 @@ const BUGS: readonly TabMutant[] = [
   },
 ];
 
-export const GUEST_MUTANTS = [...BUGS, ...RECEIPT_MUTANTS].map((bug) => ({
+export const GUEST_MUTANTS = [...BUGS, ...RECEIPT_MUTANTS, ...TRIAL_MUTANTS].map((bug) => ({
   ...bug,
   runs: 'guests' as const,
 }));

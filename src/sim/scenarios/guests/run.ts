@@ -1,5 +1,6 @@
 import type { Cluster } from '../../../cluster/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
+import { BlockedRoom, TIMER_BLOCKS } from '../../actions/blocked-room.ts';
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
   GUEST_FAULT_KINDS,
@@ -48,6 +49,7 @@ export const MUST_HAPPEN_WITH_GUESTS = [
   ...GUEST_FAULT_KINDS,
   ...GUEST_TRANSITIONS.map((transition) => `fault in ${transition}`),
   ...TROUBLES,
+  TIMER_BLOCKS,
   'error overloaded',
   'error session-expired',
   'guest list checked',
@@ -144,11 +146,12 @@ class GuestRun {
     const guests = this.#present.map(({ name, tab }) => ({ name, tab, cluster: null }));
     const tabs = [...healedTabsOf(this.hosts), ...guests];
     await referee.time.run(checkIdleTabs(referee, this.#network, tabs, IDLE));
-    // Three of four runs end with a room that has a problem.
+    // Each run ends with a room that has a problem.
     const { seed } = this.options;
     const trouble = TROUBLES[seed % (TROUBLES.length + 1)];
-    if (trouble !== undefined && referee.violation === null)
-      await new TroubledRoom(referee, trouble, seed).play();
+    if (referee.violation !== null) return;
+    if (trouble !== undefined) await new TroubledRoom(referee, trouble, seed).play();
+    else await new BlockedRoom(referee, new TabNetwork(drawNetwork(seed, 3, false, []))).play();
   }
 
   async #recover(): Promise<void> {
