@@ -35,6 +35,8 @@ export class Announcements {
   readonly #logs = new Map<string, LogView>();
   /** The members of the other connected pages. */
   readonly #withQuorum = new Map<string, string>();
+  /** The members of the pages whose presence the node has. */
+  readonly #present = new Map<string, string>();
   /** The node's links to other histories and to copies of this member. */
   #apart = '';
   /** The pages at those links, also after they have closed. A lease of theirs may have the number of one in this history. */
@@ -125,7 +127,9 @@ export class Announcements {
 
   onPeers(): void {
     const connected = new Set(this.deps.mesh.connectedPages().filter((page) => !this.deps.isApart(page)));
-    for (const pages of [this.#logs, this.#withQuorum])
+    for (const [page, member] of this.#present)
+      if (!connected.has(page)) this.deps.hint({ type: 'disconnected', member, page });
+    for (const pages of [this.#present, this.#logs, this.#withQuorum])
       for (const page of pages.keys()) if (!connected.has(page)) pages.delete(page);
     for (const { page, memberId, isLocal } of this.deps.mesh.knownPeers())
       if (isLocal && memberId !== null) this.#watch(page, memberId);
@@ -139,7 +143,9 @@ export class Announcements {
     // Release 0.2.0 never announces its log.
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
-    if (member !== this.deps.member) this.deps.hint({ type: 'presence', member, page, presence });
+    if (member === this.deps.member) return;
+    this.#present.set(page, member);
+    this.deps.hint({ type: 'presence', member, page, presence });
   }
 
   /** The node ignores a goodbye for a member to which it still has a link. So the link of that page is removed first. */

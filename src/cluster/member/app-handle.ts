@@ -251,7 +251,9 @@ export class AppHandle extends NodeHandle {
   }
 
   #handOverMs(intent: 'yield' | 'leave'): number {
-    const roundTripMs = roundTripOf(this.status);
+    // The last voter to leave waits for the learners, which its own writes do not depend on.
+    const links = intent === 'leave' ? (this.status?.links ?? []) : [];
+    const roundTripMs = Math.max(roundTripOf(this.status), ...links.map((link) => link.roundTripMs ?? 0));
     return (
       Math.max(HAND_OVER_TIMEOUTS * electionTimeoutOf(this.status), HAND_OVER_ROUND_TRIPS * roundTripMs) +
       (intent === 'leave' ? QUORUM_MS : 0)

@@ -209,6 +209,7 @@ export interface VotingStatus {
 /** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
 export type DepartureHint = { readonly member: string; readonly page: string } & (
   | { readonly type: 'presence'; readonly presence: TabPresence }
+  | { readonly type: 'disconnected' }
   | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
 );
 

@@ -76,6 +76,8 @@ export class Departures {
       if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
       // A tab that opened and closed unnoticed may have stored a member.
       if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();
+    } else if (hint.type === 'disconnected') {
+      this.#roster.onDisconnected(member, hint.page);
     } else {
       if (this.#roster.onGoodbye(member, hint.page) && member === raft.leader) driver.hurry(member);
       // Each node that knows of the lease writes an entry, so the learners of other browsers leave it to the voters.

@@ -146,6 +146,7 @@ export class LinkTable<S = never> {
         this.handlers.onSeen?.(command.member as MemberId, command);
         return;
       case 'presence':
+      case 'disconnected':
       case 'goodbye':
         this.handlers.onHint?.(command);
     }

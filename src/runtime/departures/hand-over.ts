@@ -35,7 +35,7 @@ export class HandOver {
   }
 
   async leave(timeoutMs: number): Promise<LeaveResult> {
-    const { raft, clock } = this.deps;
+    const { raft, clock, keepers } = this.deps;
     const deadline = clock.now() + timeoutMs;
     let result: LeaveResult = 'failed';
     while (!raft.membership.isRemoved && clock.now() < deadline) {
@@ -46,8 +46,11 @@ export class HandOver {
       }
       if (raft.observers.parent !== null) return 'removed'; // An observer is not a member.
       const hasVote = isVoter(configuration, raft.id);
+      // Once this member is removed, no tab knows that its browser has left.
+      const { hasStaleMark } = keepers;
+      if (hasStaleMark) keepers.store();
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
-      const isDue = raft.leader !== null && (!hasVote || !placesVotes(raft, raft.leader));
+      const isDue = raft.leader !== null && !hasStaleMark && (!hasVote || !placesVotes(raft, raft.leader));
       if (isDue) {
         const outcome = await this.#requestRemoval(deadline);
         // A voter may be removed through a joint configuration, which still needs it.

@@ -61,12 +61,21 @@ export class Keepers {
     });
   }
 
+  /** A closed copy of this browser still has its mark, although the browser leaves. */
+  get hasStaleMark(): boolean {
+    const { raft, roster } = this.deps;
+    const keepers: readonly string[] = this.list();
+    const isStale = (id: string): boolean =>
+      roster.browserOf(id) === roster.browserOf(raft.id) && !keepers.includes(id);
+    return this.#stored?.split(' ').some(isStale) === true;
+  }
+
   /** People have no vote beside a keeper. If they were removed as early as other learners, each visit would download everything. */
   allowedAbsenceTicks(usualTicks: number): number {
     return this.#stored === null ? usualTicks : ABSENCE_FACTOR * usualTicks;
   }
 
-  /** The leader calls this before it moves a vote. Earlier cluster versions would show the key to apps. */
+  /** The leader calls this before it moves a vote, and a keeper before it leaves. Earlier cluster versions would show the key to apps. */
   store(): void {
     const { raft, clock, request } = this.deps;
     const val = this.list().join(' ') || null;

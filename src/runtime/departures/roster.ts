@@ -16,7 +16,7 @@ export interface TabPresence {
 }
 
 interface Known {
-  /** Null: the member's current tab has announced no presence. */
+  /** Null: the member's current tab has announced no presence, or that tab is gone. */
   presence: TabPresence | null;
   /** The page that announced the presence, and when. A presence may arrive before the link of its page opens. */
   page: string | null;
@@ -71,8 +71,18 @@ export class Roster {
     });
     this.#browsers = null;
     if (presence.wish === 'leave' && member !== this.self) this.#leaveSeenAt = toldAt;
-    for (const closed of presence.closed) this.onGoodbye(closed, null);
+    for (const closed of presence.closed) {
+      this.onGoodbye(closed, null);
+      // The connection of a crashed tab may outlast its browser's membership.
+      if (presence.wish === 'leave') this.#of(closed).presence = null;
+    }
     return isFirst;
+  }
+
+  /** A presence counts only while its page is connected. A page that connects again repeats it. */
+  onDisconnected(member: string, page: string | null): void {
+    const known = this.#of(member);
+    if (page === known.page) known.presence = null;
   }
 
   /** False: the member has a link, so the goodbye is that of an earlier page. */
@@ -81,7 +91,7 @@ export class Roster {
     const known = this.#of(member);
     known.closedAt ??= this.clock.now();
     known.isAway = true;
-    if (page === known.page) known.presence = null;
+    this.onDisconnected(member, page);
     return true;
   }
 

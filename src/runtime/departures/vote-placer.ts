@@ -37,7 +37,7 @@ export interface PlacerDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly roster: Roster;
-  readonly keepers: Pick<Keepers, 'list' | 'store'>;
+  readonly keepers: Pick<Keepers, 'list' | 'store' | 'hasStaleMark'>;
   readonly pinger: Pick<Pinger, 'isReachable' | 'ping' | 'silentMs' | 'roundTripMs'>;
   readonly request: Request;
   policy(): VotingPolicy;

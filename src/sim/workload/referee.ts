@@ -57,6 +57,7 @@ export const INVARIANTS = {
   lastCopy: 'no call gives up the last copy of a write',
   handOver: 'an awaited departure hands over',
   fork: 'both sides of a fork are told',
+  announced: 'an announcement ends with its tab',
   silent: 'copies never differ in silence',
   unmixed: 'no copy mixes two histories',
   catchesUp: 'a copy without writes of its own catches up',

@@ -3,6 +3,7 @@ import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
 import { Adoption } from '../../../node/copies/adoption.ts';
 import { CopyGuard } from '../../../node/copies/copy-guard.ts';
 import { OwnHistory } from '../../../node/copies/own-history.ts';
+import { Roster } from '../../../runtime/departures/roster.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;
@@ -38,6 +39,19 @@ const BUGS: readonly TabMutant[] = [
     name: 'forgets-seen-write',
     bug: 'a tab that closes just after a write lets a restored leader overwrite it',
     patchTabs: patch(SeenWrites.prototype, 'note', () => NOTHING),
+  },
+  {
+    name: 'announcement-outlives-tab',
+    bug: 'a tab that has crashed goes on asking to be a keeper',
+    patchTabs: both(
+      patch(Roster.prototype, 'onDisconnected', () => NOTHING),
+      patch(
+        Roster.prototype,
+        'onPresence',
+        (onPresence) => (member, page, presence) =>
+          onPresence(member, page, presence.wish === 'leave' ? { ...presence, closed: [] } : presence),
+      ),
+    ),
   },
 ];
 

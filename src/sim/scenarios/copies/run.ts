@@ -1,8 +1,10 @@
 import { createRandom, mixSeed, nextFraction } from '../../../core/common/random.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import type { SimProfile } from '../../platform/device/browser.ts';
+import { isReady } from '../days/judge.ts';
 import { DayRoom, type DayPerson } from '../days/room.ts';
 import { Histories } from './histories.ts';
+import { KeeperVisit } from './keeper-visit.ts';
 import { Life } from './life.ts';
 import { CopiesMeeting } from './meeting.ts';
 
@@ -20,6 +22,7 @@ export const MUST_HAPPEN_TO_COPIES = [
   'others closed',
   'fork reported',
   'united',
+  'keeper left',
 ];
 
 interface Backup {
@@ -64,8 +67,10 @@ class CopyStory {
   }
 
   async play(): Promise<void> {
+    const { room } = this;
     await this.#playFault();
-    await this.room.checkIdle(this.#life.hasEphemeralKeys);
+    await room.checkIdle(this.#life.hasEphemeralKeys);
+    if (room.visits.every(isReady) && room.chance(0.3)) await new KeeperVisit(room).play();
   }
 
   async #playFault(): Promise<void> {

@@ -16,7 +16,7 @@ async function eagerPlacer(tabs: SimTabs) {
     clock,
     raft,
     roster: new Roster(raft.id, clock),
-    keepers: { list: () => [], store: () => undefined },
+    keepers: { list: () => [], store: () => undefined, hasStaleMark: false },
     pinger: {
       isReachable: () => true,
       ping: () => Promise.resolve(0),
