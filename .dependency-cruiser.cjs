@@ -32,7 +32,7 @@ const LAYERS = {
   'src/actions': 'common caller executor',
   'src/bindings': 'react',
   'src/check': 'history formats search store traces',
-  'src/cluster': 'net mesh supervisor browser status api topics successors data member seam guests app open',
+  'src/cluster': 'net mesh supervisor browser status api topics successors data member seam guests recovery app open',
   'src/cluster/data': 'calls locks reads writes transactions presence',
   'src/cluster/guests': 'network protocol cache client server',
   'src/cluster/guests/server': 'session',
@@ -69,7 +69,7 @@ const LAYERS = {
   'src/sim':
     'common disk nodes invariants platform workload actions coordination world scenarios mutants steered',
   'src/sim/platform': 'device web',
-  'src/sim/scenarios': 'tabs days copies guests waits',
+  'src/sim/scenarios': 'tabs days copies guests waits advice',
   'src/storage': 'common indexeddb wal',
   'src/testing': 'contract history page conductor playwright simulated',
   'src/tools': 'common drive keep cli',

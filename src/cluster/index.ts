@@ -94,4 +94,5 @@ export type { LogEvent, LogFields, Logger, LogLevel } from './status/logger.ts';
 export type { AskForIceServers } from './net/ice-servers.ts';
 export type { ClusterOptions, CreateOptions } from './api/options.ts';
 export type { Outage } from './status/outage.ts';
-export type { ClusterMember, ClusterStatus, Phase } from './status/status.ts';
+export type { ForkKind } from './supervisor/departure-messages.ts';
+export type { ClusterMember, ClusterStatus, Fork, Phase } from './status/status.ts';

@@ -344,7 +344,7 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     arriving,
     voting,
     status.copies,
-    status.hasForkedSibling,
+    status.forkedSiblings,
     status.hasLostWrite,
   ];
 }

@@ -94,3 +94,38 @@ for (const { release, diagram } of RELEASES) {
     }
   });
 }
+
+appTest(
+  'a fork between tabs of 0.5.0 and of this release is reported to all, and ends from either',
+  async ({ otherBrowser, site }) => {
+    await buildReleaseLibrary('0.5.0', join(site.folder, OLD));
+    const library = `${OLD}/index.js`;
+    const openPage = async () => {
+      const page = await (await otherBrowser()).newPage();
+      await page.goto(site.url);
+      return page;
+    };
+    const pages = [await openPage(), await openPage(), await openPage()] as const;
+    const [ada, bob, cleo] = await gather(pages, (at) => (at === 0 ? {} : { library }));
+    const invitation = await ada.page.evaluate(() => appCluster.invitation);
+
+    // Cleo founds the successor with 0.5.0. Ada and Bob bring the old cluster back.
+    for (const { page } of [ada, bob]) await page.reload();
+    await cleo.until({ phase: 'no-quorum' });
+    await expect.poll(async () => (await cleo.status()).outage?.needed).toBe(1);
+    await cleo.call('startAnew');
+    await ada.open({ invitation });
+    await bob.open({ invitation, library });
+    for (const tab of [ada, bob, cleo]) await tab.until({ isForked: true });
+    await ada.until({ advice: 'join-other-side', fork: { kind: 'started-anew', isOtherSideOpen: true } });
+
+    // Ada is the last tab, and has no quorum left.
+    await bob.call('startAnew');
+    await ada.until({ hasQuorum: false, advice: 'join-other-side' });
+    await ada.page.evaluate(() => appCluster.joinOtherSide());
+    for (const tab of [ada, bob, cleo]) {
+      await tab.until({ phase: 'ready', isForked: false, message: null });
+      await tab.expectToWrite();
+    }
+  },
+);

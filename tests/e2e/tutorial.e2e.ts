@@ -25,6 +25,8 @@ const READERS_ENV = {
   GIT_COMMITTER_EMAIL: 'test@localhost',
 };
 
+const ADVICE_MS = 60_000;
+
 const run = async (cwd: string, command: string) =>
   (await promisify(exec)(command, { cwd, env: READERS_ENV })).stdout;
 
@@ -47,6 +49,13 @@ async function add(page: Page, dish: string): Promise<void> {
 async function bring(page: Page, dish: string, name: string): Promise<void> {
   await page.getByLabel('Your name').fill(name);
   await page.getByRole('button', { name: `I’ll bring it: ${dish}` }).click();
+}
+
+/** Presses the banner's button by keyboard, and agrees to its question. */
+async function pressAdvice(page: Page, name: string): Promise<void> {
+  page.removeAllListeners('dialog');
+  page.once('dialog', (dialog) => void dialog.accept());
+  await page.getByRole('button', { name, exact: true }).press('Enter', { timeout: ADVICE_MS });
 }
 
 async function expectList(pages: Page[], lines: string[]): Promise<void> {
@@ -193,5 +202,34 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await expectList([member], ['Soup: Bob']);
     await deployedHost.evaluate(`(async () => { ${empty?.code} })()`);
     await expect(member.getByRole('listitem')).toHaveCount(0);
+  });
+
+  await test.step('8. a fork is made and ended by the banner’s button alone', async () => {
+    await follow(project, 8);
+    const main = join(project, 'main.js');
+    const code = (await readFile(main, 'utf8')).replace('function show(room) {', '$&\n  showBanner(room);');
+    await writeFile(main, `import { showBanner } from './banner.js';\n${code}`);
+    port = '0';
+    await whileDeveloping(async (url) => {
+      const link = (await codeBlocksOf('docs/tutorial.md')).find(({ heading }) => heading.startsWith('7. '));
+      const first = await visit(adasBrowser, url);
+      await add(first, 'Salad');
+      const bob = await visit(bobsBrowser, await first.evaluate<string>(link?.code ?? ''));
+      await expectList([first, bob], ['Salad']);
+      await first.close();
+      await pressAdvice(bob, 'Start anew');
+      await expect(bob.getByRole('status')).toBeEmpty({ timeout: ADVICE_MS });
+
+      const ada = await visit(adasBrowser, url);
+      for (const page of [ada, bob])
+        await expect(page.getByRole('status')).toContainText('two versions', { timeout: ADVICE_MS });
+      await add(ada, 'Cake');
+      await expectList([ada], ['Cake', 'Salad']);
+      await pressAdvice(ada, 'Join');
+      await pressAdvice(ada, 'Join anyway');
+      for (const page of [ada, bob]) await expect(page.getByRole('status')).toBeEmpty({ timeout: ADVICE_MS });
+      await add(ada, 'Soup');
+      for (const page of [ada, bob]) await expect(page.getByRole('listitem')).toHaveText([/^Salad/, /^Soup/]);
+    });
   });
 });

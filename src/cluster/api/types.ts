@@ -324,9 +324,14 @@ export interface StartAnewOptions {
   /**
    * What to do if another tab has started anew. `join`, the default, joins it, and throws `newer-copy` if that would drop
    * writes which this browser has. `force` joins it even then. `ignore` founds another cluster. The other side of a fork
-   * counts as such a tab.
+   * counts as such a tab. Once that side has closed, `ignore` only ends the report, as `dismissFork` does.
    */
   readonly successor?: 'join' | 'force' | 'ignore';
+}
+
+export interface JoinOptions {
+  /** The tab joins even if the other side lacks writes of this browser. They are then lost. The default is false. */
+  readonly dropWrites?: boolean;
 }
 
 /** What a guest may do. Everything else is `forbidden`. */
@@ -481,9 +486,19 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
    * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.
    * Resolves once this tab has the new cluster's data, which `invitation` names from then on. If it throws, the tab
-   * keeps its copy. It founds no cluster while a majority can be reached, and waits a few seconds to be sure.
+   * keeps its copy. It founds no cluster while a majority or another side can be reached, and waits a few seconds to be sure.
    */
   startAnew(options?: StartAnewOptions): Promise<void>;
+  /**
+   * Moves this tab to a successor, or to the other side of a fork. It never founds a room. It throws `newer-copy` if that
+   * would drop writes which this browser has. If it throws, the tab keeps its copy.
+   */
+  joinOtherSide(options?: JoinOptions): Promise<void>;
+  /**
+   * Ends the report of a fork for the whole room, from any member. It founds no room, moves no tab and deletes no copy.
+   * It throws `invalid` while the other side is open.
+   */
+  dismissFork(): Promise<void>;
   /**
    * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
    * the next time that the cluster is opened. Calls in flight end as `unknown`.

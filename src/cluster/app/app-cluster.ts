@@ -10,16 +10,21 @@ import { forgetTakenLink } from '../api/taken-link.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
 import { PageLife } from './page-life.ts';
-import { CopyRenewal } from './copy-renewal.ts';
+import { CopyRenewal } from '../recovery/copy-renewal.ts';
+import { dismissFork } from '../recovery/dismiss-fork.ts';
+import { forkSourcesOf } from '../recovery/fork-sources.ts';
+import { dropsWritesOf, joinOtherSide } from '../recovery/join-other-side.ts';
+import { DISMISS, RecoveryCalls } from '../recovery/recovery-calls.ts';
+import type { RecoveryDeps } from '../recovery/recovery-deps.ts';
 import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
-import { choiceOf, FreshStart, type SuccessorChoice } from './start-anew.ts';
+import { choiceOf, startAnew } from '../recovery/start-anew.ts';
 import { StandIns } from '../member/stand-ins.ts';
-import { compareLogs, electionTimeoutOf } from '../supervisor/votes.ts';
-import type { Cluster, StartAnewOptions } from '../api/types.ts';
+import { electionTimeoutOf } from '../supervisor/votes.ts';
+import type { Cluster, JoinOptions, StartAnewOptions } from '../api/types.ts';
 import { ChangeLog } from '../status/change-log.ts';
 import { ClusterCalls } from './cluster-calls.ts';
 import { diagnose, type Diagnosis } from '../status/diagnosis.ts';
-import { ElectionTimer } from '../status/election-timer.ts';
+import { OverdueTimer } from '../status/overdue-timer.ts';
 import { logNotice } from '../status/logger.ts';
 import { WAIT_MESSAGES } from '../status/long-waits.ts';
 import { FailedConnections } from '../status/failed-connections.ts';
@@ -45,6 +50,10 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
 
 /** A tab that has just started may take this long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
+/** An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts. */
+const ELECTION_TIMEOUTS = 6;
+/** A voter that reloads is back within this time. Only then is the user advised to act. */
+const LONG_OUTAGE_MS = 10_000;
 
 const PAUSED = 'This tab pauses while it is hidden, because its browser suspends hidden tabs.';
 const HELD = 'A write waits for the transaction of another tab.';
@@ -61,19 +70,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #tab: MemberTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
-  /** The run that fetches a successor's data for `startAnew`. */
+  /** The run that fetches the data of the cluster to which the tab moves. */
   #fetching: AppHandle | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #catalogRepair: CatalogRepair<V>;
   readonly #renewal: CopyRenewal<V>;
-  readonly #electionTimer: ElectionTimer;
+  readonly #recovery: RecoveryCalls;
+  readonly #electionTimer: OverdueTimer;
+  readonly #outageTimer: OverdueTimer;
   readonly #pageLife: PageLife;
   readonly #failedConnections: FailedConnections;
   /** Null: the app has no logger. */
   readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
-  #startingAnew: { readonly choice: SuccessorChoice; readonly done: Promise<void> } | null = null;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
@@ -96,8 +106,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup = setup;
     this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
-    this.#successorAnnouncer = new SuccessorAnnouncer(setup, (twin) => this.#onFork(twin));
-    this.guestServer.onFork = () => this.#onFork(null);
+    this.#successorAnnouncer = new SuccessorAnnouncer(setup);
+    this.#recovery = new RecoveryCalls(setup.platform.clock, () => this.#onChange());
     this.#pageLife = new PageLife({
       clock: setup.platform.clock,
       supervisor: tab.supervisor,
@@ -111,7 +121,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
     this.actionsReport.onChange = tab.data.waits.onChange;
     if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
-    this.#electionTimer = new ElectionTimer(setup.platform.clock, () => this.#onChange());
+    this.#electionTimer = new OverdueTimer(setup.platform.clock, () => this.#onChange());
+    this.#outageTimer = new OverdueTimer(setup.platform.clock, () => this.#onChange());
     this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
       if (advice !== null) setup.onNotice({ level: 'warning', text: advice });
       this.#onChange();
@@ -183,32 +194,45 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
-  /** A second call waits for the first one. If that fails, a call with another choice makes its own attempt. */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
-    const first = (this.#startingAnew ??= {
-      choice,
-      done: this.#startAnew(choice).finally(() => (this.#startingAnew = null)),
-    });
-    await (first.choice === choice ? first.done : first.done.catch(() => this.startAnew(options)));
+    await this.#recover(`startAnew ${choice}`, (deps) => startAnew(deps, choice));
   }
 
-  async #startAnew(choice: SuccessorChoice): Promise<void> {
+  async joinOtherSide(options?: JoinOptions): Promise<void> {
+    const dropsWrites = dropsWritesOf(options);
+    const name = `joinOtherSide ${dropsWrites}`;
+    // The side that the tab has just left may still be open, and the second click must not take it back there.
+    const isAdvised = this.#status.advice === (dropsWrites ? 'drop-writes' : 'join-other-side');
+    if (isAdvised || !this.#recovery.isDoubleClick(name))
+      await this.#recover(name, (deps) => joinOtherSide(deps, dropsWrites));
+  }
+
+  async dismissFork(): Promise<void> {
+    await this.#recover(DISMISS, dismissFork);
+  }
+
+  #recover(name: string, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
+    return this.#recovery.run(name, this.#status.advice, () => this.#attempt(operation));
+  }
+
+  async #attempt(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     const { supervisor } = this.#tab;
     const createRun = (options: RunOptions): AppHandle => {
       this.#fetching = this.#createRun(options, () => undefined);
       this.#onChange();
       return this.#fetching;
     };
-    const start = new FreshStart({
+    const deps = {
       tab: this.#tab,
       run: this.#run(),
       standIns: this.#standIns,
       renewal: this.#renewal,
+      visits: this.#setup,
       createRun,
-    });
+    };
     try {
-      await start.start(choice);
+      await operation(deps);
       this.#run(); // throws if the cluster was closed meanwhile
     } catch (error) {
       if (supervisor.isClosed) throw closed();
@@ -217,7 +241,6 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     } finally {
       this.#fetching = null;
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
-      this.#onChange();
     }
   }
 
@@ -261,8 +284,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#successorAnnouncer.update(null);
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
-    await Promise.all([this.#standIns.close(), this.#startingAnew?.done.catch(() => undefined)]);
+    await Promise.all([this.#standIns.close(), this.#recovery.close()]);
     this.#electionTimer.update(null);
+    this.#outageTimer.update(null);
     this.#settling?.();
     this.#stopListening();
     this.#failedConnections.update([]);
@@ -293,29 +317,26 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** Called when the member's state has changed. */
   #onChange(): void {
     if (this.#status.phase === 'closed') return;
-    const { run, keys, isClosed } = this.#tab.supervisor;
+    const { run, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
     this.#pageLife.onChange();
     if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#report);
     this.#standIns.setHost(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
-    this.#successorAnnouncer.update(speaks && this.#fetching === null ? keys : null);
+    const forks = speaks && this.#fetching === null ? run?.survivors?.forks : undefined;
+    this.#successorAnnouncer.update(run && forks ? { lineage: run.lineage, forks } : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
     const next = isClosed
       ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
       : this.#buildStatus(this.#isSettled());
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
-    this.#electionTimer.update(status && awaitsLeader ? electionTimeoutOf(status) : null);
+    this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
+    const lacksMajority = status?.hasQuorum === false && !awaitsLeader && run?.hearsOfLeader === false;
+    this.#outageTimer.update(lacksMajority ? LONG_OUTAGE_MS : null);
     if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#report);
     this.guestServer.setProblems(this.#problemsForGuests(next));
     this.#setStatus(next);
-  }
-
-  /** `twin` is the secret of the other side. Null: this tab does not know it. */
-  #onFork(twin: string | null): void {
-    this.#tab.supervisor.run?.survivors?.gossip.setForked(true, twin);
-    this.#onChange();
   }
 
   #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {
@@ -349,11 +370,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   #buildStatus(isSettled: boolean): ClusterStatus {
     const { run } = this.#tab.supervisor;
-    const successor = run?.lineage.successor ?? null;
     const newestLog = run?.newestLog ?? null;
     const peers = run?.peers() ?? [];
     const isPaused = run === this.#pageLife.pausedRun && run?.stoppedReason === null;
-    return clusterStatus({
+    const status = clusterStatus({
       isSettled,
       status: run?.status ?? null,
       stoppedReason: isPaused ? PAUSED : (run?.stoppedReason ?? null),
@@ -366,15 +386,16 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       newestLog: run?.lastVoters.after(newestLog) ?? newestLog,
       hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
-      knowsSuccessor: successor !== null,
-      isSuccessorOlder: newestLog !== null && compareLogs(newestLog, successor?.base ?? newestLog) > 0,
-      isForked: run?.lineage.isForked === true || run?.status?.hasForkedSibling === true,
+      isOutageLong: this.#outageTimer.isOverdue,
+      isKeeper: this.#setup.keeper === true,
+      ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),
       permission: missingPermission(peers),
       lacksTime: !this.identity.clock.isSet,
       outdated: this.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });
+    return { ...status, advice: this.#recovery.filter(status.advice) };
   }
 
   #waitMessage(): string | null {

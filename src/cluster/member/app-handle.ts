@@ -3,7 +3,8 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { BackupRequest, NodeStatus } from '../../node/contract/contract.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
-import { Lineage, type Base } from '../successors/lineage.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import { Lineage, type Base, type Successor } from '../successors/lineage.ts';
 import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { LastVoters } from './last-voters.ts';
@@ -109,9 +110,24 @@ export class AppHandle extends NodeHandle {
     return this.status?.copies?.isOutdated === true;
   }
 
+  /** The pages with the copies that can replace this one, best first. In a fork, those of the other side. */
+  get forkedPages(): string[] {
+    return this.pagesOf(this.status?.copies?.sources ?? []);
+  }
+
   /** The page with the best copy to replace this one. Null: there is none. */
   get source(): string | null {
-    return this.pagesOf(this.status?.copies?.sources ?? [])[0] ?? null;
+    return this.forkedPages[0] ?? null;
+  }
+
+  /** The cluster to which this tab can move: an open one, or else the successor that it has heard of. */
+  get destination(): Successor | null {
+    return this.survivors?.forks.otherSide?.cluster ?? this.lineage.successor;
+  }
+
+  /** A log that is longer than a successor's base may differ from it only in elections, members, locks and ephemeral keys. */
+  async hasKeysOf(base: Base, state: BootstrapState | null): Promise<boolean> {
+    return state !== null && (await this.node.checksumOf(state)) === base.checksum;
   }
 
   /**
@@ -140,9 +156,10 @@ export class AppHandle extends NodeHandle {
     this.abortLocks();
     await this.#retire();
     await this.node.adoptCopy(copy, newMember);
+    const { isForked, record } = this.lineage;
     // The closed copies of the side that the user has left may have been replaced too.
-    if (this.lineage.isForked) this.#seen.forgetClosed();
-    if (this.lineage.fork === null) this.lineage.setForked(false);
+    if (isForked) this.#seen.forgetClosed();
+    if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.lineage.endFork();
     if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
     if (this.#shownKey !== null) platform.tabStorage.removeItem(this.#shownKey);
   }
@@ -206,7 +223,7 @@ export class AppHandle extends NodeHandle {
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#noteCopy(this.status);
-    if (this.status !== null && this.#seen.onStatus(this.status)) this.survivors?.gossip.setForked(true);
+    if (this.status !== null && this.#seen.onStatus(this.status)) this.lineage.reportFork('copied-browser');
     this.survivors?.onChange();
     for (const check of this.#waiting) check();
     super.onChange();
@@ -308,7 +325,13 @@ export class AppHandle extends NodeHandle {
       // A run beside the tab's own may end at any moment, so it wants no vote.
       memoryKey === undefined ? 'yield' : 'stay',
     );
-    this.survivors = new Survivors({ clock: platform.clock, mesh, run: this });
+    this.survivors = new Survivors({
+      clock: platform.clock,
+      mesh,
+      run: this,
+      secret: keys.secret,
+      onChange: () => this.onChange(),
+    });
   }
 
   #onMessage(page: string, message: DepartureMessage): void {

@@ -428,6 +428,7 @@ export class Mesh {
 
   #onListed(page: string): void {
     if (this.#dismissed.has(page)) this.#listed.add(page);
+    this.#onPresenceChange(page);
     const remote = this.#remote(page);
     if (remote === null) return;
     this.#endCircuit(page);
@@ -440,6 +441,12 @@ export class Mesh {
     this.#listed.delete(page);
     this.#endCircuit(page);
     this.#forgetIfGone(page);
+    this.#onPresenceChange(page);
+  }
+
+  /** A dismissed page has no connection that would report this change. */
+  #onPresenceChange(page: string): void {
+    if (this.#dismissed.has(page) && !this.#isClosed) this.handlers.onChange();
   }
 
   /** A circuit ends with the socket of either page. */
@@ -457,6 +464,7 @@ export class Mesh {
       this.#here.delete(page);
       // This page may have forgotten the other one meanwhile, and met it again.
       this.#forget(this.#remotes.get(page) ?? remote);
+      this.#onPresenceChange(page);
     });
     if (!this.#listed.has(page) && !remote.isConnected) this.#neighbourhood.reach(remote, this.#joiningMs);
   }

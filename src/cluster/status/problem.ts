@@ -5,7 +5,7 @@ import type { SignalingState } from '../net/signaling-client.ts';
 import { describeArrival, type MemberPhase } from '../supervisor/phase.ts';
 import { RELOAD } from '../supervisor/platform.ts';
 import { awaitsSilentSibling, describeOutage, outageOf, type Outage } from './outage.ts';
-import type { StatusSources } from './status.ts';
+import type { ForkSources, StatusSources } from './status-sources.ts';
 
 /** Chooses the message and the advice of a member's status. */
 
@@ -21,6 +21,16 @@ const PERMISSION = {
 const OUTDATED = 'This page runs an older version of the app, and can run no actions.';
 const FORKED =
   'A tab has started anew, or a browser was restored or copied, so there are now two versions of the data. Changes in one do not reach the other.';
+const FORK_STEPS = {
+  'join-other-side': 'This tab can join the other version.',
+  'drop-writes': 'This tab can join the other version, but then loses the changes that only this one has.',
+  wait: 'The tabs of the other version are asked to join this one.',
+  'ask-owner': 'The room’s owner must choose one version, and delete the other.',
+  'dismiss-fork': 'The other version is closed now. If nobody needs it, dismiss this notice.',
+} as const satisfies Partial<Record<Advice, string>>;
+const STARTED_ANEW = 'Too many tabs have left, and another tab has started anew';
+const REPLACED =
+  'Too many tabs have left, and the room was restored from a backup elsewhere. Ask its owner for the new link.';
 const RENEWING =
   'This tab replaces its copy of the data by that of another tab, because a browser was restored or copied.';
 
@@ -30,16 +40,14 @@ const OUTAGE_ADVICE = {
   'leader-unreachable': 'follow-message',
   'cut-off': 'follow-message',
   'needs-reload': 'reload',
-  'others-left': 'wait',
-  'keeper-away': 'wait',
-} as const satisfies Record<Outage['cause'], Advice>;
+} as const satisfies Partial<Record<Outage['cause'], Advice>>;
 
 export function problemOf(phase: MemberPhase, outage: Outage | null, sources: StatusSources): Problem | null {
   const { isSettled, status, stoppedReason } = sources;
   if (phase === 'joining' || phase === 'no-quorum') {
     if (status?.copies?.isOutdated === true) return wait(RENEWING);
     // The missing voters may be open, on the other side.
-    if (status?.copies?.isForked === true) return wait(FORKED);
+    if (sources.otherSide?.kind === 'copied-browser') return duringFork(sources);
     if (!isSettled) return null;
     if (status !== null && awaitsSilentSibling(status, sources)) return follow(SILENT_SIBLING);
   }
@@ -63,6 +71,39 @@ export function problemOf(phase: MemberPhase, outage: Outage | null, sources: St
   }
 }
 
+export function successorProblem({ move, isSuccessorOlder }: ForkSources): Problem {
+  if (move === 'drop-writes')
+    return { message: `${STARTED_ANEW} from an older copy. ${FORK_STEPS[move]}`, advice: move };
+  const message = isSuccessorOlder
+    ? `${STARTED_ANEW} from an older copy. It may lack changes that this tab has.`
+    : `${STARTED_ANEW}. This tab can join it.`;
+  return { message, advice: 'join-other-side' };
+}
+
+/** Only one side is told to move. */
+function duringFork({ otherSide, move, isSettled }: StatusSources): Problem {
+  // A tab that has just started may not have met the other side yet.
+  if (otherSide === null && !isSettled) return wait(FORKED);
+  const whileOpen = otherSide?.prevails === true && move !== null ? move : 'wait';
+  const advice =
+    otherSide === null ? 'dismiss-fork' : otherSide.kind === 'restored-backup' ? 'ask-owner' : whileOpen;
+  return { message: `${FORKED} ${FORK_STEPS[advice]}`, advice };
+}
+
+/** `message` says who is missing. They may only be reloading, so at first the advice is to wait. */
+function withoutMajority(message: string, cause: Outage['cause'], sources: StatusSources): Problem {
+  const { isOutageLong, otherSide, move, isKeeper } = sources;
+  if (otherSide?.kind === 'restored-backup') return { message: REPLACED, advice: 'ask-owner' };
+  if (!isOutageLong) return wait(message);
+  // Only the owner knows whether a keeper is lost for good.
+  if (cause === 'keeper-away' && !isKeeper) return { message, advice: 'ask-owner' };
+  if (move === null) return { message, advice: 'start-anew' };
+  return {
+    message: `Too many tabs have left, but another version of the room is open. ${FORK_STEPS[move]}`,
+    advice: move,
+  };
+}
+
 function whileJoining(sources: StatusSources): Problem {
   const { status, isLinked } = sources;
   const arrival = status && describeArrival(status);
@@ -72,23 +113,34 @@ function whileJoining(sources: StatusSources): Problem {
   if (unconnected !== null) return follow(unconnected);
   if (!isLinked) {
     const search = 'This tab looks for another tab of its cluster. At least one must be open.';
-    return wait(withReason(search, lossOf(sources.signaling)));
+    const lost = lossOf(sources.signaling);
+    if (lost !== null || !sources.isOutageLong) return wait(withReason(search, lost));
+    return {
+      message: `${search} Ask the room’s owner to open it, or for the new link.`,
+      advice: 'ask-owner',
+    };
   }
   const outage = status && outageOf(status, sources);
-  if (outage?.cause === 'keeper-away') return wait(describeOutage(outage));
+  // A newcomer leaves it to the members to start anew. A tab that has data may be the only one left.
+  const knowsVoters = outage !== null && outage.missing.length > 0;
+  const mayStartAnew = knowsVoters && (sources.isKeeper || status?.lastIndex !== 0);
+  if (outage?.cause === 'keeper-away' || (outage?.cause === 'others-left' && mayStartAnew))
+    return withoutMajority(describeOutage(outage), outage.cause, sources);
   return wait('This tab waits until the others add it. Most of them must be open for that.');
 }
 
 function duringOutage(outage: Outage, sources: StatusSources): Problem {
-  const reason = lossOf(sources.signaling) ?? whyUnconnected(sources);
-  return { message: withReason(describeOutage(outage), reason), advice: OUTAGE_ADVICE[outage.cause] };
+  const { cause } = outage;
+  const message = withReason(describeOutage(outage), lossOf(sources.signaling) ?? whyUnconnected(sources));
+  if (cause === 'others-left' || cause === 'keeper-away') return withoutMajority(message, cause, sources);
+  return { message, advice: OUTAGE_ADVICE[cause] };
 }
 
 function whileReady(sources: StatusSources): Problem | null {
   const { status, outdated, waitMessage } = sources;
   const space = status && spaceMessage(status);
   if (space !== null) return follow(space);
-  if (sources.isForked) return wait(FORKED);
+  if (sources.reported !== null) return duringFork(sources);
   if (outdated !== null) return { message: `${OUTDATED} ${outdated.text}`, advice: outdated.advice };
   if (waitMessage !== null) return wait(waitMessage);
   const lost = lossOf(sources.signaling);

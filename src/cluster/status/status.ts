@@ -1,10 +1,11 @@
 import type { Quorum } from '../../core/session/voting.ts';
 import type { MemberView, NodeStatus, Role } from '../../node/contract/contract.ts';
 import type { Advice } from './advice.ts';
-import { isEssential, outageOf, type Outage, type Surroundings } from './outage.ts';
+import { isEssential, outageOf, type Outage } from './outage.ts';
 import { phaseOf } from '../supervisor/phase.ts';
-import { problemOf } from './problem.ts';
-import type { Remedy } from './remedy.ts';
+import type { ForkKind } from '../supervisor/departure-messages.ts';
+import { problemOf, successorProblem } from './problem.ts';
+import type { StatusSources } from './status-sources.ts';
 
 /**
  * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
@@ -17,6 +18,13 @@ export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' |
 export interface ClusterMember extends MemberView {
   /** Its browser is a keeper. It stays one while it is closed. */
   readonly isKeeper: boolean;
+}
+
+/** The room exists twice, and its two sides can never merge. */
+export interface Fork {
+  readonly kind: ForkKind;
+  /** A tab of the other side answers now. */
+  readonly isOtherSideOpen: boolean;
 }
 
 export interface ClusterStatus {
@@ -32,9 +40,11 @@ export interface ClusterStatus {
   readonly outage: Outage | null;
   /** Closing this tab would stop the other browsers, so the app may warn its user. */
   readonly isEssential: boolean;
-  /** There is no quorum, and another tab has started anew. `startAnew` joins it. */
+  /** There is no quorum, and another tab has started anew. `joinOtherSide` joins it. */
   readonly hasSuccessor: boolean;
-  /** The cluster exists twice, after `startAnew` or because a browser was restored or copied. The data may differ. */
+  /** Null: no fork is reported. */
+  readonly fork: Fork | null;
+  /** `fork` is not null. */
   readonly isForked: boolean;
   /** What the cluster's founder chose. Null: this tab has not joined yet. */
   readonly quorum: Quorum | null;
@@ -52,31 +62,6 @@ export interface ClusterStatus {
   readonly failedConnections: number;
 }
 
-export interface StatusSources extends Surroundings {
-  /** The tab has had time to find the others. */
-  readonly isSettled: boolean;
-  readonly status: NodeStatus | null;
-  readonly stoppedReason: string | null;
-  /** The node has stopped, and starts again by itself. */
-  readonly isRestarting: boolean;
-  /** A tab has announced that it has started anew from this cluster. */
-  readonly knowsSuccessor: boolean;
-  /** The successor began with a log that is shorter than the newest one here. */
-  readonly isSuccessorOlder: boolean;
-  readonly isForked: boolean;
-  readonly failedConnections: number;
-  /** There is a connection to another tab. */
-  readonly isLinked: boolean;
-  /** The browser's permission for the local network keeps this tab from reaching another one. */
-  readonly permission: 'prompt' | 'denied' | null;
-  /** The tab does not know the cluster's time yet. */
-  readonly lacksTime: boolean;
-  /** A higher version of the app's actions has executed, and this helps. Null: none has. */
-  readonly outdated: Remedy | null;
-  /** Why a call has waited for long. */
-  readonly waitMessage: string | null;
-}
-
 export const CLOSED: ClusterStatus = {
   phase: 'closed',
   message: 'This cluster was closed.',
@@ -85,6 +70,7 @@ export const CLOSED: ClusterStatus = {
   outage: null,
   isEssential: false,
   hasSuccessor: false,
+  fork: null,
   isForked: false,
   quorum: null,
   role: 'stopped',
@@ -103,19 +89,19 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const outage = phase === 'no-quorum' && status !== null ? outageOf(status, sources) : null;
   const isStuck = phase === 'joining' ? status?.leader === null : outage !== null && outage.needed > 0;
   const hasSuccessor = sources.knowsSuccessor && isStuck;
-  const { isForked, isSuccessorOlder } = sources;
+  const { reported, otherSide } = sources;
   const hasQuorum = phase === 'alone' || phase === 'ready';
-  const successor = isSuccessorOlder ? OLDER_SUCCESSOR : SUCCESSOR;
-  const problem = problemOf(phase, outage, sources);
+  const problem = hasSuccessor ? successorProblem(sources) : problemOf(phase, outage, sources);
   return {
     phase: hasQuorum ? (sources.lacksTime ? 'joining' : 'ready') : phase,
-    message: hasSuccessor ? successor : (problem?.message ?? null),
+    message: problem?.message ?? null,
     advice: problem?.advice ?? null,
     hasQuorum,
     outage,
     isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
     hasSuccessor,
-    isForked,
+    fork: reported && { kind: reported, isOtherSideOpen: otherSide !== null },
+    isForked: reported !== null,
     quorum: status?.role === 'joining' ? null : (status?.voting?.policy.quorum ?? null),
     role: stoppedReason === null ? (status?.role ?? 'joining') : 'stopped',
     name: status?.name ?? null,
@@ -136,7 +122,3 @@ function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly Cluster
   if (!hasQuorum || former.length === 0) return all;
   return all.map((member) => ({ ...member, kind: former.includes(member.id) ? 'voter' : 'learner' }));
 }
-
-const SUCCESSOR = 'Too many tabs have left, and another tab has started anew. This tab can join it.';
-const OLDER_SUCCESSOR =
-  'Too many tabs have left, and another tab has started anew from an older copy. It may lack changes that this tab has.';

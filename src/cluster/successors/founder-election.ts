@@ -62,7 +62,7 @@ export class FounderElection {
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
-    const found = (): Successor | null => (mayJoin ? run.lineage.successor : null);
+    const found = (): Successor | null => (mayJoin ? run.destination : null);
     const wait = (timeoutMs: number): Promise<void> =>
       this.#waitAsSurvivor(timeoutMs, () => found() !== null);
     const isOpen = (): boolean =>

@@ -1,87 +1,99 @@
 import { tell, tellAll, type MessageOf } from '../supervisor/departure-messages.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
+import type { Forks } from './forks.ts';
+import { NO_BASE } from './lineage.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
 /** A message that returns to a tab within this time, or so many election timeouts, is an echo. */
 const ECHO_MS = 10_000;
 const ECHO_TIMEOUTS = 5;
 
-/** Spreads the news of a successor or a fork among the tabs of a cluster (docs/decisions/0030). */
+/** Shares a cluster's `Lineage` among its tabs, also with those that open later (docs/decisions/0087). */
 export class LineageGossip {
-  /** What this tab last announced about a fork. */
-  #toldFork: boolean | null = null;
-  /** This tab has come from the other side of a fork, and has heard of no tab that is still there. */
-  #hasEndedFork = false;
+  /** What this tab has last told, without the times that are left. Null: it has had nothing to tell. */
+  #told: string | null = null;
   /** When this tab forwarded each recent message. */
   readonly #passedOn = new Map<string, number>();
-  /** The pages that have reported a fork. */
-  readonly #reporters = new Set<string>();
 
-  constructor(private readonly deps: SurvivorDeps) {}
-
-  /** A tab of the other side reports the fork only once. It then hangs up, and stays in this room while it has a quorum. */
-  get seesOtherSide(): boolean {
-    const { mesh } = this.deps;
-    const connected = mesh.connectedPages();
-    return [...this.#reporters].some((page) => mesh.isPresent(page) && !connected.includes(page));
-  }
+  constructor(
+    private readonly deps: SurvivorDeps,
+    private readonly forks: Forks,
+  ) {}
 
   onGreeted(page: string): void {
-    const { successor } = this.deps.run.lineage;
-    if (successor !== null) tell(this.deps.mesh, page, { type: 'successor', ...successor, isLive: false });
-    if (this.#hasEndedFork) tell(this.deps.mesh, page, { type: 'fork', isOver: true, twin: null });
+    const { mesh, run } = this.deps;
+    const { successor } = run.lineage;
+    if (this.#told !== null) this.#tell(page);
+    if (successor !== null) tell(mesh, page, { type: 'successor', ...successor, isLive: false });
   }
 
-  /** Tells each tab that this one meets that the fork is over. A tab that still sees two histories reports it again. */
-  announceEnd(): void {
-    this.setForked(false);
-    this.#hasEndedFork = true;
+  onChange(): void {
+    const { record, predecessors, otherSide, weight } = this.#message;
+    if (this.#told === null && record.stamp === 0 && predecessors.length === 0 && otherSide === null) return;
+    const told = JSON.stringify([record.stamp, predecessors.map(({ secret }) => secret), otherSide, weight]);
+    if (told === this.#told) return;
+    this.#told = told;
+    for (const page of this.deps.mesh.connectedPages()) this.#tell(page);
   }
 
-  onMessage(page: string, message: MessageOf<'successor' | 'fork'>): void {
-    if (message.type === 'successor') this.#onSuccessor(message);
-    else this.#onFork(page, message);
-  }
-
-  /**
-   * Records that another cluster with the same history has a quorum, or no longer has. Other tabs are told of a change.
-   */
-  setForked(isForked: boolean, twin: string | null = null): void {
-    const { run } = this.deps;
-    const isNews = isForked !== this.#toldFork || (twin !== null && twin !== run.lineage.fork?.secret);
-    this.#toldFork = isForked;
-    if (isForked) this.#hasEndedFork = false;
-    run.lineage.setForked(isForked);
-    if (twin !== null) run.lineage.setTwin(twin);
-    if (isNews) this.#passOn({ type: 'fork', isOver: !isForked, twin });
-  }
-
-  #onFork(page: string, { isOver, twin }: MessageOf<'fork'>): void {
-    for (const other of this.#reporters) if (!this.deps.mesh.isPresent(other)) this.#reporters.delete(other);
-    if (!isOver) this.#reporters.add(page);
-    this.setForked(!isOver, twin);
-  }
-
-  /** A successor that has a quorum now replaces one that other tabs have only reported. */
-  #onSuccessor({ secret, base, isLive }: MessageOf<'successor'>): void {
-    const { run } = this.deps;
-    const { successor, fork } = run.lineage;
-    if (secret === fork?.secret) {
-      if (isLive) run.lineage.setForked(true);
-    } else if (successor === null || (isLive && secret !== successor.secret)) {
-      run.lineage.setSuccessor({ secret, base });
-      this.#passOn({ type: 'successor', secret, base, isLive: false });
+  onMessage(page: string, message: MessageOf<'lineage' | 'successor' | 'fork'>): void {
+    const { run, secret } = this.deps;
+    if (message.type === 'successor') this.#onSuccessor(page, message);
+    else if (message.type === 'fork') this.#onFork(page, message);
+    else {
+      run.lineage.mergeRecord(message.record);
+      run.lineage.addPredecessors(message.predecessors.filter((each) => each.secret !== secret));
+      this.forks.onTold(page, message);
     }
   }
 
+  get #message(): MessageOf<'lineage'> {
+    const { record, predecessors } = this.deps.run.lineage;
+    return { type: 'lineage', record, predecessors, otherSide: this.forks.seen, weight: this.forks.weight };
+  }
+
+  /** A tab of 0.5.0 or older takes each report for a new one. So it is told only of a fork that is open, or has ended. */
+  #tell(page: string): void {
+    const { mesh, run } = this.deps;
+    const { isForked, hasEndedFork, fork } = run.lineage;
+    if (mesh.reads(page, 'lineage')) tell(mesh, page, this.#message);
+    else if (hasEndedFork) tell(mesh, page, { type: 'fork', isOver: true, twin: null });
+    else if (isForked && this.forks.seen !== null)
+      tell(mesh, page, {
+        type: 'fork',
+        isOver: false,
+        twin: fork?.base?.lastIndex === 0 ? fork.secret : null,
+      });
+  }
+
+  #onFork(page: string, { isOver, twin, from }: MessageOf<'fork'>): void {
+    const { lineage } = this.deps.run;
+    if (!isOver) this.forks.onAnnouncer(page, { secret: null, ...from, base: NO_BASE, isSuccessor: false });
+    if (twin !== null) lineage.setTwin(twin);
+    // Without `from`, a tab of 0.5.0 or older tells its own report.
+    if (from !== undefined || isOver !== lineage.isForked) return;
+    if (isOver) lineage.endFork();
+    else lineage.reportFork('unknown');
+  }
+
+  /** A successor that has a quorum now replaces one that other tabs have only reported. */
+  #onSuccessor(page: string, { secret, base, isLive, generation }: MessageOf<'successor'>): void {
+    const { lineage } = this.deps.run;
+    const { successor, fork } = lineage;
+    if (isLive) this.forks.onAnnouncer(page, { secret, base, generation, isSuccessor: true });
+    if (secret === fork?.secret || secret === successor?.secret) return;
+    if (!isLive && (successor !== null || lineage.hasFailed(secret, 'no-leader'))) return;
+    lineage.setSuccessor({ secret, base });
+    this.#passOn({ type: 'successor', secret, base, isLive: false });
+  }
+
   /** Two messages that replace each other would circle among the tabs for ever, so a tab forwards no echo. */
-  #passOn(message: MessageOf<'successor' | 'fork'>): void {
+  #passOn(message: MessageOf<'successor'>): void {
     const now = this.deps.clock.now();
     const echoMs = Math.max(ECHO_MS, ECHO_TIMEOUTS * electionTimeoutOf(this.deps.run.status));
-    for (const [text, at] of this.#passedOn) if (now - at > echoMs) this.#passedOn.delete(text);
-    const text = JSON.stringify(message);
-    if (this.#passedOn.has(text)) return;
-    this.#passedOn.set(text, now);
+    for (const [secret, at] of this.#passedOn) if (now - at > echoMs) this.#passedOn.delete(secret);
+    if (this.#passedOn.has(message.secret)) return;
+    this.#passedOn.set(message.secret, now);
     tellAll(this.deps.mesh, message);
   }
 }

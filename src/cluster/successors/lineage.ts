@@ -1,27 +1,56 @@
+import { parsePredecessors, toForkKind, type ForkKind } from '../supervisor/departure-messages.ts';
 import type { Platform } from '../supervisor/platform.ts';
 import type { ReportedLogEnd } from '../supervisor/votes.ts';
+
+/**
+ * A successor's log starts this far after its base. The old cluster may have continued after that copy, and no revision
+ * or lock token of the successor may be lower than one of the old cluster's.
+ */
+export const REVISION_GAP = 2 ** 24;
 
 /** The copy with which a successor began: the end of its log, and the checksum of its keys. */
 export interface Base extends ReportedLogEnd {
   readonly checksum: number;
 }
 
-/** A cluster that a tab has started anew from this one. */
+/** The base of a cluster that was not founded from this one. Only an empty copy joins it without dropping writes. */
+export const NO_BASE: Base = { lastTerm: 0, lastIndex: 0, checksum: 0 };
+
+/** A cluster that a tab has started anew from this one, or any other cluster to which its tabs can move. */
 export interface Successor {
   readonly secret: string;
   /** Null: its founder runs release 0.2.0, which does not send the base. */
   readonly base: Base | null;
 }
 
+/** A cluster from which a tab has moved to this one. `base` is the copy of it with which this one began. */
+export interface Predecessor extends Successor {
+  /** For how much longer this cluster calls its tabs. */
+  readonly leftMs: number;
+}
+
+/** The last change of a cluster's report of a fork. */
+export interface ForkRecord {
+  /** The date of the change. It is higher than any that its tab knew, and the highest one wins. 0: there was no change. */
+  readonly stamp: number;
+  readonly kind: ForkKind;
+  /** For how much longer the fork is reported. 0: the report has ended. */
+  readonly leftMs: number;
+}
+
 /** For this long, a successor redirects the tabs that return to its predecessor, and a tab reports a fork. */
 const LIFETIME_MS = 7 * 24 * 3_600_000;
+/** Each predecessor costs each voter a socket. */
+const MAX_PREDECESSORS = 6;
 
-/** What a browser knows of the predecessor, the successor and the forks of one cluster. All of it is a hint. */
+/** What a browser knows of the predecessors, the successor and the forks of one cluster. All of it is a hint. */
 export class Lineage {
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
     private readonly clusterId: string,
   ) {}
+
+  // ── Successors ────────────────────────────────────────────────────────────────────────────────
 
   /** Null: none is known, or this cluster has had a quorum since. */
   get successor(): Successor | null {
@@ -31,17 +60,6 @@ export class Lineage {
   /** A successor after which this cluster continued, or another successor of its predecessor. */
   get fork(): Successor | null {
     return this.#successorOf(this.#get('outdated'));
-  }
-
-  /** Another cluster with the same history has recently had a quorum. */
-  get isForked(): boolean {
-    return Number(this.#get('forked')) > this.platform.clock.deviceNow();
-  }
-
-  /** The secret of the cluster from which this browser has recently moved here. */
-  get predecessor(): string | null {
-    const [, secret, until] = /^([\w-]{22}) (\d+)$/.exec(this.#get('predecessor') ?? '') ?? [];
-    return Number(until) > this.platform.clock.deviceNow() ? (secret ?? null) : null;
   }
 
   baseOf(secret: string): Base | null {
@@ -55,18 +73,10 @@ export class Lineage {
     if (successor?.base) this.#setBase(successor.secret, successor.base);
   }
 
-  /** Another successor of the same predecessor has a quorum. The logs of the two cannot be compared, so only an empty copy joins it without force. */
+  /** Another successor of the same predecessor has a quorum. The logs of the two cannot be compared. */
   setTwin(secret: string): void {
     this.#set('outdated', secret);
-    this.#setBase(secret, { lastTerm: 0, lastIndex: 0, checksum: 0 });
-  }
-
-  setPredecessor(secret: string): void {
-    this.#set('predecessor', `${secret} ${this.#expiry()}`);
-  }
-
-  setForked(isForked: boolean): void {
-    this.#set('forked', isForked ? this.#expiry() : null);
+    if (this.baseOf(secret) === null) this.#setBase(secret, NO_BASE);
   }
 
   /** This cluster has a quorum, so its successor is a fork. */
@@ -75,7 +85,104 @@ export class Lineage {
     if (secret === null) return;
     this.#set('outdated', secret);
     this.setSuccessor(null);
-    this.setForked(true);
+    // A tab that was away may bring old news. A successor that is still open is reported anyway.
+    if (!this.hasEndedFork) this.reportFork('started-anew');
+  }
+
+  /** Whether this browser's last attempt to join that cluster has failed with this code. */
+  hasFailed(secret: string, code: 'newer-copy' | 'no-leader'): boolean {
+    return this.#get(code) === secret;
+  }
+
+  setFailed(secret: string, code: 'newer-copy' | 'no-leader'): void {
+    this.#set(code, secret);
+  }
+
+  // ── Predecessors ──────────────────────────────────────────────────────────────────────────────
+
+  /** The cluster from which this very browser has recently moved here. Release 0.5.0 stores only this one. */
+  get predecessor(): Predecessor | null {
+    const [, secret, until] = /^([\w-]{22}) (\d+)$/.exec(this.#get('predecessor') ?? '') ?? [];
+    const leftMs = Number(until) - this.#now;
+    return secret !== undefined && leftMs > 0 ? { secret, base: null, leftMs } : null;
+  }
+
+  /** The clusters from which any member has recently moved here, and their own predecessors. */
+  get predecessors(): Predecessor[] {
+    const stored = parsePredecessors(this.#get('predecessors'))
+      .map(({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }))
+      .filter(({ leftMs }) => leftMs > 0);
+    const own = this.predecessor;
+    return own === null || stored.some(({ secret }) => secret === own.secret) ? stored : [own, ...stored];
+  }
+
+  /** Keeps those that are known already. A full list takes no more. */
+  addPredecessors(added: readonly Predecessor[]): void {
+    const known = this.predecessors;
+    const news = added.filter(({ secret }) => !known.some((each) => each.secret === secret));
+    if (news.length > 0) this.#setPredecessors([...known, ...news]);
+  }
+
+  /** This browser has moved here from the cluster of `secret`. */
+  setPredecessor(secret: string, base: Base | null): void {
+    const others = this.predecessors.filter((each) => each.secret !== secret);
+    this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...others]);
+    this.#set('predecessor', `${secret} ${this.#now + LIFETIME_MS}`);
+  }
+
+  // ── The report of a fork ──────────────────────────────────────────────────────────────────────
+
+  get isForked(): boolean {
+    return Number(this.#get('forked')) > this.#now;
+  }
+
+  /** A member has ended a report within the last week. */
+  get hasEndedFork(): boolean {
+    const { stamp, leftMs } = this.record;
+    return leftMs === 0 && stamp > 0 && stamp > this.#now - LIFETIME_MS;
+  }
+
+  /** Release 0.5.0 stores only the end of the report. */
+  get record(): ForkRecord {
+    const until = Number(this.#get('forked')) || 0;
+    const [, stamp, kind = ''] = /^(\d{1,15}) ([a-z-]+)$/.exec(this.#get('fork-record') ?? '') ?? [];
+    return {
+      stamp: stamp === undefined ? Math.max(0, until - LIFETIME_MS) : Number(stamp),
+      kind: toForkKind(kind),
+      leftMs: Math.max(0, until - this.#now),
+    };
+  }
+
+  /** Takes another member's record if it is the later one. */
+  mergeRecord({ stamp, kind, leftMs }: ForkRecord): void {
+    if (stamp <= this.record.stamp) return;
+    this.#set('fork-record', `${stamp} ${kind}`);
+    this.#set('forked', leftMs === 0 ? null : String(this.#now + leftMs));
+  }
+
+  reportFork(kind: ForkKind): void {
+    this.#changeRecord(kind, LIFETIME_MS);
+  }
+
+  endFork(): void {
+    this.#changeRecord(this.record.kind, 0);
+  }
+
+  /** Each closed copy with writes of its own causes one report. It stays stored after that report has ended. */
+  reportClosedCopy(member: string): void {
+    if (this.#get(`${member}/reported`) !== null) return;
+    this.#set(`${member}/reported`, '1');
+    this.reportFork('copied-browser');
+  }
+
+  #changeRecord(kind: ForkKind, leftMs: number): void {
+    this.mergeRecord({ stamp: Math.max(this.#now, this.record.stamp + 1), kind, leftMs });
+  }
+
+  #setPredecessors(all: readonly Predecessor[]): void {
+    const kept = all.slice(0, MAX_PREDECESSORS);
+    const stored = kept.map(({ secret, base, leftMs }) => ({ secret, base, until: this.#now + leftMs }));
+    this.#set('predecessors', JSON.stringify(stored));
   }
 
   #setBase(secret: string, { lastTerm, lastIndex, checksum }: Base): void {
@@ -86,8 +193,8 @@ export class Lineage {
     return secret === null ? null : { secret, base: this.baseOf(secret) };
   }
 
-  #expiry(): string {
-    return String(Math.round(this.platform.clock.deviceNow() + LIFETIME_MS));
+  get #now(): number {
+    return Math.round(this.platform.clock.deviceNow());
   }
 
   #get(name: string): string | null {

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import type { NodeHandle } from '../supervisor/node-handle.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
-import type { Lineage } from './lineage.ts';
+import type { Lineage, Successor } from './lineage.ts';
 
 export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
 
@@ -12,6 +12,10 @@ export interface SurvivingRun extends Pick<
   'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'logCopy' | 'isApart'
 > {
   readonly lineage: Lineage;
+  /** The cluster to which this tab can move. */
+  readonly destination: Successor | null;
+  /** The connected pages whose copies have forked from this one. */
+  readonly forkedPages: readonly string[];
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
 }
 
@@ -19,6 +23,9 @@ export interface SurvivorDeps {
   readonly clock: Clock;
   readonly mesh: PageMesh;
   readonly run: SurvivingRun;
+  /** The secret of the run's cluster. */
+  readonly secret: string;
+  readonly onChange: () => void;
 }
 
 /** Waits for the condition. Throws as soon as the node ends. */

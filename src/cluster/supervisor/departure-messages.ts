@@ -21,6 +21,19 @@ const Ballot = v.pipe(
 );
 const Secret = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/));
 const LOG_END = { lastTerm: Count, lastIndex: Count };
+const Base = v.nullish(v.object({ ...LOG_END, checksum: Count }), null);
+/** The most predecessors that a message or a hint may have. */
+const MAX_LISTED = 16;
+const StoredPredecessors = v.array(v.object({ secret: Secret, base: Base, until: Count }));
+/**
+ * How a fork arose. `started-anew`: a tab has founded a successor, and another cluster has continued too. `copied-browser`:
+ * a browser's storage was restored or copied. `restored-backup`: a backup was restored beside its original. `unknown`: a
+ * tab of another release has reported it.
+ */
+export type ForkKind = 'started-anew' | 'copied-browser' | 'restored-backup' | 'unknown';
+const KINDS: readonly ForkKind[] = ['started-anew', 'copied-browser', 'restored-backup'];
+/** A later release may add kinds. */
+const Kind = v.pipe(v.string(), v.transform(toForkKind));
 const MemberLog = v.object({ ...LOG_END, ballot: Ballot, member: Id });
 
 /** The messages with which the pages of an app tell each other about tabs that come and go. */
@@ -75,14 +88,38 @@ const DepartureSchema = v.variant('type', [
   v.object({
     type: v.literal('successor'),
     secret: Secret,
-    base: v.nullish(v.object({ ...LOG_END, checksum: Count }), null),
+    base: Base,
     isLive: v.optional(v.boolean(), false),
+    generation: v.optional(Count),
   }),
   /**
-   * Another cluster with the same history has a quorum. `twin` is its secret if both are successors. `isOver`: its last
-   * tab has joined this one.
+   * Another cluster with the same history has a quorum. Its announcer names it in `from`. Members send this message only
+   * to or from release 0.5.0 and older. `twin` is the other secret if both are successors. `isOver`: the report has ended.
    */
-  v.object({ type: v.literal('fork'), isOver: v.boolean(), twin: v.nullable(Secret) }),
+  v.object({
+    type: v.literal('fork'),
+    isOver: v.boolean(),
+    twin: v.nullable(Secret),
+    from: v.optional(v.object({ secret: Secret, generation: Count })),
+  }),
+  /** What the sender knows of this cluster's forks and predecessors (`Lineage`), and what it sees now (`Forks`). */
+  v.object({
+    type: v.literal('lineage'),
+    record: v.object({ stamp: Count, kind: Kind, leftMs: Count }),
+    predecessors: v.pipe(
+      v.array(v.object({ secret: Secret, base: Base, leftMs: Count })),
+      v.maxLength(MAX_LISTED),
+    ),
+    /** `cluster` is null unless that side has another secret, and has named it. `prevails`: this side should move. */
+    otherSide: v.nullable(
+      v.object({
+        kind: Kind,
+        cluster: v.nullable(v.object({ secret: Secret, base: Base })),
+        prevails: v.boolean(),
+      }),
+    ),
+    weight: v.pipe(v.string(), v.maxLength(200)),
+  }),
 ]);
 export type DepartureMessage = v.InferOutput<typeof DepartureSchema>;
 export type MessageOf<T extends DepartureMessage['type']> = Extract<DepartureMessage, { type: T }>;
@@ -97,18 +134,32 @@ export function parseDeparture(value: object): DepartureMessage | 'unknown' | 'd
 }
 
 /** Null: the JSON is missing or damaged. */
-export function parseLogView(json: string | null): LogView | null {
+function parseHint<T>(json: string | null, parse: (value: unknown) => T): T | null {
   try {
-    const result = v.safeParse(MemberLog, JSON.parse(json ?? 'null'));
-    return result.success ? result.output : null;
+    return json === null ? null : parse(JSON.parse(json));
   } catch {
     return null;
   }
 }
 
+export function toForkKind(text: string): ForkKind {
+  return KINDS.find((kind) => kind === text) ?? 'unknown';
+}
+
+export function parseLogView(json: string | null): LogView | null {
+  return parseHint(json, (value) => v.parse(MemberLog, value));
+}
+
+export function parsePredecessors(json: string | null): v.InferOutput<typeof StoredPredecessors> {
+  return parseHint(json, (value) => v.parse(StoredPredecessors, value)) ?? [];
+}
+
 /** False: the page is not connected, or runs a release that does not know these messages. */
 export function tell(mesh: PageMesh, page: string, message: DepartureMessage): boolean {
-  return mesh.reads(page, message.type === 'fork' ? 'fork' : 'departures') && mesh.send(page, message);
+  const { type } = message;
+  return (
+    mesh.reads(page, type === 'fork' || type === 'lineage' ? type : 'departures') && mesh.send(page, message)
+  );
 }
 
 /** Returns the pages that were told. */

@@ -140,8 +140,8 @@ export interface NodeStatus {
   readonly voting?: VotingStatus;
   /** Absent: all linked nodes share this one's history. */
   readonly copies?: CopiesStatus;
-  /** A closed copy of this browser has writes that this node's history lacks. */
-  readonly hasForkedSibling?: true;
+  /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
+  readonly forkedSiblings?: readonly string[];
   /** The history lacks a write that this member has seen, and that never reached its disk. */
   readonly hasLostWrite?: true;
   /** Guests have been invited, so the page must serve them. */

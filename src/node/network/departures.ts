@@ -58,8 +58,8 @@ export class Departures {
     this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
   }
 
-  get hasForkedSibling(): boolean {
-    return this.#siblings.hasForked;
+  get forkedSiblings(): readonly string[] {
+    return this.#siblings.forked;
   }
 
   get #policy(): VotingPolicy {

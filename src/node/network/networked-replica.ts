@@ -234,6 +234,7 @@ export class NetworkedReplica<S = never> {
     const members = allMembers(configurationInForce(raft).configuration);
     const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
     const copies = this.#links.guard?.status ?? null;
+    const forkedSiblings = this.#departures?.forkedSiblings ?? [];
     // A node that has given its copy up only acts as a removed one.
     const removed = raft.membership.isRemoved && copies?.isOutdated !== true;
     return {
@@ -268,7 +269,7 @@ export class NetworkedReplica<S = never> {
       ...(this.#departures !== null && { voting: this.#departures.status() }),
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
       ...(copies !== null && { copies }),
-      ...(this.#departures?.hasForkedSibling === true && { hasForkedSibling: true }),
+      ...(forkedSiblings.length > 0 && { forkedSiblings }),
       ...(this.#links.guard?.own.hasLostWrite === true && { hasLostWrite: true }),
       ...(this.#hasGuestKeys && { hasGuestKeys: true }),
       level: versionInForce(raft),

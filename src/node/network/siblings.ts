@@ -62,8 +62,8 @@ export class Siblings {
     if (!this.#isChecking) this.#plan();
   }
 
-  get hasForked(): boolean {
-    return this.#forked.length > 0;
+  get forked(): readonly string[] {
+    return this.#forked;
   }
 
   close(): void {

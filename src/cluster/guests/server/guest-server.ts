@@ -73,8 +73,6 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly calls: CallRouter<V>;
   /** Each mirror has its own. */
   expiries = new ExpiryIndex();
-  /** Called while a cluster of another origin accepts the same links, and both have a quorum. */
-  onFork: () => void = () => undefined;
   readonly #admission: GuestAdmission<V>;
   readonly #leftovers: LeftoverCollector<V>;
   readonly #clock: Clock;
@@ -123,7 +121,7 @@ export class GuestServer<V> implements ServingMember<V> {
     channels.onPacket = (packet) => {
       for (const session of this.#admission.sessions.values()) session.channels.toGuest(packet);
     };
-    topics.on(OTHER_ORIGIN_TOPIC, () => this.onFork());
+    topics.on(OTHER_ORIGIN_TOPIC, () => this.#onOtherOrigin());
     tab.listeners.add(() => this.#review());
   }
 
@@ -173,7 +171,7 @@ export class GuestServer<V> implements ServingMember<V> {
   /** A successor that began before the invitation was made would turn its guests away. */
   #belongsToSuccessor({ invitation }: Grant): boolean {
     const revision = this.items.get(invitationKeyOf(invitation))?.revision ?? 0;
-    return this.tab.supervisor.run?.survivors?.liveSuccessors.hasRevision(revision) === true;
+    return this.tab.supervisor.run?.survivors?.forks.sides.hasRevision(revision) === true;
   }
 
   get #sessions(): GuestSession<V>[] {
@@ -230,9 +228,14 @@ export class GuestServer<V> implements ServingMember<V> {
       search: (onChange) => this.network.search(keys.address, this.#networkOptions, onChange),
       onFork: () => {
         this.topics.broadcast(OTHER_ORIGIN_TOPIC, null);
-        this.onFork();
+        this.#onOtherOrigin();
       },
     });
+  }
+
+  /** A cluster of another origin accepts the same links, and has a quorum. */
+  #onOtherOrigin(): void {
+    this.tab.supervisor.run?.survivors?.forks.onOtherOrigin();
   }
 
   #stopProbe(): void {
@@ -246,10 +249,14 @@ export class GuestServer<V> implements ServingMember<V> {
     if (keys === null || proof !== (await proofOf(this.network, keys)))
       throw new Error('The proof is wrong.');
     if (origin === this.#origin) return { type: 'origin', isSame: true };
-    if (!this.#hasQuorum) throw new Error('This cluster serves no guests now.');
+    if (!this.#hasQuorum) {
+      // That is no fork, but this tab must not start anew.
+      this.#onOtherOrigin();
+      throw new Error('This cluster serves no guests now.');
+    }
     // The status still shows a quorum just after its loss. A linearizable read does not.
     await data.withOwnTimeout((timeoutMs) => data.items([ORIGIN_KEY], { timeoutMs }, 'apart'));
-    this.onFork();
+    this.#onOtherOrigin();
     return { type: 'origin', isSame: false };
   }
 

@@ -1,5 +1,5 @@
 import { SeenWrites } from '../../../cluster/member/seen-writes.ts';
-import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
+import { Lineage } from '../../../cluster/successors/lineage.ts';
 import { Adoption } from '../../../node/copies/adoption.ts';
 import { CopyGuard } from '../../../node/copies/copy-guard.ts';
 import { OwnHistory } from '../../../node/copies/own-history.ts';
@@ -12,7 +12,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'parted-in-silence',
     bug: 'nodes with different histories ignore each other, and tell nobody',
-    patchTabs: patch(LineageGossip.prototype, 'setForked', () => NOTHING),
+    patchTabs: patch(Lineage.prototype, 'reportFork', () => NOTHING),
   },
   {
     name: 'trusts-terms',

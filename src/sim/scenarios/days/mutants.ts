@@ -1,6 +1,5 @@
-import { ElectionTimer } from '../../../cluster/status/election-timer.ts';
+import { OverdueTimer } from '../../../cluster/status/overdue-timer.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
-import { FreshStart } from '../../../cluster/app/start-anew.ts';
 import { Announcements } from '../../../cluster/member/announcements.ts';
 import { AppHandle } from '../../../cluster/member/app-handle.ts';
 import { StandIns } from '../../../cluster/member/stand-ins.ts';
@@ -54,7 +53,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'election-for-ever',
     bug: 'the status says that the tabs choose a leader, however long that takes',
-    patchTabs: patch(ElectionTimer.prototype, 'update', () => NOTHING),
+    patchTabs: patch(OverdueTimer.prototype, 'update', () => NOTHING),
   },
   {
     name: 'commit-index-not-stored',
@@ -76,7 +75,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'joins-older-successor',
     bug: 'a tab joins a successor that lacks its writes',
-    patchTabs: patch(FreshStart.prototype, 'checkCopy', () => () => Promise.resolve()),
+    patchTabs: patch(AppHandle.prototype, 'hasKeysOf', () => () => Promise.resolve(true)),
   },
   {
     name: 'drops-writes-of-fetch',

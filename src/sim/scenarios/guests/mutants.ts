@@ -14,7 +14,7 @@ import type { TopicRequest } from '../../../cluster/guests/protocol/messages.ts'
 import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../../cluster/topics/channel-packet.ts';
 import { Permit, type Want } from '../../../cluster/guests/protocol/rights.ts';
 import { ActionsReport } from '../../../cluster/seam/actions-report.ts';
-import { LiveSuccessors } from '../../../cluster/successors/live-successors.ts';
+import { OpenSides } from '../../../cluster/successors/open-sides.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
@@ -209,7 +209,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guests-stay-behind-in-fork',
     bug: 'a cluster serves its guests beside a live successor',
-    patchTabs: patch(LiveSuccessors.prototype, 'hasRevision', () => () => false),
+    patchTabs: patch(OpenSides.prototype, 'hasRevision', () => () => false),
   },
   {
     name: 'guests-not-warned',

@@ -339,16 +339,21 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'are reported if one is only in a closed copy, which is not deleted',
+    'are reported once if one is only in a closed copy, which dismissFork() does not delete',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       await close(tabs, ada, bob);
       const mixed = ada.tab.browser.backUp();
-      const hints = [...mixed.localStorage].filter(([key]) => !key.endsWith('/forked'));
+      const hints = [...mixed.localStorage].filter(([key]) => !key.includes('/fork'));
       const disks = new Map([...mixed.disks, ...bob.tab.browser.backUp().disks]);
-      const first = await tabs.open(laptopWith(tabs, { ...mixed, disks, localStorage: new Map(hints) }));
+      let first = await tabs.open(laptopWith(tabs, { ...mixed, disks, localStorage: new Map(hints) }));
       await tabs.sleep(40_000);
-      expect(first.cluster.status).toMatchObject(FORKED);
+      expect(first.cluster.status).toMatchObject({ ...FORKED, advice: 'dismiss-fork' });
+      await first.cluster.dismissFork();
+      first.tab.closeWithGoodbye();
+      first = await tabs.open(first.tab);
+      await tabs.sleep(40_000);
+      expect(first.cluster.status).toMatchObject(QUIET);
       const second = await tabs.open(tabs.openTab(first.tab.browser));
       expect(await keysOf(second)).toBe('0,1');
       await tabs.sleep(1000);

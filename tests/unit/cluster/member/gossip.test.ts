@@ -43,14 +43,13 @@ function createTabs() {
   return { clock, tabs, spread };
 }
 
-it.each<[string, Message[]]>([
-  [
-    'two successors',
-    [FIRST, SECOND].map((secret) => ({ type: 'successor', secret, base: null, isLive: false })),
-  ],
-  ['two twins', [FIRST, SECOND].map((twin) => ({ type: 'fork', isOver: false, twin }))],
-  ['the end of a fork and a new one', [true, false].map((isOver) => ({ type: 'fork', isOver, twin: null }))],
-])('each tab passes on the news of %s once, and again only later', (_, messages) => {
+it('each tab passes on the news of two successors once, and again only later', () => {
+  const messages = [FIRST, SECOND].map((secret): Message => ({
+    type: 'successor',
+    secret,
+    base: null,
+    isLive: false,
+  }));
   const { clock, tabs, spread } = createTabs();
   expect(spread(messages)).toBe(2 * 3 * 2);
   expect([...tabs.values()].map(({ lineage }) => lineage.isForked)).toEqual([true, true, true]);

@@ -1,11 +1,8 @@
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../../../../src/cluster/supervisor/phase.ts';
-import {
-  clusterStatus,
-  type ClusterStatus,
-  type StatusSources,
-} from '../../../../src/cluster/status/status.ts';
+import { clusterStatus, type ClusterStatus } from '../../../../src/cluster/status/status.ts';
+import type { StatusSources } from '../../../../src/cluster/status/status-sources.ts';
 import type { MemberView, NodeStatus } from '../../../../src/node/contract/contract.ts';
 
 const LOST = { state: 'lost', detail: 'wss://example.org does not answer', refusal: null } as const;
@@ -70,7 +67,11 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     hearsOfLeader: false,
     isElectionOverdue: false,
     isSuccessorOlder: false,
-    isForked: false,
+    reported: null,
+    otherSide: null,
+    move: null,
+    isOutageLong: false,
+    isKeeper: false,
     permission: null,
     lacksTime: false,
     outdated: null,

@@ -16,7 +16,7 @@ function lonelyTab() {
     },
     isRunning: true,
     signaling: { state: 'connected' },
-    lineage: { successor: null },
+    destination: null,
     refresh: () => Promise.resolve(),
     bootstrapState: () => Promise.resolve(null),
     until: () => Promise.resolve(true),
@@ -44,7 +44,7 @@ test('a tab joins a successor of which it learns while it reads its own copy', a
   const { election, run, time } = lonelyTab();
   const successor = { secret: 'other', base: null };
   run.bootstrapState = () => {
-    Object.assign(run.lineage, { successor });
+    Object.assign(run, { destination: successor });
     return Promise.resolve(null);
   };
   time.now = 5000;

@@ -6,10 +6,14 @@ test('only a live successor replaces a reported one, and the news goes on as a r
   const lineage = {
     successor: null as object | null,
     fork: null,
+    hasFailed: () => false,
     setSuccessor: (successor: object) => (lineage.successor = successor),
   };
   const mesh = { connectedPages: () => ['other'], reads: () => true, send };
-  const gossip = new LineageGossip({ clock: { now: () => 0 }, mesh, run: { lineage } } as never);
+  const gossip = new LineageGossip(
+    { clock: { now: () => 0 }, mesh, run: { lineage } } as never,
+    { onAnnouncer: vi.fn() } as never,
+  );
   const hear = (secret: string, isLive: boolean) => {
     gossip.onMessage('page', { type: 'successor', secret, base: null, isLive } as never);
     return lineage.successor;

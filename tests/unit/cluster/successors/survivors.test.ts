@@ -91,7 +91,7 @@ describe('startAnew()', () => {
   );
 
   it(
-    'does not join a fork that the cluster has outlived',
+    'neither joins a fork that the cluster has outlived, nor founds a third cluster unasked',
     inTabs(async (tabs) => {
       const [a, b, c, forker] = await tabs.gather('abcd');
       forker.tab.browser.isOffline = true;
@@ -104,7 +104,8 @@ describe('startAnew()', () => {
       await tabs.sleep(1000);
       for (const { tab } of [a, b, c]) tab.reload();
       const { cluster } = await tabs.open(c.tab);
-      await cluster.startAnew();
+      await expect(cluster.startAnew()).rejects.toMatchObject({ code: 'newer-copy' });
+      await cluster.startAnew({ successor: 'ignore' });
       expect(cluster.invitation).not.toBe(forker.cluster.invitation);
       expect(await cluster.get('after the fork')).not.toBeNull();
     }),

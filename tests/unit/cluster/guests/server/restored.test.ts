@@ -161,7 +161,9 @@ describe('a room that is restored with its invitations', () => {
       expect(guest.status.code).toBeNull();
       expect(forksOf(restored, joined, returned)).toEqual([false, false, false]);
 
-      await returned.cluster.startAnew();
+      expect(returned.cluster.status.advice).toBe('ask-owner');
+      await expect(returned.cluster.startAnew()).rejects.toThrow('Ask its owner');
+      await returned.cluster.startAnew({ successor: 'ignore' });
       await tabs.sleep(10_000);
       expect(forksOf(restored, joined, returned)).toEqual([true, true, true]);
 

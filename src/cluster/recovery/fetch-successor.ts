@@ -1,24 +1,15 @@
-import type { NodeConfig } from '../../config/node-config.ts';
-import type { MemberTab } from '../member/cluster-tab.ts';
-import type { RunOptions } from '../supervisor/node-handle.ts';
 import { sleep } from '../../base/clock.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { AppHandle } from '../member/app-handle.ts';
+import type { Successor } from '../successors/lineage.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
+import type { RecoveryDeps } from './recovery-deps.ts';
 
 /** How long to look for a leader of the successor, besides the time for an election. */
 const SEARCH_MS = 12_000;
 const POLL_MS = 100;
 /** The successor may have a successor of its own. */
 const MAX_GENERATIONS = 8;
-
-export interface FetchDeps<V> {
-  readonly tab: MemberTab<AppHandle, NodeConfig, V>;
-  /** The run in the cluster that the tab leaves. */
-  readonly run: AppHandle;
-  /** Creates a run beside the tab's own. */
-  createRun(options: RunOptions): AppHandle;
-}
 
 /** A member of the successor that runs beside the tab's own, and has all of the successor's data. */
 export interface FetchedCopy {
@@ -27,7 +18,7 @@ export interface FetchedCopy {
 }
 
 /** Joins the successor without leaving the tab's cluster. Null: no leader of the successor responds. */
-export async function fetchSuccessor<V>(deps: FetchDeps<V>, first: string): Promise<FetchedCopy | null> {
+export async function fetchSuccessor<V>(deps: RecoveryDeps<V>, first: string): Promise<FetchedCopy | null> {
   const { platform, app } = deps.tab.setup;
   let secret: string | undefined = first;
   for (let left = MAX_GENERATIONS; left > 0 && secret !== undefined; left -= 1) {
@@ -50,13 +41,23 @@ export async function fetchSuccessor<V>(deps: FetchDeps<V>, first: string): Prom
     await run.end(wasRemoved || (status?.lastIndex === 0 && status.leader === null));
     if (!deps.run.isRunning) throw new Error('This tab’s node has ended.');
     if (stoppedReason !== null && !wasRemoved) throw new Error(stoppedReason);
-    if (!wasRemoved) secret = run.lineage.successor?.secret;
+    if (!wasRemoved) secret = nextAfter(deps, run.destination);
   }
   return null;
 }
 
+/** A cluster that was not founded from the last one lacks its base, and so perhaps this tab's writes. */
+function nextAfter<V>({ tab }: RecoveryDeps<V>, next: Successor | null): string | undefined {
+  return next?.base?.lastIndex === 0 || next?.secret === tab.supervisor.keys.secret
+    ? undefined
+    : next?.secret;
+}
+
 /** A linearizable read succeeds only once the member has applied all that is committed. A download has no deadline. */
-async function becomesWhole<V>({ tab, run: own }: FetchDeps<V>, run: AppHandle): Promise<boolean> {
+async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<boolean> {
+  const { tab, run: own } = deps;
+  const hasOpenSuccessor = (): boolean =>
+    nextAfter(deps, run.survivors?.forks.otherSide?.cluster ?? null) !== undefined;
   const { clock } = tab.setup.platform;
   let ledAt = clock.now();
   while (own.isRunning && run.stoppedReason === null) {
@@ -67,7 +68,7 @@ async function becomesWhole<V>({ tab, run: own }: FetchDeps<V>, run: AppHandle):
       const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
       if ((await run.operations.call(read, timeoutMs)).outcome === 'ok') return true;
       ledAt = clock.now();
-    } else if (run.lineage.successor !== null || clock.now() - ledAt > SEARCH_MS + 3 * timeoutMs) break;
+    } else if (hasOpenSuccessor() || clock.now() - ledAt > SEARCH_MS + 3 * timeoutMs) break;
     await sleep(clock, POLL_MS);
   }
   return false;

@@ -22,7 +22,7 @@ export class CopyRenewal<V> {
     if (!run.isRunning) return false;
     if (copy === null) {
       // The member will accept writes again, although it knows better.
-      if (run.status?.copies?.lacksWrites === true) run.lineage.setForked(true);
+      if (run.status?.copies?.lacksWrites === true) run.lineage.reportFork('copied-browser');
       await supervisor.restart(false);
       return false;
     }

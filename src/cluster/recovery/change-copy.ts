@@ -1,0 +1,31 @@
+import { ClusterError } from '../api/cluster-error.ts';
+import type { RecoveryDeps } from './recovery-deps.ts';
+
+export const OTHER_SIDE_GONE =
+  'No tab with the other copy answers, so this tab keeps its own. Open one, and try again.';
+
+export function newerCopy(): ClusterError {
+  const message =
+    'This browser has writes that the other cluster may lack, and joining it would drop them. This tab keeps its copy.';
+  return new ClusterError('newer-copy', 'failed', message);
+}
+
+/**
+ * Takes the other side of a fork that has the same secret, because a browser was restored or copied (docs/decisions/0073).
+ * A node that has given its copy up by itself has no writes to drop.
+ */
+export async function changeCopy<V>(
+  { run, standIns, renewal }: RecoveryDeps<V>,
+  dropsWrites: boolean,
+): Promise<void> {
+  if (!run.isOutdated) {
+    if (!dropsWrites) throw newerCopy();
+    await standIns.close();
+    await run.node.leaveFork();
+    await run.refresh();
+  }
+  if (await renewal.renew(run)) return;
+  throw run.stoppedReason === null
+    ? new ClusterError('no-leader', 'failed', OTHER_SIDE_GONE)
+    : new Error(run.stoppedReason);
+}

@@ -1,0 +1,26 @@
+import type { AppHandle } from '../member/app-handle.ts';
+import type { ForkSources } from '../status/status-sources.ts';
+import { compareLogs } from '../supervisor/votes.ts';
+
+/** What the status says about successors and forks. Null: no node runs. */
+export function forkSourcesOf(run: AppHandle | null): ForkSources {
+  const otherSide = run?.survivors?.forks.otherSide ?? null;
+  const destination = run?.destination ?? null;
+  const newestLog = run?.newestLog ?? null;
+  return {
+    reported: run?.lineage.isForked === true ? run.lineage.record.kind : null,
+    otherSide,
+    knowsSuccessor: destination !== null && (otherSide?.prevails === true || run?.lineage.successor !== null),
+    isSuccessorOlder: newestLog !== null && compareLogs(newestLog, destination?.base ?? newestLog) > 0,
+    move: run && moveOf(run),
+  };
+}
+
+function moveOf({ source, destination, lineage, status }: AppHandle): ForkSources['move'] {
+  if (source !== null) return 'drop-writes';
+  if (destination === null) return null;
+  const isUnrelated = destination.base?.lastIndex === 0 && status?.lastIndex !== 0;
+  return isUnrelated || lineage.hasFailed(destination.secret, 'newer-copy')
+    ? 'drop-writes'
+    : 'join-other-side';
+}

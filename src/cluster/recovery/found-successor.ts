@@ -1,0 +1,89 @@
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import { invalid } from '../api/cluster-error.ts';
+import { NO_BASE, REVISION_GAP, type Successor } from '../successors/lineage.ts';
+import { RoomVisit } from '../successors/room-visit.ts';
+import { waitWhileRunning } from '../successors/surviving-run.ts';
+import { whyNotStartAnew } from '../supervisor/phase.ts';
+import { noteMove } from './join-cluster.ts';
+import { NO_LINK } from './join-other-side.ts';
+import type { RecoveryDeps } from './recovery-deps.ts';
+
+/** How long to look, at most, for a related cluster that has a quorum. */
+const SEARCH_MS = 20_000;
+const POLL_MS = 250;
+/** A page has this long to speak, once it is connected. */
+const ANSWER_MS = 1500;
+
+/**
+ * Founds a successor from the newest copy that the tab reaches, and resolves with null (docs/decisions/0030). With
+ * `mayJoin`, it founds none while another side answers. It then resolves with that cluster, or with `other-copy`.
+ */
+export async function foundSuccessor<V>(
+  deps: RecoveryDeps<V>,
+  mayJoin: boolean,
+): Promise<Successor | 'other-copy' | null> {
+  const { run, standIns } = deps;
+  const rejection = whyNotStartAnew(run.status);
+  if (rejection !== null) throw invalid(rejection);
+  if (mayJoin) await findRelative(deps);
+  try {
+    const agreed = await (run.survivors?.election.agree(() => standIns.isSearching, mayJoin) ??
+      run.bootstrapState());
+    if (agreed !== null && 'secret' in agreed) return agreed;
+    const kind = mayJoin ? run.survivors?.forks.otherSide?.kind : undefined;
+    if (kind === 'copied-browser') return 'other-copy';
+    if (kind === 'restored-backup') throw invalid(NO_LINK);
+    await found(deps, agreed);
+    return null;
+  } finally {
+    run.survivors?.election.giveUp();
+  }
+}
+
+/**
+ * Looks into the rooms of this cluster's predecessors and of its fork. A cluster there that has a quorum becomes this
+ * one's successor. It cannot know that this one has open tabs, because only a quorum announces itself.
+ */
+async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<void> {
+  const { lineage } = run;
+  const { clock } = visits.platform;
+  const onFound = (secret: string): void => {
+    if (lineage.successor === null && secret !== tab.supervisor.keys.secret)
+      lineage.setSuccessor({ secret, base: lineage.baseOf(secret) ?? NO_BASE });
+  };
+  const rooms = [lineage.predecessors, lineage.fork ?? []].flat().map(
+    ({ secret }) =>
+      new RoomVisit(visits, secret, {
+        onMessage: (page, message, mesh) => {
+          if (message.type === 'successor' && message.isLive) onFound(message.secret);
+          // A member with a quorum announces no log. Release 0.2.0 never announces one.
+          if (message.type === 'presence' && message.log === null && mesh.reads(page, 'fork'))
+            onFound(secret);
+        },
+      }),
+  );
+  const deadline = clock.now() + SEARCH_MS;
+  try {
+    let endsAt = rooms.length === 0 ? 0 : deadline;
+    while (clock.now() < endsAt && lineage.successor === null) {
+      if (rooms.some(({ isConnecting }) => isConnecting))
+        endsAt = Math.min(clock.now() + ANSWER_MS, deadline);
+      await waitWhileRunning(run, POLL_MS);
+    }
+  } finally {
+    for (const room of rooms) room.close();
+  }
+}
+
+async function found<V>(deps: RecoveryDeps<V>, state: BootstrapState | null): Promise<void> {
+  const { tab, run, standIns } = deps;
+  if (state === null) throw new Error('This tab holds no data to start from, or its node does not answer.');
+  const former = tab.supervisor.keys.secret;
+  const base = { lastTerm: state.term, lastIndex: state.index, checksum: await run.node.checksumOf(state) };
+  await standIns.close();
+  await tab.supervisor.startAnew({ ...state, index: state.index + REVISION_GAP }, (keys) =>
+    noteMove(deps, { former, keys, base, inherited: run.lineage.predecessors }),
+  );
+  const { secret } = tab.supervisor.keys;
+  if (secret !== former) await tab.catalog.redirect(former, secret);
+}

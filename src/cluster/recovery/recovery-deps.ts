@@ -1,0 +1,20 @@
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import type { MemberTab } from '../member/cluster-tab.ts';
+import type { StandIns } from '../member/stand-ins.ts';
+import type { VisitDeps } from '../successors/room-visit.ts';
+import type { RunOptions } from '../supervisor/node-handle.ts';
+import type { CopyRenewal } from './copy-renewal.ts';
+
+/** What one call of `startAnew`, `joinOtherSide` or `dismissFork` works with. */
+export interface RecoveryDeps<V> {
+  readonly tab: MemberTab<AppHandle, NodeConfig, V>;
+  /** The tab's run at the start of the call. */
+  readonly run: AppHandle;
+  /** The stand-ins are closed before the tab moves. */
+  readonly standIns: StandIns;
+  readonly renewal: CopyRenewal<V>;
+  readonly visits: VisitDeps;
+  /** Creates a run beside the tab's own. */
+  createRun(options: RunOptions): AppHandle;
+}

@@ -1,0 +1,55 @@
+import { checkNames } from '../../config/option-names.ts';
+import { invalid } from '../api/cluster-error.ts';
+import type { StartAnewOptions } from '../api/types.ts';
+import { changeCopy } from './change-copy.ts';
+import { foundSuccessor } from './found-successor.ts';
+import { joinCluster } from './join-cluster.ts';
+import type { RecoveryDeps } from './recovery-deps.ts';
+
+const CHOICES = ['join', 'force', 'ignore'] as const;
+type SuccessorChoice = (typeof CHOICES)[number];
+
+const HAS_ENDED =
+  'The report of the fork has ended already. To found a cluster, call startAnew() without options.';
+
+export function choiceOf(options: StartAnewOptions | undefined): SuccessorChoice {
+  // An app may use the bound method as an event listener.
+  if (options === undefined || 'preventDefault' in Object(options)) return 'join';
+  const problem = checkNames(options, ['successor']);
+  if (problem !== null) throw invalid(problem);
+  const { successor = 'join' } = options;
+  if (CHOICES.includes(successor)) return successor;
+  throw invalid(`successor: expected "join", "force" or "ignore", received ${JSON.stringify(successor)}`);
+}
+
+/** Chooses the operation that one call of `startAnew` stands for. */
+export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoice): Promise<void> {
+  const { run } = deps;
+  const { fork, isForked } = run.lineage;
+  const dropsWrites = choice === 'force';
+  if (run.isOutdated) return changeCopy(deps, dropsWrites);
+  if (choice === 'ignore') return ignoreOtherSide(deps);
+  if (run.source !== null) return changeCopy(deps, dropsWrites);
+  // A tab with a quorum never goes back to a predecessor, so all tabs of a fork may make the same call.
+  const hasQuorum = run.status?.hasQuorum === true;
+  const destination = hasQuorum ? null : run.destination;
+  const known = destination ?? (dropsWrites || (isForked && hasQuorum) ? fork : null);
+  if (known !== null) return joinCluster(deps, known, dropsWrites);
+  const found = await foundSuccessor(deps, true);
+  if (found === 'other-copy') await changeCopy(deps, dropsWrites);
+  else if (found !== null) await joinCluster(deps, found, dropsWrites);
+}
+
+/** After a fork whose other side has closed, the caller wants the report to end. Otherwise it wants a cluster of its own. */
+async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
+  const { lineage, survivors, node, status } = deps.run;
+  const kind = survivors?.forks.otherSide?.kind ?? null;
+  // A restored cluster counts as open for some seconds after it was deleted.
+  const isClosed = lineage.successor === null && (kind === null || kind === 'restored-backup');
+  const hasClosedCopy = status?.forkedSiblings !== undefined;
+  if (isClosed && (lineage.isForked || hasClosedCopy)) {
+    if (status?.hasQuorum === true) await node.dropOtherSide();
+    survivors?.forks.end();
+  } else if (isClosed && lineage.hasEndedFork) throw invalid(HAS_ENDED);
+  else await foundSuccessor(deps, false);
+}

@@ -1,0 +1,42 @@
+import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { ForkKind, MessageOf } from '../supervisor/departure-messages.ts';
+import type { Surroundings } from './outage.ts';
+import type { Remedy } from './remedy.ts';
+
+/** What a tab knows of successors and forks. */
+export interface ForkSources {
+  /** The kind of the fork that is reported. */
+  readonly reported: ForkKind | null;
+  /** The other side, while it is open. */
+  readonly otherSide: MessageOf<'lineage'>['otherSide'];
+  /** A tab has started anew from this cluster. */
+  readonly knowsSuccessor: boolean;
+  /** The successor began with a log that is shorter than the newest one here. */
+  readonly isSuccessorOlder: boolean;
+  /** The call that takes this tab to a successor or to the other side. Null: it knows of none. */
+  readonly move: 'join-other-side' | 'drop-writes' | null;
+}
+
+export interface StatusSources extends Surroundings, ForkSources {
+  /** The tab has had time to find the others. */
+  readonly isSettled: boolean;
+  readonly status: NodeStatus | null;
+  readonly stoppedReason: string | null;
+  /** The node has stopped, and starts again by itself. */
+  readonly isRestarting: boolean;
+  /** The majority has been missing for longer than a reload takes. */
+  readonly isOutageLong: boolean;
+  /** This tab has the option `keeper`. */
+  readonly isKeeper: boolean;
+  readonly failedConnections: number;
+  /** There is a connection to another tab. */
+  readonly isLinked: boolean;
+  /** The browser's permission for the local network keeps this tab from reaching another one. */
+  readonly permission: 'prompt' | 'denied' | null;
+  /** The tab does not know the cluster's time yet. */
+  readonly lacksTime: boolean;
+  /** A higher version of the app's actions has executed, and this helps. Null: none has. */
+  readonly outdated: Remedy | null;
+  /** Why a call has waited for long. */
+  readonly waitMessage: string | null;
+}

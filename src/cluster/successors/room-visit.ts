@@ -1,0 +1,87 @@
+import { WITHOUT_NODE } from '../mesh/remote/remote-context.ts';
+import type { ClusterKeys } from '../net/secret.ts';
+import type { PageMesh, Platform } from '../supervisor/platform.ts';
+import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
+import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
+
+/** A page that gets a goodbye disconnects by itself. A page of an earlier release does not. */
+const HANG_UP_MS = 2000;
+
+const NOTHING = (): void => undefined;
+
+export interface VisitDeps {
+  readonly platform: Platform;
+  readonly network: PageNetworkOptions;
+  readonly app: string | null;
+}
+
+interface RoomVisitor {
+  /** The message for each page in the room. The visit then hangs up. Absent: it only listens. */
+  greeting?(room: ClusterKeys): DepartureMessage;
+  onMessage(page: string, message: DepartureMessage, mesh: PageMesh): void;
+  /** A page has come or gone. */
+  onChange?(): void;
+}
+
+/** Stays in the signaling room of another cluster, without a node. */
+export class RoomVisit {
+  #mesh: PageMesh | null = null;
+  #hasServerAnswered = false;
+  #isClosed = false;
+
+  constructor(
+    private readonly deps: VisitDeps,
+    secret: string,
+    private readonly visitor: RoomVisitor,
+  ) {
+    void deps.platform.deriveKeys(secret, deps.app).then((keys) => this.#open(keys));
+  }
+
+  /** The server has not listed the room's pages yet, or one of them is still being connected. */
+  get isConnecting(): boolean {
+    if (this.#mesh === null) return true;
+    const awaitsServer = this.deps.network.signalingUrl !== null && !this.#hasServerAnswered;
+    return awaitsServer || this.#mesh.peers().some(({ state }) => state === 'connecting');
+  }
+
+  isPresent(page: string): boolean {
+    return !this.#isClosed && this.#mesh?.isPresent(page) === true;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#mesh?.close();
+  }
+
+  #open(keys: ClusterKeys): void {
+    if (this.#isClosed) return;
+    const { visitor } = this;
+    const { platform, network } = this.deps;
+    const { signalingUrl, reconnectMs, iceServers, relay } = network;
+    const memberId = platform.createSecret();
+    // The page's greeting may come before or after this side of the connection is open.
+    const greet = (page: string): void => {
+      if (visitor.greeting === undefined) return;
+      tell(mesh, page, visitor.greeting(keys));
+      tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
+      platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
+    };
+    const mesh: PageMesh = platform.openMesh(
+      { keys, memberId, signalingUrl, reconnectMs, relay, iceServers: iceServers.list, renewer: iceServers },
+      WITHOUT_NODE,
+      {
+        onChange: () => visitor.onChange?.(),
+        onSignaling: ({ state }) => (this.#hasServerAnswered ||= state !== 'connecting'),
+        onRejected: NOTHING,
+        onConnected: greet,
+        onGreeted: greet,
+        onMessage: (page, value) => {
+          const message = parseDeparture(value);
+          if (typeof message === 'object') visitor.onMessage(page, message, mesh);
+          return true;
+        },
+      },
+    );
+    this.#mesh = mesh;
+  }
+}
