@@ -18,6 +18,7 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'waits', nodes: 3, from: 701, seeds: 12 },
   { algorithm: 'waits', nodes: 5, from: 801, seeds: 3 },
   { algorithm: 'copies', nodes: 3, from: 901, seeds: 30 },
+  { algorithm: 'advice', nodes: 3, from: 1001, seeds: 40 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
   // From seed 10,000 on, the nodes have the rules of an app.
   { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },

@@ -1,3 +1,4 @@
+import { runAdvice } from './scenarios/advice/run.ts';
 import { runCopies } from './scenarios/copies/run.ts';
 import { runDays } from './scenarios/days/run.ts';
 import { runGuests } from './scenarios/guests/run.ts';
@@ -13,6 +14,7 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   if (algorithm === 'tabs') return runTabs(options);
   if (algorithm === 'days') return runDays(options);
   if (algorithm === 'copies') return runCopies(options);
+  if (algorithm === 'advice') return runAdvice(options);
   if (algorithm === 'guests') return runGuests(options);
   if (algorithm === 'waits') return runWaits(options);
   const world = createWorld({ ...options, algorithm });

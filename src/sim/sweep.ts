@@ -1,3 +1,4 @@
+import { MUST_HAPPEN_WITH_ADVICE } from './scenarios/advice/run.ts';
 import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
 import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
@@ -123,6 +124,7 @@ function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
   if (algorithm === 'copies') return MUST_HAPPEN_TO_COPIES;
+  if (algorithm === 'advice') return MUST_HAPPEN_WITH_ADVICE;
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];

@@ -24,7 +24,7 @@ import { drawSeries } from './fault-series.ts';
  * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
  * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
  * `waits`: whole tabs, whose calls are timed on slow networks and after absences. `copies`: whole tabs, whose browsers are
- * restored or copied.
+ * restored or copied. `advice`: whole tabs, whose users do what their status advises.
  */
 export const ALGORITHMS = [
   'raft',
@@ -35,18 +35,21 @@ export const ALGORITHMS = [
   'guests',
   'waits',
   'copies',
+  'advice',
 ] as const;
 export type SimAlgorithm = (typeof ALGORITHMS)[number];
 
-export type TabAlgorithm = 'tabs' | 'days' | 'guests' | 'waits' | 'copies';
+const SCRIPTED = ['days', 'waits', 'copies', 'advice'] as const;
+
+export type TabAlgorithm = 'tabs' | 'guests' | (typeof SCRIPTED)[number];
 
 export function isOfTabs(algorithm: SimAlgorithm | null): algorithm is TabAlgorithm {
   return algorithm === 'tabs' || algorithm === 'guests' || isScripted(algorithm);
 }
 
 /** These runs play a script of events, and have no schedule of faults. */
-export function isScripted(algorithm: SimAlgorithm | null): algorithm is 'days' | 'waits' | 'copies' {
-  return algorithm === 'days' || algorithm === 'waits' || algorithm === 'copies';
+export function isScripted(algorithm: SimAlgorithm | null): algorithm is (typeof SCRIPTED)[number] {
+  return SCRIPTED.some((each) => each === algorithm);
 }
 
 /** The random parameters of one run, except its faults. */

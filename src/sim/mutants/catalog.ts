@@ -1,6 +1,7 @@
 import type { Mutant } from '../common/mutant.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
 import { COORDINATION_MUTANTS } from '../coordination/mutants.ts';
+import { ADVICE_MUTANTS } from '../scenarios/advice/mutants.ts';
 import { COPY_MUTANTS } from '../scenarios/copies/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
 import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
@@ -16,6 +17,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...GUEST_MUTANTS,
   ...WAIT_MUTANTS,
   ...COPY_MUTANTS,
+  ...ADVICE_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */

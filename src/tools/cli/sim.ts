@@ -44,7 +44,8 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                   tabs runs whole tabs, whose clients make the library's public calls; days lets their
                   users come and go for several days; guests adds guests, whose invitations come and go;
                   waits times the calls of members and guests on slow networks and after absences;
-                  copies restores browsers from backups, and copies them
+                  copies restores browsers from backups, and copies them; advice lets users do what their
+                  status advises after outages, forks and deploys
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and

@@ -1,0 +1,159 @@
+import type { RunResult, SeedOptions } from '../../invariants/result.ts';
+import { isReady } from '../days/judge.ts';
+import { DayRoom } from '../days/room.ts';
+import { Owner } from './owner.ts';
+import { describePage, Site, statusOf } from './site.ts';
+import { ADVISED_TROUBLES, Troubles } from './troubles.ts';
+import { HABITS, Users } from './users.ts';
+
+const LIMIT_MS = 3 * 3_600_000;
+/** The users of a room need at most so many steps for each open tab, and so many more. */
+const STEPS_OF_TAB = 4;
+const FURTHER_STEPS = 4;
+/** How long a user waits before the next one acts. */
+const PAUSES_MS = [0, 1000, 3000, 10_000];
+
+export const MUST_HAPPEN_WITH_ADVICE = [
+  ...ADVISED_TROUBLES,
+  ...HABITS,
+  ...['reload', 'follow-message', 'ask-owner', 'start-anew'].map((advice) => `advice ${advice}`),
+  ...['join-other-side', 'drop-writes', 'dismiss-fork'].map((advice) => `advice ${advice}`),
+  'night between steps',
+  'came later',
+  'room deleted',
+  'united',
+];
+
+/** Runs one seed in which outages, forks and deploys strike a room, and its users do what their status advises. */
+export async function runAdvice({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
+  const room = new DayRoom(seed, nodes, narrate, false);
+  const story = new AdviceStory(room);
+  await room.referee.play(() => story.play(), mutant, LIMIT_MS);
+  return room.referee.resultOf({
+    seed,
+    elections: Math.max(1, ...room.replicas.map(({ raft }) => raft.term)) - 1,
+    committed: room.acknowledged.size,
+    faults: story.troubles.counts,
+  });
+}
+
+class AdviceStory {
+  readonly troubles: Troubles;
+  readonly #site: Site;
+  readonly #users: Users;
+  #nights = 0;
+
+  constructor(private readonly room: DayRoom) {
+    this.#site = new Site(room);
+    const owner = new Owner(room, this.#site);
+    this.#users = new Users(room, this.#site, owner);
+    this.troubles = new Troubles(room, this.#site, this.#users, owner);
+    room.people.splice(room.pick([2, 3, 3, 4, 5]));
+    if (room.people.length === 1) room.addPerson('Bob');
+    if (room.chance(0.3)) room.keepers = room.some(room.people.slice(0, -1), room.pick([1, 1, 1, 3]));
+    if (room.chance(0.3)) this.#site.version = 1;
+    for (const { browser } of room.people) browser.hasServiceWorker = room.chance(0.3);
+  }
+
+  async play(): Promise<void> {
+    const { room, troubles } = this;
+    const site = this.#site;
+    await site.arrive(room.people);
+    await this.#expectUnited();
+    if (room.chance(0.4)) await site.inviteGuests(room.pick(room.visits).cluster, room.pick([1, 2]));
+    await room.sleep(1000 + room.timeoutMs);
+    await troubles.backUp();
+    for (let left = room.pick([1, 2, 2, 3]); left > 0; left -= 1) await troubles.strike();
+
+    room.referee.note('faults end');
+    const withData = room.people.filter(({ browser }) => browser.storage.members.length > 0);
+    await site.arrive([...room.some(withData, 1), ...room.people.filter(() => room.chance(0.7))]);
+    await this.#followAdvice();
+    if (room.absent.length > 0 && room.chance(0.7)) {
+      room.referee.note('came later');
+      await site.arrive(room.absent);
+      await this.#followAdvice();
+    }
+    if (room.chance(0.3)) await this.#checkNextDay();
+  }
+
+  /** A closed copy that has forked is reported once it is found, which may be only now. */
+  async #checkNextDay(): Promise<void> {
+    const { room, troubles } = this;
+    const { present } = room;
+    const { invitation } = room.pick(room.visits).cluster;
+    await troubles.night();
+    for (const person of present) await this.#site.open(person, undefined, invitation);
+    if (troubles.hasCopies) await this.#followAdvice();
+    else await this.#expectUnited();
+  }
+
+  get #limitMs(): number {
+    return 60_000 + 20 * this.room.timeoutMs;
+  }
+
+  /** All open tabs are in one room that writes, and none has anything to report. */
+  get #isUnited(): boolean {
+    const { visits } = this.room;
+    const rooms = new Set(visits.map(({ cluster }) => cluster.invitation));
+    const isQuiet = this.#site.pages.every((page) => statusOf(page).message === null);
+    return (
+      rooms.size === 1 && isQuiet && visits.every((visit) => isReady(visit) && !visit.cluster.status.isForked)
+    );
+  }
+
+  /** Tabs need some time to meet, so one room counts only once it has lasted. */
+  #settles(holds: () => boolean): Promise<boolean> {
+    return this.room.until(holds, this.#limitMs, 3000 + 2 * this.room.timeoutMs);
+  }
+
+  async #followAdvice(): Promise<void> {
+    const { room } = this;
+    const users = this.#users;
+    const maxSteps = STEPS_OF_TAB * this.#site.pages.length + FURTHER_STEPS;
+    for (let steps = 0; room.referee.violation === null; steps += 1) {
+      const hasAdvice = (): boolean => users.steps.length > 0;
+      const waiting = { isOver: false };
+      await Promise.race([
+        room.until(() => waiting.isOver || hasAdvice(), this.#limitMs),
+        this.#settles(() => waiting.isOver || this.#isUnited),
+      ]);
+      waiting.isOver = true;
+      if (!(await users.obeyOnce(0))) break;
+      room.referee.check(steps < maxSteps, 'advised', `${steps} steps have not helped: ${this.#describe()}`);
+      await this.#pause();
+    }
+    await this.#expectUnited();
+  }
+
+  async #pause(): Promise<void> {
+    const { room } = this;
+    if (this.#nights >= 2 || !room.chance(0.08)) return room.sleep(room.pick(PAUSES_MS));
+    const { present } = room;
+    this.#nights += 1;
+    room.referee.note('night between steps');
+    await this.troubles.night();
+    await this.#site.arrive(present);
+  }
+
+  async #expectUnited(): Promise<void> {
+    const { room } = this;
+    const { referee } = room;
+    referee.check(await room.until(() => this.#isUnited, this.#limitMs), 'advised', this.#describe());
+    // A write that every tab reads shows that they share one history.
+    const key = `united/${room.now}`;
+    const timeoutMs = this.#limitMs;
+    referee.note('call', key);
+    await room.pick(room.visits).cluster.put(key, 'x', { timeoutMs });
+    referee.note('answer', key);
+    for (const page of this.#site.pages) {
+      const entry = await ('guest' in page ? page.guest : page.cluster).get(key, { timeoutMs });
+      referee.check(entry !== null, 'advised', `${page.name} is in another room, and is not told`);
+    }
+    referee.note('united');
+  }
+
+  #describe(): string {
+    return this.#site.pages.map(describePage).join(' ');
+  }
+}

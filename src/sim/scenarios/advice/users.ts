@@ -1,0 +1,159 @@
+import { ClusterError, type Advice, type Cluster } from '../../../cluster/index.ts';
+import type { DayRoom, Visit } from '../days/room.ts';
+import { keysOf } from '../days/shown.ts';
+import type { Owner } from './owner.ts';
+import { describePage, statusOf, type OpenPage, type Site } from './site.ts';
+
+/** What the button of a banner does. */
+const CALLS: Partial<Record<Advice, (cluster: Cluster) => Promise<void>>> = {
+  'start-anew': (cluster) => cluster.startAnew(),
+  'join-other-side': (cluster) => cluster.joinOtherSide(),
+  'drop-writes': (cluster) => cluster.joinOtherSide({ dropWrites: true }),
+  'dismiss-fork': (cluster) => cluster.dismissFork(),
+};
+const CALL_MS = 180_000;
+/** How long a user takes from reading the banner to the click. */
+const HESITATIONS_MS = [0, 0, 0, 1000, 4000];
+
+export const HABITS = ['clicked twice', 'closed halfway', 'keeper restarted at the click'] as const;
+
+export interface AdvisedStep {
+  readonly page: OpenPage;
+  readonly advice: Advice;
+  readonly take: () => Promise<void>;
+}
+
+/** The users, who know only their status, and do what its advice says. */
+export class Users {
+  /** The clusters that tabs have had. */
+  readonly #known = new Set<string>();
+
+  constructor(
+    private readonly room: DayRoom,
+    private readonly site: Site,
+    private readonly owner: Owner,
+  ) {}
+
+  /** What the users of the open tabs could do now. */
+  get steps(): AdvisedStep[] {
+    return this.site.pages.flatMap((page) => {
+      const { advice, message } = statusOf(page);
+      this.room.referee.check(
+        (advice === null) === (message === null) ||
+          ('cluster' in page && page.cluster.status.phase === 'closed'),
+        'status',
+        `${page.name} has the advice ${advice} and the message ${message}`,
+      );
+      const take = advice && this.#stepFor(page, advice);
+      return take ? { page, advice, take } : [];
+    });
+  }
+
+  /** One user acts. False: within `limitMs`, no tab has had advice other than to wait. */
+  async obeyOnce(limitMs: number): Promise<boolean> {
+    const { room } = this;
+    await room.until(() => this.steps.length > 0, limitMs);
+    const { steps } = this;
+    if (steps.length === 0) return false;
+    const { page, advice, take } = room.pick(steps);
+    room.referee.note(`advice ${advice}`, describePage(page));
+    await take();
+    return true;
+  }
+
+  readonly #isKeeper = (page: OpenPage): boolean =>
+    'person' in page && this.room.keepers.includes(page.person);
+
+  #stepFor(page: OpenPage, advice: Advice): (() => Promise<void>) | null {
+    const call = CALLS[advice];
+    if (call !== undefined) {
+      // Nobody sits at a keeper. Its owner comes to move it, but any member must be able to end its report.
+      const isLeftAlone =
+        advice === 'dismiss-fork' && this.#isKeeper(page) && !this.room.visits.every(this.#isKeeper);
+      return 'cluster' in page && !isLeftAlone ? () => this.#click(page, advice, call) : null;
+    }
+    if (advice === 'ask-owner') return this.owner.stepFor(page);
+    if (advice === 'reload') return () => this.site.reload(page);
+    // The other messages ask to check the network, which is a fault's job here.
+    const closesTabs = statusOf(page).message?.includes('Close all tabs') === true;
+    return advice === 'follow-message' && closesTabs ? () => this.site.reopen(page) : null;
+  }
+
+  async #click(visit: Visit, advice: Advice, call: (cluster: Cluster) => Promise<void>): Promise<void> {
+    const { room } = this;
+    const { name, cluster } = visit;
+    for (const each of room.visits) this.#known.add(each.cluster.invitation);
+    // The status may change before the click.
+    await room.sleep(room.pick(HESITATIONS_MS));
+    const restarting = await this.#maybeRestartKeeper(visit, advice === 'dismiss-fork' ? 0.7 : 0.2);
+    const before = { invitation: cluster.invitation, message: cluster.status.message, at: room.now };
+    const kept = advice === 'drop-writes' ? [] : await this.#keysOf(visit);
+    const clicks = [room.settle(call(cluster), CALL_MS)];
+    if (room.chance(0.25)) {
+      room.referee.note('clicked twice', name);
+      clicks.push(room.sleep(room.pick([0, 200, 2000])).then(() => room.settle(call(cluster), CALL_MS)));
+    }
+    const cutMs = room.chance(0.15)
+      ? room.draw([0, room.pick([300, 1000 + 10 * room.roundTripMs])])
+      : CALL_MS;
+    const isCut = await Promise.race([
+      Promise.all(clicks).then(() => false),
+      room.sleep(cutMs).then(() => true),
+    ]);
+    room.referee.check(!isCut || cutMs < CALL_MS, 'settles', `${name} waits for the call of ${advice}`);
+    this.#checkFounding(visit, advice, before);
+    if (isCut) {
+      room.referee.note('closed halfway', name);
+      room.close(visit, room.chance(0.5));
+      await this.site.open(visit.person, visit.tab);
+    } else {
+      const { status, invitation } = cluster;
+      const isSame =
+        status.advice === advice && status.message === before.message && invitation === before.invitation;
+      room.referee.check(!isSame, 'freshAdvice', `${name} has followed ${advice}, and gets it again`);
+      const keys = await this.#keysOf(visit);
+      const lost = keys === null ? [] : (kept ?? []).filter((key) => !keys.includes(key));
+      room.referee.check(lost.length === 0, 'keepsWrites', `${advice} has cost ${name} ${lost.join(', ')}`);
+    }
+    await restarting?.();
+  }
+
+  /** Returns the function that starts the keeper again. */
+  async #maybeRestartKeeper({ person }: Visit, share: number): Promise<(() => Promise<void>) | null> {
+    const { room, site } = this;
+    const keepers = room.keepers.filter((keeper) => keeper !== person && keeper.visits.length > 0);
+    if (keepers.length === 0 || !room.chance(share)) return null;
+    room.referee.note('keeper restarted at the click');
+    site.depart(keepers);
+    await room.sleep(1000);
+    return () => site.arrive(keepers);
+  }
+
+  #checkFounding({ name, cluster }: Visit, advice: Advice, before: { invitation: string; at: number }): void {
+    const { room, site } = this;
+    const { invitation } = cluster;
+    if (this.#known.has(invitation)) return;
+    room.referee.note('founded', name);
+    const isRestored = site.restored.has(before.invitation);
+    if (isRestored) site.restored.add(invitation);
+    // A restored room looks for its original only while it has a quorum.
+    const answering = site
+      .answeringSince(before.at - 2000 - 10 * room.roundTripMs)
+      .filter((other) => other !== invitation && (!isRestored || site.restored.has(other)));
+    const isCutOff = cluster.status.signaling === 'lost';
+    room.referee.check(advice === 'start-anew', 'noThirdRoom', `${advice} has made ${name} found a room`);
+    room.referee.check(
+      answering.length === 0 || isCutOff,
+      'noThirdRoom',
+      `${name} founds a room beside an open one`,
+    );
+  }
+
+  /** The acknowledged keys of the tab's copy. Null: it has no copy to read. */
+  async #keysOf({ cluster }: Visit): Promise<string[] | null> {
+    const { room } = this;
+    const read = await room.settle(cluster.entries({}, { consistency: 'local', timeoutMs: 1000 }), CALL_MS);
+    if (read === null || read instanceof ClusterError) return null;
+    return keysOf(read.value).filter((key) => room.acknowledged.has(key));
+  }
+}
