@@ -1,4 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { withActions } from '../../../src/actions/index.ts';
+import { TRIALS_KEY } from '../../../src/actions/common/stored-state.ts';
+import { ClusterError, type Cluster } from '../../../src/cluster/index.ts';
+import { partsOf } from '../../../src/sim/workload/tab-parts.ts';
 import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { add, openWith, type Tx } from '../../support/sim-actions.ts';
 import { visitWith } from '../../support/sim-guests.ts';
@@ -206,6 +210,41 @@ describe('a healthy timer', () => {
       const { valueOf } = await crashInRun(tabs, room, 2);
       await tabs.sleep(20_000);
       expect([await valueOf('t0'), room.errors]).toEqual([undefined, [failureOf('t0', 'slow')]]);
+    }),
+  );
+
+  it(
+    'is reported if the cluster has no room for its trial, and calls go on',
+    inTabs(async (tabs) => {
+      const room = new Room(tabs);
+      await (await room.open()).run('set', ['slow']);
+      const { cluster, run } = await crashInRun(tabs, room, 1);
+      const { data } = partsOf(cluster);
+      const commit = data.commit.bind(data);
+      vi.spyOn(data, 'commit').mockImplementation((instructions, ...rest) =>
+        instructions.some((each) => each.op === 'SET' && each.key === TRIALS_KEY && each.val !== '[]')
+          ? Promise.reject(new ClusterError('too-large', 'failed', 'No room.'))
+          : commit(instructions, ...rest),
+      );
+      await tabs.sleep(20_000);
+      expect(room.errors).toEqual([{ ...failureOf('t0', 'slow'), code: 'too-large' }]);
+      expect(await run('add', 'n')).toBe(1);
+    }),
+  );
+
+  it(
+    'ends in its executor before a leader takes over',
+    inTabs(async (tabs) => {
+      const room = new Room(tabs);
+      const leader = await tabs.open();
+      const { run, valueOf } = await room.open();
+      await run('set', ['slow']);
+      await tabs.until(() => room.began.length === 1);
+      withActions(leader.cluster as Cluster<unknown>, room.optionsFor(leader.tab));
+      await tabs.sleep(5000);
+      expect([room.began.length, await valueOf('t0')]).toEqual([1, 1]);
+      const executor = { name: leader.cluster.status.name };
+      expect(await leader.cluster.diagnose()).toMatchObject({ actions: { executor } });
     }),
   );
 

@@ -101,6 +101,9 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
       const next = tabs.openTab(tab.browser);
       await (await load(tabs, link, next, 1)).expectAdvice(OWNER_AFTER_CLOSING);
       await (await load(tabs, link, next, 1)).expectAdvice(OWNER_AFTER_CLOSING);
+
+      const updated = await load(tabs, link, next, 2);
+      expect([updated.room.status.advice, await updated.run('add', 'n')]).toEqual([null, 2]);
     }),
   );
 
