@@ -144,7 +144,7 @@ export function parseServerMessage(text: string): Parsed<ServerMessage> {
 
 type Options = (typeof ClientMessageSchema | typeof ServerMessageSchema)['options'];
 
-function parse<M>(schema: v.Schema<M> & { options: Options }, text: string): Parsed<M> {
+function parse<M>(schema: v.Parser<M> & { options: Options }, text: string): Parsed<M> {
   let json: unknown;
   try {
     json = JSON.parse(text);

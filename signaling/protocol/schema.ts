@@ -19,7 +19,7 @@ class Issue {
 /** A step of a `pipe`: a further check, or a conversion. */
 type Step<In, Out = In> = (value: In) => Out | Issue;
 
-export interface Schema<T = unknown> {
+export interface Parser<T = unknown> {
   readonly expects: string;
   readonly run: Step<unknown, T>;
   /** As a field of an object: it may be missing. It then gets `fallback`, if there is one. */
@@ -27,11 +27,11 @@ export interface Schema<T = unknown> {
   readonly fallback?: unknown;
 }
 
-type OptionalSchema<T> = Schema<T> & { readonly isOptional: true };
+type OptionalParser<T> = Parser<T> & { readonly isOptional: true };
 
-export type InferOutput<S> = S extends Schema<infer T> ? T : never;
+export type InferOutput<S> = S extends Parser<infer T> ? T : never;
 
-type Entries = Readonly<Record<string, Schema>>;
+type Entries = Readonly<Record<string, Parser>>;
 type OptionalKeys<E> = { [K in keyof E]: E[K] extends { isOptional: true } ? K : never }[keyof E];
 type Flat<T> = { [K in keyof T]: T[K] } & {};
 type ObjectOf<E> = Flat<
@@ -39,49 +39,49 @@ type ObjectOf<E> = Flat<
     -readonly [K in OptionalKeys<E>]?: InferOutput<E[K]>;
   }
 >;
-type ObjectSchema<E> = Schema<ObjectOf<E>> & { readonly entries: E };
-type Literal<T> = Schema<T> & { readonly literal: T };
+type ObjectParser<E> = Parser<ObjectOf<E>> & { readonly entries: E };
+type Literal<T> = Parser<T> & { readonly literal: T };
 
 // Parsing
 
 export type Result<T> = { success: true; output: T } | { success: false; reason: string };
 
-export function safeParse<T>(schema: Schema<T>, input: unknown): Result<T> {
+export function safeParse<T>(schema: Parser<T>, input: unknown): Result<T> {
   const output = schema.run(input);
   if (!(output instanceof Issue)) return { success: true, output };
   const { path, message } = output;
   return { success: false, reason: path.length === 0 ? message : `${path.join('.')}: ${message}` };
 }
 
-export function parse<T>(schema: Schema<T>, input: unknown): T {
+export function parse<T>(schema: Parser<T>, input: unknown): T {
   const output = schema.run(input);
   if (output instanceof Issue) throw new Error(output.message);
   return output;
 }
 
-export function is<T>(schema: Schema<T>, input: unknown): input is T {
+export function is<T>(schema: Parser<T>, input: unknown): input is T {
   return !(schema.run(input) instanceof Issue);
 }
 
 // Single values
 
-export function custom<T>(fits: (input: unknown) => boolean, message: string): Schema<T> {
+export function custom<T>(fits: (input: unknown) => boolean, message: string): Parser<T> {
   return { expects: 'unknown', run: (input) => (fits(input) ? (input as T) : new Issue(message)) };
 }
 
-export function unknown(): Schema {
+export function unknown(): Parser {
   return typed('unknown', () => true);
 }
 
-export function string(): Schema<string> {
+export function string(): Parser<string> {
   return typed('string', (input) => typeof input === 'string');
 }
 
-export function number(): Schema<number> {
+export function number(): Parser<number> {
   return typed('number', (input) => typeof input === 'number' && !Number.isNaN(input));
 }
 
-export function boolean(): Schema<boolean> {
+export function boolean(): Parser<boolean> {
   return typed('boolean', (input) => typeof input === 'boolean');
 }
 
@@ -89,42 +89,42 @@ export function literal<const T extends string | number>(value: T): Literal<T> {
   return { ...picklist([value]), literal: value };
 }
 
-export function picklist<const T>(options: readonly T[]): Schema<T> {
+export function picklist<const T>(options: readonly T[]): Parser<T> {
   return typed(anyOf(options.map(describe)), (input) => options.includes(input as T));
 }
 
 // Missing values
 
 /** The field may be missing, but not `undefined`. */
-export function exactOptional<T>(schema: Schema<T>): OptionalSchema<T> {
+export function exactOptional<T>(schema: Parser<T>): OptionalParser<T> {
   return { ...schema, isOptional: true };
 }
 
-export function optional<T>(schema: Schema<T>): OptionalSchema<T | undefined>;
-export function optional<T>(schema: Schema<T>, fallback: T): Schema<T>;
-export function optional<T>(schema: Schema<T>, fallback?: T): Schema<T | undefined> {
+export function optional<T>(schema: Parser<T>): OptionalParser<T | undefined>;
+export function optional<T>(schema: Parser<T>, fallback: T): Parser<T>;
+export function optional<T>(schema: Parser<T>, fallback?: T): Parser<T | undefined> {
   const run = (input: unknown): T | undefined | Issue => (input === undefined ? fallback : schema.run(input));
   return { ...schema, isOptional: true, fallback, run };
 }
 
-export function nullable<T>(schema: Schema<T>): Schema<T | null> {
+export function nullable<T>(schema: Parser<T>): Parser<T | null> {
   return { ...schema, run: (input) => (input === null ? null : schema.run(input)) };
 }
 
-export function nullish<T>(schema: Schema<T>, fallback: null): Schema<T | null> {
+export function nullish<T>(schema: Parser<T>, fallback: null): Parser<T | null> {
   return optional(nullable(schema), fallback);
 }
 
 // Lists and objects
 
-export function array<T>(item: Schema<T>): Schema<T[]> {
+export function array<T>(item: Parser<T>): Parser<T[]> {
   return pipe(anyArray(), (input) => parseItems(input, input.length, () => item) as T[] | Issue);
 }
 
 /** Drops further items. */
-export function tuple<const S extends readonly Schema[]>(
+export function tuple<const S extends readonly Parser[]>(
   items: S,
-): Schema<{ -readonly [I in keyof S]: InferOutput<S[I]> }> {
+): Parser<{ -readonly [I in keyof S]: InferOutput<S[I]> }> {
   return pipe(
     anyArray(),
     (input) => parseItems(input, items.length, (at) => items[at] ?? unknown()) as never,
@@ -132,7 +132,7 @@ export function tuple<const S extends readonly Schema[]>(
 }
 
 /** Drops further fields, so that a later release can add some. */
-export function object<E extends Entries>(entries: E): ObjectSchema<E> {
+export function object<E extends Entries>(entries: E): ObjectParser<E> {
   const fields = Object.entries(entries);
   const parseFields = (input: Fields): ObjectOf<E> | Issue => {
     const output: Fields = {};
@@ -150,7 +150,7 @@ export function object<E extends Entries>(entries: E): ObjectSchema<E> {
 }
 
 /** Rejects further fields. */
-export function strictObject<E extends Entries>(entries: E): Schema<ObjectOf<E>> {
+export function strictObject<E extends Entries>(entries: E): Parser<ObjectOf<E>> {
   const { run } = object(entries);
   return pipe(anyObject(), (input) => {
     const output = run(input);
@@ -161,7 +161,7 @@ export function strictObject<E extends Entries>(entries: E): Schema<ObjectOf<E>>
 }
 
 /** An object with any fields. Drops those through which a copy could reach a prototype. */
-export function looseRecord(): Schema<Fields> {
+export function looseRecord(): Parser<Fields> {
   const isSafe = ([key]: [string, unknown]): boolean =>
     !['__proto__', 'prototype', 'constructor'].includes(key);
   return pipe(anyObject(), (input) => Object.fromEntries(Object.entries(input).filter(isSafe)));
@@ -170,7 +170,7 @@ export function looseRecord(): Schema<Fields> {
 // Alternatives
 
 /** The first option that fits gives the result. */
-export function union<S extends Schema>(options: readonly S[]): Schema<InferOutput<S>> {
+export function union<S extends Parser>(options: readonly S[]): Parser<InferOutput<S>> {
   const expects = anyOf(options.map((option) => option.expects));
   const run = (input: unknown): InferOutput<S> | Issue => {
     for (const option of options) {
@@ -183,10 +183,10 @@ export function union<S extends Schema>(options: readonly S[]): Schema<InferOutp
 }
 
 /** Objects that differ in the literal of their field `key`. */
-export function variant<K extends string, S extends Schema & { entries: Record<K, Literal<string>> }>(
+export function variant<K extends string, S extends Parser & { entries: Record<K, Literal<string>> }>(
   key: K,
   options: readonly S[],
-): Schema<InferOutput<S>> & { readonly options: readonly S[] } {
+): Parser<InferOutput<S>> & { readonly options: readonly S[] } {
   const expects = anyOf(options.map(({ entries }) => entries[key].expects));
   const parseOption = (input: Fields): InferOutput<S> | Issue => {
     const option = options.find(({ entries }) => entries[key].literal === input[key]);
@@ -198,9 +198,9 @@ export function variant<K extends string, S extends Schema & { entries: Record<K
 
 // Pipes
 
-export function pipe<A, B>(schema: Schema<A>, first: Step<A, B>): Schema<B>;
-export function pipe<A, B, C>(schema: Schema<A>, first: Step<A, B>, second: Step<B, C>): Schema<C>;
-export function pipe(schema: Schema, ...steps: Step<unknown>[]): Schema {
+export function pipe<A, B>(schema: Parser<A>, first: Step<A, B>): Parser<B>;
+export function pipe<A, B, C>(schema: Parser<A>, first: Step<A, B>, second: Step<B, C>): Parser<C>;
+export function pipe(schema: Parser, ...steps: Step<unknown>[]): Parser {
   const run = (input: unknown): unknown =>
     steps.reduce((value, step) => (value instanceof Issue ? value : step(value)), schema.run(input));
   return { expects: schema.expects, run };
@@ -235,19 +235,19 @@ export function readonly<T>(): Step<T, Readonly<T>> {
 
 type Fields = Record<string, unknown>;
 
-function typed<T>(expects: string, fits: (input: unknown) => boolean): Schema<T> {
+function typed<T>(expects: string, fits: (input: unknown) => boolean): Parser<T> {
   return { expects, run: (input) => (fits(input) ? (input as T) : invalid('type', expects, input)) };
 }
 
-function anyArray(): Schema<unknown[]> {
+function anyArray(): Parser<unknown[]> {
   return typed('Array', Array.isArray);
 }
 
-function anyObject(): Schema<Fields> {
+function anyObject(): Parser<Fields> {
   return typed('Object', (input) => typeof input === 'object' && input !== null);
 }
 
-function parseItems(input: unknown[], count: number, schemaAt: (at: number) => Schema): unknown[] | Issue {
+function parseItems(input: unknown[], count: number, schemaAt: (at: number) => Parser): unknown[] | Issue {
   const output = [];
   for (let at = 0; at < count; at += 1) {
     const item = schemaAt(at).run(input[at]);
