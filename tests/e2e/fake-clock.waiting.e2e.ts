@@ -79,3 +79,16 @@ test('members and guests join while the clock is paused, and a timer of an actio
   for (const { page } of tabs) await page.clock.fastForward(2 * HOUR_MS);
   await expect.poll(() => follower.page.evaluate(() => appCluster.get('late'))).not.toBeNull();
 });
+
+test('a holder keeps its lock when a fake date is set back', async ({ context, site }) => {
+  const [{ page }] = await gather([await visit(context, site.url)]);
+  await context.clock.install();
+  const lock = await page.evaluateHandle(
+    () =>
+      new Promise<{ signal: AbortSignal }>((resolve) => {
+        void appCluster.locks.request('job', (granted) => new Promise(() => resolve(granted)));
+      }),
+  );
+  await context.clock.setSystemTime(Date.now() - HOUR_MS);
+  expect(await lock.evaluate(({ signal }) => signal.aborted)).toBe(false);
+});
