@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { withActions, type ActionScope } from '../../../../src/actions/index.ts';
 import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
@@ -121,5 +121,34 @@ it(
     const all = await Promise.all([tabs.open(other.tab), tabs.open(voter.tab)]);
     await tabs.sleep(3000);
     await expectSteady(tabs, all, movedMs);
+  }),
+);
+
+it(
+  'the guess of an only voter becomes the time, once it has reached nobody for 20 seconds',
+  inTabs(async (tabs) => {
+    const [voter, other] = await tabs.gather('AB');
+    other.tab.browser.isOffline = true;
+    voter.tab.reload();
+    voter.tab.browser.epochMs += HOUR_MS;
+    const movedMs = noteTime(tabs, await tabs.open(voter.tab));
+    await tabs.sleep(21_000);
+    other.tab.browser.isOffline = false;
+    await tabs.sleep(25_000);
+    expect(movedMs(other)).toBeLessThan(100);
+  }),
+);
+
+it(
+  'a follower that guesses asks only the leader',
+  inTabs(async (tabs) => {
+    const [, keeper, follower] = await tabs.gather('AKB');
+    await tabs.until(() => keeper.cluster.status.role === 'leader');
+    await tabs.sleep(1000);
+    const { topics, sharedClock } = partsOf(follower.cluster);
+    const transmit = vi.spyOn(topics, 'transmit');
+    follower.tab.browser.epochMs -= HOUR_MS;
+    sharedClock.estimate();
+    expect(transmit.mock.calls.map(([page]) => page)).toEqual([partsOf(keeper.cluster).topics.page]);
   }),
 );

@@ -125,15 +125,18 @@ describe('with the default timeouts', () => {
     },
   );
 
-  it('an outage on a quick network fails the read of a guest after 5 s', async () => {
-    const { network, leader } = await three();
-    const tab = network.openTab();
-    const guest = await tab.openGuest({ ...APP, invitation: await leader.cluster.invite({ read: [''] }) });
-    await guest.ready();
-    await network.sleep(1000);
-    await network.isolate(tab);
-    expect(await secondsToFail(network, guest.get('key'))).toBe(5);
-  });
+  it.each([0, 1000])(
+    'an outage on a quick network, %i ms after the welcome, fails a guest’s read after 5 s',
+    async (afterMs) => {
+      const { network, leader } = await three();
+      const tab = network.openTab();
+      const guest = await tab.openGuest({ ...APP, invitation: await leader.cluster.invite({ read: [''] }) });
+      await guest.ready();
+      await network.sleep(afterMs);
+      await network.isolate(tab);
+      expect(await secondsToFail(network, guest.get('key'))).toBe(5);
+    },
+  );
 });
 
 it('an explicit timeout stays on a slow network', async () => {
