@@ -1,7 +1,9 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/index.ts';
+import { SeenWrites } from '../../../../src/cluster/member/seen-writes.ts';
 import { SimDisk } from '../../../../src/sim/disk/disk.ts';
 import { createTestNetwork, type TestBrowser } from '../../../../src/testing/index.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 /** A view and the page's note get their messages through different ports, each within this time. */
@@ -177,3 +179,23 @@ test('a write that only a closed second tab has is kept, and reported', async ()
   expect([await has(bob.cluster, 'later'), bob.cluster.status.isForked]).toEqual([true, true]);
   expect(await has(await visit(bob.browser), 'seat')).toBe(true);
 });
+
+test(
+  'a tab notes each write once and no presence, and its notes end with their copies',
+  inTabs(async (tabs) => {
+    const [ada, bob, second] = await tabs.gather('abb');
+    const note = vi.spyOn(SeenWrites.prototype, 'note');
+    onTestFinished(() => note.mockRestore());
+    const notes = () => [...bob.tab.browser.localStorage.keys()].filter((key) => key.endsWith('/seen'));
+    await ada.cluster.put('seat', 'Ada');
+    await tabs.sleep(1000);
+    await bob.cluster.presence('here').set('Bob');
+    await tabs.sleep(10_000);
+    expect([note.mock.calls.length, notes().length]).toEqual([3, 2]);
+    second.tab.close();
+    await tabs.sleep(60_000);
+    expect(notes()).toHaveLength(1);
+    await bob.cluster.leave();
+    expect(notes()).toEqual([]);
+  }),
+);
