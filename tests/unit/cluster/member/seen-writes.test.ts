@@ -161,24 +161,30 @@ test.each(SEEDS)('a write that a crashed voter never stored is no fork (seed %i)
   ]);
 });
 
-test('a write that only a closed second tab has is kept, and reported', async () => {
-  const { network, ada, bob, options, visit } = await start(1);
-  const second = bob.browser.openTab();
-  const cluster = await second.openCluster(options);
-  await cluster.put('first', 'x');
-  await network.sleep(5000);
-  const backup = ada.browser.backUp();
-  await network.isolate(bob);
-  await cluster.put('seat', 'Bob');
-  await network.sleep(50);
-  for (const tab of [ada, second]) await tab.crash();
-  ada.browser.restore(backup);
-  await (await visit(ada.browser)).put('later', 'x');
-  await network.heal();
-  await network.sleep(60_000);
-  expect([await has(bob.cluster, 'later'), bob.cluster.status.isForked]).toEqual([true, true]);
-  expect(await has(await visit(bob.browser), 'seat')).toBe(true);
-});
+test.each([true, false])(
+  'a write that only a closed second tab has seen is reported (its disk has it: %s)',
+  async (isStored) => {
+    const { network, ada, bob, options, visit } = await start(1);
+    let hangs = false;
+    hangAtWrite(() => hangs);
+    const second = bob.browser.openTab();
+    const cluster = await second.openCluster(options);
+    await cluster.put('first', 'x');
+    await network.sleep(5000);
+    const backup = ada.browser.backUp();
+    await network.isolate(bob);
+    hangs = !isStored;
+    await cluster.put('seat', 'Bob');
+    await network.sleep(50);
+    for (const tab of [ada, second]) await tab.crash();
+    ada.browser.restore(backup);
+    await (await visit(ada.browser)).put('later', 'x');
+    await network.heal();
+    await network.sleep(60_000);
+    expect([await has(bob.cluster, 'later'), bob.cluster.status.isForked]).toEqual([true, true]);
+    expect(await has(await visit(bob.browser), 'seat')).toBe(isStored);
+  },
+);
 
 test(
   'a tab notes each write once and no presence, and its notes end with their copies',
