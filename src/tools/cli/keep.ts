@@ -48,7 +48,7 @@ async function checkHealth(profile: string, json: boolean): Promise<number> {
 async function run(options: KeepOptions): Promise<void> {
   const { profile, task } = options;
   const links = await loadLinks(options);
-  const browser = await findBrowser(options, links);
+  const browser = await findBrowser(options);
   // The browser inherits the mask, so its files are private too.
   process.umask(0o077);
   await mkdir(profile, { recursive: true }).catch(failOf('--profile'));
@@ -120,10 +120,7 @@ async function loadLinks({ links: file, json }: KeepOptions): Promise<RoomLink[]
   return links;
 }
 
-async function findBrowser(
-  { profile, timeoutMs }: KeepOptions,
-  links: readonly RoomLink[],
-): Promise<KeptBrowser> {
+async function findBrowser({ profile, timeoutMs }: KeepOptions): Promise<KeptBrowser> {
   // With these, Playwright would print links and backups.
   delete process.env['DEBUG'];
   delete process.env['PWDEBUG'];
@@ -132,8 +129,7 @@ async function findBrowser(
   const executablePath = resolve(findHeadlessShell() ?? (await HOME.browser()));
   const hasSandbox = process.getuid?.() !== 0;
   if (!hasSandbox) console.error('Chromium runs without its sandbox, because this user is root.');
-  const origins = new Set(links.map(({ url }) => new URL(url).origin));
-  return new KeptBrowser({ chromium, executablePath, profile, origins, hasSandbox, timeoutMs });
+  return new KeptBrowser({ chromium, executablePath, profile, hasSandbox, timeoutMs });
 }
 
 function depsOf(link: RoomLink, browser: KeptBrowser, options: KeepOptions): KeptRoomDeps {
@@ -144,7 +140,7 @@ function depsOf(link: RoomLink, browser: KeptBrowser, options: KeepOptions): Kep
     deployEveryMs: options.deployEveryMs,
     backups: new RoomBackups(options.backups, link.id),
     deploys: new DeployWatch(),
-    newPage: () => browser.newPage(),
+    newPage: () => browser.newPage(new URL(link.url).origin),
     isDiskFull: () => {
       const { bavail, bsize } = statfsSync('.');
       return bavail * bsize < LEAST_FREE_BYTES;

@@ -14,14 +14,13 @@ export interface KeptBrowserSetup {
   readonly executablePath: string;
   /** An absolute path. The caller holds its lock. */
   readonly profile: string;
-  /** The sites whose data the browser must keep. */
-  readonly origins: ReadonlySet<string>;
   readonly hasSandbox: boolean;
   readonly timeoutMs: number;
 }
 
 interface Running {
   readonly context: BrowserContext;
+  readonly session: CDPSession;
   readonly kill: () => void;
 }
 
@@ -41,15 +40,19 @@ export class KeptBrowser {
 
   constructor(private readonly setup: KeptBrowserSetup) {}
 
-  async newPage(): Promise<RoomPage> {
+  /** `origin`: the site whose data the browser must keep. */
+  async newPage(origin: string): Promise<RoomPage> {
     if (this.#isClosed) throw new Error('The keeper is stopping.');
     this.#running ??= this.#launch().catch((error: unknown) => {
       this.#running = null;
       const lacksSandbox = SANDBOX_FAILURE.test(String(error)) || String(error).includes('sandboxing failed');
       throw new Error(lacksSandbox ? NO_SANDBOX : `The browser did not start: ${lastWordsIn(error)}`);
     });
-    const { context, kill } = await this.#running;
+    const { context, session, kill } = await this.#running;
     try {
+      // A grant lasts as long as its session.
+      const grant = session.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
+      await answerOf('browser', START_TIMEOUT_MS, grant);
       const page = await answerOf('browser', START_TIMEOUT_MS, context.newPage());
       return new ChromiumPage(page, this.setup.timeoutMs, kill);
     } catch (error) {
@@ -84,11 +87,8 @@ export class KeptBrowser {
       reducedMotion: 'reduce',
     });
     try {
-      const pid = await answerOf(
-        'browser',
-        START_TIMEOUT_MS,
-        prepare(context, this.setup.origins).then(pidOf),
-      );
+      const session = await answerOf('browser', START_TIMEOUT_MS, prepare(context));
+      const pid = await answerOf('browser', START_TIMEOUT_MS, pidOf(session));
       await writeFile(pidFile, String(pid));
       let hasEnded = false;
       context.once('close', () => {
@@ -98,7 +98,7 @@ export class KeptBrowser {
       const kill = (): void => {
         if (!hasEnded) killTreeOf(pid);
       };
-      return { context, kill };
+      return { context, session, kill };
     } catch (error) {
       await context.close();
       throw error;
@@ -106,12 +106,9 @@ export class KeptBrowser {
   }
 }
 
-async function prepare(context: BrowserContext, origins: ReadonlySet<string>): Promise<CDPSession> {
+async function prepare(context: BrowserContext): Promise<CDPSession> {
   const session = await context.browser()?.newBrowserCDPSession();
   if (session === undefined) throw new Error('Playwright gives no access to it.');
-  // Chromium would otherwise evict the rooms when the disk gets full. A grant lasts as long as its session.
-  for (const origin of origins)
-    await session.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
   // The first, empty tab has a process of its own.
   for (const page of context.pages()) await page.close();
   return session;
