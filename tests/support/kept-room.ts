@@ -56,6 +56,8 @@ export function keptRoomRig() {
     look: vi.fn<RoomPage['look']>().mockResolvedValue(openRoom()),
     export: vi.fn<RoomPage['export']>().mockResolvedValue('the backup'),
     restore: vi.fn<RoomPage['restore']>().mockResolvedValue(`#c=${OTHER_SECRET}`),
+    erase: vi.fn<RoomPage['erase']>().mockResolvedValue(),
+    storedRooms: vi.fn<RoomPage['storedRooms']>().mockResolvedValue([]),
     leave: vi.fn<RoomPage['leave']>().mockResolvedValue(),
     close: vi.fn<RoomPage['close']>().mockResolvedValue(),
   };

@@ -1,4 +1,4 @@
-import type { Cluster } from '../api/types.ts';
+import type { Cluster, KnownCluster } from '../api/types.ts';
 
 /**
  * Where `tabraft keep` attaches to the library (docs/decisions/0080). Only a script of this page can set the hook. Raise
@@ -14,6 +14,9 @@ export interface RoomOpening<V> {
   asKeeper(): Promise<Cluster<V>>;
   /** Founds another room from a backup. This opening serves no guests, so it acknowledges no write of theirs. */
   restore(from: Blob): Promise<Cluster<V>>;
+  /** `listClusters` and `deleteCluster` for the app. Release 0.5.0 has neither. */
+  list?(): Promise<KnownCluster[]>;
+  erase?(secret: string): Promise<void>;
 }
 
 export interface KeeperHook {

@@ -2,6 +2,7 @@ import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { findMissingNeed } from '../net/needs.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
+import { deleteRoom, listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
@@ -42,6 +43,8 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     asKeeper: () => start({ ...setup, keeper: true }),
     restore: (from) =>
       start({ ...setup, from, secret: platform.createSecret(), bootstrap: true, guestNetwork: undefined }),
+    list: () => listRooms(platform, parsed.app),
+    erase: (other) => deleteRoom(platform, parsed.app, other),
   };
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) forgetTakenLink(platform.tabStorage);

@@ -1,4 +1,5 @@
 import { sleep } from '../../base/clock.ts';
+import type { Diagnosis } from '../../cluster/index.ts';
 import type { RoomBackups } from './backups.ts';
 import type { DeployWatch } from './deploys.ts';
 import type { RoomLink } from './links.ts';
@@ -15,6 +16,8 @@ export interface KeptRoomDeps extends PageTiming {
   onChange(state: KeptState): void;
 }
 
+type BackupPath = Awaited<ReturnType<RoomBackups['add']>>;
+
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 30_000;
 const BACKUP_RETRY_MS = 60_000;
@@ -25,7 +28,11 @@ const DISK_FULL: KeptState = { state: 'disk-full', message: 'The profile’s dis
 
 /** Keeps one room's page open. Each failure has the same cure: the page closes, and a new one opens. */
 export class KeptRoom {
+  /** The last one of the page that serves the room. Null: no page has the room. */
+  diagnosis: Diagnosis | null = null;
   #state: KeptState | null = null;
+  #opening: Promise<RoomPage> | null = null;
+  #lastBackup: Promise<unknown> = Promise.resolve();
   #page: RoomPage | null = null;
   #hasFailed = false;
   #isStopped = false;
@@ -40,7 +47,9 @@ export class KeptRoom {
     this.#report(STARTING);
     while (!this.#isStopped) {
       try {
-        this.#page = await this.deps.newPage();
+        this.#opening = this.deps.newPage();
+        this.#page = await this.#opening;
+        this.#throwIfStopped();
         await this.#page.load(this.deps.link, 'keep');
         await this.#watch(this.#page);
         this.#report({ state: 'starting', message: 'The app has a new version.' });
@@ -48,6 +57,7 @@ export class KeptRoom {
         this.#hasFailed = true;
         this.#report({ state: 'failed', message: causeOf(error) });
       }
+      this.diagnosis = null;
       await this.#page?.close();
       this.#page = null;
       await sleep(this.deps.clock, this.#retryMs);
@@ -55,9 +65,31 @@ export class KeptRoom {
     }
   }
 
+  /** Resolves once all pages of the room are closed. No further one opens. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#page?.close();
+    const page = await this.#opening?.catch(() => null);
+    await page?.close();
+  }
+
+  /** Writes a backup now, and returns its path. Without a quorum, it has what this browser's copy has. */
+  backUp(): Promise<BackupPath> {
+    // Two backups of a room would share their temporary file.
+    const backup = this.#lastBackup.then(async () => this.deps.backups.add(await this.#export()));
+    this.#lastBackup = backup.catch(() => undefined);
+    return backup;
+  }
+
+  async #export(): Promise<string> {
+    const page = this.#page;
+    if (page === null || this.diagnosis === null) throw new Error('No page has the room open.');
+    if (this.diagnosis.phase === 'ready') return page.export().catch(() => page.export('local'));
+    if (!this.diagnosis.node?.appliedIndex) throw new Error('This profile has no data of the room.');
+    return page.export('local');
+  }
+
+  #throwIfStopped(): void {
+    if (this.#isStopped) throw new Error('The keeper is stopping.');
   }
 
   /** Returns when the app has a new version. */
@@ -66,6 +98,7 @@ export class KeptRoom {
     const loadedAt = clock.now();
     let checkedAt = loadedAt;
     for await (const sight of sightsOf(page, this.deps)) {
+      this.diagnosis = sight.kind === 'open' ? sight.diagnosis : null;
       if (sight.kind !== 'open') {
         // A failure stays until an attempt opens the room, so retries print nothing.
         if (!this.#hasFailed) this.#report(STARTING);
@@ -92,7 +125,7 @@ export class KeptRoom {
     const { clock, backups } = this.deps;
     if (this.#failedBackup && clock.now() - this.#failedBackup.at < BACKUP_RETRY_MS) return;
     try {
-      if (await backups.isDue()) await backups.add(await page.export());
+      if (await backups.isDue()) await this.backUp();
       this.#failedBackup = null;
     } catch (error) {
       // This throws if the page itself has failed. The next page then makes the backup at once.

@@ -24,6 +24,8 @@ export interface KeeperAgent {
   look(waitMs: number): Promise<PageSight>;
   /** Throws if the page has not opened the room. */
   room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
+  /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
+  lent(): RoomOpening<unknown>;
   /** Returns the new room's invitation. */
   restore(backup: Blob): Promise<string>;
 }
@@ -110,9 +112,12 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       if (room === undefined) throw new Error('The page has closed the room.');
       return room;
     },
-    async restore(backup) {
+    lent() {
       if (lent === null) throw new Error('The page has not asked for the room.');
-      const room = await lent.restore(backup);
+      return lent;
+    },
+    async restore(backup) {
+      const room = await agent.lent().restore(backup);
       await room.ready();
       await room.close();
       return room.invitation;

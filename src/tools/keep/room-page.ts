@@ -1,10 +1,12 @@
 import type { Page, Response } from 'playwright';
+import type { Consistency } from '../../cluster/index.ts';
 import { KEEPER_HOOK } from '../../cluster/keep.ts';
 import { answerOf } from './deadline.ts';
 import { digestsOf, type CodeFile } from './deploys.ts';
 import type { RoomLink } from './links.ts';
 import { installAgent, stopOlderLibrary, type AgentOrders, type PageSight } from './page-agent.ts';
 import { causeOf } from './room-state.ts';
+import { eraseRoom, listRooms } from './stored-rooms.ts';
 
 /** The app's page with one room. Each call has a deadline. */
 export interface RoomPage {
@@ -14,9 +16,14 @@ export interface RoomPage {
   readonly lastError: string | null;
   load(link: RoomLink, purpose: AgentOrders['purpose']): Promise<void>;
   look(waitMs: number): Promise<PageSight>;
-  export(): Promise<string>;
+  /** `local` needs no quorum. */
+  export(consistency?: Consistency): Promise<string>;
   /** Returns the new room's invitation. */
   restore(backup: Buffer): Promise<string>;
+  /** Deletes this browser's copies of a room of the app, and asks no member. It needs the purpose `restore`. */
+  erase(secret: string): Promise<void>;
+  /** The secrets of the app's rooms in this browser. It needs the purpose `restore`. */
+  storedRooms(): Promise<string[]>;
   leave(): Promise<void>;
   /** It never rejects. */
   close(): Promise<void>;
@@ -91,16 +98,17 @@ export class ChromiumPage implements RoomPage {
     }
   }
 
-  export(): Promise<string> {
-    return this.#ask(this.#export(), BULK_FACTOR * this.timeoutMs);
+  export(consistency: Consistency = 'linearizable'): Promise<string> {
+    return this.#ask(this.#export(consistency), BULK_FACTOR * this.timeoutMs);
   }
 
   /** A backup travels in chunks, because the size of a message to or from the browser is limited. */
-  async #export(): Promise<string> {
-    const reader = await this.page.evaluateHandle(async (timeoutMs) => {
-      const backup = await tabraftKeeper.room().export({ invitations: true, timeoutMs });
+  async #export(consistency: Consistency): Promise<string> {
+    const options = { invitations: true, consistency, timeoutMs: this.timeoutMs };
+    const reader = await this.page.evaluateHandle(async (given) => {
+      const backup = await tabraftKeeper.room().export(given);
       return backup.stream().pipeThrough(new TextDecoderStream()).getReader();
-    }, this.timeoutMs);
+    }, options);
     try {
       let text = '';
       for (;;) {
@@ -125,6 +133,14 @@ export class ChromiumPage implements RoomPage {
         backup.toString('base64', at, at + CHUNK_BYTES),
       );
     return chunks.evaluate((all) => tabraftKeeper.restore(new Blob(all)));
+  }
+
+  erase(secret: string): Promise<void> {
+    return this.#ask(eraseRoom(this.page, secret), BULK_FACTOR * this.timeoutMs);
+  }
+
+  storedRooms(): Promise<string[]> {
+    return this.#ask(listRooms(this.page));
   }
 
   leave(): Promise<void> {

@@ -143,7 +143,7 @@ test('a failed backup is unhealthy until the next attempt, and the page stays', 
 test('a crash during a backup is a failure of the page', async () => {
   const { deps, page, lines, pass } = start();
   deps.backups.isDue.mockResolvedValue(true);
-  page.export.mockRejectedValueOnce(new Error('crashed'));
+  page.export.mockRejectedValueOnce(new Error('crashed')).mockRejectedValueOnce(new Error('crashed'));
   page.look.mockResolvedValueOnce(openRoom()).mockRejectedValueOnce(new Error('crashed'));
   await pass(500);
   expect(lines).toEqual(['starting', 'failed: crashed', 'ready']);
