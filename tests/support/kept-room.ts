@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import type { Diagnosis } from '../../src/cluster/index.ts';
 import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
-import type { PageSight } from '../../src/tools/keep/page-agent.ts';
+import type { PageState } from '../../src/tools/keep/page-agent.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
 
@@ -26,7 +26,7 @@ export function keepersFolder(): string {
 }
 
 /** The room of a healthy keeper, with changes. */
-export function openRoom(changes: object = {}): PageSight {
+export function openRoom(changes: object = {}): PageState {
   const members = [
     { name: 'A', kind: 'learner', isKeeper: false },
     { name: 'B', kind: 'voter', isKeeper: true },

@@ -6,7 +6,7 @@ import { findHeadlessShell } from '../common/system-browsers.mjs';
 import { systemClock } from '../../base/clock.ts';
 import { loadPlaywright } from '../drive/playwright.ts';
 import { RoomBackups } from '../keep/backups.ts';
-import { answerOf } from '../keep/deadline.ts';
+import { withTimeout } from '../keep/deadline.ts';
 import { DeployWatch } from '../keep/deploys.ts';
 import { KeptBrowser } from '../keep/kept-browser.ts';
 import { KeptRoom, type KeptRoomDeps } from '../keep/kept-room.ts';
@@ -73,7 +73,7 @@ async function keep(all: readonly KeptRoomDeps[], stopped: Promise<void>): Promi
   const rooms = all.map((deps) => new KeptRoom(deps));
   await Promise.race([stopped, ...rooms.map((room) => room.run())]);
   // A page that does not close ends with the browser.
-  await answerOf('page', STOP_TIMEOUT_MS, Promise.all(rooms.map((room) => room.stop()))).catch(
+  await withTimeout('page', STOP_TIMEOUT_MS, Promise.all(rooms.map((room) => room.stop()))).catch(
     () => undefined,
   );
 }

@@ -5,7 +5,7 @@ import type { BrowserContext, BrowserType, CDPSession } from 'playwright';
 import { BROWSER_ARGS } from '../common/system-browsers.mjs';
 import { SANDBOX_FAILURE } from '../drive/browser-process.ts';
 import { killTreeOf } from '../drive/process-tree.ts';
-import { answerOf } from './deadline.ts';
+import { withTimeout } from './deadline.ts';
 import { ChromiumPage, type RoomPage } from './room-page.ts';
 import { causeOf } from './room-state.ts';
 
@@ -52,8 +52,8 @@ export class KeptBrowser {
     try {
       // A grant lasts as long as its session.
       const grant = session.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
-      await answerOf('browser', START_TIMEOUT_MS, grant);
-      const page = await answerOf('browser', START_TIMEOUT_MS, context.newPage());
+      await withTimeout('browser', START_TIMEOUT_MS, grant);
+      const page = await withTimeout('browser', START_TIMEOUT_MS, context.newPage());
       return new ChromiumPage(page, this.setup.timeoutMs, kill);
     } catch (error) {
       kill();
@@ -64,7 +64,7 @@ export class KeptBrowser {
   async close(): Promise<void> {
     this.#isClosed = true;
     const running = await this.#running?.catch(() => null);
-    if (running) await answerOf('browser', CLOSE_TIMEOUT_MS, running.context.close()).catch(running.kill);
+    if (running) await withTimeout('browser', CLOSE_TIMEOUT_MS, running.context.close()).catch(running.kill);
   }
 
   async #launch(): Promise<Running> {
@@ -87,8 +87,8 @@ export class KeptBrowser {
       reducedMotion: 'reduce',
     });
     try {
-      const session = await answerOf('browser', START_TIMEOUT_MS, prepare(context));
-      const pid = await answerOf('browser', START_TIMEOUT_MS, pidOf(session));
+      const session = await withTimeout('browser', START_TIMEOUT_MS, prepare(context));
+      const pid = await withTimeout('browser', START_TIMEOUT_MS, pidOf(session));
       await writeFile(pidFile, String(pid));
       let hasEnded = false;
       context.once('close', () => {

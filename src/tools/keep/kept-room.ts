@@ -5,7 +5,7 @@ import type { DeployWatch } from './deploys.ts';
 import type { RoomLink } from './links.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
-import { sightsOf, type PageTiming } from './sights.ts';
+import { pollPage, type PageTiming } from './poll-page.ts';
 
 export interface KeptRoomDeps extends PageTiming {
   readonly link: RoomLink;
@@ -97,18 +97,18 @@ export class KeptRoom {
     const { clock, deploys, deployEveryMs, timeoutMs } = this.deps;
     const loadedAt = clock.now();
     let checkedAt = loadedAt;
-    for await (const sight of sightsOf(page, this.deps)) {
-      this.diagnosis = sight.kind === 'open' ? sight.diagnosis : null;
-      if (sight.kind !== 'open') {
+    for await (const pageState of pollPage(page, this.deps)) {
+      this.diagnosis = pageState.kind === 'open' ? pageState.diagnosis : null;
+      if (pageState.kind !== 'open') {
         // A failure stays until an attempt opens the room, so retries print nothing.
         if (!this.#hasFailed) this.#report(STARTING);
         continue;
       }
-      const state = stateOf(sight.diagnosis);
+      const state = stateOf(pageState.diagnosis);
       if (state.state === 'failed') throw new Error(state.message ?? 'The room has stopped.');
       this.#hasFailed = false;
       if (clock.now() - loadedAt >= LAST_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
-      if (sight.diagnosis.phase === 'ready') await this.#backUp(page);
+      if (pageState.diagnosis.phase === 'ready') await this.#backUp(page);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
       this.#report(failed ? { state: 'no-backup', message: failed.message } : state);
       if (state.state === 'outdated' && clock.now() >= this.#outdatedReloadAt) {

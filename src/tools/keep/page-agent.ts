@@ -11,7 +11,7 @@ export interface AgentOrders {
 }
 
 /** How far the page has come with its room. `opening`: the app has asked for it. */
-export type PageSight =
+export type PageState =
   | { readonly kind: 'no-room' | 'other-room' | 'opening' }
   | { readonly kind: 'failed'; readonly reason: string }
   | { readonly kind: 'open'; readonly diagnosis: Diagnosis };
@@ -21,7 +21,7 @@ export interface KeeperAgent {
   /** Returns the error for the app. The page must not join as an ordinary member, which might take a vote and then close. */
   refuse(reason: string): Error;
   /** Waits until the room has changed since the last look, but at most `waitMs`. */
-  look(waitMs: number): Promise<PageSight>;
+  look(waitMs: number): Promise<PageState>;
   /** Throws if the page has not opened the room. */
   room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
   /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
@@ -39,7 +39,7 @@ declare global {
  * functions are methods, because a compiler may wrap other named functions in a helper.
  */
 export function installAgent({ hook, origin, secret, purpose }: AgentOrders, scope = globalThis): void {
-  let sight: PageSight = { kind: 'no-room' };
+  let pageState: PageState = { kind: 'no-room' };
   let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
   let lent: RoomOpening<unknown> | null = null;
   let hasChanged = false;
@@ -50,8 +50,8 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       hasChanged = true;
       wake?.();
     },
-    set(next: PageSight): void {
-      sight = next;
+    set(next: PageState): void {
+      pageState = next;
       page.onChange();
     },
     /** An app may open its room twice, and close either. */
@@ -67,7 +67,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       if (scope.location.origin !== origin)
         throw agent.refuse(`The link leads to another site. Use the final address: ${scope.location.origin}`);
       if (opening.secret !== secret) {
-        if (sight.kind === 'no-room') page.set({ kind: 'other-room' });
+        if (pageState.kind === 'no-room') page.set({ kind: 'other-room' });
         return opening.asAsked();
       }
       if (scope.top !== scope.self) throw agent.refuse('A keeper does not open its room in a frame.');
@@ -105,7 +105,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       hasChanged = false;
       if (!scope.isSecureContext) return { kind: 'failed', reason: 'The page needs HTTPS, or localhost.' };
       const room = page.current();
-      return room ? { kind: 'open', diagnosis: await room.diagnose() } : sight;
+      return room ? { kind: 'open', diagnosis: await room.diagnose() } : pageState;
     },
     room() {
       const room = page.current();

@@ -1,10 +1,10 @@
 import type { Page, Response } from 'playwright';
 import type { Consistency } from '../../cluster/index.ts';
 import { KEEPER_HOOK } from '../../cluster/keep.ts';
-import { answerOf } from './deadline.ts';
+import { withTimeout } from './deadline.ts';
 import { digestsOf, type CodeFile } from './deploys.ts';
 import type { RoomLink } from './links.ts';
-import { installAgent, stopOlderLibrary, type AgentOrders, type PageSight } from './page-agent.ts';
+import { installAgent, stopOlderLibrary, type AgentOrders, type PageState } from './page-agent.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './stored-rooms.ts';
 
@@ -15,7 +15,7 @@ export interface RoomPage {
   /** The last uncaught error of the app, or the last script that its server has refused. */
   readonly lastError: string | null;
   load(link: RoomLink, purpose: AgentOrders['purpose']): Promise<void>;
-  look(waitMs: number): Promise<PageSight>;
+  look(waitMs: number): Promise<PageState>;
   /** `local` needs no quorum. */
   export(consistency?: Consistency): Promise<string>;
   /** Returns the new room's invitation. */
@@ -85,7 +85,7 @@ export class ChromiumPage implements RoomPage {
       code.push({ url, kind, digests });
   }
 
-  async look(waitMs: number): Promise<PageSight> {
+  async look(waitMs: number): Promise<PageState> {
     try {
       return await this.#ask(
         this.page.evaluate((ms) => tabraftKeeper.look(ms), waitMs),
@@ -161,7 +161,7 @@ export class ChromiumPage implements RoomPage {
 
   async #ask<T>(work: Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
     try {
-      return await answerOf('page', timeoutMs, work);
+      return await withTimeout('page', timeoutMs, work);
     } catch (error) {
       if (/(?:Target|Page) crashed/.test(causeOf(error)))
         throw new Error('The page has crashed.', { cause: error });

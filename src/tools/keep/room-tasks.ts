@@ -3,7 +3,7 @@ import type { KeptRoomDeps } from './kept-room.ts';
 import { retireLink, roomIdOf } from './links.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets } from './room-state.ts';
-import { sightsOf } from './sights.ts';
+import { pollPage } from './poll-page.ts';
 
 // Each task ends by taking the room's line out of the file of links. The same command then finds no such room.
 
@@ -15,7 +15,7 @@ export function restoreRoom(deps: KeptRoomDeps, linksFile: string, backup: Buffe
   const { link } = deps;
   return withPage(deps, async (page) => {
     await page.load(link, 'restore');
-    for await (const { kind } of sightsOf(page, deps)) if (kind === 'opening') break;
+    for await (const { kind } of pollPage(page, deps)) if (kind === 'opening') break;
     const secret = (await page.restore(backup)).slice('#c='.length);
     const id = roomIdOf(secret);
     // A mail program may have escaped characters of the secret.
@@ -33,7 +33,7 @@ export function releaseRoom(deps: KeptRoomDeps, linksFile: string): Promise<void
   return withPage(deps, async (page) => {
     await page.load(link, 'keep');
     const deadline = clock.now() + timeoutMs;
-    for await (const sight of sightsOf(page, deps)) {
+    for await (const sight of pollPage(page, deps)) {
       if (sight.kind !== 'open') continue;
       const obstacle = obstacleToLeaving(sight.diagnosis);
       if (obstacle === null) break;

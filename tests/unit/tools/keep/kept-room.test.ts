@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SILENT_NODE } from '../../../../src/cluster/keep.ts';
 import { KeptRoom } from '../../../../src/tools/keep/kept-room.ts';
-import type { PageSight } from '../../../../src/tools/keep/page-agent.ts';
+import type { PageState } from '../../../../src/tools/keep/page-agent.ts';
 import { keptRoomRig, LINK, openRoom, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 function start() {
@@ -41,17 +41,17 @@ test.each<[object, RegExp]>([
   expect(page.load.mock.calls).toEqual([[LINK, 'keep']]);
 });
 
-test.each<[string, number, PageSight]>([
+test.each<[string, number, PageState]>([
   ['without a click', 5000, { kind: 'no-room' }],
   ['another room', 5000, { kind: 'other-room' }],
   ['does not end', 50_000, { kind: 'opening' }],
   ['worker does not answer', 5000, openRoom({ gaps: [SILENT_NODE] })],
   ['older tabraft', 0, { kind: 'failed', reason: 'older tabraft' }],
   ['corrupt', 0, openRoom({ phase: 'stopped', message: 'corrupt' })],
-])('a page fails with "%s" after %d ms, and a new one replaces it', async (cause, afterMs, sight) => {
+])('a page fails with "%s" after %d ms, and a new one replaces it', async (cause, afterMs, pageState) => {
   const { page, lines, pass } = start();
   await pass(10_000);
-  page.look.mockResolvedValue(sight);
+  page.look.mockResolvedValue(pageState);
   await pass(afterMs);
   expect(page.close).not.toHaveBeenCalled();
   await pass(250);

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../cluster/index.ts';
 import { SILENT_NODE } from '../../cluster/keep.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
-import type { PageSight } from './page-agent.ts';
+import type { PageState } from './page-agent.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 
 export interface PageTiming {
@@ -25,22 +25,22 @@ const OVERDUE = {
 };
 
 /** Yields what a loaded page shows, after each change and every few seconds. Throws when the page is of no more use. */
-export async function* sightsOf(
+export async function* pollPage(
   page: RoomPage,
   { clock, timeoutMs, deployEveryMs }: PageTiming,
-): AsyncGenerator<PageSight, never> {
+): AsyncGenerator<PageState, never> {
   let troubleSince: number | null = clock.now();
   for (;;) {
-    const sight = await page.look(Math.min(IDLE_LOOK_MS, deployEveryMs));
-    if (sight.kind === 'failed') throw new Error(sight.reason);
-    if (sight.kind === 'open' && isAlive(sight.diagnosis)) troubleSince = null;
+    const pageState = await page.look(Math.min(IDLE_LOOK_MS, deployEveryMs));
+    if (pageState.kind === 'failed') throw new Error(pageState.reason);
+    if (pageState.kind === 'open' && isAlive(pageState.diagnosis)) troubleSince = null;
     else {
       troubleSince ??= clock.now();
-      const limitMs = sight.kind === 'opening' ? BULK_FACTOR * timeoutMs : timeoutMs;
+      const limitMs = pageState.kind === 'opening' ? BULK_FACTOR * timeoutMs : timeoutMs;
       const appsError = page.lastError === null ? '' : ` The page’s last error: ${page.lastError}`;
-      if (clock.now() - troubleSince >= limitMs) throw new Error(OVERDUE[sight.kind] + appsError);
+      if (clock.now() - troubleSince >= limitMs) throw new Error(OVERDUE[pageState.kind] + appsError);
     }
-    yield sight;
+    yield pageState;
     await sleep(clock, PAUSE_MS);
   }
 }
