@@ -30,10 +30,9 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'lease-ignores-sleep',
     bug: 'the lease stands still while the device sleeps',
-    patchTabs: patch(
-      LeaseGuard.prototype,
-      'extend',
-      (extend) => (term) => extend({ ...term, endsAt: Infinity }),
+    patchTabs: both(
+      patch(LeaseGuard.prototype, 'extend', (extend) => (term) => extend({ ...term, endsAt: Infinity })),
+      patch(LeaseGuard.prototype, 'compareClocks', () => NOTHING),
     ),
   },
   {
