@@ -136,7 +136,7 @@ test('tabraft keep holds a room open through crashes, a deploy and the loss of i
   const laterGuest = await test.step('version 2 is deployed', async () => {
     expect(keepers.map(({ output }) => output).join('')).not.toContain('new version');
     site.version = 2;
-    expect((await keeper.until('starting')).message).toBe('The app has a new version.');
+    expect((await keeper.until('ready')).message).toBe('The app has a new version.');
     await keeper.until('ready');
     const page = await open(guestsLink);
     await bring(page, 'Soup');

@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import type { Diagnosis } from '../../src/cluster/index.ts';
 import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
+import type { RoomActions } from '../../src/tools/keep/page-actions.ts';
 import type { PageState } from '../../src/tools/keep/page-agent.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -26,7 +27,7 @@ export function keepersFolder(): string {
 }
 
 /** The room of a healthy keeper, with changes. */
-export function openRoom(changes: object = {}): PageState {
+export function openRoom(changes: object = {}, roomActions: RoomActions = 'none'): PageState {
   const members = [
     { name: 'A', kind: 'learner', isKeeper: false },
     { name: 'B', kind: 'voter', isKeeper: true },
@@ -41,17 +42,19 @@ export function openRoom(changes: object = {}): PageState {
   };
   return {
     kind: 'open',
+    roomActions,
     diagnosis: { ...status, actions: null, gaps: [], links: [], ...changes } as unknown as Diagnosis,
   };
 }
 
-/** Fakes of all that a kept room uses. */
-export function keptRoomRig() {
-  const clock = new ManualClock();
-  const lines: string[] = [];
-  const page = {
+/** A page that has a healthy room. */
+export function fakePage() {
+  return {
     code: [],
     lastError: null as string | null,
+    onError: ((): void => undefined) as RoomPage['onError'],
+    fetch: vi.fn<RoomPage['fetch']>(),
+    endTrial: vi.fn<RoomPage['endTrial']>().mockResolvedValue(),
     load: vi.fn<RoomPage['load']>().mockResolvedValue(),
     look: vi.fn<RoomPage['look']>().mockResolvedValue(openRoom()),
     export: vi.fn<RoomPage['export']>().mockResolvedValue('the backup'),
@@ -61,14 +64,23 @@ export function keptRoomRig() {
     leave: vi.fn<RoomPage['leave']>().mockResolvedValue(),
     close: vi.fn<RoomPage['close']>().mockResolvedValue(),
   };
+}
+
+/** Fakes of all that a kept room uses. */
+export function keptRoomRig() {
+  const clock = new ManualClock();
+  const lines: string[] = [];
+  const errors: string[] = [];
+  const page = fakePage();
   const deps = {
     link: LINK,
     clock,
     timeoutMs: 5000,
     deployEveryMs: 10_000,
     backups: { isDue: vi.fn().mockResolvedValue(false), add: vi.fn().mockResolvedValue(undefined) },
-    deploys: { hasNewCode: vi.fn().mockResolvedValue(false) },
-    newPage: () => Promise.resolve(page),
+    deploys: { findNewCode: vi.fn<KeptRoomDeps['deploys']['findNewCode']>().mockResolvedValue([]) },
+    newPage: vi.fn<KeptRoomDeps['newPage']>().mockResolvedValue(page),
+    onError: (message) => void errors.push(message),
     isDiskFull: vi.fn(() => false),
     onChange: ({ state, message }) => void lines.push(message === null ? state : `${state}: ${message}`),
   } satisfies KeptRoomDeps;
@@ -79,5 +91,5 @@ export function keptRoomRig() {
       await setImmediate();
     }
   };
-  return { deps, page, lines, pass };
+  return { deps, page, lines, errors, pass };
 }

@@ -146,6 +146,11 @@ function depsOf(link: RoomLink, browser: KeptBrowser, options: KeepOptions): Kep
       return bavail * bsize < LEAST_FREE_BYTES;
     },
     onChange: (state) => report(link, state, options.json),
+    onError: (message) =>
+      print(
+        { time: new Date().toISOString(), room: link.id, line: link.line, state: 'error', message },
+        options.json,
+      ),
   };
 }
 

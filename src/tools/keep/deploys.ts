@@ -8,56 +8,86 @@ export interface CodeFile {
   readonly digests: readonly string[];
 }
 
-const CODE_IN_HTML = /<script\b[^]*?<\/script|<link\b[^>]*modulepreload[^>]*/gi;
-const NONCE = /\snonce=["']?([^\s"'>]+)/i;
+export interface ServedFile {
+  readonly status: number;
+  readonly etag: string | null;
+  readonly text: string;
+}
 
-/** One digest for each piece of code in a file. The text of a page and its nonce do not count. */
-export function digestsOf(kind: CodeFile['kind'], bytes: Uint8Array): string[] {
-  const text = new TextDecoder().decode(bytes);
-  const pieces =
-    kind === 'script' ? [text] : text.replaceAll(NONCE.exec(text)?.[1] ?? '', '').match(CODE_IN_HTML);
-  return (pieces ?? []).map((piece) => createHash('sha256').update(piece).digest('base64'));
+export interface LoadedPage {
+  /** The HTML, and the scripts of its own site that the page has loaded. */
+  readonly code: readonly CodeFile[];
+  /** Requests a file as the page would, but past the browser's cache. */
+  fetch(url: string, headers: Record<string, string>): Promise<ServedFile>;
+}
+
+/** A comment is matched so that the scripts in it are skipped. */
+const ELEMENTS =
+  /<!--[^]*?-->|<script\b((?:"[^"]*"|'[^']*'|[^"'>])*)>[^]*?<\/script|<link\b[^>]*modulepreload[^>]*/gi;
+const ATTRIBUTES = /([^\s=]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*))/g;
+/** A script element of any other type is a data block, which the browser does not run. */
+const CODE_TYPE = /^(?:|module|importmap|(?:text|application)\/(?:x-)?(?:java|ecma)script)$/i;
+const NONCE = /\snonce=["']?([^\s"'>]+)/i;
+/** A deploy may remove the scripts of the one before. */
+const REMOVED = [403, 404, 410];
+
+/** One digest for each piece of code in a file. The text of a page, its data and its nonce do not count. */
+export function digestsOf(kind: CodeFile['kind'], text: string): string[] {
+  const pieces = kind === 'script' ? [text] : codeIn(text.replaceAll(NONCE.exec(text)?.[1] ?? '', ''));
+  return pieces.map((piece) => createHash('sha256').update(piece).digest('base64'));
+}
+
+function codeIn(html: string): string[] {
+  return [...html.matchAll(ELEMENTS)]
+    .filter(([element, attributes = '']) => !element.startsWith('<!--') && CODE_TYPE.test(typeIn(attributes)))
+    .map(([element]) => element);
+}
+
+function typeIn(attributes: string): string {
+  const type = [...attributes.matchAll(ATTRIBUTES)].find(([, name]) => name?.toLowerCase() === 'type');
+  return (type?.slice(2).join('') ?? '').trim();
 }
 
 /** Compares the code that a page has loaded with what its server has now (docs/decisions/0080). */
 export class DeployWatch {
   /** The new code that the last check has found. */
   #seen: readonly string[] = [];
-  /** The code that has caused the last reload. If the page still lacks it, another reload would not help. */
-  #reloadedFor: readonly string[] = [];
+  /** The last check could not tell. */
+  #wasUnsure = false;
   readonly #cache = new WeakMap<CodeFile, { readonly etag: string; readonly digests: readonly string[] }>();
 
-  constructor(private readonly request: typeof fetch = fetch) {}
-
-  /** New code counts once two checks in a row have found it. A token or a time in a script differs each time. */
-  async hasNewCode(loaded: readonly CodeFile[], timeoutMs: number): Promise<boolean> {
-    const known = new Set(loaded.flatMap(({ digests }) => digests));
-    const signal = AbortSignal.timeout(timeoutMs);
-    // A server that is down has no new code, and the page must stay.
-    const served = await Promise.all(loaded.map((file) => this.#fetch(file, signal).catch(() => [])));
-    const fresh = served.flat().filter((digest) => !known.has(digest));
+  /**
+   * Returns the digests of the code that the page lacks. Code counts once two checks in a row have found it, because a token
+   * or a time in a script differs each time. Null: the next check will tell. Throws if the server does not give the files.
+   */
+  async findNewCode(page: LoadedPage): Promise<readonly string[] | null> {
+    const { code } = page;
+    const known = new Set(code.flatMap(({ digests }) => digests));
+    const results = await Promise.allSettled(code.map((file) => this.#fetch(page, file)));
+    const served = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+    const fresh = served.filter((digest) => !known.has(digest));
     const stable = fresh.filter((digest) => this.#seen.includes(digest));
     this.#seen = fresh;
-    // A deploy that was rolled back may come again.
-    this.#reloadedFor = this.#reloadedFor.filter((digest) => fresh.includes(digest));
-    if (stable.every((digest) => this.#reloadedFor.includes(digest))) return false;
-    this.#reloadedFor = stable;
-    return true;
+    // One file that fails must not hide the new code of the others.
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure && stable.length === 0) throw failure.reason;
+    const wasUnsure = this.#wasUnsure;
+    this.#wasUnsure = fresh.length > 0 && stable.length === 0;
+    return this.#wasUnsure && !wasUnsure ? null : stable;
   }
 
-  async #fetch(file: CodeFile, signal: AbortSignal): Promise<readonly string[]> {
+  async #fetch(page: LoadedPage, file: CodeFile): Promise<readonly string[]> {
     const cached = this.#cache.get(file);
-    const headers = {
+    const { status, etag, text } = await page.fetch(file.url, {
       accept: file.kind === 'document' ? 'text/html' : '*/*',
       'cache-control': 'max-age=0',
       ...(cached && { 'if-none-match': cached.etag }),
-    };
-    const response = await this.request(file.url, { headers, signal, redirect: 'error' });
-    const bytes = new Uint8Array(await response.arrayBuffer());
-    if (cached && response.status === 304) return cached.digests;
-    if (!response.ok) return [];
-    const digests = digestsOf(file.kind, bytes);
-    const etag = response.headers.get('etag');
+    });
+    if (cached && status === 304) return cached.digests;
+    if (file.kind === 'script' && REMOVED.includes(status)) return [];
+    if (status !== 200)
+      throw new Error(`The ${file.kind} ${new URL(file.url).pathname} has status ${status}.`);
+    const digests = digestsOf(file.kind, text);
     if (etag !== null) this.#cache.set(file, { etag, digests });
     return digests;
   }

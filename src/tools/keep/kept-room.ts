@@ -1,19 +1,23 @@
 import { sleep } from '../../base/clock.ts';
 import type { Diagnosis } from '../../cluster/index.ts';
 import type { RoomBackups } from './backups.ts';
-import type { DeployWatch } from './deploys.ts';
+import { DeployPlan, type DeployPlanDeps } from './deploy-plan.ts';
+import { ErrorLog } from './error-log.ts';
 import type { RoomLink } from './links.ts';
+import type { OpenRoom } from './page-agent.ts';
+import { lastErrorOf, pollPage } from './poll-page.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
-import { pollPage, type PageTiming } from './poll-page.ts';
+import { provePage, TrialSlots } from './trial.ts';
 
-export interface KeptRoomDeps extends PageTiming {
+export interface KeptRoomDeps extends DeployPlanDeps {
   readonly link: RoomLink;
   readonly backups: Pick<RoomBackups, 'isDue' | 'add'>;
-  readonly deploys: Pick<DeployWatch, 'hasNewCode'>;
   newPage(): Promise<RoomPage>;
   isDiskFull(): boolean;
   onChange(state: KeptState): void;
+  /** Gets the errors of the app, its actions and its timers, at a bounded rate and fit for the log. */
+  onError(message: string): void;
 }
 
 type BackupPath = Awaited<ReturnType<RoomBackups['add']>>;
@@ -21,45 +25,56 @@ type BackupPath = Awaited<ReturnType<RoomBackups['add']>>;
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 30_000;
 const BACKUP_RETRY_MS = 60_000;
-/** A reload may not cure outdated actions, and interrupts the room. */
-const OUTDATED_RELOAD_MS = 300_000;
 const STARTING: KeptState = { state: 'starting', message: null };
 const DISK_FULL: KeptState = { state: 'disk-full', message: 'The profile’s disk is full, or nearly so.' };
+/** All rooms of the process share one browser. */
+const SHARED_SLOTS = new TrialSlots();
 
-/** Keeps one room's page open. Each failure has the same cure: the page closes, and a new one opens. */
+/**
+ * Keeps one room's page open. Each failure of that page has the same cure: it closes, and a new one opens. A deploy opens
+ * beside it, as a trial (docs/decisions/0080).
+ */
 export class KeptRoom {
   /** The last one of the page that serves the room. Null: no page has the room. */
   diagnosis: Diagnosis | null = null;
   #state: KeptState | null = null;
-  #opening: Promise<RoomPage> | null = null;
-  #lastBackup: Promise<unknown> = Promise.resolve();
+  /** The page that serves the room. */
   #page: RoomPage | null = null;
+  /** Each page that is open or closing. */
+  readonly #pages = new Set<RoomPage>();
+  /** Resolves once the last new page is among them. */
+  #opening: Promise<unknown> = Promise.resolve();
+  /** The running trial. It never rejects. */
+  #trial: Promise<void> | null = null;
+  #lastBackup: Promise<unknown> = Promise.resolve();
   #hasFailed = false;
   #isStopped = false;
   #retryMs = FIRST_RETRY_MS;
-  #outdatedReloadAt = -Infinity;
   #failedBackup: { readonly at: number; readonly message: string } | null = null;
+  readonly #errors: ErrorLog;
 
-  constructor(private readonly deps: KeptRoomDeps) {}
+  constructor(
+    private readonly deps: KeptRoomDeps,
+    private readonly slots = SHARED_SLOTS,
+  ) {
+    this.#errors = new ErrorLog(deps.clock, (text) => deps.onError(withoutSecrets(text, deps.link.secret)));
+  }
 
   /** Runs until `stop`. It never rejects. */
   async run(): Promise<void> {
     this.#report(STARTING);
     while (!this.#isStopped) {
       try {
-        this.#opening = this.deps.newPage();
-        this.#page = await this.#opening;
-        this.#throwIfStopped();
-        await this.#page.load(this.deps.link, 'keep');
-        await this.#watch(this.#page);
-        this.#report({ state: 'starting', message: 'The app has a new version.' });
+        const page = await this.#newPage();
+        this.#page = page;
+        await page.load(this.deps.link, 'keep');
+        await this.#serve(page);
       } catch (error) {
         this.#hasFailed = true;
         this.#report({ state: 'failed', message: causeOf(error) });
       }
-      this.diagnosis = null;
-      await this.#page?.close();
-      this.#page = null;
+      await this.#closePages();
+      await this.#trial;
       await sleep(this.deps.clock, this.#retryMs);
       this.#retryMs = Math.min(2 * this.#retryMs, LAST_RETRY_MS);
     }
@@ -68,8 +83,8 @@ export class KeptRoom {
   /** Resolves once all pages of the room are closed. No further one opens. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    const page = await this.#opening?.catch(() => null);
-    await page?.close();
+    await this.#closePages();
+    this.#errors.flush();
   }
 
   /** Writes a backup now, and returns its path. Without a quorum, it has what this browser's copy has. */
@@ -88,40 +103,99 @@ export class KeptRoom {
     return page.export('local');
   }
 
-  #throwIfStopped(): void {
+  async #newPage(): Promise<RoomPage> {
+    const opening = this.deps.newPage().then((page) => {
+      this.#pages.add(page);
+      return page;
+    });
+    this.#opening = opening.catch(() => undefined);
+    const page = await opening;
     if (this.#isStopped) throw new Error('The keeper is stopping.');
+    page.onError = (text) => this.#errors.add(page === this.#page ? text : `In the second page: ${text}`);
+    return page;
   }
 
-  /** Returns when the app has a new version. */
-  async #watch(page: RoomPage): Promise<void> {
-    const { clock, deploys, deployEveryMs, timeoutMs } = this.deps;
-    const loadedAt = clock.now();
-    let checkedAt = loadedAt;
+  async #close(page: RoomPage): Promise<void> {
+    await page.close();
+    this.#pages.delete(page);
+  }
+
+  async #closePages(): Promise<void> {
+    this.#page = null;
+    this.diagnosis = null;
+    await this.#opening;
+    await Promise.all([...this.#pages].map((page) => this.#close(page)));
+  }
+
+  /** Watches the page, and each one that replaces it. Throws when the serving page fails. */
+  async #serve(first: RoomPage): Promise<void> {
+    const plan = new DeployPlan(this.deps);
+    for (let page: RoomPage | null = first; page !== null; page = this.#page) {
+      try {
+        await this.#watch(page, plan);
+      } catch (error) {
+        if (page === this.#page) throw error;
+      }
+      await this.#trial;
+    }
+  }
+
+  /** Returns when the page no longer serves the room. */
+  async #watch(page: RoomPage, plan: DeployPlan): Promise<void> {
+    const { clock } = this.deps;
+    const since = clock.now();
     for await (const pageState of pollPage(page, this.deps)) {
+      if (page !== this.#page) return;
       this.diagnosis = pageState.kind === 'open' ? pageState.diagnosis : null;
       if (pageState.kind !== 'open') {
         // A failure stays until an attempt opens the room, so retries print nothing.
         if (!this.#hasFailed) this.#report(STARTING);
         continue;
       }
-      const state = stateOf(pageState.diagnosis);
+      const state = this.#stateOf(page, pageState, clock.now() - since);
       if (state.state === 'failed') throw new Error(state.message ?? 'The room has stopped.');
       this.#hasFailed = false;
-      if (clock.now() - loadedAt >= LAST_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
-      if (pageState.diagnosis.phase === 'ready') await this.#backUp(page);
+      if (clock.now() - since >= LAST_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
+      if (pageState.diagnosis.phase === 'ready') await this.#backUpIfDue(page);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
-      this.#report(failed ? { state: 'no-backup', message: failed.message } : state);
-      if (state.state === 'outdated' && clock.now() >= this.#outdatedReloadAt) {
-        this.#outdatedReloadAt = clock.now() + OUTDATED_RELOAD_MS;
-        return;
-      }
-      if (clock.now() - checkedAt < deployEveryMs) continue;
-      if (await deploys.hasNewCode(page.code, timeoutMs)) return;
-      checkedAt = clock.now();
+      this.#report(plan.amend(failed ? { state: 'no-backup', message: failed.message } : state));
+      if (this.#trial !== null || page !== this.#page) continue;
+      if (plan.isTrialDue(state) && this.slots.take()) this.#trial = this.#tryBeside(page, plan);
+      else await plan.check(page);
     }
   }
 
-  async #backUp(page: RoomPage): Promise<void> {
+  #stateOf(page: RoomPage, { diagnosis, roomActions }: OpenRoom, servedMs: number): KeptState {
+    const state = stateOf(diagnosis, roomActions);
+    if (state.state !== 'no-actions') return state;
+    // An app may load its actions late.
+    if (page.lastError === null && servedMs < this.deps.timeoutMs) return STARTING;
+    return { ...state, message: `${state.message}${lastErrorOf(page)}` };
+  }
+
+  async #tryBeside(old: RoomPage, plan: DeployPlan): Promise<void> {
+    let page: RoomPage | null = null;
+    try {
+      page = await this.#newPage();
+      await page.load(this.deps.link, 'trial');
+      const diagnosis = await provePage(page, () => this.diagnosis, this.deps);
+      await page.endTrial();
+      if (this.#page !== old) throw new Error('The old page has closed.');
+      this.#page = page;
+      this.diagnosis = diagnosis;
+      plan.onTrialEnd(null);
+      await this.#lastBackup;
+      // The old page hands its vote over before it closes. The executor follows the leader.
+      await this.#close(old);
+    } catch (error) {
+      plan.onTrialEnd(causeOf(error));
+      if (page !== null) await this.#close(page);
+    }
+    this.slots.release();
+    this.#trial = null;
+  }
+
+  async #backUpIfDue(page: RoomPage): Promise<void> {
     const { clock, backups } = this.deps;
     if (this.#failedBackup && clock.now() - this.#failedBackup.at < BACKUP_RETRY_MS) return;
     try {

@@ -1,20 +1,27 @@
 import type { Cluster, Diagnosis } from '../../cluster/index.ts';
 import type { KeeperHook, RoomOpening } from '../../cluster/keep.ts';
+import type { RoomActions } from './page-actions.ts';
 
 export interface AgentOrders {
   /** The name of the hook's symbol. */
   readonly hook: string;
   readonly origin: string;
   readonly secret: string;
-  /** `restore`: the app's call stays pending, and only lends its options. */
-  readonly purpose: 'keep' | 'restore';
+  /** `trial`: the page opens beside the serving one. `restore`: the app's call stays pending, and only lends its options. */
+  readonly purpose: 'keep' | 'trial' | 'restore';
+}
+
+export interface OpenRoom {
+  readonly kind: 'open';
+  readonly diagnosis: Diagnosis;
+  readonly roomActions: RoomActions;
 }
 
 /** How far the page has come with its room. `opening`: the app has asked for it. */
 export type PageState =
   | { readonly kind: 'no-room' | 'other-room' | 'opening' }
   | { readonly kind: 'failed'; readonly reason: string }
-  | { readonly kind: 'open'; readonly diagnosis: Diagnosis };
+  | OpenRoom;
 
 export interface KeeperAgent {
   isHookCalled: boolean;
@@ -26,8 +33,6 @@ export interface KeeperAgent {
   room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
   /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
   lent(): RoomOpening<unknown>;
-  /** Returns the new room's invitation. */
-  restore(backup: Blob): Promise<string>;
 }
 
 declare global {
@@ -79,6 +84,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       try {
         const room = await opening.asKeeper();
         rooms.push(room);
+        if (purpose === 'trial') scope.tabraftActions.hold(room);
         room.addEventListener('change', () => page.onChange());
         // This shows again if the app closes the room.
         page.set({ kind: 'no-room' });
@@ -105,7 +111,9 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       hasChanged = false;
       if (!scope.isSecureContext) return { kind: 'failed', reason: 'The page needs HTTPS, or localhost.' };
       const room = page.current();
-      return room ? { kind: 'open', diagnosis: await room.diagnose() } : pageState;
+      if (room === undefined) return pageState;
+      const diagnosis = await room.diagnose();
+      return { kind: 'open', diagnosis, roomActions: await scope.tabraftActions.find(room, diagnosis) };
     },
     room() {
       const room = page.current();
@@ -115,12 +123,6 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
     lent() {
       if (lent === null) throw new Error('The page has not asked for the room.');
       return lent;
-    },
-    async restore(backup) {
-      const room = await agent.lent().restore(backup);
-      await room.ready();
-      await room.close();
-      return room.invitation;
     },
   };
   scope.tabraftKeeper = agent;

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../cluster/index.ts';
 import { SILENT_NODE } from '../../cluster/keep.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
-import type { PageState } from './page-agent.ts';
+import type { OpenRoom, PageState } from './page-agent.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 
 export interface PageTiming {
@@ -12,6 +12,8 @@ export interface PageTiming {
 
 /** A look at an idle page takes at most this long. */
 const IDLE_LOOK_MS = 5000;
+/** No event tells that a page has got its actions. */
+const ACTIONS_LOOK_MS = 500;
 /** A busy room changes all the time, and each look costs CPU time. */
 const PAUSE_MS = 250;
 
@@ -28,21 +30,33 @@ const OVERDUE = {
 export async function* pollPage(
   page: RoomPage,
   { clock, timeoutMs, deployEveryMs }: PageTiming,
+  idleMs = Math.min(IDLE_LOOK_MS, deployEveryMs),
 ): AsyncGenerator<PageState, never> {
   let troubleSince: number | null = clock.now();
+  let waitMs = idleMs;
   for (;;) {
-    const pageState = await page.look(Math.min(IDLE_LOOK_MS, deployEveryMs));
+    const pageState = await page.look(waitMs);
+    const awaitsActions = pageState.kind === 'open' && isAwaitingActions(pageState);
+    waitMs = awaitsActions ? Math.min(idleMs, ACTIONS_LOOK_MS) : idleMs;
     if (pageState.kind === 'failed') throw new Error(pageState.reason);
     if (pageState.kind === 'open' && isAlive(pageState.diagnosis)) troubleSince = null;
     else {
       troubleSince ??= clock.now();
       const limitMs = pageState.kind === 'opening' ? BULK_FACTOR * timeoutMs : timeoutMs;
-      const appsError = page.lastError === null ? '' : ` The page’s last error: ${page.lastError}`;
-      if (clock.now() - troubleSince >= limitMs) throw new Error(OVERDUE[pageState.kind] + appsError);
+      if (clock.now() - troubleSince >= limitMs) throw new Error(OVERDUE[pageState.kind] + lastErrorOf(page));
     }
     yield pageState;
     await sleep(clock, PAUSE_MS);
   }
+}
+
+/** A sentence to append to a message, or nothing. */
+export function lastErrorOf({ lastError }: RoomPage): string {
+  return lastError === null ? '' : ` The page’s last error: ${lastError}`;
+}
+
+function isAwaitingActions({ diagnosis, roomActions }: OpenRoom): boolean {
+  return roomActions === 'some' && (diagnosis.actions?.highestVersion ?? null) === null;
 }
 
 /** The library itself restarts a node in the phase `starting`. */

@@ -1,20 +1,26 @@
-import type { Page, Response } from 'playwright';
+import type { CDPSession, ConsoleMessage, Page } from 'playwright';
 import type { Consistency } from '../../cluster/index.ts';
-import { KEEPER_HOOK } from '../../cluster/keep.ts';
+import { KEEPER_HOOK, SEAM, VERSION_KEY } from '../../cluster/keep.ts';
 import { withTimeout } from './deadline.ts';
-import { digestsOf, type CodeFile } from './deploys.ts';
+import type { CodeFile, LoadedPage, ServedFile } from './deploys.ts';
 import type { RoomLink } from './links.ts';
+import { installActionsAgent } from './page-actions.ts';
 import { installAgent, stopOlderLibrary, type AgentOrders, type PageState } from './page-agent.ts';
+import { PageCode } from './page-code.ts';
+import { freeDebugData } from './page-memory.ts';
+import { fakeServiceWorker, muteConsole } from './page-shims.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './stored-rooms.ts';
 
 /** The app's page with one room. Each call has a deadline. */
-export interface RoomPage {
-  /** The HTML, and the scripts of its own site that the page has loaded. */
-  readonly code: readonly CodeFile[];
+export interface RoomPage extends LoadedPage {
   /** The last uncaught error of the app, or the last script that its server has refused. */
   readonly lastError: string | null;
+  /** Gets each such error, each one in the page's console, and the library's warnings. */
+  onError: (message: string) => void;
   load(link: RoomLink, purpose: AgentOrders['purpose']): Promise<void>;
+  /** The actions of a page with the purpose `trial` may execute from now on. */
+  endTrial(): Promise<void>;
   look(waitMs: number): Promise<PageState>;
   /** `local` needs no quorum. */
   export(consistency?: Consistency): Promise<string>;
@@ -25,7 +31,7 @@ export interface RoomPage {
   /** The secrets of the app's rooms in this browser. It needs the purpose `restore`. */
   storedRooms(): Promise<string[]>;
   leave(): Promise<void>;
-  /** It never rejects. */
+  /** It never rejects, and may be called again. */
   close(): Promise<void>;
 }
 
@@ -33,11 +39,18 @@ export interface RoomPage {
 export const BULK_FACTOR = 10;
 const CHUNK_BYTES = 1 << 20;
 const GOODBYE_MS = 3000;
-const MAX_CODE_FILES = 500;
+const FREE_EVERY_MS = 2000;
+/** The browser logs each failed request. The room's state names those that matter. */
+const NETWORK_NOISE = /^(?:Failed to load resource|WebSocket connection to)/;
+const STACK_FRAME = /\n {4}at .*/g;
 
 export class ChromiumPage implements RoomPage {
-  code: CodeFile[] = [];
   lastError: string | null = null;
+  onError: (message: string) => void = () => undefined;
+  #loaded: { readonly session: CDPSession; readonly code: PageCode } | null = null;
+  #isOnTrial = false;
+  #freedAt = -Infinity;
+  #closing: Promise<void> | null = null;
 
   /** `onStuck`: the browser has not closed the page. */
   constructor(
@@ -45,16 +58,31 @@ export class ChromiumPage implements RoomPage {
     private readonly timeoutMs: number,
     private readonly onStuck: () => void,
   ) {
-    page.on('pageerror', (error) => (this.lastError = causeOf(error)));
+    page.on('pageerror', (error) => this.#onFailure(causeOf(error)));
+    page.on('console', (message) => this.#onConsole(message));
+  }
+
+  get code(): readonly CodeFile[] {
+    return this.#loaded?.code.files ?? [];
+  }
+
+  #onFailure(message: string): void {
+    this.lastError = message;
+    this.onError(message);
+  }
+
+  #onConsole(message: ConsoleMessage): void {
+    // Each handle keeps its object alive, in the page or in a worker.
+    for (const handle of message.args()) handle.dispose().catch(() => undefined);
+    const text = message.text();
+    const isError = message.type() === 'error' && !NETWORK_NOISE.test(text);
+    if (isError || text.startsWith('tabraft: ')) this.onError(text.replaceAll(STACK_FRAME, ''));
   }
 
   async load({ url, secret }: RoomLink, purpose: AgentOrders['purpose']): Promise<void> {
-    const { page } = this;
-    const { origin } = new URL(url);
-    // The body of a response is gone once the page has navigated.
-    page.on('response', (response) => void this.#record(response, origin).catch(() => undefined));
-    await this.#ask(this.#prepare({ hook: KEEPER_HOOK, origin, secret, purpose }));
-    const response = await page
+    this.#isOnTrial = purpose === 'trial';
+    await this.#ask(this.#prepare({ hook: KEEPER_HOOK, origin: new URL(url).origin, secret, purpose }));
+    const response = await this.page
       .goto(url, { waitUntil: 'commit', timeout: this.timeoutMs })
       .catch((error: unknown) => {
         throw new Error(`The page cannot be loaded: ${causeOf(error)}`);
@@ -64,38 +92,47 @@ export class ChromiumPage implements RoomPage {
   }
 
   async #prepare(orders: AgentOrders): Promise<void> {
-    await this.page.addInitScript(installAgent, orders);
-    await this.page.addInitScript<undefined>(stopOlderLibrary);
-    const session = await this.page.context().newCDPSession(this.page);
-    // A cached script would hide a deploy.
-    await session.send('Network.clearBrowserCache');
-  }
-
-  async #record(response: Response, origin: string): Promise<void> {
-    const url = response.url();
-    const kind = response.request().resourceType();
-    if (kind !== 'document' && kind !== 'script') return;
-    if (kind === 'script' && response.status() >= 400)
-      this.lastError = `The script ${new URL(url).pathname} has status ${response.status()}.`;
-    if (!response.ok() || !url.startsWith(`${origin}/`) || response.frame() !== this.page.mainFrame()) return;
-    if (kind === 'document') this.code = [];
-    const { code } = this;
-    const digests = digestsOf(kind, await response.body());
-    if (code.length < MAX_CODE_FILES && !code.some((file) => file.url === url))
-      code.push({ url, kind, digests });
+    const { page } = this;
+    await page.addInitScript(installAgent, orders);
+    await page.addInitScript(installActionsAgent, { seam: SEAM.description ?? '', versionKey: VERSION_KEY });
+    for (const script of [stopOlderLibrary, muteConsole, fakeServiceWorker])
+      await page.addInitScript<undefined>(script);
+    const session = await page.context().newCDPSession(page);
+    const code = new PageCode(session, orders.origin, (message) => this.#onFailure(message));
+    this.#loaded = { session, code };
+    await code.start();
   }
 
   async look(waitMs: number): Promise<PageState> {
+    if (this.#loaded !== null && performance.now() - this.#freedAt >= FREE_EVERY_MS) {
+      this.#freedAt = performance.now();
+      freeDebugData(this.page, this.#loaded.session);
+    }
+    const looking = this.page.evaluate(
+      ({ ms, isOnTrial }) => {
+        // A page that reloads itself after its trial holds its actions again.
+        if (!isOnTrial) tabraftActions.release();
+        return tabraftKeeper.look(ms);
+      },
+      { ms: waitMs, isOnTrial: this.#isOnTrial },
+    );
     try {
-      return await this.#ask(
-        this.page.evaluate((ms) => tabraftKeeper.look(ms), waitMs),
-        waitMs + this.timeoutMs,
-      );
+      return await this.#ask(looking, waitMs + this.timeoutMs);
     } catch (error) {
       // The app may reload or redirect its page.
       if (causeOf(error).includes('context was destroyed')) return { kind: 'no-room' };
       throw error;
     }
+  }
+
+  async endTrial(): Promise<void> {
+    this.#isOnTrial = false;
+    await this.look(0);
+  }
+
+  async fetch(url: string, headers: Record<string, string>): Promise<ServedFile> {
+    if (this.#loaded === null) throw new Error('The page is not loaded.');
+    return this.#ask(this.#loaded.code.fetch(url, headers, this.timeoutMs), 2 * this.timeoutMs);
   }
 
   export(consistency: Consistency = 'linearizable'): Promise<string> {
@@ -132,7 +169,12 @@ export class ChromiumPage implements RoomPage {
         (all, base64) => all.push(Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))),
         backup.toString('base64', at, at + CHUNK_BYTES),
       );
-    return chunks.evaluate((all) => tabraftKeeper.restore(new Blob(all)));
+    return chunks.evaluate(async (all) => {
+      const room = await tabraftKeeper.lent().restore(new Blob(all));
+      await room.ready();
+      await room.close();
+      return room.invitation;
+    });
   }
 
   erase(secret: string): Promise<void> {
@@ -150,8 +192,12 @@ export class ChromiumPage implements RoomPage {
     );
   }
 
-  async close(): Promise<void> {
-    // A goodbye frees the tab's locks at once. A broken page cannot say it.
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    // A goodbye hands the vote to another page of this browser, and frees the tab's locks at once. A broken page cannot say it.
     await this.#ask(
       this.page.evaluate(() => tabraftKeeper.room().close()),
       GOODBYE_MS,

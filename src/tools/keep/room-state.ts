@@ -1,13 +1,16 @@
-import type { Diagnosis, Phase } from '../../cluster/index.ts';
+import type { Advice, Diagnosis, Phase } from '../../cluster/index.ts';
 import { redact } from '../../cluster/keep.ts';
 import { messageOf } from '../../core/common/error-text.ts';
+import type { RoomActions } from './page-actions.ts';
 
 /** docs/keepers.md explains each state. Only `ready` is healthy. */
 export interface KeptState {
   readonly state:
     | Exclude<Phase, 'stopped' | 'closed'>
     | 'no-votes'
+    | 'no-actions'
     | 'outdated'
+    | 'bad-deploy'
     | 'forked'
     | 'offline'
     | 'disk-full'
@@ -18,7 +21,10 @@ export interface KeptState {
 }
 
 /** One line of the output. */
-export interface KeptReport extends KeptState {
+export interface KeptReport {
+  /** `error` is no state. It marks an error of the app, which the health check ignores. */
+  readonly state: KeptState['state'] | 'error';
+  readonly message: string | null;
   /** When the state began. */
   readonly time: string;
   /** Null: the line has no usable link. */
@@ -29,15 +35,31 @@ export interface KeptReport extends KeptState {
 const NO_COPY =
   'This profile has no copy of the room yet. Open the room in its members’ browsers, or use --restore if its keeper’s profile is lost.';
 const STARTED_ANEW =
-  'A member has started the room anew. Replace this line by the new member’s link, and restart the keeper.';
+  'A member has started the room anew. Pass the new member’s link to --add. Once that room is ready, pass this room’s id to --forget.';
 const NO_VOTES = 'The keepers do not have the votes yet. If this lasts, reload the members’ tabs.';
 const FORKED = 'The room exists twice. Changes in one version do not reach the other.';
+const MOVE = 'Pass this room’s id to --forget, and then a member’s link of the other version to --add.';
+const KEEP_BACKUP = 'Copy a backup of this version first: --forget deletes its backups.';
+/** What the owner of a keeper does for each advice about a fork (docs/guarantees.md). */
+const FORK_STEPS: Partial<Record<Advice, string>> = {
+  wait: 'The tabs of the other version are asked to join this one.',
+  'join-other-side': `The other version has all changes of this one. ${MOVE}`,
+  'drop-writes': `This version has to give way, and loses its own changes. ${KEEP_BACKUP} ${MOVE}`,
+  'ask-owner':
+    'A restored room is open beside its original. Delete one of them, with --forget on its keepers, and with deleteCluster() in its members’ browsers.',
+  'dismiss-fork':
+    'The other version is closed now. If nobody needs it, call dismissFork() in any member’s tab.',
+};
+export const NO_ACTIONS = 'The room has actions, but the page has not called withActions.';
 const MAX_MESSAGE_LENGTH = 500;
 
-export function stateOf(diagnosis: Diagnosis): KeptState {
+export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none'): KeptState {
   const { phase, message, signaling, members, name, actions } = diagnosis;
   if (phase === 'stopped' || phase === 'closed') return { state: 'failed', message };
-  if (diagnosis.isForked) return { state: 'forked', message: FORKED };
+  if (diagnosis.isForked) {
+    const step = diagnosis.advice && FORK_STEPS[diagnosis.advice];
+    return { state: 'forked', message: step ? `${FORKED} ${step}` : FORKED };
+  }
   if (signaling === 'none') return { state: 'offline', message: 'The app names no signaling server.' };
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
@@ -47,11 +69,18 @@ export function stateOf(diagnosis: Diagnosis): KeptState {
   if (phase !== 'ready') return { state: phase, message };
   if (members.some((member) => (member.kind === 'voter' || member.name === name) && !member.isKeeper))
     return { state: 'no-votes', message: NO_VOTES };
-  if (actions !== null && actions.version < (actions.highestVersion ?? 0)) {
-    const versions = `version ${actions.version} of the actions, and the room needs ${actions.highestVersion}`;
-    return { state: 'outdated', message: `The page has ${versions}.` };
-  }
-  return { state: 'ready', message };
+  if (roomActions === 'some' && actions === null) return { state: 'no-actions', message: NO_ACTIONS };
+  const isLoading = roomActions === 'some' ? actions?.highestVersion === null : roomActions === 'unknown';
+  if (isLoading) return { state: 'starting', message: null };
+  const outdated = outdatedMessage(diagnosis);
+  return outdated === null ? { state: 'ready', message } : { state: 'outdated', message: outdated };
+}
+
+/** Null: the page has the room's version of the actions, or a higher one, or none. */
+export function outdatedMessage({ actions }: Diagnosis): string | null {
+  if (actions === null || actions.version >= (actions.highestVersion ?? 0)) return null;
+  const versions = `version ${actions.version} of the actions, and the room needs ${actions.highestVersion}`;
+  return `The page has ${versions}. Deploy that or a higher one, also for a rollback.`;
 }
 
 /** The first line of an error, without the name of Playwright's call. */
@@ -65,8 +94,8 @@ export function causeOf(error: unknown): string {
 export function withoutSecrets(text: string, secret: string): string {
   return redact(text)
     .replaceAll(secret, '…')
-    .replaceAll(/\b([cg]=)[\w-]{16,}/g, '$1…')
-    .replaceAll(/\p{Cc}+/gu, ' ')
+    .replaceAll(/((?:\b|%23)[cg](?:=|%3D))[\w.-]{16,}/gi, '$1…')
+    .replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ')
     .slice(0, MAX_MESSAGE_LENGTH);
 }
 

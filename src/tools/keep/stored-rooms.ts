@@ -1,14 +1,92 @@
 import type { Page } from 'playwright';
+import { deriveKeys, lastSuccessor, type CatalogEntry } from '../../cluster/keep.ts';
 
-const TOO_OLD = 'The app is built with tabraft 0.5.0, which cannot do this. Deploy it with a newer one.';
+// The hook of release 0.5.0 can neither list nor delete rooms. For such a page, the command uses that release's storage itself.
 
-export async function listRooms(page: Page): Promise<string[]> {
-  const rooms = await page.evaluate(() => tabraftKeeper.lent().list?.());
-  if (rooms === undefined) throw new Error(TOO_OLD);
-  return rooms.map(({ invitation }) => invitation.slice('#c='.length));
+interface Catalog {
+  readonly app: string;
+  readonly entries: CatalogEntry[];
 }
 
+/** A page of 0.5.0 does not name its app, so it lists the rooms of all apps of its site. */
+export async function listRooms(page: Page): Promise<string[]> {
+  const rooms = await page.evaluate(() => tabraftKeeper.lent().list?.());
+  if (rooms !== undefined) return rooms.map(({ invitation }) => invitation.slice('#c='.length));
+  const entries = (await page.evaluate(readCatalogs)).flatMap((catalog) => catalog.entries);
+  return entries.filter(({ successor }) => successor === undefined).map(({ secret }) => secret);
+}
+
+/** Deletes a room together with its predecessors and successors, as `deleteCluster` does. */
 export async function eraseRoom(page: Page, secret: string): Promise<void> {
-  if (!(await page.evaluate(() => 'erase' in tabraftKeeper.lent()))) throw new Error(TOO_OLD);
-  await page.evaluate((room) => tabraftKeeper.lent().erase?.(room), secret);
+  if (await page.evaluate(() => 'erase' in tabraftKeeper.lent()))
+    return page.evaluate((room) => tabraftKeeper.lent().erase?.(room), secret);
+  for (const { app, entries } of await page.evaluate(readCatalogs)) {
+    const last = lastSuccessor(entries, secret);
+    const related = entries
+      .map((entry) => entry.secret)
+      .filter((each) => lastSuccessor(entries, each) === last);
+    const secrets = [...new Set([secret, ...related])];
+    const ids = await Promise.all(secrets.map(async (each) => (await deriveKeys(each, app)).clusterId));
+    await page.evaluate(eraseInPage, { app, secrets, ids });
+  }
+}
+
+async function readCatalogs(): Promise<Catalog[]> {
+  const catalogs: Catalog[] = [];
+  for (const { name = '' } of await indexedDB.databases()) {
+    if (!name.startsWith('tabraft-app/')) continue;
+    const entries = await new Promise<CatalogEntry[]>((resolve, reject) => {
+      const opening = indexedDB.open(name);
+      opening.onerror = () => reject(new Error('The list of rooms cannot be opened.'));
+      opening.onsuccess = () => {
+        const reading = opening.result.transaction('clusters').objectStore('clusters').getAll();
+        reading.onerror = () => reject(new Error('The list of rooms cannot be read.'));
+        reading.onsuccess = () => resolve(reading.result as CatalogEntry[]);
+        opening.result.close();
+      };
+    });
+    catalogs.push({ app: name.slice('tabraft-app/'.length), entries });
+  }
+  return catalogs;
+}
+
+/** The catalog's entries are deleted last, so an interrupted call can be repeated. */
+async function eraseInPage({
+  app,
+  secrets,
+  ids,
+}: {
+  app: string;
+  secrets: string[];
+  ids: string[];
+}): Promise<void> {
+  const prefixes = ids.map((id) => `tabraft/${id}/`);
+  for (const key of Object.keys(localStorage))
+    if (prefixes.some((prefix) => key.startsWith(prefix))) localStorage.removeItem(key);
+  for (const { name = '' } of await indexedDB.databases()) {
+    if (!prefixes.some((prefix) => name.startsWith(prefix))) continue;
+    await new Promise((resolve, reject) => {
+      const deleting = indexedDB.deleteDatabase(name);
+      deleting.onerror = () => reject(new Error('A copy of the room cannot be deleted.'));
+      deleting.onsuccess = resolve;
+    });
+  }
+  for (const id of ids)
+    try {
+      const logs = await (await navigator.storage.getDirectory()).getDirectoryHandle('tabraft-log');
+      await logs.removeEntry(id, { recursive: true });
+    } catch (error) {
+      if ((error as Error).name !== 'NotFoundError') throw error;
+    }
+  await new Promise((resolve, reject) => {
+    const opening = indexedDB.open(`tabraft-app/${app}`);
+    opening.onerror = () => reject(new Error('The list of rooms cannot be opened.'));
+    opening.onsuccess = () => {
+      const writing = opening.result.transaction('clusters', 'readwrite', { durability: 'strict' });
+      for (const secret of secrets) writing.objectStore('clusters').delete(secret);
+      writing.onabort = () => reject(new Error('The list of rooms cannot be written.'));
+      writing.oncomplete = resolve;
+      opening.result.close();
+    };
+  });
 }

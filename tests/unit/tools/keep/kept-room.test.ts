@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { SILENT_NODE } from '../../../../src/cluster/keep.ts';
 import { KeptRoom } from '../../../../src/tools/keep/kept-room.ts';
 import type { PageState } from '../../../../src/tools/keep/page-agent.ts';
+import type { RoomPage } from '../../../../src/tools/keep/room-page.ts';
 import { keptRoomRig, LINK, openRoom, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 function start() {
@@ -19,7 +20,12 @@ test.each<[object, RegExp]>([
   [{ members: [member('A', 'voter', true), member('B', 'learner', false)] }, /^no-votes/],
   [{ members: [member('A', 'voter', false), member('B', 'voter', true)] }, /^no-votes/],
   [{ phase: 'starting', name: null, message: 'It opens.' }, /^starting: It opens.$/],
-  [{ isForked: true }, /^forked/],
+  [{ isForked: true }, /^forked: .* reach the other.$/],
+  [{ isForked: true, advice: 'wait' }, /^forked.*asked to join this one/],
+  [{ isForked: true, advice: 'join-other-side' }, /^forked.*has all changes.*--forget.*--add/],
+  [{ isForked: true, advice: 'drop-writes' }, /^forked.*Copy a backup.*--forget.*--add/],
+  [{ isForked: true, advice: 'ask-owner' }, /^forked.*restored room.*deleteCluster/],
+  [{ isForked: true, advice: 'dismiss-fork' }, /^forked.*dismissFork/],
   [{ signaling: 'lost' }, /^offline.*cannot be reached/],
   [{ signaling: 'none' }, /^offline.*names no/],
   [{ signaling: 'connecting' }, /^starting$/],
@@ -98,26 +104,6 @@ test('no new page opens while the old one still holds the member', async () => {
   expect(page.load).toHaveBeenCalledOnce();
 });
 
-test('a new deploy replaces the page', async () => {
-  const { deps, page, lines, pass } = start();
-  await pass(30_000);
-  expect(deps.deploys.hasNewCode).toHaveBeenCalledTimes(3);
-  deps.deploys.hasNewCode.mockResolvedValueOnce(true);
-  await pass(11_000);
-  expect(lines).toEqual(['starting', 'ready', 'starting: The app has a new version.', 'ready']);
-  expect(page.load).toHaveBeenCalledTimes(2);
-});
-
-test('outdated actions replace the page at once, and then every five minutes', async () => {
-  const { page, lines, pass } = start();
-  page.look.mockResolvedValue(openRoom({ actions: { version: 1, highestVersion: 2 } }));
-  await pass(299_750);
-  expect(page.load).toHaveBeenCalledTimes(2);
-  expect(lines.at(-1)).toBe('outdated: The page has version 1 of the actions, and the room needs 2.');
-  await pass(750);
-  expect(page.load).toHaveBeenCalledTimes(3);
-});
-
 test('a backup waits until the room is ready', async () => {
   const { deps, page, pass } = start();
   deps.backups.isDue.mockResolvedValueOnce(true);
@@ -165,4 +151,83 @@ test('a stopped room closes its page, and reports no failure', async () => {
   page.look.mockRejectedValue(new Error('closed'));
   await Promise.all([running, pass(1000)]);
   expect(lines).toEqual(['starting', 'ready']);
+});
+
+test('a room that stops while its page opens closes that page, and loads nothing', async () => {
+  const { deps, page, pass } = keptRoomRig();
+  let open: (page: RoomPage) => void = () => undefined;
+  deps.newPage.mockReturnValue(new Promise((resolve) => (open = resolve)));
+  const room = new KeptRoom(deps);
+  void room.run();
+  const closedAtStop = room.stop().then(() => page.close.mock.calls.length);
+  await pass(1000);
+  open(page);
+  expect(await closedAtStop).toBeGreaterThan(0);
+  await pass(60_000);
+  expect(page.load).not.toHaveBeenCalled();
+  expect(deps.newPage).toHaveBeenCalledOnce();
+});
+
+test('a backup on demand needs a page with data, but no quorum', async () => {
+  const { room, deps, page, pass } = start();
+  deps.backups.add.mockResolvedValue('the path');
+  await expect(room.backUp()).rejects.toThrow('No page has the room');
+  page.look.mockResolvedValue(openRoom({ phase: 'joining', node: { appliedIndex: 0 } }));
+  await pass(250);
+  await expect(room.backUp()).rejects.toThrow('no data');
+  page.look.mockResolvedValue(openRoom({ phase: 'no-quorum', node: { appliedIndex: 5 } }));
+  await pass(250);
+  expect(room.diagnosis?.phase).toBe('no-quorum');
+  await expect(room.backUp()).resolves.toBe('the path');
+  page.look.mockResolvedValue(openRoom());
+  await pass(250);
+  page.export.mockRejectedValueOnce(new Error('The quorum has just gone.'));
+  await expect(room.backUp()).resolves.toBe('the path');
+  expect(page.export.mock.calls).toEqual([['local'], [], ['local']]);
+});
+
+test('a room is ready only once its page has loaded the room’s actions', async () => {
+  const { page, lines, pass } = start();
+  for (const state of [
+    openRoom({}, 'unknown'),
+    openRoom({}, 'some'),
+    openRoom({ actions: { version: 1, highestVersion: null } }, 'some'),
+  ]) {
+    page.look.mockResolvedValue(state);
+    await pass(1000);
+  }
+  expect(lines).toEqual(['starting']);
+  page.look.mockResolvedValue(openRoom({ actions: { version: 1, highestVersion: 1 } }, 'some'));
+  await pass(250);
+  expect(lines).toEqual(['starting', 'ready']);
+});
+
+test('errors are printed ten times a minute at most, and the others are counted', async () => {
+  const { room, page, errors, pass } = start();
+  await pass(0);
+  const fail = (times: number): void => {
+    for (let at = 0; at < times; at += 1) page.onError('Boom');
+  };
+  const minuteOf = (omitted: number) => [
+    ...Array<string>(10).fill('Boom'),
+    `Further errors in this minute, which are not shown: ${omitted}.`,
+  ];
+  fail(500);
+  await pass(59_750);
+  fail(1);
+  await pass(250);
+  expect(errors.splice(0)).toEqual(minuteOf(491));
+  fail(10);
+  await pass(60_000);
+  expect(errors.splice(0)).toHaveLength(10);
+  fail(11);
+  await room.stop();
+  expect(errors).toEqual(minuteOf(1));
+});
+
+test('a printed error has no link and no control character', async () => {
+  const { page, errors, pass } = start();
+  await pass(0);
+  page.onError(`${LINK.url} ${SECRET}\n\u001b[2J\u202e\u2028%23g%3D${OTHER_SECRET}`);
+  expect(errors).toEqual(['https://app.test … [2J %23g%3D…']);
 });

@@ -10,6 +10,7 @@ function pageWith(changes: object = {}) {
     location: { origin },
     isSecureContext: true,
     BroadcastChannel: EventTarget,
+    tabraftActions: { find: () => 'none' },
     ...changes,
   } as unknown as typeof globalThis;
   installAgent({ hook: KEEPER_HOOK, origin, secret: SECRET, purpose: 'keep' }, scope);
@@ -35,7 +36,7 @@ test('a page becomes the keeper of its link’s room only', async () => {
   expect([await open(null), await open(OTHER_SECRET)]).toEqual(['ordinary', 'ordinary']);
   expect(await agent.look(0)).toEqual({ kind: 'other-room' });
   expect(await open(SECRET)).toBe(room);
-  expect(await agent.look(0)).toEqual({ kind: 'open', diagnosis: 'healthy' });
+  expect(await agent.look(0)).toEqual({ kind: 'open', diagnosis: 'healthy', roomActions: 'none' });
   room.status.phase = 'closed';
   expect(await agent.look(0)).toEqual({ kind: 'no-room' });
 });

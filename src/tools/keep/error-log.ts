@@ -1,0 +1,28 @@
+import type { Clock } from '../../base/clock.ts';
+
+const LINES_PER_MINUTE = 10;
+const MINUTE_MS = 60_000;
+
+/** Bounds the rate of one room's errors, because a guest or a loop can cause any number of them. */
+export class ErrorLog {
+  /** The errors since the current minute began. A minute begins with an error. */
+  #count = 0;
+
+  constructor(
+    private readonly clock: Pick<Clock, 'after'>,
+    private readonly print: (message: string) => void,
+  ) {}
+
+  add(message: string): void {
+    if (this.#count === 0) this.clock.after(MINUTE_MS, () => this.flush());
+    this.#count += 1;
+    if (this.#count <= LINES_PER_MINUTE) this.print(message);
+  }
+
+  /** Says how many errors were left out. */
+  flush(): void {
+    const omitted = this.#count - LINES_PER_MINUTE;
+    this.#count = 0;
+    if (omitted > 0) this.print(`Further errors in this minute, which are not shown: ${omitted}.`);
+  }
+}

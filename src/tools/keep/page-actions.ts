@@ -1,0 +1,52 @@
+import type { Diagnosis } from '../../cluster/index.ts';
+import type { MemberSeam } from '../../cluster/keep.ts';
+
+/** Whether any tab has ever given the room actions. */
+export type RoomActions = 'unknown' | 'none' | 'some';
+
+export interface ActionsOrders {
+  /** The name of the symbol under which a room has its seam. */
+  readonly seam: string;
+  /** The key that a room has once it has had actions. */
+  readonly versionKey: string;
+}
+
+export interface ActionsAgent {
+  /** The room's actions commit nothing before `release`. So this page cannot become the executor, or raise their version. */
+  hold(room: object): void;
+  release(): void;
+  /** It also works in a page that has not called `withActions`. */
+  find(room: object, diagnosis: Diagnosis): Promise<RoomActions>;
+}
+
+declare global {
+  var tabraftActions: ActionsAgent;
+}
+
+/** Runs like `installAgent`. It uses only parts of the seam that release 0.5.0 has too. */
+export function installActionsAgent({ seam: name, versionKey }: ActionsOrders, scope = globalThis): void {
+  let known: RoomActions = 'unknown';
+  let release: (() => void) | null = null;
+  const released = new Promise<void>((resolve) => (release = resolve));
+
+  scope.tabraftActions = {
+    hold(room) {
+      const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
+      const commit = seam.commit.bind(seam);
+      seam.commit = (...args) => released.then(() => commit(...args));
+    },
+    release() {
+      release?.();
+    },
+    async find(room, { phase, actions }) {
+      if (typeof actions?.highestVersion === 'number') known = 'some';
+      if (known === 'some' || phase !== 'ready') return known;
+      const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
+      // After the first read, this tab's copy is recent enough.
+      const consistency = known === 'unknown' ? 'linearizable' : 'local';
+      const items = await seam.read([versionKey], { consistency, timeoutMs: 2000 }).catch(() => null);
+      if (items !== null) known = items.length > 0 ? 'some' : 'none';
+      return known;
+    },
+  };
+}

@@ -1,0 +1,76 @@
+import type { Diagnosis } from '../../cluster/index.ts';
+import type { OpenRoom } from './page-agent.ts';
+import { lastErrorOf, pollPage, type PageTiming } from './poll-page.ts';
+import { BULK_FACTOR, type RoomPage } from './room-page.ts';
+import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
+
+/** A new page must work for this long. An app may hang or close its room just after it has opened it. */
+const PROOF_MS = 2000;
+/** A page that has thrown an error and does not work will hardly recover. */
+const AFTER_ERROR_MS = 10_000;
+const LOOK_MS = 250;
+
+/** Each trial takes the memory of a room, and much CPU time. So the rooms of a site take turns after a deploy. */
+export class TrialSlots {
+  constructor(private free = 2) {}
+
+  /** False: none is free. */
+  take(): boolean {
+    if (this.free === 0) return false;
+    this.free -= 1;
+    return true;
+  }
+
+  release(): void {
+    this.free += 1;
+  }
+}
+
+/**
+ * Resolves once a loaded page has shown that it can replace the serving one. Throws why it cannot. `serving` returns the last
+ * diagnosis of that page.
+ */
+export async function provePage(
+  page: RoomPage,
+  serving: () => Diagnosis | null,
+  timing: PageTiming,
+): Promise<Diagnosis> {
+  const { clock, timeoutMs } = timing;
+  const loadedAt = clock.now();
+  let joinedAt = loadedAt;
+  let worksSince: number | null = null;
+  const states = pollPage(page, timing, LOOK_MS);
+  for (;;) {
+    const { value: state } = await states.next();
+    const now = clock.now();
+    // The page's copy of the room takes time in proportion to the data.
+    const isJoining =
+      state.kind === 'open' ? /starting|joining/.test(state.diagnosis.phase) : state.kind === 'opening';
+    if (isJoining && now - loadedAt < BULK_FACTOR * timeoutMs) joinedAt = now;
+    const obstacle = state.kind === 'open' ? obstacleOf(state, serving()) : 'The page has no room open.';
+    if (state.kind === 'open' && obstacle === null) {
+      worksSince ??= now;
+      if (now - worksSince >= PROOF_MS) return state.diagnosis;
+    } else {
+      worksSince = null;
+      const limitMs = page.lastError === null ? timeoutMs : Math.min(timeoutMs, AFTER_ERROR_MS);
+      if (now - joinedAt >= limitMs) throw new Error(`${obstacle}${lastErrorOf(page)}`);
+    }
+  }
+}
+
+/** What the serving page can do, the new one must do too. Null: it does. Throws if waiting cannot help. */
+function obstacleOf({ diagnosis, roomActions }: OpenRoom, serving: Diagnosis | null): string | null {
+  const { phase, signaling, actions } = diagnosis;
+  const { state, message } = stateOf(diagnosis, roomActions);
+  if (state === 'failed') throw new Error(message ?? 'The room has stopped.');
+  const outdated = outdatedMessage(diagnosis);
+  if (outdated !== null) throw new Error(outdated);
+  const lacksQuorum = serving?.phase === 'ready' && phase !== 'ready';
+  const lacksSignaling = serving?.signaling === 'connected' && signaling !== 'connected';
+  if (lacksQuorum || lacksSignaling || phase === 'starting') return message ?? 'The room does not get ready.';
+  if (actions === null && (roomActions === 'some' || serving?.actions)) return NO_ACTIONS;
+  return phase === 'ready' && signaling === 'connected' && state === 'starting'
+    ? 'The actions do not load.'
+    : null;
+}
