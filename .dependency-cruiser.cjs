@@ -32,7 +32,8 @@ const LAYERS = {
   'src/actions': 'common caller executor',
   'src/bindings': 'react',
   'src/check': 'history formats search store traces',
-  'src/cluster': 'net mesh supervisor browser status api topics successors data member seam guests recovery app open',
+  'src/cluster':
+    'net mesh supervisor browser status api topics successors data member seam guests recovery app open',
   'src/cluster/data': 'calls locks reads writes transactions presence',
   'src/cluster/guests': 'network protocol cache client server',
   'src/cluster/guests/server': 'session',
@@ -74,6 +75,7 @@ const LAYERS = {
   'src/testing': 'contract history page conductor playwright simulated',
   'src/tools': 'common drive keep cli',
   'src/tools/cli': 'home',
+  'src/tools/keep': 'page',
   'src/trace': 'events log merging recording story',
 };
 

@@ -7,7 +7,7 @@ import sirv from 'sirv';
 import { buildLibrary } from '../../scripts/package/build-library.mjs';
 import { createSignalingServer } from '../../signaling/index.ts';
 import { systemClock } from '../../src/base/clock.ts';
-import { DeployWatch } from '../../src/tools/keep/deploys.ts';
+import { DeployWatch } from '../../src/tools/keep/page/deploys.ts';
 import { KeptRoom } from '../../src/tools/keep/kept-room.ts';
 import type { RoomLink } from '../../src/tools/keep/links.ts';
 import { pollPage } from '../../src/tools/keep/poll-page.ts';

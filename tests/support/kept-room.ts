@@ -5,8 +5,8 @@ import { setImmediate } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import type { Diagnosis } from '../../src/cluster/index.ts';
 import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
-import type { RoomActions } from '../../src/tools/keep/page-actions.ts';
-import type { PageState } from '../../src/tools/keep/page-agent.ts';
+import type { RoomActions } from '../../src/tools/keep/page/page-actions.ts';
+import type { PageState } from '../../src/tools/keep/page/page-agent.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
 

@@ -7,7 +7,7 @@ import { systemClock } from '../../base/clock.ts';
 import { loadPlaywright } from '../drive/playwright.ts';
 import { RoomBackups } from '../keep/backups.ts';
 import { withTimeout } from '../keep/deadline.ts';
-import { DeployWatch } from '../keep/deploys.ts';
+import { DeployWatch } from '../keep/page/deploys.ts';
 import { KeptBrowser } from '../keep/kept-browser.ts';
 import { KeptRoom, type KeptRoomDeps } from '../keep/kept-room.ts';
 import { readLinks, type BadLink, type RoomLink } from '../keep/links.ts';

@@ -1,4 +1,4 @@
-import type { DeployWatch, LoadedPage } from './deploys.ts';
+import type { DeployWatch, LoadedPage } from './page/deploys.ts';
 import type { PageTiming } from './poll-page.ts';
 import { causeOf, type KeptState } from './room-state.ts';
 

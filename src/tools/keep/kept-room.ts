@@ -4,7 +4,7 @@ import type { RoomBackups } from './backups.ts';
 import { DeployPlan, type DeployPlanDeps } from './deploy-plan.ts';
 import { ErrorLog } from './error-log.ts';
 import type { RoomLink } from './links.ts';
-import type { OpenRoom } from './page-agent.ts';
+import type { OpenRoom } from './page/page-agent.ts';
 import { lastErrorOf, pollPage } from './poll-page.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../cluster/index.ts';
 import { SILENT_NODE } from '../../cluster/keep.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
-import type { OpenRoom, PageState } from './page-agent.ts';
+import type { OpenRoom, PageState } from './page/page-agent.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 
 export interface PageTiming {

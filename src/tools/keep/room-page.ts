@@ -2,15 +2,15 @@ import type { CDPSession, ConsoleMessage, Page } from 'playwright';
 import type { Consistency } from '../../cluster/index.ts';
 import { KEEPER_HOOK, SEAM, VERSION_KEY } from '../../cluster/keep.ts';
 import { withTimeout } from './deadline.ts';
-import type { CodeFile, LoadedPage, ServedFile } from './deploys.ts';
+import type { CodeFile, LoadedPage, ServedFile } from './page/deploys.ts';
 import type { RoomLink } from './links.ts';
-import { installActionsAgent } from './page-actions.ts';
-import { installAgent, stopOlderLibrary, type AgentOrders, type PageState } from './page-agent.ts';
-import { PageCode } from './page-code.ts';
-import { freeDebugData } from './page-memory.ts';
-import { fakeServiceWorker, muteConsole } from './page-shims.ts';
+import { installActionsAgent } from './page/page-actions.ts';
+import { installAgent, stopOlderLibrary, type AgentOrders, type PageState } from './page/page-agent.ts';
+import { PageCode } from './page/page-code.ts';
+import { freeDebugData } from './page/page-memory.ts';
+import { fakeServiceWorker, muteConsole } from './page/page-shims.ts';
 import { causeOf } from './room-state.ts';
-import { eraseRoom, listRooms } from './stored-rooms.ts';
+import { eraseRoom, listRooms } from './page/stored-rooms.ts';
 
 /** The app's page with one room. Each call has a deadline. */
 export interface RoomPage extends LoadedPage {

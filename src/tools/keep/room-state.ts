@@ -1,7 +1,7 @@
 import type { Advice, Diagnosis, Phase } from '../../cluster/index.ts';
 import { redact } from '../../cluster/keep.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { RoomActions } from './page-actions.ts';
+import type { RoomActions } from './page/page-actions.ts';
 
 /** docs/keepers.md explains each state. Only `ready` is healthy. */
 export interface KeptState {

@@ -1,5 +1,5 @@
 import type { Diagnosis } from '../../cluster/index.ts';
-import type { OpenRoom } from './page-agent.ts';
+import type { OpenRoom } from './page/page-agent.ts';
 import { lastErrorOf, pollPage, type PageTiming } from './poll-page.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';

@@ -4,7 +4,7 @@ import {
   digestsOf,
   type CodeFile,
   type ServedFile,
-} from '../../../../src/tools/keep/deploys.ts';
+} from '../../../../src/tools/keep/page/deploys.ts';
 
 const fileOf = (kind: CodeFile['kind'], text: string): CodeFile => ({
   url: `https://app.test/${kind}?token=secret`,

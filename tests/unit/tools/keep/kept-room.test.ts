@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SILENT_NODE } from '../../../../src/cluster/keep.ts';
 import { KeptRoom } from '../../../../src/tools/keep/kept-room.ts';
-import type { PageState } from '../../../../src/tools/keep/page-agent.ts';
+import type { PageState } from '../../../../src/tools/keep/page/page-agent.ts';
 import type { RoomPage } from '../../../../src/tools/keep/room-page.ts';
 import { keptRoomRig, LINK, openRoom, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { KEEPER_HOOK, type KeeperHook } from '../../../../src/cluster/keep.ts';
-import { installAgent, stopOlderLibrary } from '../../../../src/tools/keep/page-agent.ts';
+import { installAgent, stopOlderLibrary } from '../../../../src/tools/keep/page/page-agent.ts';
 import { OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 const origin = 'https://app.test';

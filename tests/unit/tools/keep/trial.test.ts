@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { KeptRoom } from '../../../../src/tools/keep/kept-room.ts';
-import type { PageState } from '../../../../src/tools/keep/page-agent.ts';
+import type { PageState } from '../../../../src/tools/keep/page/page-agent.ts';
 import { TrialSlots } from '../../../../src/tools/keep/trial.ts';
 import { fakePage, keptRoomRig, LINK, openRoom } from '../../../support/kept-room.ts';
 

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import { deriveKeys, lastSuccessor, type CatalogEntry } from '../../cluster/keep.ts';
+import { deriveKeys, lastSuccessor, type CatalogEntry } from '../../../cluster/keep.ts';
 
 // The hook of release 0.5.0 can neither list nor delete rooms. For such a page, the command uses that release's storage itself.
 

@@ -1,5 +1,5 @@
-import type { Diagnosis } from '../../cluster/index.ts';
-import type { MemberSeam } from '../../cluster/keep.ts';
+import type { Diagnosis } from '../../../cluster/index.ts';
+import type { MemberSeam } from '../../../cluster/keep.ts';
 
 /** Whether any tab has ever given the room actions. */
 export type RoomActions = 'unknown' | 'none' | 'some';

@@ -1,5 +1,5 @@
-import type { Cluster, Diagnosis } from '../../cluster/index.ts';
-import type { KeeperHook, RoomOpening } from '../../cluster/keep.ts';
+import type { Cluster, Diagnosis } from '../../../cluster/index.ts';
+import type { KeeperHook, RoomOpening } from '../../../cluster/keep.ts';
 import type { RoomActions } from './page-actions.ts';
 
 export interface AgentOrders {
