@@ -33,3 +33,18 @@ test('a spectator takes over from a player whose tab has crashed, and an unused 
   await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 65_000 });
   await network.verify();
 });
+
+test('a keeper is no spectator', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const options = { app: 'game', codec: 'json', quorum: 'dynamic' } as const;
+  const [host] = await network.openTabs(1, options);
+  const [keeper] = await network.openTabs(1, {
+    ...options,
+    invitation: host.cluster.invitation,
+    keeper: true,
+  });
+  const server = show(keeper, 'Server');
+  show(host, 'Ada');
+  await network.until(() => server.queryByText('Watching: Ada'));
+  await network.verify();
+});

@@ -17,8 +17,9 @@ const COLOURS = ['Red', 'Yellow'];
 export function Room({ name }: { name: string }) {
   const room = useCluster();
   const { message, hasQuorum } = useStatus();
-  // Each open tab has an entry with its name. The entry goes when the tab does.
-  const { entries: people, key: me, loaded: knowsPeople } = usePresence('people', name);
+  // Each open tab has an entry with its name. The entry goes when the tab does. A keeper is no spectator.
+  const ownName = room.self.isKeeper ? undefined : name;
+  const { entries: people, key: me, loaded: knowsPeople } = usePresence('people', ownName);
   // This also shows our own move, before the other tabs have confirmed it.
   // After a reload, it first has this tab's own copy, which is `stale`.
   const { value: game = NEW_GAME, pending, stale } = usePredictedKey('game');

@@ -439,8 +439,13 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * has first reached the cluster, which `ready` waits for.
    */
   now(): number;
-  /** `id` names this browser in this cluster. It survives reloads, and differs between clusters. */
-  readonly self: { readonly id: string };
+  /** Who this tab is in the cluster. */
+  readonly self: {
+    /** Names this browser in this cluster. It survives reloads, and differs between clusters. */
+    readonly id: string;
+    /** `tabraft keep` or the option `keeper` has opened the room in this tab. Such a page should take no person's place. */
+    readonly isKeeper: boolean;
+  };
   /** Makes a guest's link, `#g=…`, with only these rights. Append it to your page's URL. `openGuest` opens it. */
   invite(options: InviteOptions): Promise<string>;
   /** Lists the guests' links that are neither revoked nor expired, oldest first. The member's link is `invitation`. */

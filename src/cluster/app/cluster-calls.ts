@@ -27,7 +27,7 @@ type CallsDeps<V> = MemberTab<AppHandle, NodeConfig, V>;
 
 /** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
 export abstract class ClusterCalls<V> extends EventTarget {
-  readonly self: { readonly id: string };
+  readonly self: T.Cluster['self'];
   readonly [SEAM]: MemberSeam;
   readonly [TAB_PARTS]: MemberParts<V>;
   protected readonly identity: Identity;
@@ -46,7 +46,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#app = setup.app;
     this.#transactions = new Transactions(deps.data);
     this.identity = new Identity(deps, selfId);
-    this.self = Object.freeze({ id: this.identity.id });
+    this.self = Object.freeze({ id: this.identity.id, isKeeper: deps.setup.keeper === true });
     this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
     this.#presences = new Presences({
       data: deps.data,

@@ -51,7 +51,7 @@ export interface GuestSetup<V> extends ReadDeps<V> {
 
 /** `Guest` on top of a stream to a member. */
 export class AppGuest<V> extends EventTarget implements Guest<V> {
-  readonly self: { readonly id: string };
+  readonly self: { readonly id: string; readonly isKeeper: boolean };
   readonly [SEAM]: GuestSeam;
   readonly [TAB_PARTS]: TabParts<GuestData<V>>;
   /** Defined only where the browser has the symbol. */
@@ -87,7 +87,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const { platform, grant, token, secret } = setup;
     const { clock } = platform;
     const tab = platform.createSecret();
-    this.self = Object.freeze({ id: grant.guest });
+    this.self = Object.freeze({ id: grant.guest, isKeeper: false });
     this.#tab = tabOf(grant, tab);
     this.#clock = clock;
     this.#setup = setup;

@@ -151,6 +151,20 @@ describe('while the keeper is down', () => {
 });
 
 it(
+  'self.isKeeper is true from the start, and only in a tab with the option',
+  inTabs(async (tabs) => {
+    const [person] = await tabs.gather('a');
+    const keeper = await tabs.open(tabs.openTab(), true);
+    expect([keeper.cluster.status.phase, keeper.cluster.self.isKeeper]).toEqual(['joining', true]);
+    await keeper.cluster.ready();
+    const second = await tabs.open(tabs.openTab(keeper.tab.browser));
+    const { guest } = await visit(tabs, await person.cluster.invite({ read: [''] }));
+    expect(second.cluster.self).toEqual({ id: keeper.cluster.self.id, isKeeper: false });
+    expect([person.cluster.self.isKeeper, guest.self.isKeeper]).toEqual([false, false]);
+  }),
+);
+
+it(
   'a person who is offline does not blame the keeper',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await tabs.gather('Ka');
