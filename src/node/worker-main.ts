@@ -176,7 +176,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 
   async #tryToStart(options: StartOptions<C>): Promise<StartResult> {
     try {
-      return { outcome: 'started', storage: await this.#start(options) };
+      const storage = await this.#start(options);
+      return { outcome: 'started', storage, isFirstStored: this.#claim?.isFirstStored === true };
     } catch (error) {
       if (error instanceof BackupError) return { outcome: 'bad-backup', reason: error.message };
       if (!(error instanceof StorageError)) throw error;

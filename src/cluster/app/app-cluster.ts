@@ -9,6 +9,7 @@ import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
+import { appMarkOf, LOST_COPY, markCopy, roomMarkOf } from './copy-marks.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
@@ -84,6 +85,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
+  #wasLost = false;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
@@ -139,6 +141,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async #start(): Promise<this> {
     const { platform, app, secret, network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
+    // A browser that has lost its catalog too founds a new room in place of its last one.
+    const markKey = secret === null && this.#tab.bootstrap ? appMarkOf(app) : roomMarkOf(supervisor.keys);
+    const mark = platform.browserStorage.getItem(markKey);
     this.#setup.onCreated?.(this, this.#tab);
     try {
       await this.#tab.start({
@@ -152,6 +157,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
       // A member that was removed earlier is being replaced.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
+      this.#wasLost = mark === 'lost' || (mark !== null && supervisor.run?.isFirstStored === true);
+      if (this.#wasLost) {
+        if (this.#status.phase !== 'ready') platform.browserStorage.setItem(markKey, 'lost');
+        onNotice({ level: 'warning', text: LOST_COPY });
+      }
       // The node's first report may still be in flight. Without it, the status would name no members.
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       new TabRoom(platform, app).onOpened(supervisor.keys, secret);
@@ -176,7 +186,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   async diagnose(): Promise<Diagnosis> {
-    return diagnose(this.#tab.supervisor.run, this.#setup, () => ({
+    return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasLost, () => ({
       ...this.#status,
       actions: this.actionsReport.diagnose(),
       guests: this.guestServer.diagnose(),
@@ -406,6 +416,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   #setStatus(status: ClusterStatus): void {
     if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
+      const { platform, app } = this.#setup;
+      const { keys, isClosed } = this.#tab.supervisor;
+      if (status.phase === 'ready' && !isClosed) markCopy(platform.browserStorage, app, keys, true);
       this.#status = status;
       this.dispatchEvent(Object.assign(new Event('change'), { status }));
     }

@@ -4,6 +4,7 @@ import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.
 import { selfKeyOf } from '../member/identity.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { Platform } from '../supervisor/platform.ts';
+import { markCopy } from './copy-marks.ts';
 
 const UNKNOWN_ROOM =
   'This browser does not have this room. Ask somebody who has it for its link, and open that.';
@@ -43,10 +44,11 @@ export class TabRoom {
   }
 
   /** The browser has left or deleted the room. */
-  forget({ secret, roomId }: ClusterKeys): void {
-    const { tabStorage } = this.platform;
-    forgetTakenLink(tabStorage, secret);
-    if (tabStorage.getItem(this.#key) === roomId) tabStorage.removeItem(this.#key);
+  forget(keys: ClusterKeys): void {
+    const { tabStorage, browserStorage } = this.platform;
+    markCopy(browserStorage, this.app, keys, false);
+    forgetTakenLink(tabStorage, keys.secret);
+    if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }
 
   /** An id is so short that a link can be made to match it. Then neither room counts. */

@@ -58,6 +58,8 @@ export interface StorageDiagnosis {
   readonly quotaBytes: number | null;
   /** The browser keeps the site's data when space gets short. */
   readonly isPersistent: boolean | null;
+  /** When this tab opened the room, the browser had lost the copy that it once had. */
+  readonly wasLost: boolean;
 }
 
 /** The actions, as this tab's copy has them. */
@@ -93,6 +95,7 @@ export const SILENT_NODE = 'The node did not answer. Its figures are from its la
 export async function diagnose(
   run: NodeHandle | null,
   { platform, config }: { readonly platform: Platform; readonly config: NodeConfig },
+  wasLost: boolean,
   statusOf: () => ClusterStatus & Pick<Diagnosis, 'actions' | 'guests'>,
 ): Promise<Diagnosis> {
   const [isFresh, site] = await Promise.all([
@@ -131,6 +134,7 @@ export async function diagnose(
       usageBytes: site?.usage ?? null,
       quotaBytes: site?.quota ?? null,
       isPersistent: site?.isPersistent ?? null,
+      wasLost,
     },
     gaps,
   };

@@ -146,6 +146,8 @@ export class NodeHandle<
   memberId: string | null = null;
   /** Where the member is stored. Null: its node has not started. */
   storageKind: NodeConfig['storage']['kind'] | null = null;
+  /** As in `StartResult`. */
+  isFirstStored = false;
   readonly #api: Remote<NodeApi<S, C>>;
   readonly #links: MessagePort;
   readonly #reports: MessagePort;
@@ -243,6 +245,7 @@ export class NodeHandle<
     ]);
     if (started.outcome === 'started') {
       this.storageKind = started.storage;
+      this.isFirstStored = started.isFirstStored === true;
       return memberId;
     }
     this.hasBadBackup = started.outcome === 'bad-backup';

@@ -66,8 +66,8 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
 }
 
 export type StartResult =
-  /** `storage`: where the member is stored, which may differ from the configuration. */
-  | { readonly outcome: 'started'; readonly storage: StorageKind }
+  /** `storage`: where the member is stored, which may differ from the configuration. `isFirstStored`: the browser had no member of the cluster. */
+  | { readonly outcome: 'started'; readonly storage: StorageKind; readonly isFirstStored?: boolean }
   /** The node cannot run. `reason` is shown to the user. */
   | {
       readonly outcome: 'stopped';

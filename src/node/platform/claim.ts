@@ -7,6 +7,8 @@ import type { WorkerPlatform } from './platform.ts';
 export interface MemberClaim {
   readonly memberId: MemberId;
   readonly isNew: boolean;
+  /** The member is new, and the browser has no other. */
+  readonly isFirstStored?: boolean;
   release(): void;
 }
 
@@ -79,5 +81,5 @@ export async function claimMember(
   const memberId = platform.createId() as MemberId;
   const release = await acquire(memberId, 0);
   if (release === null) throw new Error('A lock with a random name is taken: this should be impossible.');
-  return { memberId, isNew: true, release };
+  return { memberId, isNew: true, isFirstStored: stored.length === 0, release };
 }

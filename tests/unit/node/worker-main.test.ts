@@ -116,7 +116,7 @@ describe('a worker', () => {
     const rig = new Rig();
     expect(rig.main.status()).toBeNull();
     expect(() => rig.main.node).toThrow('still starting');
-    expect(await rig.start()).toEqual({ outcome: 'started', storage: 'opfs' });
+    expect(await rig.start()).toEqual({ outcome: 'started', storage: 'opfs', isFirstStored: true });
     expect(rig.parts).toMatchObject({ clusterId: 'c', memberId: id('A'), isFounder: false });
     await expect(rig.start()).rejects.toThrow('each once');
   });
