@@ -75,7 +75,7 @@ const LAYERS = {
   'src/testing': 'contract history page conductor playwright simulated',
   'src/tools': 'common drive keep cli',
   'src/tools/cli': 'home',
-  'src/tools/keep': 'page',
+  'src/tools/keep': 'browser page',
   'src/trace': 'events log merging recording story',
 };
 

@@ -92,10 +92,14 @@ function keep(browser: BrowserContext, link: RoomLink) {
   const room = new KeptRoom({
     ...TIMING,
     link,
-    backups: { isDue: () => Promise.resolve(false), add: () => Promise.reject(new Error('None is due.')) },
+    backups: {
+      newest: () => Promise.resolve(null),
+      isDue: () => Promise.resolve(false),
+      add: () => Promise.reject(new Error('None is due.')),
+    },
     deploys: new DeployWatch(),
     newPage: () => newPage(browser),
-    isDiskFull: () => false,
+    diskSpace: () => 'enough',
     onChange: ({ state, message }) => lines.push(`${state}: ${message ?? ''}`),
     onError: () => undefined,
   });

@@ -43,7 +43,14 @@ export function openRoom(changes: object = {}, roomActions: RoomActions = 'none'
   return {
     kind: 'open',
     roomActions,
-    diagnosis: { ...status, actions: null, gaps: [], links: [], ...changes } as unknown as Diagnosis,
+    diagnosis: {
+      ...status,
+      actions: null,
+      gaps: [],
+      links: [],
+      storage: {},
+      ...changes,
+    } as unknown as Diagnosis,
   };
 }
 
@@ -77,11 +84,15 @@ export function keptRoomRig() {
     clock,
     timeoutMs: 5000,
     deployEveryMs: 10_000,
-    backups: { isDue: vi.fn().mockResolvedValue(false), add: vi.fn().mockResolvedValue(undefined) },
+    backups: {
+      isDue: vi.fn().mockResolvedValue(false),
+      add: vi.fn().mockResolvedValue(undefined),
+      newest: vi.fn().mockResolvedValue(null),
+    },
     deploys: { findNewCode: vi.fn<KeptRoomDeps['deploys']['findNewCode']>().mockResolvedValue([]) },
     newPage: vi.fn<KeptRoomDeps['newPage']>().mockResolvedValue(page),
     onError: (message) => void errors.push(message),
-    isDiskFull: vi.fn(() => false),
+    diskSpace: vi.fn<KeptRoomDeps['diskSpace']>(() => 'enough'),
     onChange: ({ state, message }) => void lines.push(message === null ? state : `${state}: ${message}`),
   } satisfies KeptRoomDeps;
   const pass = async (ms: number): Promise<void> => {

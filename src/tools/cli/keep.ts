@@ -1,26 +1,23 @@
-import { existsSync, statfsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, readFile, stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
-import { findHeadlessShell } from '../common/system-browsers.mjs';
 import { systemClock } from '../../base/clock.ts';
-import { loadPlaywright } from '../drive/playwright.ts';
 import { RoomBackups } from '../keep/backups.ts';
 import { withTimeout } from '../keep/deadline.ts';
 import { DeployWatch } from '../keep/page/deploys.ts';
+import { diskSpaceAt } from '../keep/disk-space.ts';
+import { findInstallation, NO_INIT } from '../keep/browser/installation.ts';
 import { KeptBrowser } from '../keep/kept-browser.ts';
 import { KeptRoom, type KeptRoomDeps } from '../keep/kept-room.ts';
 import { readLinks, type BadLink, type RoomLink } from '../keep/links.ts';
 import { askHolder, lockProfile } from '../keep/profile-lock.ts';
 import { causeOf, formatReport, type KeptReport, type KeptState } from '../keep/room-state.ts';
 import { releaseRoom, restoreRoom } from '../keep/room-tasks.ts';
-import { HOME } from './home/checkout.ts';
 import { KEEP_HELP, parseKeepCommand, type KeepOptions } from './keep-options.ts';
 import { exitStatusOf } from './usage.ts';
 
 // The command works in the profile's folder, because the path of a socket may have only about 100 bytes.
 
-const LEAST_FREE_BYTES = 64e6;
 const STOP_TIMEOUT_MS = 5000;
 
 /** The last report for each line of the file. */
@@ -48,7 +45,7 @@ async function checkHealth(profile: string, json: boolean): Promise<number> {
 async function run(options: KeepOptions): Promise<void> {
   const { profile, task } = options;
   const links = await loadLinks(options);
-  const browser = await findBrowser(options);
+  const browser = findBrowser(options);
   // The browser inherits the mask, so its files are private too.
   process.umask(0o077);
   await mkdir(profile, { recursive: true }).catch(failOf('--profile'));
@@ -120,15 +117,14 @@ async function loadLinks({ links: file, json }: KeepOptions): Promise<RoomLink[]
   return links;
 }
 
-async function findBrowser({ profile, timeoutMs }: KeepOptions): Promise<KeptBrowser> {
+function findBrowser({ profile, timeoutMs }: KeepOptions): KeptBrowser {
   // With these, Playwright would print links and backups.
   delete process.env['DEBUG'];
   delete process.env['PWDEBUG'];
-  const { chromium } = loadPlaywright();
-  // The headless shell is the same Chromium without its windows, and needs a third less memory.
-  const executablePath = resolve(findHeadlessShell() ?? (await HOME.browser()));
+  const { chromium, executablePath } = findInstallation();
   const hasSandbox = process.getuid?.() !== 0;
   if (!hasSandbox) console.error('Chromium runs without its sandbox, because this user is root.');
+  if (process.pid === 1) console.error(NO_INIT);
   return new KeptBrowser({ chromium, executablePath, profile, hasSandbox, timeoutMs });
 }
 
@@ -141,10 +137,7 @@ function depsOf(link: RoomLink, browser: KeptBrowser, options: KeepOptions): Kep
     backups: new RoomBackups(options.backups, link.id),
     deploys: new DeployWatch(),
     newPage: () => browser.newPage(new URL(link.url).origin),
-    isDiskFull: () => {
-      const { bavail, bsize } = statfsSync('.');
-      return bavail * bsize < LEAST_FREE_BYTES;
-    },
+    diskSpace: () => diskSpaceAt('.'),
     onChange: (state) => report(link, state, options.json),
     onError: (message) =>
       print(

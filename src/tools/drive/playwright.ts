@@ -17,7 +17,7 @@ const PACKAGES = [
 /** Playwright 1.60 added `noDefaults`, with which hidden tabs stay hidden. */
 const LEAST_MINOR = 60;
 
-const MISSING = `Playwright is not installed. Real tabs need it and a Chromium:
+const INSTALL = `Real tabs need it and a Chromium:
   npm install --save-dev @playwright/test
   npx playwright install chromium
 The second command is not needed if the system has Chrome or Chromium, or if CHROMIUM_PATH names one.`;
@@ -26,8 +26,9 @@ The second command is not needed if the system has Chrome or Chromium, or if CHR
  * Loads the user's Playwright, which the package does not install. Throws an error that says what to install.
  *
  * It also looks in the current directory, because `npx` may run the package from its cache, outside the user's project.
+ * `install` tells a user without Playwright what to do.
  */
-export function loadPlaywright(): Playwright {
+export function loadPlaywright(install = INSTALL): Playwright {
   for (const from of [import.meta.url, resolve('package.json')]) {
     const require = createRequire(from);
     const found = PACKAGES.find(({ name }) => isInstalled(name, require));
@@ -36,7 +37,7 @@ export function loadPlaywright(): Playwright {
     const { chromium, errors } = require(found.name) as typeof PlaywrightApi;
     return { chromium, errors, installBrowser: `npx ${found.bin} install chromium` };
   }
-  throw new Error(MISSING);
+  throw new Error(`Playwright is not installed. ${install}`);
 }
 
 function expectRecent(name: string, require: NodeJS.Require): void {
@@ -46,7 +47,7 @@ function expectRecent(name: string, require: NodeJS.Require): void {
   // `@playwright/test` brings `playwright` with it, so the user may have installed either.
   const own = name === 'playwright' && isInstalled('@playwright/test', require) ? '@playwright/test' : name;
   throw new Error(`Real tabs need Playwright 1.${LEAST_MINOR} or newer. This is ${version}:
-  npm install --save-dev ${own}@latest`);
+  npm install ${own}@latest`);
 }
 
 function isInstalled(name: string, require: NodeJS.Require): boolean {

@@ -43,6 +43,12 @@ export class RoomBackups {
     for (const surplus of older.slice(count - 1)) await rm(join(folder, surplus), { force: true });
   }
 
+  /** The path of the room's newest backup. Null: it has none. */
+  async newest(): Promise<string | null> {
+    const [name] = await this.#names();
+    return name === undefined ? null : join(this.policy.folder, name);
+  }
+
   #stemAt(time: number): string {
     return `${this.room}-${new Date(time).toISOString().replaceAll(/[-:.]/g, '')}`;
   }

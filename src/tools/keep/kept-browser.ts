@@ -1,16 +1,18 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrowserContext, BrowserType, CDPSession } from 'playwright';
-import { BROWSER_ARGS } from '../common/system-browsers.mjs';
+import { systemClock } from '../../base/clock.ts';
 import { SANDBOX_FAILURE } from '../drive/browser-process.ts';
 import { killTreeOf } from '../drive/process-tree.ts';
+import { defaultFlagsOf, keepersFlags } from './browser/browser-flags.ts';
 import { withTimeout } from './deadline.ts';
+import { endFormerBrowser } from './browser/former-browser.ts';
+import { NO_SANDBOX } from './browser/installation.ts';
 import { ChromiumPage, type RoomPage } from './room-page.ts';
 import { causeOf } from './room-state.ts';
 
 export interface KeptBrowserSetup {
-  readonly chromium: Pick<BrowserType, 'launchPersistentContext'>;
+  readonly chromium: Pick<BrowserType, 'launch' | 'launchPersistentContext'>;
   readonly executablePath: string;
   /** An absolute path. The caller holds its lock. */
   readonly profile: string;
@@ -26,9 +28,6 @@ interface Running {
 
 const START_TIMEOUT_MS = 60_000;
 const CLOSE_TIMEOUT_MS = 10_000;
-const POLL_MS = 100;
-const NO_SANDBOX =
-  'Chromium’s sandbox cannot start on this system. Allow user namespaces, or install the system’s Chromium with its sandbox (Debian: chromium-sandbox), and set CHROMIUM_PATH to it.';
 
 /**
  * The one Chromium of all rooms. It starts when a page is needed, and again after it has ended. Playwright talks to it
@@ -36,6 +35,7 @@ const NO_SANDBOX =
  */
 export class KeptBrowser {
   #running: Promise<Running> | null = null;
+  #flags: string[] | null = null;
   #isClosed = false;
 
   constructor(private readonly setup: KeptBrowserSetup) {}
@@ -68,41 +68,54 @@ export class KeptBrowser {
   }
 
   async #launch(): Promise<Running> {
-    const { chromium, executablePath, profile, hasSandbox } = this.setup;
-    const folder = join(profile, 'browser');
-    const pidFile = join(profile, 'browser.pid');
-    await endFormerBrowser(pidFile, folder);
-    const context = await chromium.launchPersistentContext(folder, {
-      executablePath,
-      args: [...BROWSER_ARGS],
-      chromiumSandbox: hasSandbox,
-      timeout: START_TIMEOUT_MS,
-      // The command closes its rooms first.
-      handleSIGINT: false,
-      handleSIGTERM: false,
-      handleSIGHUP: false,
-      // A service worker would serve the old app after a deploy.
-      serviceWorkers: 'block',
-      acceptDownloads: false,
-      reducedMotion: 'reduce',
+    const folder = join(this.setup.profile, 'browser');
+    const pidFile = join(this.setup.profile, 'browser.pid');
+    await endFormerBrowser(pidFile, folder, systemClock);
+    const context = await this.#openContext(folder);
+    let state = 'starting' as 'starting' | 'running' | 'ended';
+    // No `await` may come before this, or the event could be missed. A failed start is forgotten by `newPage`.
+    context.once('close', () => {
+      if (state === 'running') this.#running = null;
+      state = 'ended';
     });
     try {
       const session = await withTimeout('browser', START_TIMEOUT_MS, prepare(context));
       const pid = await withTimeout('browser', START_TIMEOUT_MS, pidOf(session));
       await writeFile(pidFile, String(pid));
-      let hasEnded = false;
-      context.once('close', () => {
-        hasEnded = true;
-        this.#running = null;
-      });
+      if (state === 'ended') throw new Error('It has ended at once.');
+      state = 'running';
       const kill = (): void => {
-        if (!hasEnded) killTreeOf(pid);
+        if (state === 'running') killTreeOf(pid);
       };
       return { context, session, kill };
     } catch (error) {
       await context.close();
       throw error;
     }
+  }
+
+  async #openContext(folder: string): Promise<BrowserContext> {
+    const { chromium, executablePath, hasSandbox } = this.setup;
+    const options = {
+      executablePath,
+      chromiumSandbox: hasSandbox,
+      timeout: START_TIMEOUT_MS,
+      // The command closes its rooms first.
+      handleSIGINT: false,
+      handleSIGTERM: false,
+      handleSIGHUP: false,
+    };
+    this.#flags ??= keepersFlags(
+      await withTimeout('browser', START_TIMEOUT_MS, defaultFlagsOf(chromium, options)),
+    );
+    return chromium.launchPersistentContext(folder, {
+      ...options,
+      args: this.#flags,
+      // A service worker would serve the old app after a deploy.
+      serviceWorkers: 'block',
+      acceptDownloads: false,
+      reducedMotion: 'reduce',
+    });
   }
 }
 
@@ -119,22 +132,6 @@ async function pidOf(session: CDPSession): Promise<number> {
   const main = processes.processInfo.find(({ type }) => type === 'browser');
   if (main === undefined) throw new Error('It does not name its process.');
   return main.id;
-}
-
-/**
- * The browser of a killed command may still be closing, or hang. The headless shell would start beside it on the same
- * profile. The command line shows that the id is still that browser's. Only Linux has it in a file.
- */
-async function endFormerBrowser(pidFile: string, folder: string): Promise<void> {
-  const textOf = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
-  const pid = Number(await textOf(pidFile));
-  const isRunning = async (): Promise<boolean> =>
-    (await textOf(`/proc/${pid}/cmdline`)).includes(`--user-data-dir=${folder}`);
-  for (let waitedMs = 0; await isRunning(); waitedMs += POLL_MS) {
-    if (waitedMs > START_TIMEOUT_MS) throw new Error(`Process ${pid} still uses the profile.`);
-    if (waitedMs > CLOSE_TIMEOUT_MS) killTreeOf(pid);
-    await sleep(POLL_MS);
-  }
 }
 
 /** Playwright's error has the browser's output, whose last line says more than the error's first. */

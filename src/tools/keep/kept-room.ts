@@ -2,9 +2,11 @@ import { sleep } from '../../base/clock.ts';
 import type { Diagnosis } from '../../cluster/index.ts';
 import type { RoomBackups } from './backups.ts';
 import { DeployPlan, type DeployPlanDeps } from './deploy-plan.ts';
+import { withDiskSpace, type DiskSpace } from './disk-space.ts';
 import { ErrorLog } from './error-log.ts';
 import type { RoomLink } from './links.ts';
 import type { OpenRoom } from './page/page-agent.ts';
+import { withLostCopy } from './lost-copy.ts';
 import { lastErrorOf, pollPage } from './poll-page.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
@@ -12,9 +14,9 @@ import { provePage, TrialSlots } from './trial.ts';
 
 export interface KeptRoomDeps extends DeployPlanDeps {
   readonly link: RoomLink;
-  readonly backups: Pick<RoomBackups, 'isDue' | 'add'>;
+  readonly backups: Pick<RoomBackups, 'isDue' | 'add' | 'newest'>;
   newPage(): Promise<RoomPage>;
-  isDiskFull(): boolean;
+  diskSpace(): DiskSpace;
   onChange(state: KeptState): void;
   /** Gets the errors of the app, its actions and its timers, at a bounded rate and fit for the log. */
   onError(message: string): void;
@@ -26,7 +28,6 @@ const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 30_000;
 const BACKUP_RETRY_MS = 60_000;
 const STARTING: KeptState = { state: 'starting', message: null };
-const DISK_FULL: KeptState = { state: 'disk-full', message: 'The profile’s disk is full, or nearly so.' };
 /** All rooms of the process share one browser. */
 const SHARED_SLOTS = new TrialSlots();
 
@@ -152,7 +153,8 @@ export class KeptRoom {
         if (!this.#hasFailed) this.#report(STARTING);
         continue;
       }
-      const state = this.#stateOf(page, pageState, clock.now() - since);
+      const seen = this.#stateOf(page, pageState, clock.now() - since);
+      const state = await withLostCopy(seen, pageState.diagnosis, this.deps.backups);
       if (state.state === 'failed') throw new Error(state.message ?? 'The room has stopped.');
       this.#hasFailed = false;
       if (clock.now() - since >= LAST_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
@@ -209,8 +211,7 @@ export class KeptRoom {
   }
 
   #report(seen: KeptState): void {
-    // A browser on a full disk fails in many ways, and few of them name the cause.
-    const { state, message: text } = this.deps.isDiskFull() ? DISK_FULL : seen;
+    const { state, message: text } = withDiskSpace(seen, this.deps.diskSpace());
     const message = text && withoutSecrets(text, this.deps.link.secret);
     if (this.#isStopped || (state === this.#state?.state && message === this.#state.message)) return;
     this.#state = { state, message };

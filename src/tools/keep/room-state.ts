@@ -13,6 +13,8 @@ export interface KeptState {
     | 'bad-deploy'
     | 'forked'
     | 'offline'
+    | 'lost'
+    | 'disk-low'
     | 'disk-full'
     | 'no-backup'
     | 'failed'

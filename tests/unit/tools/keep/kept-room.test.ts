@@ -137,7 +137,7 @@ test('a crash during a backup is a failure of the page', async () => {
 
 test('a full disk is named in place of the failure that it causes', async () => {
   const { deps, page, lines, pass } = start();
-  deps.isDiskFull.mockReturnValueOnce(true);
+  deps.diskSpace.mockReturnValueOnce('full');
   page.look.mockRejectedValueOnce(new Error('crashed'));
   await pass(500);
   expect(lines).toEqual(['starting', expect.stringMatching(/^disk-full/), 'ready']);

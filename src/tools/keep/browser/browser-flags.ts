@@ -1,0 +1,37 @@
+import type { BrowserType } from 'playwright';
+import { BROWSER_ARGS } from '../../common/system-browsers.mjs';
+
+/**
+ * Chromium evicts sites, also those with durable storage, when less than 2 GB or 10 % of the disk is free, or when they
+ * use over 80 % of it. These settings turn both rules off.
+ */
+const NO_EVICTION = '--enable-features=StorageQuotaSettings:ShouldRemainAvailableBytes/0/PoolSizeRatio/1';
+
+const FEATURE_FLAGS = ['--enable-features=', '--disable-features='];
+
+/** Chromium uses only the last of each list of features. So the keeper's lists include those that come before them. */
+export function keepersFlags(earlier: readonly string[]): string[] {
+  const own = [...BROWSER_ARGS, NO_EVICTION];
+  const lists = FEATURE_FLAGS.map((flag) => {
+    const features = [...earlier, ...own]
+      .filter((arg) => arg.startsWith(flag))
+      .flatMap((arg) => arg.slice(flag.length).split(','));
+    return flag + [...new Set(features)].filter((feature) => feature !== '').join(',');
+  });
+  return [...own.filter((arg) => !FEATURE_FLAGS.some((flag) => arg.startsWith(flag))), ...lists];
+}
+
+/** The flags that Playwright and the system's start script pass. Only a browser can tell them, so one starts without a page. */
+export async function defaultFlagsOf(
+  chromium: Pick<BrowserType, 'launch'>,
+  options: Parameters<BrowserType['launch']>[0],
+): Promise<string[]> {
+  // Without this flag, the browser does not tell its command line.
+  const browser = await chromium.launch({ ...options, args: ['--enable-automation'] });
+  try {
+    const session = await browser.newBrowserCDPSession();
+    return (await session.send('Browser.getBrowserCommandLine')).arguments;
+  } finally {
+    await browser.close();
+  }
+}

@@ -1,0 +1,31 @@
+import { resolve } from 'node:path';
+import { findChromium, findHeadlessShell } from '../../common/system-browsers.mjs';
+import { loadPlaywright, type Playwright } from '../../drive/playwright.ts';
+
+// What the keeper needs on its machine, and what it says if something is missing. The manual has the same steps.
+
+const SEE_MANUAL = 'See docs/keeper-install.md in the package.';
+
+/** An ordinary dependency survives `npm ci`, also with `--omit=dev`. */
+const INSTALL_PLAYWRIGHT = `The keeper needs it in your project:
+  npm install playwright-core
+${SEE_MANUAL}`;
+
+const DEBIAN_PACKAGES = 'chromium-headless-shell chromium-sandbox';
+
+const NO_BROWSER = `No browser found. Install Google Chrome or Chromium (Debian: apt-get install ${DEBIAN_PACKAGES}), or set CHROMIUM_PATH to one.
+${SEE_MANUAL}`;
+
+export const NO_SANDBOX = `Chromium’s sandbox cannot start. Debian: install ${DEBIAN_PACKAGES}. Ubuntu: install Google Chrome, and set CHROMIUM_PATH to it. Docker: pass a seccomp profile that allows user namespaces. ${SEE_MANUAL}`;
+
+/** Orphans become children of process 1, and Node cannot wait for a child that it has not started. */
+export const NO_INIT = `The keeper is process 1, so the processes of an ended browser stay as zombies. Start it with an init, such as tini. ${SEE_MANUAL}`;
+
+/** Throws an error that says what to install. */
+export function findInstallation(): Pick<Playwright, 'chromium'> & { readonly executablePath: string } {
+  const { chromium } = loadPlaywright(INSTALL_PLAYWRIGHT);
+  // The headless shell is the same Chromium without its windows, and needs a third less memory.
+  const found = findHeadlessShell() ?? findChromium(chromium.executablePath());
+  if (found === undefined) throw new Error(NO_BROWSER);
+  return { chromium, executablePath: resolve(found) };
+}
