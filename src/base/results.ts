@@ -22,5 +22,6 @@ export type Consistency = 'linearizable' | 'local';
 export const OUT_OF_TOUCH: Failure = {
   outcome: 'failed',
   code: 'session-expired',
-  reason: 'This tab has lost the lock: it was not in touch with the cluster for too long.',
+  reason:
+    'This tab has lost the lock: it was not in touch with the cluster for too long, or its device has slept or changed its date.',
 };

@@ -15,7 +15,7 @@ import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
 import { forkSourcesOf } from '../recovery/fork-sources.ts';
 import { dropsWritesOf, joinOtherSide } from '../recovery/join-other-side.ts';
-import { DISMISS, RecoveryCalls } from '../recovery/recovery-calls.ts';
+import { RecoveryCalls, type CallName } from '../recovery/recovery-calls.ts';
 import type { RecoveryDeps } from '../recovery/recovery-deps.ts';
 import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
 import { choiceOf, startAnew } from '../recovery/start-anew.ts';
@@ -206,24 +206,23 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
-    await this.#recover(`startAnew ${choice}`, (deps) => startAnew(deps, choice));
+    await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
   }
 
   async joinOtherSide(options?: JoinOptions): Promise<void> {
     const dropsWrites = dropsWritesOf(options);
-    const name = `joinOtherSide ${dropsWrites}`;
+    const name = dropsWrites ? 'drop-writes' : 'join-other-side';
     // The side that the tab has just left may still be open, and the second click must not take it back there.
-    const isAdvised = this.#status.advice === (dropsWrites ? 'drop-writes' : 'join-other-side');
-    if (isAdvised || !this.#recovery.isDoubleClick(name))
+    if (this.#status.advice === name || !this.#recovery.isDoubleClick(name))
       await this.#recover(name, (deps) => joinOtherSide(deps, dropsWrites));
   }
 
   async dismissFork(): Promise<void> {
-    await this.#recover(DISMISS, dismissFork);
+    await this.#recover('dismiss-fork', dismissFork);
   }
 
-  #recover(name: string, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
-    return this.#recovery.run(name, this.#status.advice, () => this.#attempt(operation));
+  #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
+    return this.#recovery.run(name, this.#status.advice === name, () => this.#attempt(operation));
   }
 
   async #attempt(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
@@ -405,7 +404,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       outdated: this.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });
-    return { ...status, advice: this.#recovery.filter(status.advice) };
+    return { ...status, ...this.#recovery.filter(status) };
   }
 
   #waitMessage(): string | null {

@@ -7,6 +7,8 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 
 /** How long to look for a leader of the successor, besides the time for an election. */
 const SEARCH_MS = 12_000;
+/** While a page is being connected or has a leader, the search goes on. It ends after this time without data. */
+const SLOW_SEARCH_MS = 120_000;
 const POLL_MS = 100;
 /** The successor may have a successor of its own. */
 const MAX_GENERATIONS = 8;
@@ -59,7 +61,10 @@ async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<b
   const hasOpenSuccessor = (): boolean =>
     nextAfter(deps, run.survivors?.forks.otherSide?.cluster ?? null) !== undefined;
   const { clock } = tab.setup.platform;
+  const awaitsServer = (): boolean =>
+    own.signaling.state === 'connected' && run.signaling.state !== 'connected';
   let ledAt = clock.now();
+  let hopedAt = ledAt;
   while (own.isRunning && run.stoppedReason === null) {
     const { status } = run;
     const timeoutMs = electionTimeoutOf(status);
@@ -68,7 +73,9 @@ async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<b
       const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
       if ((await run.operations.call(read, timeoutMs)).outcome === 'ok') return true;
       ledAt = clock.now();
-    } else if (hasOpenSuccessor() || clock.now() - ledAt > SEARCH_MS + 3 * timeoutMs) break;
+    } else if (hasOpenSuccessor() || clock.now() - ledAt > SLOW_SEARCH_MS) break;
+    else if (run.mayFindLeader || awaitsServer()) hopedAt = clock.now();
+    else if (clock.now() - Math.max(ledAt, hopedAt) > SEARCH_MS + 3 * timeoutMs) break;
     await sleep(clock, POLL_MS);
   }
   return false;

@@ -9,7 +9,7 @@ import { NO_LINK } from './join-other-side.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
 
 /** How long to look, at most, for a related cluster that has a quorum. */
-const SEARCH_MS = 20_000;
+const SEARCH_MS = 60_000;
 const POLL_MS = 250;
 /** A page has this long to speak, once it is connected. */
 const ANSWER_MS = 1500;
@@ -66,7 +66,7 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
   try {
     let endsAt = rooms.length === 0 ? 0 : deadline;
     while (clock.now() < endsAt && lineage.successor === null) {
-      if (rooms.some(({ isConnecting }) => isConnecting))
+      if (rooms.some((room) => room.isConnecting(['connected', 'connecting'].includes(run.signaling.state))))
         endsAt = Math.min(clock.now() + ANSWER_MS, deadline);
       await waitWhileRunning(run, POLL_MS);
     }

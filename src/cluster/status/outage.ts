@@ -43,16 +43,13 @@ export interface Surroundings {
 }
 
 export function outageOf(status: NodeStatus, around: Surroundings): Outage {
-  const { signaling, listed, standIns, broken } = around;
+  const { signaling, standIns, broken } = around;
   const { voting } = status;
   const { ballot } = around.newestLog ?? logViewOf(status);
   const copies = [...standIns, ...(voting?.siblings?.closed ?? [])];
   const present = [...heardOf(status), ...copies.filter((id) => !broken.has(id))];
   const { missing, needed } = whoMustReturn(ballot, present);
   const afterReload = [...present, ...copies.filter((id) => broken.get(id) === 'reload')];
-  const mayBeOpen = ({ id }: Voter): boolean =>
-    voting?.left.includes(id) !== true &&
-    (['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null));
   const outage = (cause: Outage['cause']): Outage => ({
     cause,
     missing: missing.map(({ name }) => name),
@@ -62,11 +59,29 @@ export function outageOf(status: NodeStatus, around: Surroundings): Outage {
   if (isElectionOverdue && hearsOfLeader) return outage('leader-unreachable');
   if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
-  const isCutOff = missing.some(mayBeOpen) && othersOf(status).length === 0;
+  const isCutOff = missing.some((voter) => mayBeOpen(voter, status, around)) && othersOf(status).length === 0;
   // The server still lists a keeper that hangs or has lost power. So only a tab without the server suspects its own network.
   if (missing.length > 0 && missing.every(({ isKeeper }) => isKeeper))
     return outage(isCutOff && signaling.state === 'lost' ? 'cut-off' : 'keeper-away');
   return outage(isCutOff ? 'cut-off' : 'others-left');
+}
+
+/** Whether the signaling server lists the voter's page, or cannot tell. */
+function mayBeOpen({ id }: Voter, { voting }: NodeStatus, { signaling, listed }: Surroundings): boolean {
+  if (voting?.left.includes(id) === true) return false;
+  return ['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null);
+}
+
+/** Whether enough of the missing voters may be open, behind a network that keeps them from this tab. */
+export function mayBeSplit(status: NodeStatus, around: Surroundings): boolean {
+  const { missing, needed } = outageOf(status, around);
+  const voters = new Map(
+    (around.newestLog ?? logViewOf(status)).ballot.flat().map((voter) => [voter.name, voter]),
+  );
+  const open = [...voters.values()].filter(
+    (voter) => missing.includes(voter.name) && mayBeOpen(voter, status, around),
+  );
+  return open.length >= needed;
 }
 
 /**

@@ -2,9 +2,10 @@ import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { QuotaState } from '../../node/space/space.ts';
 import type { Advice, Problem } from './advice.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
+import type { ForkKind } from '../supervisor/departure-messages.ts';
 import { describeArrival, type MemberPhase } from '../supervisor/phase.ts';
 import { RELOAD } from '../supervisor/platform.ts';
-import { awaitsSilentSibling, describeOutage, outageOf, type Outage } from './outage.ts';
+import { awaitsSilentSibling, describeOutage, mayBeSplit, outageOf, type Outage } from './outage.ts';
 import type { ForkSources, StatusSources } from './status-sources.ts';
 
 /** Chooses the message and the advice of a member's status. */
@@ -19,18 +20,25 @@ const PERMISSION = {
     'The browser keeps this page from the local network. Allow that in the site’s settings to reach the other tabs.',
 };
 const OUTDATED = 'This page runs an older version of the app, and can run no actions.';
-const FORKED =
-  'A tab has started anew, or a browser was restored or copied, so there are now two versions of the data. Changes in one do not reach the other.';
+const FORK_CAUSES = {
+  'started-anew': 'A tab has started anew',
+  'copied-browser': 'A browser was restored or copied',
+  'restored-backup': 'A backup was restored',
+  unknown: 'A tab has started anew, or a browser was restored or copied',
+} as const satisfies Record<ForkKind, string>;
 const FORK_STEPS = {
-  'join-other-side': 'This tab can join the other version.',
-  'drop-writes': 'This tab can join the other version, but then loses the changes that only this one has.',
+  'join-other-side': 'This tab can join the other version, unless that would lose a change.',
+  'drop-writes': 'This tab can join the other version, but then loses any changes that only this one has.',
   wait: 'The tabs of the other version are asked to join this one.',
   'ask-owner': 'The room’s owner must choose one version, and delete the other.',
-  'dismiss-fork': 'The other version is closed now. If nobody needs it, dismiss this notice.',
+  'dismiss-fork': 'The other version is not in use now. If nobody needs it, dismiss this notice.',
 } as const satisfies Partial<Record<Advice, string>>;
 const STARTED_ANEW = 'Too many tabs have left, and another tab has started anew';
 const REPLACED =
   'Too many tabs have left, and the room was restored from a backup elsewhere. Ask its owner for the new link.';
+const KEEPER_LOST = 'If that storage is lost for good, this tab can start anew.';
+const SPLIT =
+  'This tab cannot reach enough of the other tabs, although they may be open. Check the network connection.';
 const RENEWING =
   'This tab replaces its copy of the data by that of another tab, because a browser was restored or copied.';
 
@@ -81,23 +89,29 @@ export function successorProblem({ move, isSuccessorOlder }: ForkSources): Probl
 }
 
 /** Only one side is told to move. */
-function duringFork({ otherSide, move, isSettled }: StatusSources): Problem {
+function duringFork({ reported, otherSide, move, isSettled }: StatusSources): Problem {
+  const cause = FORK_CAUSES[otherSide?.kind ?? reported ?? 'unknown'];
+  const forked = `${cause}, so there are now two versions of the data. Changes in one do not reach the other.`;
   // A tab that has just started may not have met the other side yet.
-  if (otherSide === null && !isSettled) return wait(FORKED);
+  if (otherSide === null && !isSettled) return wait(forked);
   const whileOpen = otherSide?.prevails === true && move !== null ? move : 'wait';
   const advice =
     otherSide === null ? 'dismiss-fork' : otherSide.kind === 'restored-backup' ? 'ask-owner' : whileOpen;
-  return { message: `${FORKED} ${FORK_STEPS[advice]}`, advice };
+  return { message: `${forked} ${FORK_STEPS[advice]}`, advice };
 }
 
 /** `message` says who is missing. They may only be reloading, so at first the advice is to wait. */
 function withoutMajority(message: string, cause: Outage['cause'], sources: StatusSources): Problem {
-  const { isOutageLong, otherSide, move, isKeeper } = sources;
+  const { status, isOutageLong, otherSide, move, isKeeper } = sources;
   if (otherSide?.kind === 'restored-backup') return { message: REPLACED, advice: 'ask-owner' };
   if (!isOutageLong) return wait(message);
-  // Only the owner knows whether a keeper is lost for good.
-  if (cause === 'keeper-away' && !isKeeper) return { message, advice: 'ask-owner' };
-  if (move === null) return { message, advice: 'start-anew' };
+  // Only the owner knows whether a keeper is lost for good. They then open a new one.
+  const isKeeperAway = cause === 'keeper-away';
+  if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
+  if (move === null) {
+    if (isKeeperAway) return { message: `${message} ${KEEPER_LOST}`, advice: 'start-anew' };
+    return status !== null && mayBeSplit(status, sources) ? follow(SPLIT) : { message, advice: 'start-anew' };
+  }
   return {
     message: `Too many tabs have left, but another version of the room is open. ${FORK_STEPS[move]}`,
     advice: move,
@@ -114,16 +128,18 @@ function whileJoining(sources: StatusSources): Problem {
   if (!isLinked) {
     const search = 'This tab looks for another tab of its cluster. At least one must be open.';
     const lost = lossOf(sources.signaling);
-    if (lost !== null || !sources.isOutageLong) return wait(withReason(search, lost));
+    const isAlone = ['connected', 'none'].includes(sources.signaling.state) && sources.listed.length === 0;
+    if (!isAlone || !sources.isOutageLong) return wait(withReason(search, lost));
     return {
       message: `${search} Ask the room’s owner to open it, or for the new link.`,
       advice: 'ask-owner',
     };
   }
   const outage = status && outageOf(status, sources);
-  // A newcomer leaves it to the members to start anew. A tab that has data may be the only one left.
+  // A newcomer leaves it to the members to start anew. A browser that has data may be the only one left.
   const knowsVoters = outage !== null && outage.missing.length > 0;
-  const mayStartAnew = knowsVoters && (sources.isKeeper || status?.lastIndex !== 0);
+  const mayStartAnew =
+    knowsVoters && (sources.isKeeper || status?.lastIndex !== 0 || sources.standIns.length > 0);
   if (outage?.cause === 'keeper-away' || (outage?.cause === 'others-left' && mayStartAnew))
     return withoutMajority(describeOutage(outage), outage.cause, sources);
   return wait('This tab waits until the others add it. Most of them must be open for that.');

@@ -84,7 +84,7 @@ export class Forks {
     if (status.hasQuorum) lineage.onQuorum();
     for (const member of status.forkedSiblings ?? []) lineage.reportClosedCopy(member);
     const kind = this.#seenFork;
-    if (kind !== null && !(this.#sawFork && lineage.isForked)) lineage.reportFork(kind);
+    if (kind !== null && !(this.#sawFork && lineage.isForked)) this.#report(kind);
     this.#sawFork = kind !== null;
   }
 
@@ -128,6 +128,14 @@ export class Forks {
     this.#cancelOtherOrigin = null;
     this.deps.run.lineage.endFork();
     this.deps.onChange();
+  }
+
+  /** A fork may outlast the week for which a successor calls its predecessor, so each meeting renews that. */
+  #report(kind: ForkKind): void {
+    const { lineage } = this.deps.run;
+    lineage.reportFork(kind);
+    for (const { secret, base } of lineage.predecessors.toReversed())
+      if (this.sides.all.some((side) => side.secret === secret)) lineage.renewPredecessor(secret, base);
   }
 
   /** Two copies are a fork once each has writes of its own. Two clusters are one only while both have a quorum. */

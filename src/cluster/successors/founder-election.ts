@@ -17,8 +17,9 @@ const OWN_COPIES_MS = 120_000;
 /** A tab that does not respond to a survey within this time and so many round trips is left out. */
 const SURVEY_MS = 3000;
 const SURVEY_ROUND_TRIPS = 2;
-/** How long to wait for the successor that another tab is founding, before asking again. */
+/** How long to wait for the successor that another tab is founding, before asking again. Its announcer must connect first. */
 const FOUNDER_MS = 20_000;
+const FOUNDER_ROUND_TRIPS = 20;
 
 type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
@@ -42,6 +43,15 @@ export class FounderElection {
 
   get #now(): number {
     return this.deps.clock.now();
+  }
+
+  /** The slowest link's. The election timeout follows only the voters, and they may all be gone. */
+  get #roundTripMs(): number {
+    return Math.max(0, ...(this.deps.run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
+  }
+
+  #awaitFounder(): void {
+    this.#foundingElsewhereUntil = this.#now + FOUNDER_MS + FOUNDER_ROUND_TRIPS * this.#roundTripMs;
   }
 
   onChange(): void {
@@ -120,7 +130,7 @@ export class FounderElection {
     const responses = await this.#survey(this.deps.mesh.connectedPages());
     if (responses.some(([, { hasQuorum }]) => hasQuorum))
       throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
-    if (responses.some(([, { isAhead }]) => isAhead)) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
+    if (responses.some(([, { isAhead }]) => isAhead)) this.#awaitFounder();
     this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
   }
@@ -132,9 +142,7 @@ export class FounderElection {
     await run.refresh();
     const isDone = (page: string): boolean =>
       this.#responses.has(page) || !mesh.connectedPages().includes(page);
-    // The election timeout follows only the voters, and they may all be gone.
-    const slowestMs = Math.max(0, ...(run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
-    const timeoutMs = Math.min(SURVEY_MS + SURVEY_ROUND_TRIPS * slowestMs, FOUNDER_MS);
+    const timeoutMs = Math.min(SURVEY_MS + SURVEY_ROUND_TRIPS * this.#roundTripMs, FOUNDER_MS);
     await waitWhileRunning(run, timeoutMs, () => asked.every(isDone));
     return [...this.#responses];
   }
@@ -152,7 +160,7 @@ export class FounderElection {
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;
     const isAhead = this.#stage === 'founding' || (this.#stage === 'asking' && mesh.self < page);
-    if (!isAhead) this.#foundingElsewhereUntil = this.#now + FOUNDER_MS;
+    if (!isAhead) this.#awaitFounder();
     await run.refresh();
     const hasQuorum = run.status?.hasQuorum ?? false;
     tell(mesh, page, { type: 'survivor', ...logEndOf(run.status), hasQuorum, isAhead });

@@ -123,10 +123,17 @@ export class Lineage {
     if (news.length > 0) this.#setPredecessors([...known, ...news]);
   }
 
+  /** This cluster calls the tabs of that one for a week from now. */
+  renewPredecessor(secret: string, base: Base | null): void {
+    const others = this.predecessors.filter((each) => each.secret !== secret);
+    // The first cluster stays, because all its descendants meet in its room.
+    const kept = others.length < MAX_PREDECESSORS ? others : others.toSpliced(-2, 1);
+    this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...kept]);
+  }
+
   /** This browser has moved here from the cluster of `secret`. */
   setPredecessor(secret: string, base: Base | null): void {
-    const others = this.predecessors.filter((each) => each.secret !== secret);
-    this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...others]);
+    this.renewPredecessor(secret, base);
     this.#set('predecessor', `${secret} ${this.#now + LIFETIME_MS}`);
   }
 

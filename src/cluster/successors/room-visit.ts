@@ -4,8 +4,11 @@ import type { PageMesh, Platform } from '../supervisor/platform.ts';
 import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
 
-/** A page that gets a goodbye disconnects by itself. A page of an earlier release does not. */
-const HANG_UP_MS = 2000;
+/**
+ * A member that gets a goodbye disconnects by itself. Other visitors and earlier releases do not. The greetings of both
+ * pages must fit into this time on the slowest network.
+ */
+const HANG_UP_MS = 20_000;
 
 const NOTHING = (): void => undefined;
 
@@ -26,7 +29,7 @@ interface RoomVisitor {
 /** Stays in the signaling room of another cluster, without a node. */
 export class RoomVisit {
   #mesh: PageMesh | null = null;
-  #hasServerAnswered = false;
+  #isListed = false;
   #isClosed = false;
 
   constructor(
@@ -37,11 +40,10 @@ export class RoomVisit {
     void deps.platform.deriveKeys(secret, deps.app).then((keys) => this.#open(keys));
   }
 
-  /** The server has not listed the room's pages yet, or one of them is still being connected. */
-  get isConnecting(): boolean {
-    if (this.#mesh === null) return true;
-    const awaitsServer = this.deps.network.signalingUrl !== null && !this.#hasServerAnswered;
-    return awaitsServer || this.#mesh.peers().some(({ state }) => state === 'connecting');
+  /** One of the room's pages is still being connected. `hasServer`: the server can be reached, so its list is awaited too. */
+  isConnecting(hasServer: boolean): boolean {
+    if (this.#mesh === null || (hasServer && !this.#isListed)) return true;
+    return this.#mesh.peers().some(({ state }) => state === 'connecting');
   }
 
   isPresent(page: string): boolean {
@@ -71,7 +73,7 @@ export class RoomVisit {
       WITHOUT_NODE,
       {
         onChange: () => visitor.onChange?.(),
-        onSignaling: ({ state }) => (this.#hasServerAnswered ||= state !== 'connecting'),
+        onSignaling: ({ state }) => (this.#isListed = state === 'connected'),
         onRejected: NOTHING,
         onConnected: greet,
         onGreeted: greet,

@@ -43,6 +43,7 @@ export class Departures {
   readonly #leases: EndedLeases;
   readonly #siblings: Siblings;
   #settledIndex = 0;
+  #roundTripMs = 0;
 
   constructor(private readonly deps: DeparturesDeps) {
     const { platform, core, pinger } = deps;
@@ -60,6 +61,16 @@ export class Departures {
 
   get forkedSiblings(): readonly string[] {
     return this.#siblings.forked;
+  }
+
+  /** A new link to the leader has no ping at first. The last value then stays, because default timeouts follow it. */
+  #measureRoundTrip(): number {
+    const { core, pinger } = this.deps;
+    const { raft } = core;
+    const { leader, id } = raft;
+    const isUnmeasured = leader !== null && leader !== id && pinger.roundTripMs(leader) === null;
+    this.#roundTripMs = Math.max(writeRoundTripMs(raft, pinger), isUnmeasured ? this.#roundTripMs : 0);
+    return this.#roundTripMs;
   }
 
   get #policy(): VotingPolicy {
@@ -122,7 +133,7 @@ export class Departures {
     const { index, configuration } = configurationInForce(raft);
     const isSettled = index <= raft.commitIndex && configuration.outgoing === null;
     const committed = configurationUpTo(raft, raft.commitIndex).configuration;
-    const roundTripMs = writeRoundTripMs(raft, this.deps.pinger);
+    const roundTripMs = this.#measureRoundTrip();
     const keepers = this.keepers.list();
     return {
       policy: this.#policy,

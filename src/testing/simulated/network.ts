@@ -90,9 +90,12 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     try {
       while (tabs.length < countOf('count', count, 1)) {
         const tab = this.openTab();
+        // A reload must not take the tab to a room that another one has founded meanwhile.
+        let own = invitation;
         const open = async (): Promise<void> => {
-          const cluster = await tab.openCluster({ signaling: '/signaling', ...options, invitation });
-          ({ invitation } = cluster);
+          const cluster = await tab.openCluster({ signaling: '/signaling', ...options, invitation: own });
+          own = cluster.invitation;
+          invitation = own;
           Object.assign(tab, { cluster });
         };
         tab.onReload = open;

@@ -33,6 +33,16 @@ describe('stageFork', () => {
     await network.verify();
   });
 
+  test('each tab stays on its side through a reload', async () => {
+    const network = start();
+    const [ada, bob] = await network.openTabs(2, OPTIONS);
+    await network.stageFork(bob);
+    const sides = [ada, bob].map(({ cluster }) => cluster.invitation);
+    await bob.reload();
+    await ada.reload();
+    expect([ada, bob].map(({ cluster }) => cluster.invitation)).toEqual(sides);
+  });
+
   test('a person forks a kept room, and other rooms go on', async () => {
     const network = start();
     const [person] = await network.openTabs(1, OPTIONS);

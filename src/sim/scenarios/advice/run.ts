@@ -7,6 +7,7 @@ import { ADVISED_TROUBLES, Troubles } from './troubles.ts';
 import { HABITS, Users } from './users.ts';
 
 const LIMIT_MS = 3 * 3_600_000;
+const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000, 1500, 3000];
 /** The users of a room need at most so many steps for each open tab, and so many more. */
 const STEPS_OF_TAB = 4;
 const FURTHER_STEPS = 4;
@@ -26,7 +27,7 @@ export const MUST_HAPPEN_WITH_ADVICE = [
 
 /** Runs one seed in which outages, forks and deploys strike a room, and its users do what their status advises. */
 export async function runAdvice({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new DayRoom(seed, nodes, narrate, false);
+  const room = new DayRoom(seed, nodes, narrate, false, ROUND_TRIPS_MS);
   const story = new AdviceStory(room);
   await room.referee.play(() => story.play(), mutant, LIMIT_MS);
   return room.referee.resultOf({

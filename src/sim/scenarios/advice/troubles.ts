@@ -121,7 +121,17 @@ export class Troubles {
     if (room.chance(0.3)) await this.night();
     else site.depart(room.people.filter((person) => !people.includes(person)));
     await site.arrive(people);
+    for (const person of people.filter(() => room.chance(0.1))) await this.#changeTab(person);
     await this.#obey();
+  }
+
+  /** The new tab finds the browser's copy in use, and so starts without one. */
+  async #changeTab(person: DayPerson): Promise<void> {
+    const { room, site } = this;
+    const former = [...person.visits];
+    await site.open(person);
+    await room.sleep(1000);
+    for (const visit of former) room.close(visit);
   }
 
   async #obey(): Promise<void> {
@@ -129,7 +139,7 @@ export class Troubles {
     for (let left = room.pick([1, 1, 2, 3]); left > 0; left -= 1) {
       const isQuiet = (): boolean => room.visits.every(isReady) && users.steps.length === 0;
       if (await room.until(isQuiet, 2000 + room.timeoutMs, 1000)) return;
-      await users.obeyOnce(ADVICE_MS);
+      await users.obeyOnce(ADVICE_MS + 2 * room.timeoutMs);
     }
   }
 

@@ -11,7 +11,7 @@ const CALLS: Partial<Record<Advice, (cluster: Cluster) => Promise<void>>> = {
   'drop-writes': (cluster) => cluster.joinOtherSide({ dropWrites: true }),
   'dismiss-fork': (cluster) => cluster.dismissFork(),
 };
-const CALL_MS = 180_000;
+const CALL_MS = 400_000;
 /** How long a user takes from reading the banner to the click. */
 const HESITATIONS_MS = [0, 0, 0, 1000, 4000];
 
@@ -21,6 +21,13 @@ export interface AdvisedStep {
   readonly page: OpenPage;
   readonly advice: Advice;
   readonly take: () => Promise<void>;
+}
+
+interface BeforeClick {
+  readonly invitation: string;
+  readonly at: number;
+  /** An open tab of that room has its invitations, so a restored room can find it. */
+  readonly hasListener: boolean;
 }
 
 /** The users, who know only their status, and do what its advice says. */
@@ -87,6 +94,9 @@ export class Users {
     await room.sleep(room.pick(HESITATIONS_MS));
     const restarting = await this.#maybeRestartKeeper(visit, advice === 'dismiss-fork' ? 0.7 : 0.2);
     const before = { invitation: cluster.invitation, message: cluster.status.message, at: room.now };
+    const isListening = ({ cluster: other }: Visit): boolean =>
+      other.invitation === before.invitation && other.status.phase === 'no-quorum';
+    const hasListener = room.visits.some(isListening);
     const kept = advice === 'drop-writes' ? [] : await this.#keysOf(visit);
     const clicks = [room.settle(call(cluster), CALL_MS)];
     if (room.chance(0.25)) {
@@ -101,7 +111,7 @@ export class Users {
       room.sleep(cutMs).then(() => true),
     ]);
     room.referee.check(!isCut || cutMs < CALL_MS, 'settles', `${name} waits for the call of ${advice}`);
-    this.#checkFounding(visit, advice, before);
+    this.#checkFounding(visit, advice, { ...before, hasListener });
     if (isCut) {
       room.referee.note('closed halfway', name);
       room.close(visit, room.chance(0.5));
@@ -129,17 +139,19 @@ export class Users {
     return () => site.arrive(keepers);
   }
 
-  #checkFounding({ name, cluster }: Visit, advice: Advice, before: { invitation: string; at: number }): void {
+  #checkFounding({ name, cluster }: Visit, advice: Advice, before: BeforeClick): void {
     const { room, site } = this;
     const { invitation } = cluster;
     if (this.#known.has(invitation)) return;
     room.referee.note('founded', name);
     const isRestored = site.restored.has(before.invitation);
     if (isRestored) site.restored.add(invitation);
-    // A restored room looks for its original only while it has a quorum.
+    // A restored room and its original meet only if the restored one has a quorum, and the other one listens for guests.
+    const canKnow = (other: string): boolean =>
+      site.restored.has(other) === isRestored || (!isRestored && before.hasListener);
     const answering = site
       .answeringSince(before.at - 2000 - 10 * room.roundTripMs)
-      .filter((other) => other !== invitation && (!isRestored || site.restored.has(other)));
+      .filter((other) => other !== invitation && canKnow(other));
     const isCutOff = cluster.status.signaling === 'lost';
     room.referee.check(advice === 'start-anew', 'noThirdRoom', `${advice} has made ${name} found a room`);
     room.referee.check(

@@ -71,12 +71,18 @@ export class DayRoom {
   #count = 0;
 
   /** `trustsDisks`: no disk is restored or copied, so Raft's own invariants hold. */
-  constructor(seed: number, voters: number | null, narrate?: (line: string) => void, trustsDisks = true) {
+  constructor(
+    seed: number,
+    voters: number | null,
+    narrate?: (line: string) => void,
+    trustsDisks = true,
+    roundTripsMs: readonly number[] = ROUND_TRIPS_MS,
+  ) {
     this.#random = createRandom(seed ^ 0xda75);
     const size = this.pick(SIZES);
     const hasFive = voters === null ? size >= 4 && this.chance(0.5) : voters === 5;
     this.policy = { quorum: this.chance(0.4) ? 'dynamic' : 'fixed', voters: hasFive ? 5 : 3 };
-    this.roundTripMs = this.pick(ROUND_TRIPS_MS);
+    this.roundTripMs = this.pick(roundTripsMs);
     this.timeoutMs = Math.max(1000, 8 * this.roundTripMs);
     const diskMs: DurationRange = [1, this.draw([2, 30])];
     const votes = new Map<string, VoteChecks>();
@@ -101,7 +107,8 @@ export class DayRoom {
 
   #limits(trustsDisks: boolean): (keyof DrawnLimits)[] {
     // A copy whose history has forgotten its last write may report a needless fork.
-    if (!trustsDisks) return ['sessionTtlMs'];
+    // A session that lasts only a few round trips expires during each call.
+    if (!trustsDisks) return this.roundTripMs > 1000 ? [] : ['sessionTtlMs'];
     // On a slow network, a member that joins would count as absent.
     return this.roundTripMs > 200
       ? ['historyChanges']

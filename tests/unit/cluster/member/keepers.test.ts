@@ -133,7 +133,11 @@ describe('while the keeper is down', () => {
       await tabs.sleep(5000);
       const { guest } = await visit(tabs, link);
       await tabs.sleep(5000);
-      expect(wiped.cluster.status).toMatchObject({ phase: 'joining', message: awayMessage('A') });
+      expect(wiped.cluster.status).toMatchObject({
+        phase: 'joining',
+        advice: 'start-anew',
+        message: `${awayMessage('A')} If that storage is lost for good, this tab can start anew.`,
+      });
       expect(guest.status.code).toBe('no-quorum');
 
       const [founder, joiner] = who === 'person' ? [person, wiped] : [wiped, person];

@@ -136,7 +136,10 @@ describe('a room without its majority', () => {
       await expect(ada.cluster.joinOtherSide()).rejects.toMatchObject({ code: 'no-leader' });
       ada.tab.browser.blocked.clear();
       await tabs.sleep(29_000);
-      expect(adviceOf(ada)).toEqual(['wait']);
+      expect(ada.cluster.status).toMatchObject({
+        advice: 'wait',
+        message: expect.stringContaining('just failed') as string,
+      });
       await tabs.sleep(2000);
       expect(adviceOf(ada)).toEqual(['join-other-side']);
     }),
@@ -180,7 +183,104 @@ describe('a room without its majority', () => {
   );
 });
 
+describe('advice without a majority', () => {
+  it(
+    'reaches a second tab whose browser has the only copy',
+    inTabs(async (tabs) => {
+      const [ada, bob] = await tabs.gather('ab');
+      close(ada);
+      const second = await open(tabs, tabs.invitation, bob);
+      await tabs.sleep(1000);
+      close(bob);
+      await startAnew(tabs, second);
+      await second.cluster.put('after', '1');
+    }),
+  );
+
+  it(
+    'does not let a second keeper replace the first',
+    inTabs(async (tabs) => {
+      const [first, second] = await tabs.gather('KL');
+      close(first);
+      await tabs.sleep(15_000);
+      expect(adviceOf(second)).toEqual(['ask-owner']);
+    }),
+  );
+
+  it(
+    'is to check the network while the server lists the missing voters',
+    inTabs(async (tabs) => {
+      const [ada, bob, cleo, dan] = await tabs.gather('abcd');
+      for (const near of [cleo, dan])
+        for (const far of [ada, bob]) near.tab.browser.blocked.add(far.tab.browser);
+      await tabs.sleep(60_000);
+      expect(adviceOf(cleo, dan)).toEqual(['follow-message', 'follow-message']);
+      close(ada, bob);
+      await tabs.until(() => cleo.cluster.status.advice === 'start-anew');
+    }),
+  );
+});
+
+describe.each([600, 1500, 3000])('at a delay of %i ms in each direction', (delayMs) => {
+  const slow = { networkMs: [delayMs, delayMs] } as const;
+
+  it(
+    'a fork is reported, and its old side can join',
+    inTabs(async (tabs) => {
+      const { founder, back } = await fork(tabs, 'ab');
+      await back[0].cluster.joinOtherSide();
+      expect(roomsOf(founder, back[0])).toBe(1);
+    }, slow),
+  );
+
+  it.each([0, 20_000])('two tabs that start anew %i ms apart found one room', (gapMs) =>
+    inTabs(async (tabs) => {
+      const [ada, ...survivors] = await tabs.gather('Kab');
+      close(ada);
+      await tabs.until(() => survivors.every(({ cluster }) => cluster.status.advice === 'ask-owner'));
+      await Promise.all(
+        survivors.map(({ cluster }, at) => tabs.sleep(at * gapMs).then(() => cluster.startAnew())),
+      );
+      expect(roomsOf(...survivors)).toBe(1);
+    }, slow)(),
+  );
+});
+
 describe('a fork after a fresh start', () => {
+  it(
+    'is still reported on both sides after a week, if they keep meeting',
+    inTabs(async (tabs) => {
+      const { founder, back, old } = await fork(tabs, 'ab');
+      let both = [founder, back[0]];
+      for (let day = 3; day <= 12; day += 3) {
+        close(...both);
+        for (const { tab } of both) tab.browser.epochMs += 3 * DAY_MS;
+        both = [await open(tabs, old, founder), await open(tabs, old, back[0])];
+        await tabs.sleep(10_000);
+        expect(adviceOf(...both)).toEqual(['wait', 'join-other-side']);
+      }
+    }),
+  );
+
+  it(
+    'is reported by the eighth successor in a row',
+    inTabs(async (tabs) => {
+      const [first] = await tabs.gather('a');
+      const old = tabs.invitation;
+      let last: OpenTab = first;
+      for (let count = 0; count < 8; count += 1) {
+        const next = await open(tabs, last.cluster.invitation);
+        await next.cluster.ready();
+        await tabs.sleep(1000);
+        close(last);
+        await startAnew(tabs, next);
+        last = next;
+      }
+      const back = await open(tabs, old, first);
+      await tabs.until(() => back.cluster.status.advice === 'join-other-side');
+    }),
+  );
+
   it.each(['joinOtherSide', 'startAnew'] as const)(
     'ends if the old side calls %s ten seconds apart',
     (call) =>

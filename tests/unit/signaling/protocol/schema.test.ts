@@ -10,7 +10,7 @@ const reference = {
   looseRecord: () => valibot.record(valibot.string(), valibot.unknown()),
 } as unknown as Functions;
 
-const SCHEMAS: Record<string, (v: Functions) => own.Schema> = {
+const SCHEMAS: Record<string, (v: Functions) => own.Parser> = {
   boolean: (v) => v.boolean(),
   picklist: (v) => v.picklist(['a', 'b', 1]),
   custom: (v) => v.custom((input) => input === 'a', 'expected a'),
@@ -65,7 +65,7 @@ const inputs = fc.sample(fc.oneof(part, fieldsOf(part), fc.array(fieldsOf(leaf),
   numRuns: 3000,
 });
 
-function expectedOf(schema: own.Schema, input: unknown): own.Result<unknown> {
+function expectedOf(schema: own.Parser, input: unknown): own.Result<unknown> {
   const result = valibot.safeParse(schema as unknown as valibot.GenericSchema, input, { abortEarly: true });
   if (result.success) return { success: true, output: result.output };
   const [issue] = result.issues;
