@@ -73,7 +73,7 @@ const LAYERS = {
   'src/sim/scenarios': 'tabs days copies guests waits advice',
   'src/storage': 'common indexeddb wal',
   'src/testing': 'contract history page conductor playwright simulated',
-  'src/tools': 'common drive keep cli',
+  'src/tools': 'common drive keep keep-commands cli',
   'src/tools/cli': 'home',
   'src/tools/keep': 'browser page',
   'src/trace': 'events log merging recording story',

@@ -1,53 +1,62 @@
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { roomOfBackup, type BackupPolicy } from '../keep/backups.ts';
+import { parseUrl } from '../../config/parse-url.ts';
+import { roomOfBackup } from '../keep/backups.ts';
+import type { RoomTask } from '../keep-commands/room-tasks.ts';
+import type { KeeperSettings } from '../keep-commands/settings.ts';
 import { HOME } from './home/checkout.ts';
 import { durationOf, integerOf, UsageError, usageOf } from './usage.ts';
 
 export const KEEP_HELP = `${usageOf(
   'keep',
   '--profile DIR --links FILE [OPTION]...',
-  '--profile DIR --links FILE --restore FILE [--room ID]',
-  '--profile DIR --links FILE --release ID',
-  '--profile DIR --health [--json]',
+  '--profile DIR --health [--room ID]',
+  '--profile DIR --add | --backup-now ID | --release ID | --forget ID',
+  '--profile DIR --restore FILE [--room ID] [--site URL]',
 )}
 
 Keeps rooms open: it opens the app's page with each link in a headless Chromium, as the room's keeper.
 
   --profile DIR        the folder for the browser's data
-  --links FILE         one member's link on each line; # starts a comment
+  --links FILE         one member's link on each line; # starts a comment; the keeper rereads it
+  --origin URL         accept only links to this site; may be repeated
+  --max-rooms N        accept at most so many rooms
   --backups DIR        the folder for backups (default: backups, beside the links)
   --backup-every TIME  the time between two backups of a room (default: 60m)
   --backup-count N     how many backups of each room stay (default: 24)
   --deploy-every TIME  the time between two checks for a new deploy (default: 30s)
   --timeout TIME       how long a page may take to load, open its room or answer (default: 30s)
   --json               print each line as JSON${HOME.aboutJson}
-  --health             print the states of a running keeper; exit with 0 only if all are ready
-  --restore FILE       replace a room by its backup, write the new link into the links, and exit
-  --room ID            the room to replace (default: the start of the backup's name)
-  --release ID         give a room back to its members, of whom one must have it open, and exit
+
+These commands work whether the keeper runs or not, except --health. They use the options of its last start.
+
+  --health             print the states of the rooms; exit with 0 only if they are ready
+  --add                keep the room whose member's link is on standard input
+  --backup-now ID      write a backup of a room
+  --release ID         give a room back to its members, of whom one must have it open
+  --forget ID          delete a room's copy, backups and line, and ask no member
+  --restore FILE       replace a room by its backup, and write the new link into the links
+  --room ID            the room to check, or to replace (default: the start of the backup's name)
+  --site URL           the address of the app's page, if the links lack the room of the backup
 
 See ${HOME.doc('keepers.md')}.`;
 
-/** All paths are absolute. */
-export interface KeepOptions {
-  readonly kind: 'browser';
-  readonly task:
-    | { readonly kind: 'keep' }
-    | { readonly kind: 'restore'; readonly room: string; readonly file: string }
-    | { readonly kind: 'release'; readonly room: string };
-  readonly profile: string;
-  readonly links: string;
-  readonly backups: BackupPolicy;
-  readonly deployEveryMs: number;
-  readonly timeoutMs: number;
-  readonly json: boolean;
-}
+type GivenFlags = ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['values'];
 
-type KeepCommand =
-  | KeepOptions
-  | { readonly kind: 'help' }
-  | { readonly kind: 'health'; readonly profile: string; readonly json: boolean };
+/** The link of `add` is still on standard input. */
+type AskedTask = Exclude<RoomTask, { kind: 'add' }> | { readonly kind: 'add' };
+
+/** All paths are absolute. */
+export interface KeepCommand {
+  readonly task:
+    AskedTask | { readonly kind: 'keep' } | { readonly kind: 'health'; readonly room: string | null };
+  readonly profile: string;
+  readonly json: boolean;
+  /** Null: the command does not name the file. */
+  readonly links: string | null;
+  /** `former` has the values for the flags that are absent. */
+  settingsAfter(former: KeeperSettings | null): KeeperSettings;
+}
 
 const HOUR_MS = 3_600_000;
 const WEEK_MS = 7 * 24 * HOUR_MS;
@@ -55,71 +64,104 @@ const WEEK_MS = 7 * 24 * HOUR_MS;
 const FLAGS = {
   profile: { type: 'string' },
   links: { type: 'string' },
+  origin: { type: 'string', multiple: true },
+  'max-rooms': { type: 'string' },
   backups: { type: 'string' },
-  'backup-every': { type: 'string', default: '60m' },
-  'backup-count': { type: 'string', default: '24' },
-  'deploy-every': { type: 'string', default: '30s' },
-  timeout: { type: 'string', default: '30s' },
+  'backup-every': { type: 'string' },
+  'backup-count': { type: 'string' },
+  'deploy-every': { type: 'string' },
+  timeout: { type: 'string' },
   json: { type: 'boolean', default: false },
   health: { type: 'boolean' },
+  add: { type: 'boolean' },
+  'backup-now': { type: 'string' },
+  release: { type: 'string' },
+  forget: { type: 'string' },
   restore: { type: 'string' },
   room: { type: 'string' },
-  release: { type: 'string' },
+  site: { type: 'string' },
   help: { type: 'boolean', short: 'h' },
 } as const;
 
-export function parseKeepCommand(args: string[]): KeepCommand {
+const COMMANDS = ['health', 'add', 'backup-now', 'release', 'forget', 'restore'] as const;
+
+/** Null: the user asks for help. */
+export function parseKeepCommand(args: string[]): KeepCommand | null {
   // Other errors would quote the link.
-  if (args.some((arg) => /:\/\/|\b[cg]=[\w-]{16}/.test(arg)))
+  const isAddress = (at: number): boolean => /^--(?:origin|site)(?:=|$)/.test(args[at] ?? '');
+  const isLink = (arg: string, at: number): boolean =>
+    /\b[cg]=[\w-]{16}/.test(arg) || (arg.includes('://') && !isAddress(at) && !isAddress(at - 1));
+  if (args.some(isLink))
     throw new UsageError(
-      'A link is a password, and other users can see arguments. Put it into the file of --links.',
+      'A link is a password, and other users can see arguments. Put it into the file of --links, or pass it to --add on standard input.',
     );
   const { values } = parseArgs({ args, options: FLAGS });
-  const { json, health, restore, release } = values;
-  if (values.help) return { kind: 'help' };
-  if ([health, restore, release].filter((value) => value !== undefined).length > 1)
-    throw new UsageError('Expected only one of --health, --restore and --release');
+  if (values.help) return null;
   const profile = pathOf('--profile', values.profile);
-  if (health) return { kind: 'health', profile, json };
-  const links = pathOf('--links', values.links);
+  const task = taskOf(values);
+  const links = values.links === undefined && task.kind !== 'keep' ? null : pathOf('--links', values.links);
+  const backups = values.backups === undefined ? null : pathOf('--backups', values.backups);
+  const settingsAfter = (former: KeeperSettings | null): KeeperSettings => {
+    const file = links ?? former?.links;
+    if (file === undefined)
+      throw new UsageError('--links: expected a path, because no keeper has run on this profile');
+    const kept = file === former?.links ? former : null;
+    return settingsOf(values, file, backups ?? kept?.backups.folder ?? join(dirname(file), 'backups'), kept);
+  };
+  // A bad value is reported at once, also if a running keeper gets the command.
+  settingsOf(values, '', '', null);
+  return { task, profile, json: values.json, links, settingsAfter };
+}
+
+function settingsOf(
+  values: GivenFlags,
+  links: string,
+  folder: string,
+  former: KeeperSettings | null,
+): KeeperSettings {
+  const timeOf = (flag: 'backup-every' | 'deploy-every' | 'timeout', mostMs: number): number | undefined =>
+    values[flag] === undefined ? undefined : durationOf(`--${flag}`, values[flag], 1000, mostMs);
+  const countOf = (flag: 'backup-count' | 'max-rooms'): number | undefined =>
+    values[flag] === undefined ? undefined : integerOf(`--${flag}`, values[flag], 1);
   return {
-    kind: 'browser',
-    task: taskOf(values),
-    profile,
     links,
+    origins: values.origin?.map((text) => addressOf('--origin', text).origin) ?? former?.origins ?? [],
+    maxRooms: countOf('max-rooms') ?? former?.maxRooms ?? null,
     backups: {
-      folder: pathOf('--backups', values.backups ?? join(dirname(links), 'backups')),
-      everyMs: durationOf('--backup-every', values['backup-every'], 1000, WEEK_MS),
-      count: integerOf('--backup-count', values['backup-count'], 1),
+      folder,
+      everyMs: timeOf('backup-every', WEEK_MS) ?? former?.backups.everyMs ?? HOUR_MS,
+      count: countOf('backup-count') ?? former?.backups.count ?? 24,
     },
-    deployEveryMs: durationOf('--deploy-every', values['deploy-every'], 1000, WEEK_MS),
-    timeoutMs: durationOf('--timeout', values.timeout, 1000, HOUR_MS),
-    json,
+    deployEveryMs: timeOf('deploy-every', WEEK_MS) ?? former?.deployEveryMs ?? 30_000,
+    timeoutMs: timeOf('timeout', HOUR_MS) ?? former?.timeoutMs ?? 30_000,
   };
 }
 
-function taskOf({
-  restore,
-  room,
-  release,
-}: {
-  restore?: string;
-  room?: string;
-  release?: string;
-}): KeepOptions['task'] {
-  if (restore !== undefined)
-    return {
-      kind: 'restore',
-      file: pathOf('--restore', restore),
-      room: idOf('--room', room ?? roomOfBackup(restore)),
-    };
-  if (room !== undefined) throw new UsageError('--room needs --restore');
-  return release === undefined ? { kind: 'keep' } : { kind: 'release', room: idOf('--release', release) };
+function taskOf(values: GivenFlags): KeepCommand['task'] {
+  const [kind = 'keep', ...more] = COMMANDS.filter((name) => values[name] !== undefined);
+  if (more.length > 0) throw new UsageError(`Expected only one of --${kind} and --${more.join(', --')}`);
+  const room = values.room === undefined ? null : idOf('--room', values.room);
+  if (room !== null && kind !== 'restore' && kind !== 'health')
+    throw new UsageError('--room needs --restore or --health');
+  if (values.site !== undefined && kind !== 'restore') throw new UsageError('--site needs --restore');
+  if (kind === 'keep' || kind === 'add') return { kind };
+  if (kind === 'health') return { kind, room };
+  if (kind !== 'restore') return { kind, room: idOf(`--${kind}`, values[kind]) };
+  const file = pathOf('--restore', values.restore);
+  const site = values.site === undefined ? null : addressOf('--site', values.site).href;
+  const named = room ?? roomOfBackup(file);
+  return { kind, file, site, room: named ?? (site === null ? idOf('--room') : null) };
 }
 
 function pathOf(option: string, text = ''): string {
   if (text === '') throw new UsageError(`${option}: expected a path`);
   return resolve(text);
+}
+
+function addressOf(option: string, text: string): URL {
+  const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
+  if (url !== null) return url;
+  throw new UsageError(`${option}: expected an address such as https://potluck.example`);
 }
 
 function idOf(option: string, text = ''): string {

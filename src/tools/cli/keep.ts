@@ -1,123 +1,213 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, readFile, stat } from 'node:fs/promises';
+import { chmod, mkdir, stat } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
 import { systemClock } from '../../base/clock.ts';
+import { decodeText } from '../../text/decode.ts';
 import { RoomBackups } from '../keep/backups.ts';
+import { findInstallation, NO_INIT } from '../keep/browser/installation.ts';
+import { diskSpaceAt } from '../keep/disk-space.ts';
 import { withTimeout } from '../keep/deadline.ts';
 import { DeployWatch } from '../keep/page/deploys.ts';
-import { diskSpaceAt } from '../keep/disk-space.ts';
-import { findInstallation, NO_INIT } from '../keep/browser/installation.ts';
+import { Keeper, reportOf, type KeeperDeps } from '../keep-commands/keeper.ts';
 import { KeptBrowser } from '../keep/kept-browser.ts';
-import { KeptRoom, type KeptRoomDeps } from '../keep/kept-room.ts';
-import { readLinks, type BadLink, type RoomLink } from '../keep/links.ts';
-import { askHolder, lockProfile } from '../keep/profile-lock.ts';
-import { causeOf, formatReport, type KeptReport, type KeptState } from '../keep/room-state.ts';
-import { releaseRoom, restoreRoom } from '../keep/room-tasks.ts';
-import { KEEP_HELP, parseKeepCommand, type KeepOptions } from './keep-options.ts';
+import { LinkFile } from '../keep-commands/link-file.ts';
+import type { RoomLink } from '../keep/links.ts';
+import { askHolder, lockProfile } from '../keep-commands/profile-lock.ts';
+import { causeOf, formatReport, type KeptReport } from '../keep/room-state.ts';
+import { runTask, type RoomTask, type TaskResult } from '../keep-commands/room-tasks.ts';
+import { answer, isHealthy, serve, type KeeperAnswer, type KeeperRequest } from '../keep-commands/serve.ts';
+import { loadSettings, saveSettings, type KeeperSettings } from '../keep-commands/settings.ts';
+import { TaskJournal } from '../keep-commands/task-journal.ts';
+import { KEEP_HELP, parseKeepCommand, type KeepCommand } from './keep-options.ts';
 import { exitStatusOf } from './usage.ts';
 
 // The command works in the profile's folder, because the path of a socket may have only about 100 bytes.
 
 const STOP_TIMEOUT_MS = 5000;
+const HEALTH_TIMEOUT_MS = 10_000;
+const BUSY: KeeperAnswer = {
+  error: 'No keeper runs on this profile, and another command is using it. Try again.',
+};
+const NO_ANSWER = 'The keeper has ended before it answered. Its next start finishes or undoes the command.';
 
-/** The last report for each line of the file. */
-const reports = new Map<number, KeptReport>();
+const START_FOLDER = process.cwd();
+
+/** Null: no page has been needed yet. */
+let browser: KeptBrowser | null = null;
 
 const status = await exitStatusOf('keep', async () => {
   const command = parseKeepCommand(process.argv.slice(2));
-  if (command.kind === 'health') return checkHealth(command.profile, command.json);
-  if (command.kind === 'help') console.log(KEEP_HELP);
-  else await run(command);
+  if (command === null) console.log(KEEP_HELP);
+  else if (command.task.kind === 'health') return checkHealth(command, command.task.room);
+  else if (command.task.kind === 'keep') await keep(command);
+  else
+    await change(
+      command,
+      command.task.kind === 'add' ? { kind: 'add', link: await readInput() } : command.task,
+    );
   return 0;
 });
 // A stopped room may still wait for a retry or a request.
 process.stdout.write('', () => process.exit(status));
 
-async function checkHealth(profile: string, json: boolean): Promise<number> {
+async function checkHealth({ profile, json }: KeepCommand, room: string | null): Promise<number> {
   if (!existsSync(profile)) throw new Error(`There is no profile at ${profile}.`);
   process.chdir(profile);
-  const states = JSON.parse((await askHolder('.')) ?? '[]') as KeptReport[];
-  if (states.length === 0) throw new Error('No keeper runs on this profile.');
-  for (const state of states.sort((a, b) => a.line - b.line)) print(state, json);
-  return states.every(({ state }) => state === 'ready') ? 0 : 1;
+  const all = await ask({ kind: 'health' }, HEALTH_TIMEOUT_MS);
+  if (!Array.isArray(all)) throw new Error('No keeper runs on this profile.');
+  const reports = all.filter((report) => room === null || report.room === room);
+  if (room !== null && reports.length === 0) throw new Error(`The keeper has no room ${room}.`);
+  if (reports.length === 0 && !json) console.log('The keeper runs, and has no rooms.');
+  for (const report of reports) print(report, json);
+  return isHealthy(reports) ? 0 : 1;
 }
 
-async function run(options: KeepOptions): Promise<void> {
-  const { profile, task } = options;
-  const links = await loadLinks(options);
-  const browser = findBrowser(options);
-  // The browser inherits the mask, so its files are private too.
-  process.umask(0o077);
-  await mkdir(profile, { recursive: true }).catch(failOf('--profile'));
-  process.chdir(profile);
-  const lock = await lockProfile('.', () => JSON.stringify([...reports.values()])).catch(failOf('--profile'));
-  const stopped = untilSignal();
+async function keep(command: KeepCommand): Promise<void> {
+  const { profile, json } = command;
+  const settings = command.settingsAfter(null);
+  const keeper = createKeeper(command, settings);
+  await checkLinks(keeper.deps.file, json);
+  browser = findBrowser(profile, settings);
+  await enter(profile);
+  const tell = (room: string, state: string, message: string): void => {
+    const time = new Date().toISOString();
+    console.log(json ? JSON.stringify({ time, room, line: null, state, message }) : `${time} ${message}`);
+  };
+  const onResult = ({ room, state, message }: TaskResult): void => tell(room, state, message);
+  await holding(
+    keeper,
+    (request) => answer(keeper, request, onResult),
+    async (stopped) => {
+      await saveSettings('.', settings).catch(() => undefined); // A keeper must start on a full disk too.
+      const serving = serve(keeper, systemClock, (room, message) =>
+        tell(room, 'resumed', `Room ${room}: ${message}`),
+      );
+      await Promise.race([stopped, serving]);
+      await withTimeout('page', settings.timeoutMs, keeper.stop()).catch(() => undefined);
+    },
+  );
+}
+
+/** A keeper that runs gets the task. Otherwise this command holds the profile for as long as the task takes. */
+async function change(command: KeepCommand, task: RoomTask): Promise<void> {
+  const { profile, json, links } = command;
+  const tell = (result: TaskResult): void => console.log(json ? JSON.stringify(result) : result.message);
+  const settings = command.settingsAfter(await loadSettings(profile));
+  await enter(profile);
+  const answered = await ask({ ...task, links }, 0);
+  if (Array.isArray(answered))
+    throw new Error('The keeper that runs is of an older release. Restart it first.');
+  if (answered !== null) {
+    if ('error' in answered) throw new Error(answered.error);
+    tell(answered.result);
+    return;
+  }
+  if (task.kind !== 'add') {
+    // Playwright is looked for in the user's folder.
+    process.chdir(START_FOLDER);
+    browser = findBrowser(profile, settings);
+    process.chdir(profile);
+  }
+  const keeper = createKeeper(command, settings);
+  for (const line of await keeper.deps.file.lines().catch(failOf('--links')))
+    if ('problem' in line) print(reportOf(line, { state: 'bad-link', message: line.problem }), json);
+  await holding(
+    keeper,
+    () => Promise.resolve(BUSY),
+    async (stopped) => {
+      // The task then fails with its page. The journal has what is left of it.
+      void stopped.then(() => Promise.all([keeper.stop(), browser?.close()]));
+      const result = await runTask(keeper, task);
+      const isWaiting = result.state === 'added' || result.state === 'restored';
+      tell(isWaiting ? { ...result, message: `${result.message} Start the keeper now.` } : result);
+    },
+  );
+}
+
+/** Runs `work` under the profile's lock, and closes all pages afterwards. */
+async function holding(
+  keeper: Keeper,
+  onRequest: (request: string) => Promise<KeeperAnswer>,
+  work: (stopped: Promise<void>) => Promise<void>,
+): Promise<void> {
+  const respond = async (request: string): Promise<string> => JSON.stringify(await onRequest(request));
+  const lock = await lockProfile('.', respond).catch(failOf('--profile'));
   try {
-    const rooms = links.map((link) => depsOf(link, browser, options));
-    if (task.kind === 'keep') await keep(rooms, stopped);
-    else {
-      // The task then fails with its page, unless it only has the file left to write.
-      void stopped.then(() => browser.close());
-      await runTask(task, rooms, options);
-    }
+    await work(untilSignal());
   } finally {
-    await browser.close();
+    // A page that does not close ends with the browser.
+    await withTimeout('page', STOP_TIMEOUT_MS, keeper.closeAll()).catch(() => undefined);
+    await browser?.close();
     lock.close();
   }
 }
 
-async function keep(all: readonly KeptRoomDeps[], stopped: Promise<void>): Promise<void> {
-  const rooms = all.map((deps) => new KeptRoom(deps));
-  await Promise.race([stopped, ...rooms.map((room) => room.run())]);
-  // A page that does not close ends with the browser.
-  await withTimeout('page', STOP_TIMEOUT_MS, Promise.all(rooms.map((room) => room.stop()))).catch(
-    () => undefined,
-  );
+/** Null: no command holds the profile. */
+async function ask(request: KeeperRequest, timeoutMs: number): Promise<KeeperAnswer | null> {
+  const text = await askHolder('.', JSON.stringify(request), timeoutMs);
+  if (text === '') throw new Error(NO_ANSWER);
+  return text === null ? null : (JSON.parse(text) as KeeperAnswer);
 }
 
-async function runTask(
-  task: Exclude<KeepOptions['task'], { kind: 'keep' }>,
-  rooms: readonly KeptRoomDeps[],
-  { links, json }: KeepOptions,
-): Promise<void> {
-  const deps = rooms.find(({ link }) => link.id === task.room);
-  if (deps === undefined) {
-    const known = rooms.map(({ link }) => `${link.id} (line ${link.line})`).join(', ');
-    throw new Error(
-      `${links} has no room ${task.room}. It may be restored or released already. The file has ${known}.`,
-    );
+async function enter(profile: string): Promise<void> {
+  // The browser inherits the mask, so its files are private too.
+  process.umask(0o077);
+  await mkdir(profile, { recursive: true }).catch(failOf('--profile'));
+  process.chdir(profile);
+}
+
+async function readInput(): Promise<string> {
+  if (process.stdin.isTTY) console.error('Paste the member’s link, and press Enter and Ctrl-D.');
+  return decodeText(await buffer(process.stdin));
+}
+
+/** A file without rooms is right for a keeper that gets them by --add. One that has only bad lines is a mistake. */
+async function checkLinks(file: LinkFile, json: boolean): Promise<void> {
+  const { path } = file;
+  await file.text().catch(failOf('--links'));
+  const lines = await file.lines();
+  const problems = lines.filter((line) => 'problem' in line);
+  if (problems.length > 0 && problems.length === lines.length) {
+    for (const line of problems) print(reportOf(line, { state: 'bad-link', message: line.problem }), json);
+    throw new Error(`${path} has no member’s link.`);
   }
-  const tell = (room: string, state: string, message: string): void =>
-    console.log(json ? JSON.stringify({ room, state, message }) : message);
-  if (task.kind === 'release') {
-    await releaseRoom(deps, links);
-    tell(task.room, 'released', `Room ${task.room} is back with its members.`);
-  } else {
-    const id = await restoreRoom(deps, links, await readFile(task.file).catch(failOf('--restore')));
-    tell(
-      id,
-      'restored',
-      `Room ${task.room} is restored as ${id}. Its new member’s link is in ${links}. Start the keeper now.`,
+  if (lines.length === 0) console.error(`${path} has no member’s link yet. Add one to it, or use --add.`);
+  if (process.platform !== 'win32' && ((await stat(path)).mode & 0o077) !== 0)
+    await chmod(path, 0o600).then(
+      () => console.error(`Other users could read ${path}. It is private now.`),
+      () => console.error(`Other users may be able to read ${path}. Its links are passwords.`),
     );
-  }
 }
 
-/** Reports the bad lines, and returns the others. */
-async function loadLinks({ links: file, json }: KeepOptions): Promise<RoomLink[]> {
-  const lines = await readLinks(file).catch(failOf('--links'));
-  for (const line of lines)
-    if ('problem' in line) report(line, { state: 'bad-link', message: line.problem }, json);
-  const links = lines.filter((line) => 'id' in line);
-  if (links.length === 0) throw new Error(`${file} has no member’s link.`);
-  if (process.platform !== 'win32' && ((await stat(file)).mode & 0o077) !== 0)
-    await chmod(file, 0o600).then(
-      () => console.error(`Other users could read ${file}. It is private now.`),
-      () => console.error(`Other users may be able to read ${file}. Its links are passwords.`),
-    );
-  return links;
+function createKeeper(command: KeepCommand, settings: KeeperSettings): Keeper {
+  return new Keeper({
+    file: new LinkFile(settings.links),
+    limits: settings,
+    journal: new TaskJournal(command.profile),
+    backupsOf: (id) => new RoomBackups(settings.backups, id),
+    depsOf: (link) => depsOf(link, command, settings),
+    print: (report) => print(report, command.json),
+  });
 }
 
-function findBrowser({ profile, timeoutMs }: KeepOptions): KeptBrowser {
+function depsOf(
+  link: RoomLink,
+  { profile }: KeepCommand,
+  settings: KeeperSettings,
+): ReturnType<KeeperDeps['depsOf']> {
+  return {
+    link,
+    clock: systemClock,
+    timeoutMs: settings.timeoutMs,
+    deployEveryMs: settings.deployEveryMs,
+    deploys: new DeployWatch(),
+    newPage: async () => (browser ??= findBrowser(profile, settings)).newPage(new URL(link.url).origin),
+    diskSpace: () => diskSpaceAt('.'),
+  };
+}
+
+function findBrowser(profile: string, { timeoutMs }: KeeperSettings): KeptBrowser {
   // With these, Playwright would print links and backups.
   delete process.env['DEBUG'];
   delete process.env['PWDEBUG'];
@@ -128,25 +218,6 @@ function findBrowser({ profile, timeoutMs }: KeepOptions): KeptBrowser {
   return new KeptBrowser({ chromium, executablePath, profile, hasSandbox, timeoutMs });
 }
 
-function depsOf(link: RoomLink, browser: KeptBrowser, options: KeepOptions): KeptRoomDeps {
-  return {
-    link,
-    clock: systemClock,
-    timeoutMs: options.timeoutMs,
-    deployEveryMs: options.deployEveryMs,
-    backups: new RoomBackups(options.backups, link.id),
-    deploys: new DeployWatch(),
-    newPage: () => browser.newPage(new URL(link.url).origin),
-    diskSpace: () => diskSpaceAt('.'),
-    onChange: (state) => report(link, state, options.json),
-    onError: (message) =>
-      print(
-        { time: new Date().toISOString(), room: link.id, line: link.line, state: 'error', message },
-        options.json,
-      ),
-  };
-}
-
 function untilSignal(): Promise<void> {
   endWithNpmShell('tabraft');
   return new Promise((stop) => {
@@ -154,19 +225,8 @@ function untilSignal(): Promise<void> {
   });
 }
 
-function report(link: RoomLink | BadLink, state: KeptState, json: boolean): void {
-  const next = {
-    time: new Date().toISOString(),
-    room: 'id' in link ? link.id : null,
-    line: link.line,
-    ...state,
-  };
-  reports.set(link.line, next);
-  print(next, json);
-}
-
-function print(state: KeptReport, json: boolean): void {
-  console.log(json ? JSON.stringify(state) : formatReport(state));
+function print(report: KeptReport, json: boolean): void {
+  console.log(json ? JSON.stringify(report) : formatReport(report));
 }
 
 /** Returns a handler that throws the error again, with the option that led to it. */

@@ -9,8 +9,9 @@ export interface BackupPolicy {
   readonly count: number;
 }
 
-const NAME = /^([\da-f]{8})-\d{8}T\d{9}Z(?:-empty)?\.jsonl$/;
+const NAME = /^([\da-f]{8})-\d{8}T\d{9}Z(?:-empty|-last)?\.jsonl$/;
 const EMPTY = '-empty.jsonl';
+const LAST = '-last.jsonl';
 
 /** The id of the room whose backup has this path. */
 export function roomOfBackup(file: string): string | undefined {
@@ -19,34 +20,49 @@ export function roomOfBackup(file: string): string | undefined {
 
 /** The backups of one room. Other files in the folder are left alone. */
 export class RoomBackups {
+  /** The keeper is stopping. Its last backup replaces only that of its previous stop, so restarts push no others out. */
+  isStopping = false;
+
   constructor(
     private readonly policy: BackupPolicy,
     private readonly room: string,
     private readonly now: () => number = Date.now,
   ) {}
 
-  /** The files decide, so that frequent restarts push no older backups out. */
+  /** A backup is due if no file is newer than the interval. That of a stop does not count. */
   async isDue(): Promise<boolean> {
     const from = this.#stemAt(this.now() - this.policy.everyMs + 1);
     const to = this.#stemAt(this.now() + 1);
-    return !(await this.#names()).some((name) => name > from && name < to);
+    return !(await this.#names()).some((name) => name > from && name < to && !name.endsWith(LAST));
   }
 
-  /** Deletes older backups only once this one is durable. An empty one replaces only empty ones. */
-  async add(text: string): Promise<void> {
-    const { folder, count } = this.policy;
-    const isEmpty = !hasAppKeys(text);
-    const older = (await this.#names()).filter((name) => name.endsWith(EMPTY) === isEmpty);
-    const name = this.#stemAt(this.now()) + (isEmpty ? EMPTY : '.jsonl');
-    // The next backup removes what a killed command has left of this one.
-    await writePrivateFile(join(folder, name), text, join(folder, `${this.room}.part`));
-    for (const surplus of older.slice(count - 1)) await rm(join(folder, surplus), { force: true });
-  }
-
-  /** The path of the room's newest backup. Null: it has none. */
+  /** The path of the newest backup that has data, or else of the newest empty one. Null: there is none. */
   async newest(): Promise<string | null> {
-    const [name] = await this.#names();
+    const names = await this.#names();
+    const name = names.find((each) => !each.endsWith(EMPTY)) ?? names[0];
     return name === undefined ? null : join(this.policy.folder, name);
+  }
+
+  /** Returns the file's path. Deletes older backups only once this one is durable. An empty one replaces only empty ones. */
+  async add(text: string): Promise<string> {
+    const { folder, count } = this.policy;
+    const ending = hasAppKeys(text) ? (this.isStopping ? LAST : '.jsonl') : EMPTY;
+    const older = (await this.#names()).filter((name) => name.endsWith(`Z${ending}`));
+    const file = join(folder, this.#stemAt(this.now()) + ending);
+    // The next backup removes what a killed command has left of this one.
+    await writePrivateFile(file, text, this.#partFile);
+    for (const surplus of older.slice(ending === LAST ? 0 : count - 1))
+      if (join(folder, surplus) !== file) await rm(join(folder, surplus), { force: true });
+    return file;
+  }
+
+  async deleteAll(): Promise<void> {
+    for (const name of await this.#names()) await rm(join(this.policy.folder, name), { force: true });
+    await rm(this.#partFile, { force: true });
+  }
+
+  get #partFile(): string {
+    return join(this.policy.folder, `${this.room}.part`);
   }
 
   #stemAt(time: number): string {

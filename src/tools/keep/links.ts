@@ -1,9 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readFile, realpath } from 'node:fs/promises';
 import { DAMAGED_LINK, isGuestLink, parseFragment } from '../../cluster/keep.ts';
 import { parseUrl } from '../../config/parse-url.ts';
-import { decodeText } from '../../text/decode.ts';
-import { writePrivateFile } from './private-file.ts';
 
 export interface RoomLink {
   /** Counts from 1. */
@@ -18,52 +15,101 @@ export interface BadLink {
   readonly line: number;
   /** It never quotes the line. */
   readonly problem: string;
+  /** The rooms that the line seems to name. One that is kept already stays open. */
+  readonly ids: readonly string[];
 }
 
-const LINE_END = /\r\n|\r|\n/;
+/** What a keeper accepts. */
+export interface LinkLimits {
+  /** Empty: any. */
+  readonly origins: readonly string[];
+  /** Null: any number. */
+  readonly maxRooms: number | null;
+}
+
+export const LINE_END = /\r\n|\r|\n/;
+/** A bare `#c=…` is a link without its address. Skipping it as a comment would hide the mistake. */
+const COMMENT = /(?:^|\s)#(?![cg]=).*/;
+const SECRETS = /(?<![\w-])c=([\w-]{22})/g;
+/** Appending to a file that lacks its last line end joins the new link to a link or a comment. */
+const JOINED_LINK = /#.*[^\s#:(<"'=]https?:\/\/\S*c=[\w-]{22}/i;
+
 const NO_ROOM = 'The address names no room. Append the room’s `invitation`, which starts with #c=.';
 const NO_ADDRESS = 'The line is no whole link. It has to start with the address of the app’s page: https://…';
+const TWO_LINKS = 'The line has a further link. Put each link on a line of its own.';
 
 /** The room's `roomId`. The library computes it with WebCrypto, which only answers later. */
 export function roomIdOf(secret: string): string {
   return createHash('sha256').update(`tabraft keep ${secret}`).digest('hex').slice(0, 8);
 }
 
-export async function readLinks(file: string): Promise<(RoomLink | BadLink)[]> {
-  return parseLinks(decodeText(await readFile(file)));
+/** The rooms whose secrets stand anywhere in the text. */
+export function roomsIn(text: string): string[] {
+  return [...new Set(Array.from(text.matchAll(SECRETS), ([, secret = '']) => roomIdOf(secret)))];
 }
 
-function parseLinks(text: string): (RoomLink | BadLink)[] {
+export function parseLinks(text: string): (RoomLink | BadLink)[] {
   const links: (RoomLink | BadLink)[] = [];
   for (const [at, content] of text.split(LINE_END).entries()) {
-    // A bare `#c=…` is a link without its address. Skipping it as a comment would hide the mistake.
-    const entry = content.replace(/(?:^|\s)#(?![cg]=).*/, '').trim();
-    if (entry === '') continue;
-    const link = parseLink(entry, at + 1);
-    const first = links.find((other) => 'id' in other && 'id' in link && other.id === link.id);
-    links.push(first ? { line: link.line, problem: `Line ${first.line} has the same room.` } : link);
+    const line = at + 1;
+    const entry = content.replace(COMMENT, '').trim();
+    if (JOINED_LINK.test(content)) links.push({ line, problem: TWO_LINKS, ids: roomsIn(entry) });
+    else if (entry !== '') {
+      const link = parseLink(entry, line);
+      const first = links.find((other) => 'id' in other && 'id' in link && other.id === link.id);
+      links.push(first ? { line, problem: `Line ${first.line} has the same room.`, ids: [] } : link);
+    }
   }
   return links;
 }
 
-function parseLink(text: string, line: number): RoomLink | BadLink {
-  if (isGuestLink(text))
-    return { line, problem: 'This is a guest’s link. A keeper needs the member’s link, with #c=.' };
+export function parseLink(text: string, line: number): RoomLink | BadLink {
+  const ids = roomsIn(text);
+  const refuse = (problem: string): BadLink => ({ line, problem, ids });
+  if (isGuestLink(text)) return refuse('This is a guest’s link. A keeper needs the member’s link, with #c=.');
   const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
-  if (url === null) return { line, problem: NO_ADDRESS };
-  if (/\s/.test(text)) return { line, problem: 'The line has more than a link. Start a comment with #.' };
+  if (url === null) return refuse(NO_ADDRESS);
+  if (/\s/.test(text)) return refuse('The line has more than a link. Start a comment with #.');
+  if (ids.length > 1) return refuse(TWO_LINKS);
   const fragment = parseFragment(url.hash);
-  if (fragment.kind === 'invalid') return { line, problem: DAMAGED_LINK };
-  if (fragment.kind !== 'secret') return { line, problem: NO_ROOM };
+  if (fragment.kind === 'invalid') return refuse(DAMAGED_LINK);
+  if (fragment.kind !== 'secret') return refuse(NO_ROOM);
   return { line, id: roomIdOf(fragment.secret), url: url.href, secret: fragment.secret };
 }
 
-/** Turns each line of a room into a comment that starts with `note`. `successor` is the link that takes its place. */
-export async function retireLink(file: string, id: string, note: string, successor?: string): Promise<void> {
-  const text = decodeText(await readFile(file));
-  const lines = text.split(LINE_END);
-  const hasRoom = (line: string): boolean => parseLinks(line).some((link) => 'id' in link && link.id === id);
-  const changed = lines.map((line) => (hasRoom(line) ? `# ${note}: ${line}` : line));
-  if (successor !== undefined) changed.splice(lines.findIndex(hasRoom) + 1, 0, successor);
-  await writePrivateFile(await realpath(file), changed.join(LINE_END.exec(text)?.[0] ?? '\n'));
+/** Why a keeper that has `count` other rooms does not accept this link. Null: it does. */
+export function refusalOf(
+  { url }: RoomLink,
+  count: number,
+  { origins, maxRooms }: LinkLimits,
+): string | null {
+  if (origins.length > 0 && !origins.includes(new URL(url).origin))
+    return `The link leads to another site than --origin allows: ${origins.join(', ')}.`;
+  return count >= (maxRooms ?? Infinity)
+    ? `The keeper has as many rooms as --max-rooms allows: ${maxRooms}.`
+    : null;
+}
+
+/** Refuses the links that break a limit. `isKept`: the room is open already, so it keeps its place. */
+export function applyLimits(
+  lines: readonly (RoomLink | BadLink)[],
+  limits: LinkLimits,
+  isKept: (id: string) => boolean,
+): (RoomLink | BadLink)[] {
+  let count = lines.filter((line) => 'id' in line && isKept(line.id)).length;
+  return lines.map((line) => {
+    if (!('id' in line)) return line;
+    const problem = refusalOf(line, isKept(line.id) ? 0 : count, limits);
+    if (problem !== null) return { line: line.line, problem, ids: [line.id] };
+    if (!isKept(line.id)) count += 1;
+    return line;
+  });
+}
+
+/** The link of another room on the same page. */
+export function withSecret(link: RoomLink, secret: string): string {
+  // A mail program may have escaped characters of the secret.
+  return link.url.includes(link.secret)
+    ? link.url.replaceAll(link.secret, secret)
+    : new URL(`#c=${secret}`, link.url).href;
 }

@@ -18,6 +18,7 @@ export interface KeptState {
     | 'disk-full'
     | 'no-backup'
     | 'failed'
+    | 'unlisted'
     | 'bad-link';
   readonly message: string | null;
 }
@@ -45,7 +46,7 @@ const KEEP_BACKUP = 'Copy a backup of this version first: --forget deletes its b
 /** What the owner of a keeper does for each advice about a fork (docs/guarantees.md). */
 const FORK_STEPS: Partial<Record<Advice, string>> = {
   wait: 'The tabs of the other version are asked to join this one.',
-  'join-other-side': `The other version has all changes of this one. ${MOVE}`,
+  'join-other-side': `This version has to give way, and the other one may lack its last changes. ${KEEP_BACKUP} ${MOVE}`,
   'drop-writes': `This version has to give way, and loses its own changes. ${KEEP_BACKUP} ${MOVE}`,
   'ask-owner':
     'A restored room is open beside its original. Delete one of them, with --forget on its keepers, and with deleteCluster() in its members’ browsers.',

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import sirv from 'sirv';
 import { createSignalingServer } from '../../../signaling/index.ts';
@@ -10,13 +10,14 @@ const pageWith = (nonce: string): string => `<!doctype html><title>Potluck</titl
 <script nonce="${nonce}" type="importmap">{ "imports": { "tabraft": "/lib/index.js" } }</script>
 <script nonce="${nonce}" type="module" src="/main.js"></script>`;
 
-const scriptOf = (version: number): string => `
+const scriptOf = (version: number, mistake: string): string => `
 import { isGuestLink, openCluster } from 'tabraft';
 import { withActions } from '/lib/actions.js';
 import { openGuest } from '/lib/guest.js';
 
 const open = isGuestLink(location.hash) ? openGuest : openCluster;
 window.appCluster = await open({ app: 'potluck', signaling: '/signaling', invitation: location.hash });
+${mistake}
 window.appActions = withActions(appCluster, {
   version: ${version},
   actions: {
@@ -28,6 +29,10 @@ window.appActions = withActions(appCluster, {
 /** An app that knows nothing of keepers. Its deploys are hard to see: its HTML differs each time, and its script is unhashed and cached. */
 export class PotluckSite {
   version = 1;
+  /** Code that runs after the room is open, and before its actions are set. */
+  mistake = '';
+  /** Answers `/keep`. */
+  endpoint: RequestListener | null = null;
   #port = 0;
   #stop: (() => Promise<void>) | null = null;
 
@@ -48,8 +53,9 @@ export class PotluckSite {
         response.end(pageWith(nonce));
       } else if (request.url === '/main.js') {
         response.writeHead(200, { 'content-type': 'text/javascript', 'cache-control': 'max-age=3600' });
-        response.end(scriptOf(this.version));
-      } else files(request, response);
+        response.end(scriptOf(this.version, this.mistake));
+      } else if (request.url === '/keep') this.endpoint?.(request, response);
+      else files(request, response);
     });
     const signaling = createSignalingServer({ server });
     await once(server.listen(this.#port, '127.0.0.1'), 'listening');

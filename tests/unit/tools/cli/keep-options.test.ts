@@ -6,19 +6,48 @@ import { LINK } from '../../../support/kept-room.ts';
 const parse = (line: string) => parseKeepCommand(`--profile p --links home/links.txt ${line}`.split(' '));
 
 test('a backup’s name says which room it restores, and backups are outside the profile', () => {
-  expect(parse('--restore b/3fa9c1d2-20260504T180002114Z.jsonl')).toMatchObject({
-    task: { kind: 'restore', room: '3fa9c1d2' },
-    backups: { folder: resolve('home/backups'), everyMs: 3_600_000, count: 24 },
+  const command = parse('--restore b/3fa9c1d2-20260504T180002114Z-last.jsonl');
+  expect(command?.task).toMatchObject({ kind: 'restore', room: '3fa9c1d2', site: null });
+  expect(command?.settingsAfter(null).backups).toEqual({
+    folder: resolve('home/backups'),
+    everyMs: 3_600_000,
+    count: 24,
   });
 });
 
-test('the time between backups may be in hours', () => {
-  expect(parse('--backup-every 6h')).toMatchObject({ backups: { everyMs: 21_600_000 } });
+test('a backup of any name can be restored at a site', () => {
+  const task = { kind: 'restore', room: null, site: 'https://app.test/list' };
+  expect(parse('--restore mine.jsonl --site https://app.test/list')?.task).toMatchObject(task);
+});
+
+test('a command takes the settings of the last start, unless it names others', () => {
+  const flags =
+    '--origin=https://app.test/list --origin http://localhost:1 --max-rooms 2 --backups b --backup-every 6h';
+  const former = parse(flags)?.settingsAfter(null) ?? null;
+  expect(former).toMatchObject({
+    origins: ['https://app.test', 'http://localhost:1'],
+    maxRooms: 2,
+    backups: { folder: resolve('b'), everyMs: 21_600_000 },
+  });
+  const settingsOf = (line: string) =>
+    parseKeepCommand(`--profile p ${line}`.split(' '))?.settingsAfter(former);
+  expect(settingsOf('--add')).toEqual(former);
+  expect(settingsOf('--add --max-rooms 3')).toEqual({ ...former, maxRooms: 3 });
+  expect(settingsOf('--add --links other.txt')).toMatchObject({ origins: [], maxRooms: null });
+  expect(() => parseKeepCommand(['--profile', 'p', '--add'])?.settingsAfter(null)).toThrow(
+    'no keeper has run',
+  );
 });
 
 test.each([
   [LINK.url, 'A link is a password'],
   [`--release #c=${LINK.secret}`, 'A link is a password'],
+  [`--site ${LINK.url}`, 'A link is a password'],
+  ['--add https://app.test/', 'A link is a password'],
+  ['--origin app.test', '--origin: expected an address'],
+  ['--site https://app.test/', '--site needs --restore'],
+  ['--forget 1', '--forget: expected the id'],
+  ['--max-rooms 0', 'from 1 on'],
   ['--release 1', '--release: expected the id'],
   ['--restore mine.jsonl', '--room: expected the id'],
   ['--room 3fa9c1d2', '--room needs --restore'],

@@ -46,3 +46,15 @@ test('empty, truncated and unwritable backups push no good ones out', async () =
   await expect(at(8000).add(backupOf('dish'))).rejects.toThrow('rename');
   expect(names()).toEqual([nameAt(2), nameAt(3), nameAt(5, '-empty'), nameAt(6, '-empty'), nameAt(8)]);
 });
+
+test('the backup of a stop replaces only that of the stop before, and makes none less due', async () => {
+  const { folder, at, names } = await afterThreeBackups();
+  for (const second of [5, 6]) {
+    const backups = at(1000 * second);
+    backups.isStopping = true;
+    expect(await backups.add(backupOf('last'))).toBe(join(folder, nameAt(second, '-last')));
+  }
+  await at(7000).add(backupOf(ACTIONS_VERSION_KEY));
+  expect(names()).toEqual([nameAt(2), nameAt(3), nameAt(6, '-last'), nameAt(7, '-empty')]);
+  expect([await at(6001).isDue(), await at(7000).newest()]).toEqual([true, join(folder, nameAt(6, '-last'))]);
+});

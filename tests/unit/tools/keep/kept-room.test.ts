@@ -22,7 +22,7 @@ test.each<[object, RegExp]>([
   [{ phase: 'starting', name: null, message: 'It opens.' }, /^starting: It opens.$/],
   [{ isForked: true }, /^forked: .* reach the other.$/],
   [{ isForked: true, advice: 'wait' }, /^forked.*asked to join this one/],
-  [{ isForked: true, advice: 'join-other-side' }, /^forked.*has all changes.*--forget.*--add/],
+  [{ isForked: true, advice: 'join-other-side' }, /^forked.*may lack its last changes.*--forget.*--add/],
   [{ isForked: true, advice: 'drop-writes' }, /^forked.*Copy a backup.*--forget.*--add/],
   [{ isForked: true, advice: 'ask-owner' }, /^forked.*restored room.*deleteCluster/],
   [{ isForked: true, advice: 'dismiss-fork' }, /^forked.*dismissFork/],

@@ -5,19 +5,29 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
-// A command holds its profile by listening on a local socket, which also answers the health check. The system closes the
+// A command holds its profile by listening on a local socket, which also takes the requests of other commands. The system closes the
 // socket when the process dies, so a lock is never stale.
 
 const IN_USE =
   'The profile is in use by another tabraft keep. Stop that one first, or give this one its own --profile.';
-const ANSWER_TIMEOUT_MS = 10_000;
+/** The health check of release 0.5.0 sends nothing, and waits for the answer. */
+const SILENCE_MS = 2000;
 const IS_WINDOWS = process.platform === 'win32';
 
-/** Each command listens before it looks for others. So of two that start together, at least one sees the other. */
-export async function lockProfile(folder: string, answer: () => string): Promise<Server> {
+/**
+ * `answer` gets a request of one line, and never rejects. Each command listens before it looks for others. So of two that
+ * start together, at least one sees the other.
+ */
+export async function lockProfile(
+  folder: string,
+  answer: (request: string) => Promise<string>,
+): Promise<Server> {
   const own = IS_WINDOWS ? await pipeOf(folder) : join(folder, `keep-${randomBytes(4).toString('hex')}.sock`);
-  // A client may hang up before it has read the answer.
-  const server = createServer((socket) => socket.on('error', () => undefined).end(answer()));
+  const server = createServer((socket) => {
+    // A client may hang up before it has read the answer.
+    socket.on('error', () => undefined);
+    void requestOf(socket).then(async (request) => socket.end(await answer(request)));
+  });
   try {
     await once(server.listen(own), 'listening');
     for (const other of await socketsOf(folder)) {
@@ -34,12 +44,25 @@ export async function lockProfile(folder: string, answer: () => string): Promise
   }
 }
 
-/** Null: no command holds the profile. */
-export async function askHolder(folder: string): Promise<string | null> {
+/** Empty: the client has sent no whole line in time. */
+function requestOf(socket: Socket): Promise<string> {
+  return new Promise((resolve) => {
+    let received = '';
+    socket.setTimeout(SILENCE_MS, () => resolve(''));
+    socket.setEncoding('utf8').on('data', (chunk: string) => {
+      received += chunk;
+      if (received.endsWith('\n')) resolve(received.trim());
+    });
+  });
+}
+
+/** Null: no command holds the profile. `timeoutMs` 0: the holder has deadlines of its own. */
+export async function askHolder(folder: string, request: string, timeoutMs: number): Promise<string | null> {
   for (const path of await socketsOf(folder)) {
     const socket = await reach(path);
     if (socket === null) continue;
-    socket.setTimeout(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error('The keeper does not answer.')));
+    socket.setTimeout(timeoutMs, () => socket.destroy(new Error('The keeper does not answer.')));
+    socket.write(`${request}\n`);
     return text(socket);
   }
   return null;

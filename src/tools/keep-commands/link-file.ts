@@ -1,0 +1,118 @@
+import { mkdir, open, readFile, realpath } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { decodeText } from '../../text/decode.ts';
+import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keep/links.ts';
+import { writePrivateFile } from '../keep/private-file.ts';
+
+/** With these errors, the file cannot be replaced, but may be writable: it is mounted, or its folder is not ours. */
+const NOT_REPLACEABLE = ['EBUSY', 'EXDEV', 'EACCES', 'EPERM', 'EROFS'];
+
+/** What takes the place of a room's line. */
+export interface Retirement {
+  /** The line becomes a comment that starts with this. Null: it is deleted, with all comments that have its link. */
+  readonly note: string | null;
+  /** The link that follows the comment. */
+  readonly successor?: string | undefined;
+}
+
+/** The file of links. Each edit may be repeated, and leaves the other lines as they are. */
+export class LinkFile {
+  #editing: Promise<unknown> = Promise.resolve();
+
+  constructor(readonly path: string) {}
+
+  async text(): Promise<string> {
+    return decodeText(await readFile(this.path));
+  }
+
+  /** A file that does not exist has no lines. */
+  async lines(): Promise<(RoomLink | BadLink)[]> {
+    return parseLinks(await this.#textIfAny());
+  }
+
+  /** The comment that a restore or a release of the room has left. */
+  async noteOf(id: string): Promise<{ readonly text: string; readonly link: RoomLink | null } | null> {
+    const pattern = new RegExp(`^# (Room ${id} was [\\w ]+)(?:: (\\S+))?`, 'm');
+    const [, text, url = ''] = pattern.exec(await this.#textIfAny()) ?? [];
+    const link = parseLink(url, 0);
+    return text === undefined ? null : { text, link: 'id' in link ? link : null };
+  }
+
+  /** Creates the file if it is missing. A command calls this before it changes a room. */
+  async expectWritable(): Promise<void> {
+    try {
+      await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
+      await (await open(this.path, 'a', 0o600)).close();
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      throw new Error(`${this.path} cannot be written (${code}), so nothing was changed.`, { cause: error });
+    }
+  }
+
+  /** `check` gets the present lines, and returns whether the link must be added. No other edit comes in between. */
+  add(url: string, check: (lines: readonly (RoomLink | BadLink)[]) => boolean): Promise<void> {
+    return this.#edit((lines) => (check(parseLinks(lines.join('\n'))) ? appended(lines, [url]) : lines));
+  }
+
+  retire(id: string, { note, successor }: Retirement): Promise<void> {
+    const isActive = (line: string): boolean =>
+      parseLinks(line).some((link) => 'id' in link && link.id === id);
+    return this.#edit((lines) => {
+      if (note === null) {
+        const isComment = (line: string): boolean => parseLinks(line).length === 0;
+        return lines.filter((line) => !isActive(line) && !(isComment(line) && roomsIn(line).includes(id)));
+      }
+      const first = lines.findIndex(isActive);
+      const added = successor === undefined || lines.includes(successor) ? [] : [successor];
+      if (first === -1) return added.length === 0 ? lines : appended(lines, [`# ${note}`, ...added]);
+      const changed = lines.map((line) => (isActive(line) ? `# ${note}: ${line}` : line));
+      return changed.toSpliced(first + 1, 0, ...added);
+    });
+  }
+
+  #edit(change: (lines: string[]) => string[]): Promise<void> {
+    const done = this.#editing.then(async () => {
+      const text = await this.text();
+      const changed = change(text.split(LINE_END)).join(LINE_END.exec(text)?.[0] ?? '\n');
+      if (changed !== text) await this.#write(changed);
+    });
+    this.#editing = done.catch(() => undefined);
+    return done;
+  }
+
+  async #write(text: string): Promise<void> {
+    const path = await realpath(this.path);
+    try {
+      await writePrivateFile(path, text);
+    } catch (error) {
+      if (!NOT_REPLACEABLE.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      await overwrite(path, Buffer.from(text));
+    }
+  }
+
+  #textIfAny(): Promise<string> {
+    return this.text().catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
+      throw error;
+    });
+  }
+}
+
+/** The file then ends with a line end, so that its owner can append a link too. */
+function appended(lines: readonly string[], added: readonly string[]): string[] {
+  return [...(lines.at(-1) === '' ? lines.slice(0, -1) : lines), ...added, ''];
+}
+
+/** One write covers all of the old content, so a kill before the truncation leaves only empty lines. */
+async function overwrite(path: string, bytes: Buffer): Promise<void> {
+  const handle = await open(path, 'r+');
+  try {
+    const padded = Buffer.alloc(Math.max(bytes.length, (await handle.stat()).size), '\n');
+    bytes.copy(padded);
+    await handle.write(padded, 0, padded.length, 0);
+    await handle.truncate(bytes.length);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}

@@ -1,0 +1,212 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { sleep } from '../../base/clock.ts';
+import type { Keeper } from './keeper.ts';
+import type { KeptRoom } from '../keep/kept-room.ts';
+import { parseLink, refusalOf, roomIdOf, withSecret, type RoomLink } from '../keep/links.ts';
+import { causeOf, withoutSecrets } from '../keep/room-state.ts';
+import type { RoomPage } from '../keep/room-page.ts';
+import {
+  finishTask,
+  FOUNDING,
+  linkOf,
+  obstacleToLeaving,
+  takeLeaveStep,
+  withLendingPage,
+} from './task-steps.ts';
+
+/** A command that changes one room. All paths are absolute. */
+export type RoomTask =
+  | { readonly kind: 'add'; readonly link: string }
+  | { readonly kind: 'backup-now' | 'release' | 'forget'; readonly room: string }
+  | {
+      readonly kind: 'restore';
+      readonly file: string;
+      readonly room: string | null;
+      readonly site: string | null;
+    };
+
+export interface TaskResult {
+  readonly room: string;
+  readonly state: 'added' | 'backed-up' | 'released' | 'forgotten' | 'restored';
+  readonly message: string;
+}
+
+const POLL_MS = 100;
+
+/** Carries a command out, whether or not the keeper has its rooms open. The caller syncs afterwards. */
+export async function runTask(keeper: Keeper, task: RoomTask): Promise<TaskResult> {
+  if (task.kind === 'add') return addRoom(keeper, task.link);
+  if (task.kind === 'restore') return restoreRoom(keeper, task);
+  // A release that cannot end must not keep its room from being forgotten.
+  if (task.kind === 'forget') return keeper.exclusively(task.room, () => forgetRoom(keeper, task.room));
+  const operation = task.kind === 'release' ? releaseRoom : backUpRoom;
+  return afterEarlierTask(keeper, task.room, () => operation(keeper, task.room));
+}
+
+/** A command that was killed ends first. A copy that cannot be deleted yet holds no other command up. */
+function afterEarlierTask<T>(keeper: Keeper, id: string, task: () => Promise<T>): Promise<T> {
+  return keeper.exclusively(id, async () => {
+    await finishTask(keeper, id);
+    return task();
+  });
+}
+
+async function addRoom(keeper: Keeper, text: string): Promise<TaskResult> {
+  const { file, limits } = keeper.deps;
+  if (text.trim() === '') throw new Error('Standard input has no link.');
+  if (/\s/.test(text.trim())) throw new Error('Standard input has more than one link, or other text.');
+  const link = parseLink(text.trim(), 0);
+  if ('problem' in link) throw new Error(link.problem);
+  const { id, url } = link;
+  await file.expectWritable();
+  let message = `Room ${id} is kept already.`;
+  await afterEarlierTask(keeper, id, () =>
+    file.add(url, (lines) => {
+      const others = lines.filter((line) => 'id' in line);
+      if (others.some((other) => other.id === id)) return false;
+      const refusal = refusalOf(link, others.length, limits);
+      if (refusal !== null) throw new Error(refusal);
+      message = `Room ${id} is added. Keep a tab of it open until it is ready.`;
+      return true;
+    }),
+  );
+  return { room: id, state: 'added', message };
+}
+
+async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
+  const link = await expectLink(keeper, id);
+  const room = await openedRoom(keeper, link);
+  const file = await room.backUp().catch((error: unknown) => {
+    throw new Error(`Room ${id} was not backed up. ${withoutSecrets(causeOf(error), link.secret)}`, {
+      cause: error,
+    });
+  });
+  return { room: id, state: 'backed-up', message: `Room ${id} is backed up in ${file}` };
+}
+
+/** Gives a room back to its other members. */
+async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
+  const link = await expectLink(keeper, id);
+  await keeper.deps.file.expectWritable();
+  // A refusal must not interrupt a room that is open.
+  const diagnosis = keeper.roomOf(id)?.diagnosis ?? null;
+  const obstacle = diagnosis && obstacleToLeaving(diagnosis);
+  if (obstacle !== null) throw new Error(`The room was not released. ${obstacle}`);
+  await takeLeaveStep(keeper, link).catch(async (error: unknown) => {
+    // Once the keeper has begun to leave, only another look tells whether it has.
+    if ((await keeper.deps.journal.read(id)) === null) throw error;
+  });
+  const left = await finishTask(keeper, id);
+  return { room: id, state: 'released', message: withLeftover(`Room ${id} is back with its members.`, left) };
+}
+
+/** It also finds what is left of a room that was released or restored. */
+async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
+  const { file, journal } = keeper.deps;
+  if ((await journal.read(id))?.step !== 'leave') await finishTask(keeper, id);
+  const pending = await journal.read(id);
+  const link = (await listedLink(keeper, id)) ?? (await file.noteOf(id))?.link ?? null;
+  const url = link?.url ?? pending?.url ?? null;
+  if (url === null && (await keeper.deps.backupsOf(id).newest()) === null) throw await noSuchRoom(keeper, id);
+  await file.expectWritable();
+  await journal.write(id, { step: 'unlist', url, note: null });
+  const left = await finishTask(keeper, id);
+  if (left !== null)
+    throw new Error(withLeftover(`The line and the backups of room ${id} are deleted.`, left));
+  return { room: id, state: 'forgotten', message: `Room ${id} and its backups are deleted.` };
+}
+
+/** Founds a room from a backup. Nobody can use it before its link is in the file, so an undone restore loses no write. */
+async function restoreRoom(
+  keeper: Keeper,
+  task: Extract<RoomTask, { kind: 'restore' }>,
+): Promise<TaskResult> {
+  const { file, journal } = keeper.deps;
+  const backup = await readFile(task.file).catch((error: unknown) => {
+    throw new Error(`--restore: ${causeOf(error)}`);
+  });
+  // A backup of an unknown room must not be restored twice either.
+  const id = task.room ?? createHash('sha256').update(backup).digest('hex').slice(0, 8);
+  return afterEarlierTask(keeper, id, async () => {
+    const former = await listedLink(keeper, id);
+    const link = former ?? (await linkAtSite(keeper, id, task.site));
+    await file.expectWritable();
+    const found = async (page: RoomPage): Promise<string> => {
+      // A page of release 0.5.0 cannot list its rooms.
+      const stored = await page.storedRooms().catch(() => null);
+      if (former !== null && stored?.includes(former.secret) !== false) await saveNewerData(keeper, former);
+      if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
+      const secret = (await page.restore(backup)).slice('#c='.length);
+      const retirement = {
+        note: `Room ${id} was restored as ${roomIdOf(secret)}`,
+        successor: withSecret(link, secret),
+      };
+      await journal.write(id, { step: 'unlist', url: former?.url ?? null, ...retirement });
+      return roomIdOf(secret);
+    };
+    const room = await keeper
+      .exclusively(FOUNDING, () => withLendingPage(keeper, link, found))
+      .catch(async (error: unknown) => {
+        await finishTask(keeper, id);
+        throw error;
+      });
+    const message = `Room ${id} is restored as ${room}. Its new member’s link is in ${file.path}.`;
+    return { room, state: 'restored', message: withLeftover(message, await finishTask(keeper, id)) };
+  });
+}
+
+/** The copy that a restore deletes may be newer than every backup. It may also be the reason for the restore, and fail. */
+async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<void> {
+  await openedRoom(keeper, link)
+    .then((room) => room.backUp())
+    .catch(() => undefined);
+}
+
+/** The link of a room that does not exist. It only makes the site's page call `openCluster`. */
+async function linkAtSite(keeper: Keeper, id: string, site: string | null): Promise<RoomLink> {
+  const { file, limits } = keeper.deps;
+  const note = await file.noteOf(id);
+  if (note?.text.includes('restored') === true) throw await noSuchRoom(keeper, id);
+  if (site === null)
+    throw await noSuchRoom(
+      keeper,
+      id,
+      ' To restore it without its link, add --site with the address of the app’s page.',
+    );
+  const link = linkOf(new URL(`#c=${randomBytes(16).toString('base64url')}`, site).href);
+  const refusal = refusalOf(link, (await file.lines()).filter((line) => 'id' in line).length, limits);
+  if (refusal !== null) throw new Error(refusal);
+  return link;
+}
+
+/** Opens the room if the keeper is stopped, and waits until a page has it. */
+async function openedRoom(keeper: Keeper, link: RoomLink): Promise<KeptRoom> {
+  const room = keeper.roomOf(link.id) ?? keeper.open(link, true);
+  const { clock, timeoutMs } = keeper.deps.depsOf(link);
+  const deadline = clock.now() + timeoutMs;
+  const isOpen = (): boolean => room.diagnosis !== null && room.diagnosis.phase !== 'starting';
+  while (!isOpen() && clock.now() < deadline && !keeper.isStopped) await sleep(clock, POLL_MS);
+  return room;
+}
+
+async function listedLink({ deps }: Keeper, id: string): Promise<RoomLink | null> {
+  return (await deps.file.lines()).filter((line) => 'id' in line).find((link) => link.id === id) ?? null;
+}
+
+async function expectLink(keeper: Keeper, id: string): Promise<RoomLink> {
+  return (await listedLink(keeper, id)) ?? Promise.reject(await noSuchRoom(keeper, id));
+}
+
+async function noSuchRoom({ deps: { file } }: Keeper, id: string, advice = ''): Promise<Error> {
+  const note = await file.noteOf(id);
+  const known = (await file.lines()).flatMap((line) =>
+    'id' in line ? `${line.id} (line ${line.line})` : [],
+  );
+  const detail = note === null ? `The file has ${known.join(', ') || 'none'}.` : `${note.text}.`;
+  return new Error(`${file.path} has no room ${id}. ${detail}${advice}`);
+}
+
+function withLeftover(message: string, cause: string | null): string {
+  return cause === null ? message : `${message} ${cause}`;
+}

@@ -1,0 +1,298 @@
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import type * as Files from 'node:fs/promises';
+import { rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import type { Keeper } from '../../../../src/tools/keep-commands/keeper.ts';
+import { parseLinks, roomIdOf } from '../../../../src/tools/keep/links.ts';
+import { runTask, type RoomTask } from '../../../../src/tools/keep-commands/room-tasks.ts';
+import { answer, isHealthy } from '../../../../src/tools/keep-commands/serve.ts';
+import { BACKUP, FakeMachine } from '../../../support/fake-keeper.ts';
+import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
+
+vi.mock('node:fs/promises', async (original) => {
+  const real = await original<typeof Files>();
+  return { ...real, rename: vi.fn(real.rename) };
+});
+
+const OTHER_URL = LINK.url.replace(SECRET, OTHER_SECRET);
+const OTHER_ID = roomIdOf(OTHER_SECRET);
+const NEW_URL = LINK.url.replace(SECRET, 'thirdthirdthirdthird_A');
+const RELEASE = { kind: 'release', room: LINK.id } as const;
+const FORGET = { kind: 'forget', room: LINK.id } as const;
+
+const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 20_000, interval: 5 });
+const secretsIn = (text: string) => parseLinks(text).flatMap((line) => ('secret' in line ? line.secret : []));
+const statesOf = async (keeper: Keeper) => (await keeper.health()).map(({ state }) => state);
+const ask = (keeper: Keeper, task: RoomTask, links: string | null = null) =>
+  answer(keeper, JSON.stringify({ ...task, links }), () => undefined);
+
+/** The profile has two rooms, and a member of the first is open. */
+function machineWithRooms(links = `# Friday\r\n${LINK.url}\r\n${OTHER_URL}`): FakeMachine {
+  const machine = new FakeMachine(links);
+  machine.stored.add(SECRET).add(OTHER_SECRET);
+  machine.hosted.add(SECRET);
+  return machine;
+}
+
+async function running(machine = machineWithRooms()) {
+  const keeper = machine.run();
+  await eventually(async () => expect(await statesOf(keeper)).toEqual(['ready', 'ready']));
+  machine.log.length = 0;
+  return { machine, keeper };
+}
+
+function restoreOf(machine: FakeMachine, more: object = {}): RoomTask {
+  const file = join(machine.folder, 'saved.backup');
+  writeFileSync(file, BACKUP);
+  return { kind: 'restore', file, room: LINK.id, site: null, ...more };
+}
+
+describe('a keeper that runs', () => {
+  test.each([
+    ['add', () => ({ kind: 'add', link: ` ${NEW_URL}\r\n` }) as const, 3],
+    ['backup-now', () => ({ kind: 'backup-now', room: LINK.id }) as const, 2],
+    ['release', () => RELEASE, 1],
+    ['forget', () => FORGET, 1],
+    ['restore', restoreOf, 2],
+  ])('carries out %s, and leaves its other room alone', async (_, taskOf, rooms) => {
+    const { machine, keeper } = await running();
+    const other = keeper.roomOf(OTHER_ID);
+    expect(await ask(keeper, taskOf(machine))).toHaveProperty('result');
+    await eventually(() => expect(machine.pages.toSorted()).toEqual(secretsIn(machine.links).sort()));
+    expect([machine.pages.length, keeper.roomOf(OTHER_ID)]).toEqual([rooms, other]);
+    expect([...machine.stored].filter((secret) => !machine.pages.includes(secret))).toEqual([]);
+    expect(machine.log.filter((line) => line.startsWith(OTHER_ID))).toEqual([]);
+  });
+
+  test('follows the file, but closes no room for a typo, or while the file is missing', async () => {
+    const { machine, keeper } = await running();
+    const before = machine.links;
+    appendFileSync(machine.linksFile, NEW_URL);
+    await eventually(async () =>
+      expect((await statesOf(keeper)).sort()).toEqual(['bad-link', 'ready', 'ready']),
+    );
+    rmSync(machine.linksFile);
+    await eventually(() => expect(machine.log.at(-1)).toContain('cannot be read'));
+    expect(machine.pages).toHaveLength(2);
+    writeFileSync(machine.linksFile, before.replace(`${LINK.url}\r\n`, ''));
+    await eventually(async () => expect(await keeper.health()).toMatchObject([{ room: OTHER_ID, line: 2 }]));
+    expect(machine.log.join()).toContain(`${LINK.id} unlisted: `);
+    expect([machine.pages, machine.stored.size]).toEqual([[OTHER_SECRET], 2]);
+  });
+
+  test.each([
+    ['', 'has no link'],
+    [`${NEW_URL}\n${OTHER_URL}`, 'more than one link'],
+    [NEW_URL.slice(0, -2), 'damaged'],
+    [NEW_URL.replace('app.test', 'other.test'), '--origin'],
+    [NEW_URL, '--max-rooms'],
+  ])('refuses to add "%s" before any page opens: %s', async (link, cause) => {
+    const machine = machineWithRooms();
+    machine.limits = { origins: ['https://app.test'], maxRooms: 2 };
+    const { keeper } = await running(machine);
+    const before = machine.links;
+    expect(await ask(keeper, { kind: 'add', link })).toEqual({
+      error: expect.stringContaining(cause) as string,
+    });
+    expect(await ask(keeper, { kind: 'add', link: LINK.url })).toMatchObject({ result: { room: LINK.id } });
+    expect([machine.links, machine.pages.length, machine.log]).toEqual([before, 2, []]);
+  });
+
+  test('gives its last place to one of two links that come together', async () => {
+    const machine = new FakeMachine('');
+    machine.limits = { origins: [], maxRooms: 1 };
+    const keeper = machine.run();
+    const answers = await Promise.all(
+      [LINK.url, OTHER_URL].map((link) => ask(keeper, { kind: 'add', link })),
+    );
+    expect(answers.flatMap(Object.keys).sort()).toEqual(['error', 'result']);
+    expect(secretsIn(machine.links)).toHaveLength(1);
+  });
+
+  test('refuses a command for another file, and a release without a member, and closes no page for that', async () => {
+    const { machine, keeper } = await running();
+    expect(await ask(keeper, RELEASE, '/other.txt')).toEqual({
+      error: expect.stringContaining(machine.linksFile) as string,
+    });
+    expect(await ask(keeper, { ...RELEASE, room: OTHER_ID })).toEqual({
+      error: 'The room was not released. No other member has it open.',
+    });
+    expect(machine.log).toEqual([]);
+  });
+
+  test('is healthy beside a room that waits for its host, unless that room has had data', async () => {
+    const { machine, keeper } = await running();
+    await ask(keeper, { kind: 'add', link: NEW_URL });
+    await eventually(async () => expect(await statesOf(keeper)).toEqual(['ready', 'ready', 'joining']));
+    const reports = await keeper.health();
+    expect([isHealthy(reports), isHealthy(reports.slice(2)), isHealthy([])]).toEqual([true, false, true]);
+    await ask(keeper, { kind: 'backup-now', room: OTHER_ID });
+    machine.stored.delete(OTHER_SECRET);
+    await eventually(async () => expect(isHealthy(await keeper.health())).toBe(false));
+  });
+
+  test('writes a last backup of each room that has data, and reports one that fails', async () => {
+    const { machine, keeper } = await running();
+    await ask(keeper, { kind: 'add', link: NEW_URL });
+    await keeper.stop();
+    expect(machine.backups.filter((name) => name.includes('-last'))).toHaveLength(2);
+    machine.failing.add('export');
+    await keeper.stop();
+    const failures = machine.log.filter((line) => line.includes('last backup has failed'));
+    expect(failures).toHaveLength(2);
+    expect(machine.log.join()).not.toContain(SECRET);
+  });
+});
+
+describe('a restore', () => {
+  test('saves the copy that it replaces, changes only its lines, and cannot run twice', async () => {
+    const machine = machineWithRooms(`# Friday\r\n${LINK.url}\r\n${LINK.url}\r\n${OTHER_URL}`);
+    const keeper = machine.start();
+    const { room } = await runTask(keeper, restoreOf(machine));
+    const [secret = ''] = secretsIn(machine.links);
+    const comment = `# Room ${LINK.id} was restored as ${room}: ${LINK.url}`;
+    expect(machine.links.split('\r\n')).toEqual([
+      '# Friday',
+      comment,
+      LINK.url.replace(SECRET, secret),
+      comment,
+      OTHER_URL,
+    ]);
+    expect([roomIdOf(secret), [...machine.stored]]).toEqual([room, [OTHER_SECRET, secret]]);
+    expect(machine.backups.join()).toContain(LINK.id);
+    for (const site of [null, 'https://app.test/'])
+      await expect(runTask(keeper, restoreOf(machine, { site }))).rejects.toThrow(`was restored as ${room}.`);
+  });
+
+  test.each([LINK.id, null])('of the room %s needs only the site, and runs once', async (room) => {
+    const machine = new FakeMachine('');
+    const task = restoreOf(machine, { room, site: 'https://app.test/list?a=1' });
+    machine.limits = { origins: ['https://app.test'], maxRooms: null };
+    rmSync(machine.linksFile);
+    const keeper = machine.start();
+    await expect(runTask(keeper, { ...task, site: null } as RoomTask)).rejects.toThrow('add --site');
+    await expect(runTask(keeper, { ...task, site: 'https://other.test/' } as RoomTask)).rejects.toThrow(
+      '--origin',
+    );
+    await runTask(keeper, task);
+    expect(parseLinks(machine.links)).toMatchObject([
+      { url: `https://app.test/list?a=1#c=${[...machine.stored].join()}` },
+    ]);
+    await expect(runTask(keeper, task)).rejects.toThrow('was restored as');
+  });
+
+  test('that fails leaves the links and the room alone, and quotes no link', async () => {
+    const { machine, keeper } = await running();
+    const before = machine.links;
+    machine.failing.add('restore');
+    expect(await ask(keeper, restoreOf(machine))).toEqual({
+      error: expect.not.stringContaining(SECRET) as string,
+    });
+    expect([machine.links, machine.log, await keeper.deps.journal.rooms()]).toEqual([before, [], []]);
+  });
+
+  test('works with an app of 0.5.0, whose old copy goes after a deploy', async () => {
+    const machine = machineWithRooms();
+    machine.failing.add('storedRooms').add('erase');
+    const { message } = await runTask(machine.start(), restoreOf(machine));
+    expect([message, machine.stored.has(SECRET)]).toEqual([
+      expect.stringContaining('still has a copy'),
+      true,
+    ]);
+    machine.failing.clear();
+    machine.run();
+    await eventually(() => expect(machine.stored.has(SECRET)).toBe(false));
+  });
+});
+
+describe('a release', () => {
+  test('writes a backup, and its room can be forgotten afterwards', async () => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    await runTask(keeper, RELEASE);
+    expect(machine.links).toBe(`# Friday\r\n# Room ${LINK.id} was released: ${LINK.url}\r\n${OTHER_URL}`);
+    expect([machine.left.has(SECRET), machine.backups.length]).toEqual([true, 1]);
+    await expect(runTask(keeper, RELEASE)).rejects.toThrow('was released.');
+    await runTask(keeper, FORGET);
+    expect([machine.links, machine.backups]).toEqual([`# Friday\r\n${OTHER_URL}`, []]);
+    await expect(runTask(keeper, FORGET)).rejects.toThrow(`The file has ${OTHER_ID} (line 2).`);
+  });
+
+  test.each([
+    ['No other member', (machine: FakeMachine) => machine.hosted.clear()],
+    ['leave has failed', (machine: FakeMachine) => machine.failing.add('leave')],
+    ['cannot be loaded', (machine: FakeMachine) => (machine.isSiteDown = true)],
+  ])('that fails with "%s" changes nothing', async (cause, spoil) => {
+    const machine = machineWithRooms();
+    const before = machine.links;
+    const keeper = machine.start();
+    spoil(machine);
+    await expect(runTask(keeper, RELEASE)).rejects.toThrow(cause);
+    expect([machine.links, machine.stored.size, await keeper.deps.journal.rooms()]).toEqual([before, 2, []]);
+  });
+
+  test('changes a file that is mounted in place, and refuses one that cannot be written', async () => {
+    const machine = machineWithRooms();
+    const real = vi.mocked(rename).getMockImplementation();
+    vi.mocked(rename).mockImplementation(async (from, to) => {
+      if (String(to).endsWith('links.txt')) throw Object.assign(new Error('busy'), { code: 'EBUSY' });
+      await real?.(from, to);
+    });
+    const keeper = machine.start();
+    await runTask(keeper, RELEASE);
+    await runTask(keeper, FORGET);
+    expect(machine.links).toBe(`# Friday\r\n${OTHER_URL}`);
+    rmSync(machine.linksFile);
+    mkdirSync(machine.linksFile);
+    await expect(runTask(keeper, { kind: 'add', link: LINK.url })).rejects.toThrow('nothing was changed');
+  });
+});
+
+test('a room that is forgotten while its site is down is deleted later, unless it is added again', async () => {
+  const machine = machineWithRooms();
+  machine.isSiteDown = true;
+  const keeper = machine.start();
+  for (const room of [LINK.id, OTHER_ID])
+    await expect(runTask(keeper, { kind: 'forget', room })).rejects.toThrow('still has a copy');
+  await runTask(keeper, { kind: 'add', link: OTHER_URL });
+  machine.isSiteDown = false;
+  const next = machine.run();
+  await eventually(async () =>
+    expect([await statesOf(next), [...machine.stored]]).toEqual([['ready'], [OTHER_SECRET]]),
+  );
+});
+
+describe.each([
+  ['release', () => RELEASE, true],
+  ['release, whose member then closes,', () => RELEASE, false],
+  ['forget', () => FORGET, true],
+  ['restore', restoreOf, true],
+])('a %s that is killed', (name, taskOf, staysHosted) => {
+  test('has happened wholly or not at all after the next start, at every step', async () => {
+    const outcomes = new Set<boolean>();
+    for (let step = 1; step < 100; step += 1) {
+      const machine = machineWithRooms();
+      const before = machine.links;
+      const killed = new Promise<true>((resolve) => (machine.onKilled = () => resolve(true)));
+      machine.killAt = step;
+      if ((await Promise.race([killed, runTask(machine.start(), taskOf(machine))])) !== true) break;
+      if (!staysHosted) machine.hosted.clear();
+      const keeper = machine.run();
+      await eventually(async () => {
+        expect(await keeper.deps.journal.rooms()).toEqual([]);
+        expect(await statesOf(keeper)).toEqual(secretsIn(machine.links).map(() => 'ready'));
+      });
+      const hasHappened = machine.links !== before;
+      const listed = secretsIn(machine.links);
+      expect([...machine.stored].sort()).toEqual(listed.toSorted());
+      expect(listed).toHaveLength(hasHappened && name !== 'restore' ? 1 : 2);
+      expect([listed.includes(SECRET), machine.left.has(SECRET)]).toEqual([
+        !hasHappened,
+        hasHappened && name.startsWith('release'),
+      ]);
+      outcomes.add(hasHappened);
+    }
+    expect(outcomes.size).toBe(2);
+  }, 120_000);
+});
