@@ -15,13 +15,13 @@ const NO_PID = 2 ** 30;
 const DEFAULT_FLAGS = ['--disable-features=A,B', '--enable-features=', '--enable-features=C', '--other'];
 
 /** A browser with a fake Playwright. `onCommand` sees each command of the DevTools protocol. */
-function rig() {
+function rig(pid = NO_PID) {
   const profile = keepersFolder();
   const contexts: EventEmitter[] = [];
   const onCommand = vi.fn<(method: string, params?: object) => void>();
   const send = (method: string, params?: object): Promise<object> => {
     onCommand(method, params);
-    return Promise.resolve({ arguments: DEFAULT_FLAGS, processInfo: [{ type: 'browser', id: NO_PID }] });
+    return Promise.resolve({ arguments: DEFAULT_FLAGS, processInfo: [{ type: 'browser', id: pid }] });
   };
   const browser = { newBrowserCDPSession: () => Promise.resolve({ send }), close: vi.fn() };
   const newPage = () => Promise.resolve(Object.assign(new EventEmitter(), { close: vi.fn() }));
@@ -76,6 +76,29 @@ test('a browser that ends while it starts is replaced, and so is the next one', 
   expect(chromium.launch).toHaveBeenCalledOnce();
 });
 
+/** A process that stands for a browser, and runs until it is ended. */
+function startProcess(...args: string[]) {
+  const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)', '--', ...args]);
+  onTestFinished(() => void child.kill());
+  return { child, exit: once(child, 'exit') };
+}
+
+test.skipIf(process.platform === 'win32').each([
+  ['is killed', false, 'SIGKILL'],
+  ['is not killed once it has ended, because another process may have its id', true, 'SIGTERM'],
+])('a browser that opens no page %s', async (_, hasEnded, signal) => {
+  const { child, exit } = startProcess();
+  const { kept, contexts, onCommand } = rig(child.pid);
+  onCommand.mockImplementation((method) => {
+    if (method !== 'Browser.grantPermissions') return;
+    if (hasEnded) contexts[0]?.emit('close');
+    throw new Error('stuck');
+  });
+  await expect(kept.newPage(SITE)).rejects.toThrow('stuck');
+  child.kill();
+  expect(await exit).toEqual([null, signal]);
+});
+
 test('a browser whose sandbox cannot start does not run without it', async () => {
   const { kept, chromium, contexts } = rig();
   chromium.launch.mockRejectedValue(new Error('[err] No usable sandbox!'));
@@ -115,13 +138,19 @@ describe.skipIf(process.platform !== 'linux')('the browser of an earlier command
     ['is not mistaken for a process that has its id now', 'other', 'SIGTERM'],
   ])('%s', async (_, used, signal) => {
     const { profile, folder } = rig();
-    const args = ['-e', 'setTimeout(() => {}, 60_000)', '--', `--user-data-dir=${join(profile, used)}`];
-    const child = spawn(process.execPath, args);
-    onTestFinished(() => void child.kill());
-    const exit = once(child, 'exit');
+    const { child, exit } = startProcess(`--user-data-dir=${join(profile, used)}`);
     writeFileSync(join(profile, 'pid'), String(child.pid));
-    const fastClock: Clock = { ...systemClock, after: (ms, task) => systemClock.after(ms / 25, task) };
+    let waitedMs = 0;
+    const fastClock: Clock = {
+      ...systemClock,
+      after(ms, task) {
+        waitedMs += ms;
+        return systemClock.after(ms / 25, task);
+      },
+    };
     await endFormerBrowser(join(profile, 'pid'), folder, fastClock);
+    // A browser that is closing gets time for that.
+    expect(waitedMs >= 10_000).toBe(signal === 'SIGKILL');
     child.kill();
     expect(await exit).toEqual([null, signal]);
   });
