@@ -1,11 +1,14 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import { ROOT } from '../scripts/setup/setup.mjs';
 import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { buildPage } from './build.ts';
+import { extract, findCommit } from './earlier.ts';
 import { KeeperProcess } from './keeper-process.ts';
+import { servePage } from './page-server.ts';
 import { proportionalBytesOf, reportedUnder, type ProcessUse } from './processes.ts';
 import { spreadOf } from './statistics.ts';
 
@@ -13,6 +16,8 @@ import { spreadOf } from './statistics.ts';
 const PLAN = { rooms: 10, settleMs: 60_000, idleMs: 60_000, guestsMs: 1_800_000 };
 const QUICK_PLAN = { rooms: 3, settleMs: 45_000, idleMs: 10_000, guestsMs: 15_000 };
 const GUEST_EVERY_MS = 2000;
+const AFTER_DEPLOY_MS = 2000;
+const RELEASE = { name: 'release 0.5.0', commit: 'd72f6113' };
 
 interface Use {
   readonly browserMb: number;
@@ -23,47 +28,117 @@ interface Use {
 interface Rig {
   readonly context: BenchContext;
   readonly plan: typeof PLAN;
+  /** The sources of the command and the library. */
+  readonly root: string;
   readonly folder: string;
+  readonly url: string;
+  /** Absent: nothing is deployed. */
+  readonly deployEvery?: string;
 }
+
+type Figures = Record<
+  'browserMb' | 'browserCpu' | 'commandMb' | 'furtherMb' | 'furtherCpu' | 'writeMs' | 'actionMs',
+  readonly number[]
+>;
 
 export const keeper: Benchmark = {
   name: 'keeper',
-  about: 'what `tabraft keep` takes for idle rooms, and while guests come and go for 30 minutes',
+  about:
+    'what `tabraft keep` takes for idle rooms, for a deploy, and while guests come and go for 30 minutes',
   isLong: true,
   note: `Idle memory is the proportional set size of all processes of the keeper's browser, which is \`chromium-headless-shell\` if the system has it. The benchmark runs no other browser then, which would share
 its code. A new guest comes every ${GUEST_EVERY_MS / 1000} s, runs an action and goes. Those rows compare the anonymous memory in the last third of the time with that in the second.
-No garbage collection is forced. The command runs from its sources, so its memory includes the compiler's.`,
+No garbage collection is forced. The command runs from its sources, so its memory includes the compiler's. The baseline is the command and the library of ${RELEASE.name}, from the git history.`,
   run: async (context) => {
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-keeper-'));
     try {
-      return await measure({ context, plan: context.isQuick ? QUICK_PLAN : PLAN, folder });
+      const root = join(folder, 'release');
+      extract(findCommit(RELEASE.commit), root);
+      const [before] = await withRig(context, { root, folder: join(folder, 'before') }, measure);
+      const [now, guestRows] = await withRig(context, { root: ROOT, folder: join(folder, 'now') }, measure);
+      return [...rowsOf(now, before), ...guestRows];
     } finally {
       await rm(folder, { recursive: true, force: true, maxRetries: 5 });
     }
   },
 };
 
-async function measure(rig: Rig): Promise<Row[]> {
+/** Builds and serves the app with the library of `root`. */
+async function withRig<T>(
+  context: BenchContext,
+  { root, folder }: Pick<Rig, 'root' | 'folder'>,
+  use: (rig: Rig) => Promise<T>,
+): Promise<T> {
+  context.tell(root === ROOT ? 'this checkout' : RELEASE.name);
+  await buildPage(root, 'kept', join(folder, 'site'));
+  const server = await servePage(join(folder, 'site'), { mayChange: true });
+  try {
+    return await use({ context, plan: context.isQuick ? QUICK_PLAN : PLAN, root, folder, url: server.url });
+  } finally {
+    await server.close();
+  }
+}
+
+/** Only this checkout has the long rows about guests. */
+async function measure(rig: Rig): Promise<[Figures, Row[]]> {
   const { links, guestsLink } = await handOverRooms(rig);
+  const first = links.slice(0, 1);
   const all = await measureIdle(rig, links);
-  const one = await measureIdle(rig, links.slice(0, 1));
+  const one = await measureIdle(rig, first);
   const further = (of: keyof Use): number => (all[of] - one[of]) / (links.length - 1);
   const percentOf = (cpuMs: number): number => (100 * cpuMs) / rig.plan.idleMs;
-  const row = (figure: string, unit: string, value: number, limit?: number): Row =>
+  const guestRows = rig.root === ROOT ? await measureGuests(rig, first, guestsLink) : [];
+  const figures = {
+    browserMb: [one.browserMb],
+    browserCpu: [percentOf(one.browserCpuMs)],
+    commandMb: [one.commandMb],
+    furtherMb: [further('browserMb')],
+    furtherCpu: [percentOf(further('browserCpuMs'))],
+    actionMs: await measureDeploys(rig, first, guestsLink),
+    writeMs: await measureDeploys(rig, first, new URL(first.join()).hash),
+  };
+  return [figures, guestRows];
+}
+
+function rowsOf(now: Figures, before: Figures): Row[] {
+  const row = (of: keyof Figures, figure: string, unit: string, limit?: number): Row =>
     rowOf('keeper', {
       figure,
       unit,
-      values: [value],
+      values: now[of],
+      baseline: { what: RELEASE.name, values: before[of] },
       ...(limit !== undefined && { target: { bound: 'at most', limit, of: 'value' } }),
     });
   return [
-    row('one idle room: memory of the browser', 'MB', one.browserMb, 300),
-    row('one idle room: CPU of the browser', '% of a core', percentOf(one.browserCpuMs), 1),
-    row('one idle room: memory of the command', 'MB', one.commandMb),
-    row('each further room: memory of the browser', 'MB', further('browserMb'), 30),
-    row('each further room: CPU of the browser', '% of a core', percentOf(further('browserCpuMs'))),
-    ...(await measureGuests(rig, links.slice(0, 1), guestsLink)),
+    row('browserMb', 'one idle room: memory of the browser', 'MB', 300),
+    row('browserCpu', 'one idle room: CPU of the browser', '% of a core', 1),
+    row('commandMb', 'one idle room: memory of the command', 'MB'),
+    row('furtherMb', 'each further room: memory of the browser', 'MB', 30),
+    row('furtherCpu', 'each further room: CPU of the browser', '% of a core'),
+    row('writeMs', 'a good deploy: the slowest write of a member', 'ms', 1000),
+    row('actionMs', 'a good deploy: the slowest action of a guest', 'ms', 1000),
   ];
+}
+
+/** The slowest call during each deploy. The only other tab makes the calls, with `invitation`. */
+function measureDeploys(rig: Rig, links: readonly string[], invitation: string): Promise<number[]> {
+  const { context, folder } = rig;
+  context.tell('deploys');
+  return withKeeper({ ...rig, deployEvery: '1s' }, links, async (running) => {
+    const page = await openPerson(rig);
+    const longest: number[] = [];
+    while (longest.length < context.runs) {
+      await page.evaluate((link) => window.kept.begin(link), invitation);
+      const from = running.output.length;
+      await appendFile(join(folder, 'site/index.html'), `<script>/* ${Date.now()} */</script>`);
+      while (!/new version[^]*"state":"ready"/.test(running.output.slice(from))) await running.until('ready');
+      await wait(rig, AFTER_DEPLOY_MS);
+      longest.push(await page.evaluate(() => window.kept.finish()));
+      await page.reload();
+    }
+    await context.testbed.endBrowser();
+    return longest;
+  });
 }
 
 /** Hosts found the rooms, and quit once the keeper has them. The guests' link is that of the first room. */
@@ -120,19 +195,20 @@ function measureGuests(rig: Rig, links: readonly string[], guestsLink: string): 
 }
 
 async function withKeeper<T>(
-  { folder }: Rig,
+  { root, folder, deployEvery }: Rig,
   links: readonly string[],
   use: (running: KeeperProcess) => Promise<T>,
 ): Promise<T> {
   const file = join(folder, 'links.txt');
   await writeFile(file, links.join('\n'), { mode: 0o600 });
   const args = ['--import', 'tsx', 'src/tools/cli/keep.ts', '--profile', folder, '--links', file];
-  await using running = new KeeperProcess(args, { cwd: ROOT });
+  if (deployEvery !== undefined) args.push('--deploy-every', deployEvery);
+  await using running = new KeeperProcess(args, { cwd: root });
   for (const at of links.keys()) await running.until('ready', at + 1);
   const before = running.output.length;
   const result = await use(running);
   // A new page would hide a leak.
-  if (/"failed"|"starting"/.test(running.output.slice(before)))
+  if (deployEvery === undefined && /"failed"|"starting"|new version/.test(running.output.slice(before)))
     throw new Error(`A page was replaced:\n${running.output}`);
   return result;
 }
@@ -152,9 +228,9 @@ async function useOf(
   };
 }
 
-async function openPerson({ context: { testbed } }: Rig): Promise<Page> {
+async function openPerson({ context: { testbed }, url }: Rig): Promise<Page> {
   const page = await (await testbed.browser()).newPerson();
-  await page.goto(await testbed.urlOf('kept'));
+  await page.goto(url);
   return page;
 }
 

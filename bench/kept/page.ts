@@ -1,6 +1,6 @@
 import { withActions, type ActionMap } from '../../src/actions/index.ts';
 import { openGuest } from '../../src/cluster/guest.ts';
-import { openCluster } from '../../src/cluster/index.ts';
+import { isGuestLink, openCluster } from '../../src/cluster/index.ts';
 
 // An app that opens the room of its link by itself, as `tabraft keep` needs it. It draws nothing.
 
@@ -10,6 +10,32 @@ const actions: ActionMap<string> = {
     tx.put('visits', String(Number((await tx.get('visits'))?.value ?? 0) + 1));
   },
 };
+
+const MAX_CALLS = 100_000;
+const PAUSE_MS = 20;
+let isFinishing = false;
+let longestCall = Promise.resolve(0);
+
+async function callOf(invitation: string): Promise<() => Promise<unknown>> {
+  if (isGuestLink(invitation)) {
+    const rules = withActions(await openGuest({ ...options, invitation }), { version: 1, actions });
+    return () => rules.run('visit');
+  }
+  const room = await openCluster({ ...options, invitation });
+  await room.ready();
+  return () => room.put('key', 'value');
+}
+
+async function timeCalls(call: () => Promise<unknown>): Promise<number> {
+  let longestMs = 0;
+  for (let count = 0; count < MAX_CALLS && !isFinishing; count += 1) {
+    const startedAt = performance.now();
+    await call();
+    longestMs = Math.max(longestMs, performance.now() - startedAt);
+    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+  }
+  return longestMs;
+}
 
 const kept = {
   /** Opens the link's room, or founds one. Returns the links for members and for guests. */
@@ -27,6 +53,17 @@ const kept = {
     guest.live({ key: 'visits' });
     await withActions(guest, { version: 1, actions }).run('visit');
     await guest.close();
+  },
+  /** Makes one call after the other until `finish`: a member's writes, or a guest's actions. Resolves after the first. */
+  async begin(invitation: string): Promise<void> {
+    const call = await callOf(invitation);
+    await call();
+    longestCall = timeCalls(call);
+  },
+  /** Returns how long the slowest call took. Throws if one has failed. */
+  finish(): Promise<number> {
+    isFinishing = true;
+    return longestCall;
   },
 };
 
