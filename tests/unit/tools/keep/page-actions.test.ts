@@ -1,0 +1,44 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, test, vi } from 'vitest';
+import type { Diagnosis } from '../../../../src/cluster/index.ts';
+import { installActionsAgent } from '../../../../src/tools/keep/page/page-actions.ts';
+
+function pageWithRoom() {
+  const scope = {} as typeof globalThis;
+  installActionsAgent({ seam: 'seam', versionKey: 'version' }, scope);
+  const seam = { commit: vi.fn().mockResolvedValue('applied'), read: vi.fn().mockResolvedValue([]) };
+  const room = { [Symbol.for('seam')]: seam };
+  const agent = scope.tabraftActions;
+  const find = (phase: string, actions: object | null = null) =>
+    agent.find(room, { phase, actions } as Diagnosis);
+  return { agent, room, seam, find };
+}
+
+test('held actions commit only after their release', async () => {
+  const { agent, room, seam } = pageWithRoom();
+  const { commit } = seam;
+  agent.hold(room);
+  const committing: unknown = seam.commit(['takeover'], 'first');
+  await setImmediate();
+  expect(commit).not.toHaveBeenCalled();
+  agent.release();
+  expect(await committing).toBe('applied');
+  expect(commit.mock.calls).toEqual([[['takeover'], 'first']]);
+});
+
+test('a page without actions learns from the room’s data whether the room has some', async () => {
+  const { seam, find } = pageWithRoom();
+  expect(await find('joining')).toBe('unknown');
+  seam.read.mockRejectedValueOnce(new Error('timed out'));
+  expect([await find('ready'), await find('ready')]).toEqual(['unknown', 'none']);
+  seam.read.mockResolvedValueOnce([{ key: 'version' }]);
+  expect([await find('ready'), await find('ready')]).toEqual(['some', 'some']);
+  const reads = ['linearizable', 'linearizable', 'local'];
+  expect(seam.read.mock.calls).toMatchObject(reads.map((consistency) => [['version'], { consistency }]));
+});
+
+test('a page whose actions know a version reads nothing', async () => {
+  const { seam, find } = pageWithRoom();
+  expect(await find('ready', { highestVersion: 0 })).toBe('some');
+  expect(seam.read).not.toHaveBeenCalled();
+});
