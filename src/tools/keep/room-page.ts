@@ -7,7 +7,7 @@ import type { RoomLink } from './links.ts';
 import { installActionsAgent } from './page/page-actions.ts';
 import { installAgent, stopOlderLibrary, type AgentOrders, type PageState } from './page/page-agent.ts';
 import { PageCode } from './page/page-code.ts';
-import { freeDebugData } from './page/page-memory.ts';
+import { collectDownloads, countDownloads, freeDebugData } from './page/page-memory.ts';
 import { fakeServiceWorker, muteConsole } from './page/page-shims.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './page/stored-rooms.ts';
@@ -95,7 +95,7 @@ export class ChromiumPage implements RoomPage {
     const { page } = this;
     await page.addInitScript(installAgent, orders);
     await page.addInitScript(installActionsAgent, { seam: SEAM.description ?? '', versionKey: VERSION_KEY });
-    for (const script of [stopOlderLibrary, muteConsole, fakeServiceWorker])
+    for (const script of [stopOlderLibrary, muteConsole, fakeServiceWorker, countDownloads])
       await page.addInitScript<undefined>(script);
     const session = await page.context().newCDPSession(page);
     const code = new PageCode(session, orders.origin, (message) => this.#onFailure(message));
@@ -107,6 +107,7 @@ export class ChromiumPage implements RoomPage {
     if (this.#loaded !== null && performance.now() - this.#freedAt >= FREE_EVERY_MS) {
       this.#freedAt = performance.now();
       freeDebugData(this.page, this.#loaded.session);
+      collectDownloads(this.#loaded.session).catch(() => undefined);
     }
     const looking = this.page.evaluate(
       ({ ms, isOnTrial }) => {

@@ -13,6 +13,12 @@ interface Internals {
   };
 }
 
+declare global {
+  /** Since the last forced garbage collection. */
+  var tabraftDownloadedBytes: number;
+}
+
+const COLLECT_AFTER_BYTES = 8e6;
 const silenced = new WeakSet<Session>();
 
 /**
@@ -26,4 +32,20 @@ export function freeDebugData(page: Page, own: CDPSession): void {
     if (!silenced.has(session)) session.send('Network.disable').catch(() => undefined);
     silenced.add(session);
   }
+}
+
+/** Runs like `installAgent`. A response of another site hides its size, so each one counts with some kilobytes. */
+export function countDownloads(): void {
+  globalThis.tabraftDownloadedBytes = 0;
+  new PerformanceObserver((list) => {
+    for (const { decodedBodySize } of list.getEntries() as PerformanceResourceTiming[])
+      globalThis.tabraftDownloadedBytes += Math.max(decodedBodySize, 20_000);
+  }).observe({ type: 'resource' });
+}
+
+/** V8 does not count the bodies of responses, so it lets hundreds of megabytes of them wait for a collection. */
+export async function collectDownloads(own: CDPSession): Promise<void> {
+  const expression = `tabraftDownloadedBytes >= ${COLLECT_AFTER_BYTES} && (tabraftDownloadedBytes = 0)`;
+  const { result } = await own.send('Runtime.evaluate', { expression });
+  if (result.value === 0) await own.send('HeapProfiler.collectGarbage');
 }
