@@ -232,6 +232,8 @@ export interface RaftOptions {
   readonly offersCommit?: true;
   /** A leader also offers a voter the entries of others, and the voter finishes its reads by them. */
   readonly offersToAll?: true;
+  /** A leader offers what it has committed to the members that form no quorum with it. */
+  readonly offersCommitted?: true;
   /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/0082). */
   readonly yieldsToRival?: true;
   /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */

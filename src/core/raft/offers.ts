@@ -32,6 +32,7 @@ export function sendOffers(raft: Raft, leadership: Leadership): void {
   const stored = raft.rules.offeredIndex(raft.disk.durableIndex, raft.log.lastIndex);
   offerToWriters(raft, leadership, stored);
   if (raft.options.offersToAll === true) offerToVoters(raft, leadership, stored);
+  if (raft.options.offersCommitted === true) offerCommitted(raft, leadership);
 }
 
 function offerToWriters(raft: Raft, leadership: Leadership, stored: number): void {
@@ -54,6 +55,23 @@ function offerToVoters(raft: Raft, leadership: Leadership, stored: number): void
   );
   for (const to of receivers) sendOffer(raft, leadership, { to, storedIndex: stored, placements: [] });
   if (receivers.length > 0) leadership.offerRounds += 1;
+}
+
+/**
+ * A learner, or one of five voters, forms no quorum with the leader. It gets an offer of what is committed already, so that
+ * it waits neither for its own response nor for a tick. Idle learners of a large cluster get it with their batch.
+ */
+function offerCommitted(raft: Raft, leadership: Leadership): void {
+  const { commitIndex } = raft;
+  if (leadership.offerRounds >= MAX_OFFER_ROUNDS || raft.log.termAt(commitIndex) !== raft.term) return;
+  let hasSent = false;
+  for (const [to, progress] of leadership.progress) {
+    const isTold = Math.max(progress.commitIndexSent, progress.offeredIndex) >= commitIndex;
+    if (isTold || progress.nextIndex <= commitIndex || !readsOffers(raft, to)) continue;
+    sendOffer(raft, leadership, { to, storedIndex: commitIndex, placements: [] });
+    hasSent = true;
+  }
+  if (hasSent) leadership.offerRounds += 1;
 }
 
 /**

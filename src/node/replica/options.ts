@@ -43,7 +43,12 @@ export function raftOptions(
     maxPendingRequests: limits.pendingRequests,
     targetVoters: servers.length,
     // Only apps have a voting policy. The lab teaches the commits and the split votes of the paper.
-    ...(voting !== undefined && { driverPlacesVotes: true, offersToAll: true, yieldsToRival: true }),
+    ...(voting !== undefined && {
+      driverPlacesVotes: true,
+      offersToAll: true,
+      offersCommitted: true,
+      yieldsToRival: true,
+    }),
     commitsOnResponses: true,
     offersCommit: true,
     repeatsOnNewLink: true,

@@ -250,10 +250,47 @@ describe('a follower that stores two entries', () => {
   });
 });
 
-describe('the leader of an app', () => {
-  const offered = (cluster: CoreCluster): string[] =>
-    offersOf(cluster).map((offer) => `${nameOf(offer.to)}${'storedIndex' in offer ? offer.storedIndex : ''}`);
+const offered = (cluster: CoreCluster): string[] =>
+  offersOf(cluster).map((offer) => `${nameOf(offer.to)}${'storedIndex' in offer ? offer.storedIndex : ''}`);
 
+describe('the only voter of an app', () => {
+  function alone(more: Partial<RaftOptions> = {}): CoreCluster {
+    const cluster = led(configuration('A', 'B'), OFFER_VERSION, { offersCommitted: true, ...more });
+    cluster.tick(1, 'A');
+    cluster.node('A').effects = [];
+    return cluster;
+  }
+
+  function writeAndStore(cluster: CoreCluster, count: number): void {
+    for (let left = count; left > 0; left -= 1) {
+      write(cluster, 'A');
+      persist(cluster, 'A');
+    }
+  }
+
+  it('lets its learner commit a write without a response or a tick', () => {
+    const cluster = alone();
+    write(cluster, 'A');
+    persist(cluster, 'B');
+    expect([cluster.raft('B').commitIndex, offered(cluster)]).toEqual([3, []]);
+    persist(cluster, 'A');
+    expect([cluster.raft('B').commitIndex, offered(cluster)]).toEqual([WRITTEN, ['B4']]);
+  });
+
+  it('makes three such offers in a tick', () => {
+    const cluster = alone();
+    writeAndStore(cluster, 5);
+    expect(offered(cluster)).toEqual(['B4', 'B5', 'B6']);
+  });
+
+  it('offers no entry that it has not sent', () => {
+    const cluster = alone({ maxInflightAppends: 1 });
+    writeAndStore(cluster, 2);
+    expect(offered(cluster)).toEqual(['B4']);
+  });
+});
+
+describe('the leader of an app', () => {
   function writeAndStore(cluster: CoreCluster, writers: string): void {
     for (const writer of writers) {
       write(cluster, writer);
