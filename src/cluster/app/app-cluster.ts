@@ -399,6 +399,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       isKeeper: this.#setup.keeper === true,
       ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),
+      findsNoCopy: run !== null && !run.mayFindLeader && this.#findsNoCopy(run),
       permission: missingPermission(peers),
       lacksTime: !this.identity.clock.isSet,
       outdated: this.actionsReport.remedy,

@@ -73,6 +73,13 @@ export class Announcements {
     return [...this.#withQuorum.values()];
   }
 
+  /** A page is connected, but its first message has not arrived. */
+  get awaitsPresence(): boolean {
+    const isHeard = (page: string): boolean =>
+      this.#present.has(page) || this.#logs.has(page) || this.deps.isApart(page);
+    return !this.deps.mesh.connectedPages().every(isHeard);
+  }
+
   setStatus(status: NodeStatus): void {
     this.#setApart(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];

@@ -86,10 +86,14 @@ export class AppHandle extends NodeHandle {
     return this.status?.members.some(({ id, reachable }) => reachable && withQuorum.includes(id)) === true;
   }
 
-  /** A page in the room is not connected yet, or a connected one has announced a quorum. */
+  get awaitsPresence(): boolean {
+    return this.#announcements?.awaitsPresence === true;
+  }
+
+  /** A page in the room has not been heard yet, or has announced a quorum. */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
-    return isDialling || (this.#announcements?.membersWithQuorum.length ?? 0) > 0;
+    return isDialling || this.awaitsPresence || (this.#announcements?.membersWithQuorum.length ?? 0) > 0;
   }
 
   /** Does everything within the page's last task. A worker that ends frees its member for a stand-in, unlike a frozen one. */

@@ -3,6 +3,7 @@ import type { ClusterKeys } from '../net/secret.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { Successor } from '../successors/lineage.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
+import { newerCopy } from './change-copy.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
 
 /** How long to look for a leader of the successor, besides the time for an election. */
@@ -20,7 +21,11 @@ export interface FetchedCopy {
 }
 
 /** Joins the successor without leaving the tab's cluster. Null: no leader of the successor responds. */
-export async function fetchSuccessor<V>(deps: RecoveryDeps<V>, first: string): Promise<FetchedCopy | null> {
+export async function fetchSuccessor<V>(
+  deps: RecoveryDeps<V>,
+  first: string,
+  dropsWrites: boolean,
+): Promise<FetchedCopy | null> {
   const { platform, app } = deps.tab.setup;
   let secret: string | undefined = first;
   for (let left = MAX_GENERATIONS; left > 0 && secret !== undefined; left -= 1) {
@@ -38,12 +43,14 @@ export async function fetchSuccessor<V>(deps: RecoveryDeps<V>, first: string): P
     await run.start();
     if (await becomesWhole(deps, run)) return { keys, run };
     const { status, stoppedReason } = run;
-    // An earlier attempt may have stored a member that the successor has removed since.
-    const wasRemoved = status?.removed === true || run.isOutdated;
-    await run.end(wasRemoved || (status?.lastIndex === 0 && status.leader === null));
+    // This browser may have been a member before. That member may be removed, or have writes that the cluster has lost.
+    const isForked = status?.copies?.isForked === true;
+    const isObsolete = status?.removed === true || run.isOutdated || (isForked && dropsWrites);
+    await run.end(isObsolete || (status?.lastIndex === 0 && status.leader === null));
     if (!deps.run.isRunning) throw new Error('This tab’s node has ended.');
-    if (stoppedReason !== null && !wasRemoved) throw new Error(stoppedReason);
-    if (!wasRemoved) secret = nextAfter(deps, run.destination);
+    if (isForked && !isObsolete) throw newerCopy();
+    if (stoppedReason !== null && !isObsolete) throw new Error(stoppedReason);
+    if (!isObsolete) secret = nextAfter(deps, run.destination);
   }
   return null;
 }
@@ -73,7 +80,8 @@ async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<b
       const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
       if ((await run.operations.call(read, timeoutMs)).outcome === 'ok') return true;
       ledAt = clock.now();
-    } else if (hasOpenSuccessor() || clock.now() - ledAt > SLOW_SEARCH_MS) break;
+    } else if (status?.copies?.isForked === true) break;
+    else if (hasOpenSuccessor() || clock.now() - ledAt > SLOW_SEARCH_MS) break;
     else if (run.mayFindLeader || awaitsServer()) hopedAt = clock.now();
     else if (clock.now() - Math.max(ledAt, hopedAt) > SEARCH_MS + 3 * timeoutMs) break;
     await sleep(clock, POLL_MS);

@@ -65,7 +65,7 @@ async function join<V>(
   const { tab, run } = deps;
   const former = tab.supervisor.keys.secret;
   if (!dropsWrites && base !== null) await checkCopies(deps, base);
-  const copy = await fetchSuccessor(deps, secret);
+  const copy = await fetchSuccessor(deps, secret, dropsWrites);
   if (copy === null) throw new ClusterError('no-leader', 'failed', UNREACHABLE);
   try {
     const checked = dropsWrites ? null : (base ?? withoutGap(await copy.run.guessBase()));

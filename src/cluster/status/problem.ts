@@ -119,16 +119,17 @@ function withoutMajority(message: string, cause: Outage['cause'], sources: Statu
 }
 
 function whileJoining(sources: StatusSources): Problem {
-  const { status, isLinked } = sources;
+  const { status, isLinked, findsNoCopy, listed } = sources;
   const arrival = status && describeArrival(status);
   if (arrival !== null) return wait(`${arrival}.`);
   if (typeof status?.joinRefusal === 'string') return wait(`This tab cannot join yet. ${status.joinRefusal}`);
   const unconnected = whyUnconnected(sources);
   if (unconnected !== null) return follow(unconnected);
-  if (!isLinked) {
+  if (!isLinked || (findsNoCopy && sources.isOutageLong)) {
     const search = 'This tab looks for another tab of its cluster. At least one must be open.';
     const lost = lossOf(sources.signaling);
-    const isAlone = ['connected', 'none'].includes(sources.signaling.state) && sources.listed.length === 0;
+    const hasList = ['connected', 'none'].includes(sources.signaling.state);
+    const isAlone = hasList && (listed.length === 0 || isLinked);
     if (!isAlone || !sources.isOutageLong) return wait(withReason(search, lost));
     return {
       message: `${search} Ask the room’s owner to open it, or for the new link.`,

@@ -31,6 +31,8 @@ export interface StatusSources extends Surroundings, ForkSources {
   readonly failedConnections: number;
   /** There is a connection to another tab. */
   readonly isLinked: boolean;
+  /** The tab has reached all open tabs, and none of them has the room's data. */
+  readonly findsNoCopy: boolean;
   /** The browser's permission for the local network keeps this tab from reaching another one. */
   readonly permission: 'prompt' | 'denied' | null;
   /** The tab does not know the cluster's time yet. */

@@ -79,6 +79,7 @@ export class FounderElection {
       this.#now - this.#majorityAt < MISSING_MS ||
       run.signaling.state === 'connecting' ||
       mesh.peers().some(({ state }) => state === 'connecting') ||
+      run.awaitsPresence ||
       isSearching();
     const searchEndsAt = this.#now + SEARCH_MS;
     while (found() === null && this.#now < searchEndsAt && isOpen()) await wait(SEARCH_POLL_MS);

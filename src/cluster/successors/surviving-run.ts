@@ -16,6 +16,8 @@ export interface SurvivingRun extends Pick<
   readonly destination: Successor | null;
   /** The connected pages whose copies have forked from this one. */
   readonly forkedPages: readonly string[];
+  /** A page is connected, but its first message has not arrived. It may announce a successor. */
+  readonly awaitsPresence: boolean;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
 }
 

@@ -26,8 +26,9 @@ export class Owner {
     if (message.includes('must deploy')) return () => this.deploy();
     if ('guest' in page) return null;
     if (message.includes('cannot reach the room’s keeper')) {
-      const closed = this.room.keepers.filter(({ visits }) => visits.length === 0);
-      return closed.length === 0 ? null : () => this.#startKeepers(closed, page);
+      const isInRoom = ({ cluster }: Visit): boolean => cluster.invitation === page.cluster.invitation;
+      const away = this.room.keepers.filter(({ visits }) => !visits.some(isInRoom));
+      return away.length === 0 ? null : () => this.#startKeepers(away, page);
     }
     const rooms = this.room.visits.filter(({ cluster }) => cluster.status.hasQuorum);
     if (message.includes('the new link')) {
@@ -37,10 +38,11 @@ export class Owner {
     return message.includes('choose one version') && rooms.length > 0 ? () => this.#choose(rooms) : null;
   }
 
-  /** A keeper that has lost its storage gets the link of the user who has asked. */
+  /** A keeper that has lost its storage, or runs with another link, gets the link of the user who has asked. */
   async #startKeepers(keepers: readonly DayPerson[], { cluster }: Visit): Promise<void> {
     for (const keeper of keepers) {
-      if (keeper.browser.storage.members.length === 0) this.site.links.set(keeper, cluster.invitation);
+      const lacksRoom = keeper.browser.storage.members.length === 0 || keeper.visits.length > 0;
+      if (lacksRoom) this.site.links.set(keeper, cluster.invitation);
       await this.site.open(keeper);
     }
   }

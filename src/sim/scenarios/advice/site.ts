@@ -43,6 +43,7 @@ export class Site {
   readonly #cached = new Map<SimBrowser, number | null>();
   /** Since when each tab has had a quorum in its present cluster. */
   readonly #quorums = new Map<Visit, { readonly invitation: string; readonly since: number }>();
+  readonly #openedAt = new WeakMap<Visit, number>();
 
   constructor(private readonly room: DayRoom) {}
 
@@ -58,11 +59,16 @@ export class Site {
     });
   }
 
+  isOpenSince(visit: Visit, timeMs: number): boolean {
+    return (this.#openedAt.get(visit) ?? 0) <= timeMs;
+  }
+
   /** `reloaded` is a tab that has just ended its page. */
   async open(person: DayPerson, reloaded?: SimTab, link = this.links.get(person)): Promise<Visit> {
     const { room } = this;
     const version = this.#versionFor(person.browser, reloaded !== undefined || person.visits.length > 0);
     const visit = await room.open(person, reloaded ?? room.network.openTab(person.browser), link);
+    this.#openedAt.set(visit, room.now);
     this.#start(visit.tab, visit.cluster, version);
     const onChange = (): void => {
       const { invitation, status } = visit.cluster;

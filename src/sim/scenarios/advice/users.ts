@@ -12,6 +12,8 @@ const CALLS: Partial<Record<Advice, (cluster: Cluster) => Promise<void>>> = {
   'dismiss-fork': (cluster) => cluster.dismissFork(),
 };
 const CALL_MS = 400_000;
+/** A restored room looks for its original this often. It then needs a connection. */
+const PROBE_MS = 5000;
 /** How long a user takes from reading the banner to the click. */
 const HESITATIONS_MS = [0, 0, 0, 1000, 4000];
 
@@ -94,8 +96,10 @@ export class Users {
     await room.sleep(room.pick(HESITATIONS_MS));
     const restarting = await this.#maybeRestartKeeper(visit, advice === 'dismiss-fork' ? 0.7 : 0.2);
     const before = { invitation: cluster.invitation, message: cluster.status.message, at: room.now };
-    const isListening = ({ cluster: other }: Visit): boolean =>
-      other.invitation === before.invitation && other.status.phase === 'no-quorum';
+    const isListening = (other: Visit): boolean =>
+      other.cluster.invitation === before.invitation &&
+      other.cluster.status.phase === 'no-quorum' &&
+      this.site.isOpenSince(other, before.at - PROBE_MS - 10 * room.roundTripMs);
     const hasListener = room.visits.some(isListening);
     const kept = advice === 'drop-writes' ? [] : await this.#keysOf(visit);
     const clicks = [room.settle(call(cluster), CALL_MS)];

@@ -198,6 +198,20 @@ describe('advice without a majority', () => {
   );
 
   it(
+    'is to ask the owner if only other newcomers are there',
+    inTabs(async (tabs) => {
+      const [ada] = await tabs.gather('a');
+      close(ada);
+      const newcomers = [await open(tabs, tabs.invitation), await open(tabs, tabs.invitation)];
+      await tabs.sleep(15_000);
+      expect(adviceOf(...newcomers)).toEqual(['ask-owner', 'ask-owner']);
+      const back = await open(tabs, tabs.invitation, ada);
+      await tabs.sleep(5000);
+      expectQuiet(back, ...newcomers);
+    }),
+  );
+
+  it(
     'does not let a second keeper replace the first',
     inTabs(async (tabs) => {
       const [first, second] = await tabs.gather('KL');
@@ -247,6 +261,27 @@ describe.each([600, 1500, 3000])('at a delay of %i ms in each direction', (delay
 });
 
 describe('a fork after a fresh start', () => {
+  it(
+    'can be left for a predecessor that has lost a write of this browser’s old copy',
+    inTabs(async (tabs) => {
+      const [ada, bob] = await tabs.gather('ab');
+      const old = tabs.invitation;
+      const profile = ada.tab.browser.backUp();
+      await bob.cluster.put('lost', '1');
+      close(ada);
+      await startAnew(tabs, bob);
+      ada.tab.browser.restore(profile);
+      const restored = await open(tabs, old, ada);
+      await restored.cluster.put('other', '1');
+      await tabs.until(() => bob.cluster.status.fork?.isOtherSideOpen);
+      await expect(bob.cluster.joinOtherSide()).rejects.toMatchObject({ code: 'newer-copy' });
+      await bob.cluster.joinOtherSide({ dropWrites: true });
+      await tabs.sleep(5000);
+      expectQuiet(restored, bob);
+      expect(await keysOf(bob)).toEqual(['other']);
+    }),
+  );
+
   it(
     'is still reported on both sides after a week, if they keep meeting',
     inTabs(async (tabs) => {

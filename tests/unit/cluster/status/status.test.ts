@@ -58,6 +58,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     isRestarting: false,
     signaling: { state: 'none' },
     isLinked: false,
+    findsNoCopy: false,
     knowsSuccessor: false,
     listed: [],
     standIns: [],
