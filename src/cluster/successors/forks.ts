@@ -7,6 +7,8 @@ import type { SurvivorDeps } from './surviving-run.ts';
 /** A restored cluster asks again after five seconds. It counts as open for that long, and for so many election timeouts. */
 const OTHER_ORIGIN_MS = 5000;
 const OTHER_ORIGIN_TIMEOUTS = 3;
+/** Without a quorum, the election timeout does not show how slow the network is. This time fits the slowest one. */
+const OTHER_ORIGIN_IN_OUTAGE_MS = 30_000;
 /** The weight of a tab that tells none. A side without a quorum moves to it, and one with a quorum stays. */
 const UNKNOWN_WEIGHT = '1';
 
@@ -113,7 +115,10 @@ export class Forks {
   /** A cluster of another origin accepts the same guests' links, and has a quorum. */
   onOtherOrigin(): void {
     const { clock, run, onChange } = this.deps;
-    const openMs = OTHER_ORIGIN_MS + OTHER_ORIGIN_TIMEOUTS * electionTimeoutOf(run.status);
+    const openMs =
+      run.status?.hasQuorum === true
+        ? OTHER_ORIGIN_MS + OTHER_ORIGIN_TIMEOUTS * electionTimeoutOf(run.status)
+        : OTHER_ORIGIN_IN_OUTAGE_MS;
     this.#cancelOtherOrigin?.();
     this.#cancelOtherOrigin = clock.after(openMs, () => {
       this.#cancelOtherOrigin = null;
