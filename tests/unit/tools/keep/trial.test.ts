@@ -136,7 +136,9 @@ test('a first page without the room’s actions stays, is not ready, and gives w
   const { page, lines, pass, deploy } = await start(NO_ACTIONS);
   deploy([], NO_ACTIONS);
   page.lastError = 'typo is not defined';
-  await pass(30_000);
+  await pass(1000);
+  expect(lines.at(-1)).toMatch(/^no-actions/);
+  await pass(29_000);
   expect(lines).toEqual(['starting', expect.stringMatching(/^no-actions: .*typo is not defined$/)]);
   expect(page.close).not.toHaveBeenCalled();
   deploy(['good']);
@@ -165,8 +167,9 @@ test('a page that a bad deploy has made outdated names both', async () => {
   expect(lines.at(-1)).toMatch(/^outdated: .*needs 2.*deploy has failed.*Broken.$/);
 });
 
-test('rooms take turns with their second pages', async () => {
-  const slots = new TrialSlots(1);
+test('only two rooms have a second page at a time', async () => {
+  const slots = new TrialSlots();
+  slots.take();
   const first = await start(withActions(1), slots);
   const second = await start(withActions(1), slots);
   first.deploy(['new'], NO_ACTIONS);
@@ -185,6 +188,8 @@ test('a room that stops during a trial closes both pages', async () => {
   await pass(11_000);
   await room.stop();
   expect([page.close.mock.calls.length, next.close.mock.calls.length]).toEqual([1, 1]);
+  await pass(5000);
+  expect(room.diagnosis).toBeNull();
 });
 
 test('a serving page that fails during a trial is replaced by one new page', async () => {
