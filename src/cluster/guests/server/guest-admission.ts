@@ -118,8 +118,10 @@ export class GuestAdmission<V> {
     for (const session of this.sessions.values()) session.tick();
   }
 
-  dismissAll(reason?: DismissalReason): void {
-    for (const stranger of this.#strangers) this.#turnAway(stranger, reason);
+  /** Without a quorum, a connection may still say hello, because it may come from a restored room. */
+  dismissAll(reason?: 'no-quorum'): void {
+    for (const stranger of this.#strangers)
+      if (reason === undefined || stranger.stage.name !== 'awaiting-hello') this.#turnAway(stranger, reason);
     for (const session of this.sessions.values()) session.end(reason);
   }
 

@@ -1,6 +1,9 @@
 import { APP, type DayPerson, type DayRoom, type Visit } from '../days/room.ts';
 import { statusOf, type OpenPage, type Site } from './site.ts';
 
+/** A keeper that runs with another link may be about to call its room's tabs. The owner waits this long for that. */
+const PATIENCE_MS = 45_000;
+
 /** The owner of the site and of the room. A user shows them a message, and they do what it says. */
 export class Owner {
   /** The highest version that the site has ever served. */
@@ -26,8 +29,11 @@ export class Owner {
     if (message.includes('must deploy')) return () => this.deploy();
     if ('guest' in page) return null;
     if (message.includes('cannot reach the room’s keeper')) {
-      const isInRoom = ({ cluster }: Visit): boolean => cluster.invitation === page.cluster.invitation;
-      const away = this.room.keepers.filter(({ visits }) => !visits.some(isInRoom));
+      const since = this.room.now - PATIENCE_MS;
+      const isElsewhere = (visit: Visit): boolean =>
+        visit.cluster.invitation !== page.cluster.invitation &&
+        [visit, page].every((each) => this.site.isOpenSince(each, since));
+      const away = this.room.keepers.filter(({ visits }) => visits.every(isElsewhere));
       return away.length === 0 ? null : () => this.#startKeepers(away, page);
     }
     const rooms = this.room.visits.filter(({ cluster }) => cluster.status.hasQuorum);

@@ -102,10 +102,11 @@ export class Users {
       this.site.isOpenSince(other, before.at - PROBE_MS - 10 * room.roundTripMs);
     const hasListener = room.visits.some(isListening);
     const kept = advice === 'drop-writes' ? [] : await this.#keysOf(visit);
-    const clicks = [room.settle(call(cluster), CALL_MS)];
+    const clicks: Promise<unknown>[] = [room.settle(call(cluster), CALL_MS)];
     if (room.chance(0.25)) {
       room.referee.note('clicked twice', name);
-      clicks.push(room.sleep(room.pick([0, 200, 2000])).then(() => room.settle(call(cluster), CALL_MS)));
+      const again = (): unknown => room.visits.includes(visit) && room.settle(call(cluster), CALL_MS);
+      clicks.push(room.sleep(room.pick([0, 200, 2000])).then(again));
     }
     const cutMs = room.chance(0.15)
       ? room.draw([0, room.pick([300, 1000 + 10 * room.roundTripMs])])
