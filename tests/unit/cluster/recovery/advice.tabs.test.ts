@@ -273,7 +273,7 @@ describe('a fork after a fresh start', () => {
       ada.tab.browser.restore(profile);
       const restored = await open(tabs, old, ada);
       await restored.cluster.put('other', '1');
-      await tabs.until(() => bob.cluster.status.fork?.isOtherSideOpen);
+      await tabs.until(() => bob.cluster.status.fork?.isOtherSideOpen === true);
       await expect(bob.cluster.joinOtherSide()).rejects.toMatchObject({ code: 'newer-copy' });
       await bob.cluster.joinOtherSide({ dropWrites: true });
       await tabs.sleep(5000);
