@@ -13,6 +13,8 @@ const SEARCH_MS = 60_000;
 const POLL_MS = 250;
 /** A page has this long to speak, once it is connected. */
 const ANSWER_MS = 1500;
+/** A page that has said nothing gets so much longer. It may be far away, or only listen too. */
+const SILENCE_MS = 8000;
 
 /**
  * Founds a successor from the newest copy that the tab reaches, and resolves with null (docs/decisions/0030). With
@@ -65,7 +67,8 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
   const deadline = clock.now() + SEARCH_MS;
   try {
     let endsAt = rooms.length === 0 ? 0 : deadline;
-    while (clock.now() < endsAt && lineage.successor === null) {
+    const graceMs = (): number => (rooms.some((room) => room.awaitsMessage) ? SILENCE_MS : 0);
+    while (clock.now() < endsAt + graceMs() && lineage.successor === null) {
       if (rooms.some((room) => room.isConnecting(['connected', 'connecting'].includes(run.signaling.state))))
         endsAt = Math.min(clock.now() + ANSWER_MS, deadline);
       await waitWhileRunning(run, POLL_MS);

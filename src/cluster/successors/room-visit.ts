@@ -29,6 +29,7 @@ interface RoomVisitor {
 /** Stays in the signaling room of another cluster, without a node. */
 export class RoomVisit {
   #mesh: PageMesh | null = null;
+  readonly #heard = new Set<string>();
   #isListed = false;
   #isClosed = false;
 
@@ -44,6 +45,11 @@ export class RoomVisit {
   isConnecting(hasServer: boolean): boolean {
     if (this.#mesh === null || (hasServer && !this.#isListed)) return true;
     return this.#mesh.peers().some(({ state }) => state === 'connecting');
+  }
+
+  /** A connected page has not spoken yet. Only a visit that listens notes that. */
+  get awaitsMessage(): boolean {
+    return this.#mesh?.connectedPages().some((page) => !this.#heard.has(page)) === true;
   }
 
   isPresent(page: string): boolean {
@@ -78,6 +84,7 @@ export class RoomVisit {
         onConnected: greet,
         onGreeted: greet,
         onMessage: (page, value) => {
+          if (visitor.greeting === undefined) this.#heard.add(page);
           const message = parseDeparture(value);
           if (typeof message === 'object') visitor.onMessage(page, message, mesh);
           return true;
