@@ -116,7 +116,10 @@ test('a keeper is operated for a month, and a stream of actions in another room 
     await host.context().close();
     const page = await open(link);
     await bring(page, 'Salad');
+    expect(await keep(['--backup-now', id, '--backups', home])).toMatchObject({ status: 1 });
     expect(await keeper.end()).toBe(0);
+    const left = await readdir(join(profile, 'browser/Default'));
+    expect(left.filter((name) => /^(?:History|Session|IndexedDB)/.test(name))).toEqual(['IndexedDB']);
     const last = (await readdir(backups)).find((name) => name.endsWith('-last.jsonl')) ?? '';
     expect(await readFile(join(backups, last), 'utf8')).toContain('Salad');
     keeper = startKeeper();

@@ -37,6 +37,7 @@ export class FakeMachine {
   /** The secrets of the open pages that keep a room. */
   readonly pages: string[] = [];
   readonly log: string[] = [];
+  backupCount = 24;
   limits: LinkLimits = { origins: [], maxRooms: null };
   isSiteDown = false;
   /** The page's calls of these names fail. */
@@ -72,7 +73,7 @@ export class FakeMachine {
       }
       if (life.isOver) await new Promise(() => undefined);
     };
-    const policy = { folder: join(this.folder, 'backups'), everyMs: 3_600_000, count: 24 };
+    const policy = { folder: join(this.folder, 'backups'), everyMs: 3_600_000, count: this.backupCount };
     const keeper = new Keeper({
       file: killable(new LinkFile(this.linksFile), ['add', 'retire'], step),
       limits: this.limits,

@@ -95,8 +95,11 @@ export function parseKeepCommand(args: string[]): KeepCommand | null {
     throw new UsageError(
       'A link is a password, and other users can see arguments. Put it into the file of --links, or pass it to --add on standard input.',
     );
-  const { values } = parseArgs({ args, options: FLAGS });
+  const { values, tokens } = parseArgs({ args, options: FLAGS, tokens: true });
   if (values.help) return null;
+  const names = tokens.flatMap((token) => (token.kind === 'option' ? token.name : []));
+  const repeated = COMMANDS.find((name) => names.indexOf(name) !== names.lastIndexOf(name));
+  if (repeated !== undefined) throw new UsageError(`--${repeated}: expected one room for each command`);
   const profile = pathOf('--profile', values.profile);
   const task = taskOf(values);
   const links = values.links === undefined && task.kind !== 'keep' ? null : pathOf('--links', values.links);
@@ -150,7 +153,9 @@ function taskOf(values: GivenFlags): KeepCommand['task'] {
   const file = pathOf('--restore', values.restore);
   const site = values.site === undefined ? null : addressOf('--site', values.site).href;
   const named = room ?? roomOfBackup(file);
-  return { kind, file, site, room: named ?? (site === null ? idOf('--room') : null) };
+  if (named === undefined && site === null)
+    throw new UsageError('--restore: the file’s name does not say which room it replaces. Add --room ID.');
+  return { kind, file, site, room: named ?? null };
 }
 
 function pathOf(option: string, text = ''): string {

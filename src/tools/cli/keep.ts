@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
 import { systemClock } from '../../base/clock.ts';
 import { decodeText } from '../../text/decode.ts';
@@ -93,8 +94,12 @@ async function keep(command: KeepCommand): Promise<void> {
 async function change(command: KeepCommand, task: RoomTask): Promise<void> {
   const { profile, json, links } = command;
   const tell = (result: TaskResult): void => console.log(json ? JSON.stringify(result) : result.message);
-  const settings = command.settingsAfter(await loadSettings(profile));
+  const former = await loadSettings(profile);
+  const settings = command.settingsAfter(former);
   await enter(profile);
+  const isChanged = settings.links === former?.links && !isDeepStrictEqual(settings, former);
+  if (isChanged && Array.isArray(await ask({ kind: 'health' }, HEALTH_TIMEOUT_MS)))
+    throw new Error('The keeper runs with other options. Leave them out, or restart it with them.');
   const answered = await ask({ ...task, links }, 0);
   if (Array.isArray(answered))
     throw new Error('The keeper that runs is of an older release. Restart it first.');

@@ -56,6 +56,17 @@ export class Keeper {
     return this.#rooms.get(id)?.room ?? null;
   }
 
+  /** A new file would lack the rooms that are open, and so close them. */
+  expectWritableFile(): Promise<void> {
+    return this.deps.file.expectWritable(this.#rooms.size === 0);
+  }
+
+  /** The room's next backup is its last, because a restore replaces it. */
+  markReplaced(id: string): void {
+    const open = this.#rooms.get(id);
+    if (open !== undefined) open.backups.isReplaced = true;
+  }
+
   async health(): Promise<HealthReport[]> {
     const rooms = [...this.#rooms.values()].map(async ({ link, room, backups, report }) => {
       const isNew = report?.state === 'joining' && room.diagnosis?.name === null;
@@ -132,11 +143,19 @@ export class Keeper {
   async #sync(): Promise<void> {
     const { file, limits, journal, print } = this.deps;
     const busy = new Set(this.#tasks.keys());
-    const lines = applyLimits(
-      parseLinks(await file.text()),
-      limits,
-      (id) => this.#rooms.has(id) || busy.has(id),
-    );
+    const given = parseLinks(await file.text());
+    // A room that has a backup was kept before this start, and so keeps its place.
+    const kept = new Set([...this.#rooms.keys(), ...busy]);
+    for (const { id } of limits.maxRooms === null ? [] : given.filter((line) => 'id' in line))
+      if (
+        !kept.has(id) &&
+        (await this.deps
+          .backupsOf(id)
+          .newest()
+          .catch(() => null)) !== null
+      )
+        kept.add(id);
+    const lines = applyLimits(given, limits, (id) => kept.has(id));
     const problems = lines.filter((line) => 'problem' in line);
     const links = lines.filter((line) => 'id' in line);
     const isFree = (id: string): boolean => !busy.has(id) && !this.#tasks.has(id) && !this.#isStopped;

@@ -1,11 +1,13 @@
 import { mkdir, open, readFile, realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { decodeText } from '../../text/decode.ts';
+import { decodeText, indexOfInvalid } from '../../text/decode.ts';
 import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keep/links.ts';
 import { writePrivateFile } from '../keep/private-file.ts';
 
 /** With these errors, the file cannot be replaced, but may be writable: it is mounted, or its folder is not ours. */
 const NOT_REPLACEABLE = ['EBUSY', 'EXDEV', 'EACCES', 'EPERM', 'EROFS'];
+
+const RESTORED = /^# Room (\w{8}) was restored as (\w{8})/gm;
 
 /** What takes the place of a room's line. */
 export interface Retirement {
@@ -22,7 +24,7 @@ export class LinkFile {
   constructor(readonly path: string) {}
 
   async text(): Promise<string> {
-    return decodeText(await readFile(this.path));
+    return (await this.#read()).text;
   }
 
   /** A file that does not exist has no lines. */
@@ -38,11 +40,22 @@ export class LinkFile {
     return text === undefined ? null : { text, link: 'id' in link ? link : null };
   }
 
-  /** Creates the file if it is missing. A command calls this before it changes a room. */
-  async expectWritable(): Promise<void> {
+  /** The rooms that were restored as this one, directly or not, and are not listed again. The oldest comes first. */
+  async predecessorsOf(id: string): Promise<string[]> {
+    const notes = [...(await this.#textIfAny()).matchAll(RESTORED)];
+    const listed = (await this.lines()).flatMap((line) => ('id' in line ? line.id : []));
+    const chain = new Set([id]);
+    for (const room of chain)
+      for (const [, former = '', next] of notes)
+        if (next === room && !listed.includes(former)) chain.add(former);
+    return [...chain].slice(1).reverse();
+  }
+
+  /** A command calls this before it changes a room. */
+  async expectWritable(mayCreate: boolean): Promise<void> {
     try {
       await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
-      await (await open(this.path, 'a', 0o600)).close();
+      await (await open(this.path, mayCreate ? 'a' : 'r+', 0o600)).close();
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       throw new Error(`${this.path} cannot be written (${code}), so nothing was changed.`, { cause: error });
@@ -60,7 +73,9 @@ export class LinkFile {
     return this.#edit((lines) => {
       if (note === null) {
         const isComment = (line: string): boolean => parseLinks(line).length === 0;
-        return lines.filter((line) => !isActive(line) && !(isComment(line) && roomsIn(line).includes(id)));
+        const names = (line: string): boolean =>
+          roomsIn(line).includes(id) || line.startsWith(`# Room ${id} was`);
+        return lines.filter((line) => !isActive(line) && !(isComment(line) && names(line)));
       }
       const first = lines.findIndex(isActive);
       const added = successor === undefined || lines.includes(successor) ? [] : [successor];
@@ -72,21 +87,29 @@ export class LinkFile {
 
   #edit(change: (lines: string[]) => string[]): Promise<void> {
     const done = this.#editing.then(async () => {
-      const text = await this.text();
+      const { text, encoding } = await this.#read();
       const changed = change(text.split(LINE_END)).join(LINE_END.exec(text)?.[0] ?? '\n');
-      if (changed !== text) await this.#write(changed);
+      if (changed !== text) await this.#write(Buffer.from(changed, encoding));
     });
     this.#editing = done.catch(() => undefined);
     return done;
   }
 
-  async #write(text: string): Promise<void> {
+  /** A file in an older encoding has only its comments in it. As Latin-1, each of their bytes is written back as it was. */
+  async #read(): Promise<{ readonly text: string; readonly encoding: 'utf8' | 'latin1' }> {
+    const bytes = await readFile(this.path);
+    const text = decodeText(bytes);
+    const isOlder = indexOfInvalid(text) !== -1 && !bytes.includes(0);
+    return isOlder ? { text: bytes.toString('latin1'), encoding: 'latin1' } : { text, encoding: 'utf8' };
+  }
+
+  async #write(bytes: Buffer): Promise<void> {
     const path = await realpath(this.path);
     try {
-      await writePrivateFile(path, text);
+      await writePrivateFile(path, bytes);
     } catch (error) {
       if (!NOT_REPLACEABLE.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-      await overwrite(path, Buffer.from(text));
+      await overwrite(path, bytes);
     }
   }
 

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 // socket when the process dies, so a lock is never stale.
 
 const IN_USE =
-  'The profile is in use by another tabraft keep. Stop that one first, or give this one its own --profile.';
+  'The profile is in use by another tabraft keep. Wait for its end, stop it, or give this one its own --profile.';
 /** The health check of release 0.5.0 sends nothing, and waits for the answer. */
 const SILENCE_MS = 2000;
 const IS_WINDOWS = process.platform === 'win32';

@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { sleep } from '../../base/clock.ts';
 import type { Keeper } from './keeper.ts';
+import { roomOfBackup } from '../keep/backups.ts';
 import type { KeptRoom } from '../keep/kept-room.ts';
 import { parseLink, refusalOf, roomIdOf, withSecret, type RoomLink } from '../keep/links.ts';
 import { causeOf, withoutSecrets } from '../keep/room-state.ts';
@@ -59,7 +60,7 @@ async function addRoom(keeper: Keeper, text: string): Promise<TaskResult> {
   const link = parseLink(text.trim(), 0);
   if ('problem' in link) throw new Error(link.problem);
   const { id, url } = link;
-  await file.expectWritable();
+  await keeper.expectWritableFile();
   let message = `Room ${id} is kept already.`;
   await afterEarlierTask(keeper, id, () =>
     file.add(url, (lines) => {
@@ -88,7 +89,7 @@ async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
 /** Gives a room back to its other members. */
 async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const link = await expectLink(keeper, id);
-  await keeper.deps.file.expectWritable();
+  await keeper.expectWritableFile();
   // A refusal must not interrupt a room that is open.
   const diagnosis = keeper.roomOf(id)?.diagnosis ?? null;
   const obstacle = diagnosis && obstacleToLeaving(diagnosis);
@@ -104,17 +105,22 @@ async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
 /** It also finds what is left of a room that was released or restored. */
 async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const { file, journal } = keeper.deps;
-  if ((await journal.read(id))?.step !== 'leave') await finishTask(keeper, id);
+  const earlier = await journal.read(id);
+  if (earlier?.step !== 'leave') await finishTask(keeper, id);
   const pending = await journal.read(id);
   const link = (await listedLink(keeper, id)) ?? (await file.noteOf(id))?.link ?? null;
   const url = link?.url ?? pending?.url ?? null;
-  if (url === null && (await keeper.deps.backupsOf(id).newest()) === null) throw await noSuchRoom(keeper, id);
-  await file.expectWritable();
+  const isKnown = url !== null || earlier !== null || (await keeper.deps.backupsOf(id).newest()) !== null;
+  if (!isKnown) throw await noSuchRoom(keeper, id);
+  const former = await file.predecessorsOf(id);
+  await keeper.expectWritableFile();
   await journal.write(id, { step: 'unlist', url, note: null });
   const left = await finishTask(keeper, id);
   if (left !== null)
     throw new Error(withLeftover(`The line and the backups of room ${id} are deleted.`, left));
-  return { room: id, state: 'forgotten', message: `Room ${id} and its backups are deleted.` };
+  const also =
+    former.length === 0 ? '' : ` So are those of the rooms that it has replaced: ${former.join(', ')}.`;
+  return { room: id, state: 'forgotten', message: `Room ${id} and its backups are deleted.${also}` };
 }
 
 /** Founds a room from a backup. Nobody can use it before its link is in the file, so an undone restore loses no write. */
@@ -126,18 +132,23 @@ async function restoreRoom(
   const backup = await readFile(task.file).catch((error: unknown) => {
     throw new Error(`--restore: ${causeOf(error)}`);
   });
+  const named = roomOfBackup(task.file);
+  if (named !== undefined && named !== task.room && (await listedLink(keeper, named)) !== null)
+    throw new Error(
+      `The file is a backup of room ${named}, which is kept too. A second room from it would be a fork.`,
+    );
   // A backup of an unknown room must not be restored twice either.
   const id = task.room ?? createHash('sha256').update(backup).digest('hex').slice(0, 8);
   return afterEarlierTask(keeper, id, async () => {
     const former = await listedLink(keeper, id);
     const link = former ?? (await linkAtSite(keeper, id, task.site));
-    await file.expectWritable();
+    await keeper.expectWritableFile();
     const found = async (page: RoomPage): Promise<string> => {
       // A page of release 0.5.0 cannot list its rooms.
       const stored = await page.storedRooms().catch(() => null);
-      if (former !== null && stored?.includes(former.secret) !== false) await saveNewerData(keeper, former);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
       const secret = (await page.restore(backup)).slice('#c='.length);
+      if (former !== null && stored?.includes(former.secret) !== false) await saveNewerData(keeper, former);
       const retirement = {
         note: `Room ${id} was restored as ${roomIdOf(secret)}`,
         successor: withSecret(link, secret),
@@ -151,23 +162,26 @@ async function restoreRoom(
         await finishTask(keeper, id);
         throw error;
       });
-    const message = `Room ${id} is restored as ${room}. Its new member’s link is in ${file.path}.`;
+    const subject = task.room === null ? 'The backup' : `Room ${id}`;
+    const message = `${subject} is restored as ${room}. Its new member’s link is in ${file.path}.`;
     return { room, state: 'restored', message: withLeftover(message, await finishTask(keeper, id)) };
   });
 }
 
 /** The copy that a restore deletes may be newer than every backup. It may also be the reason for the restore, and fail. */
 async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<void> {
-  await openedRoom(keeper, link)
-    .then((room) => room.backUp())
-    .catch(() => undefined);
+  if (keeper.roomOf(link.id) === null) keeper.open(link, true);
+  keeper.markReplaced(link.id);
+  const room = await openedRoom(keeper, link);
+  await room.backUp().catch(() => undefined);
 }
 
 /** The link of a room that does not exist. It only makes the site's page call `openCluster`. */
 async function linkAtSite(keeper: Keeper, id: string, site: string | null): Promise<RoomLink> {
   const { file, limits } = keeper.deps;
   const note = await file.noteOf(id);
-  if (note?.text.includes('restored') === true) throw await noSuchRoom(keeper, id);
+  if (note?.text.includes('restored') === true)
+    throw await noSuchRoom(keeper, id, ' To replace a later room by this backup, name it with --room.');
   if (site === null)
     throw await noSuchRoom(
       keeper,

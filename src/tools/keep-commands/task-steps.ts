@@ -20,8 +20,11 @@ export async function finishTask(keeper: Keeper, id: string): Promise<string | n
     if (task.step === 'leave') await takeLeaveStep(keeper, linkOf(task.url));
     else if (task.step === 'unlist') {
       await keeper.close(id);
-      await file.retire(id, task);
-      if (task.note === null) await keeper.deps.backupsOf(id).deleteAll();
+      // Each comment leads to the next older room, so the oldest goes first.
+      for (const room of [...(task.note === null ? await file.predecessorsOf(id) : []), id]) {
+        if (task.note === null) await keeper.deps.backupsOf(room).deleteAll();
+        await file.retire(room, task);
+      }
       await journal.write(id, task.url === null ? null : { step: 'erase', url: task.url });
     } else {
       try {

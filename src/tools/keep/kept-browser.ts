@@ -7,6 +7,7 @@ import { killTreeOf } from '../drive/process-tree.ts';
 import { defaultFlagsOf, keepersFlags } from './browser/browser-flags.ts';
 import { withTimeout } from './deadline.ts';
 import { endFormerBrowser } from './browser/former-browser.ts';
+import { deleteHistory } from './browser/history.ts';
 import { NO_SANDBOX } from './browser/installation.ts';
 import { ChromiumPage, type RoomPage } from './room-page.ts';
 import { causeOf } from './room-state.ts';
@@ -64,13 +65,20 @@ export class KeptBrowser {
   async close(): Promise<void> {
     this.#isClosed = true;
     const running = await this.#running?.catch(() => null);
-    if (running) await withTimeout('browser', CLOSE_TIMEOUT_MS, running.context.close()).catch(running.kill);
+    if (!running) return;
+    await withTimeout('browser', CLOSE_TIMEOUT_MS, running.context.close()).catch(running.kill);
+    await deleteHistory(this.#folder);
+  }
+
+  get #folder(): string {
+    return join(this.setup.profile, 'browser');
   }
 
   async #launch(): Promise<Running> {
-    const folder = join(this.setup.profile, 'browser');
+    const folder = this.#folder;
     const pidFile = join(this.setup.profile, 'browser.pid');
     await endFormerBrowser(pidFile, folder, systemClock);
+    await deleteHistory(folder);
     const context = await this.#openContext(folder);
     let state = 'starting' as 'starting' | 'running' | 'ended';
     // No `await` may come before this, or the event could be missed. A failed start is forgotten by `newPage`.

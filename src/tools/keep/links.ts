@@ -90,7 +90,7 @@ export function refusalOf(
     : null;
 }
 
-/** Refuses the links that break a limit. `isKept`: the room is open already, so it keeps its place. */
+/** Refuses the links that break a limit. `isKept`: the room has been open already, so it keeps its place. */
 export function applyLimits(
   lines: readonly (RoomLink | BadLink)[],
   limits: LinkLimits,

@@ -2,12 +2,16 @@ import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** Writes a file that only this user can read. After a crash or a power cut, it has its old content or all of the new. */
-export async function writePrivateFile(file: string, text: string, part = `${file}.part`): Promise<void> {
+export async function writePrivateFile(
+  file: string,
+  content: string | Uint8Array,
+  part = `${file}.part`,
+): Promise<void> {
   await rm(part, { force: true });
   try {
     const handle = await open(part, 'wx', 0o600);
     try {
-      await handle.writeFile(text);
+      await handle.writeFile(content);
       await handle.sync();
     } finally {
       await handle.close();

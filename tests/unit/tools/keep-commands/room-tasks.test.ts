@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type * as Files from 'node:fs/promises';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -99,6 +99,26 @@ describe('a keeper that runs', () => {
     expect([machine.links, machine.pages.length, machine.log]).toEqual([before, 2, []]);
   });
 
+  test('adds no room while the file is missing, because a new file would close the others', async () => {
+    const { machine, keeper } = await running();
+    rmSync(machine.linksFile);
+    expect(await ask(keeper, { kind: 'add', link: NEW_URL })).toEqual({
+      error: expect.stringContaining('nothing was changed') as string,
+    });
+    expect(machine.pages).toHaveLength(2);
+  });
+
+  test('gives its places to the rooms that it has kept before a restart', async () => {
+    const machine = machineWithRooms();
+    const before = machine.start();
+    for (const room of [LINK.id, OTHER_ID]) await runTask(before, { kind: 'backup-now', room });
+    await before.closeAll();
+    writeFileSync(machine.linksFile, `${NEW_URL}\n${machine.links}`);
+    machine.limits = { origins: [], maxRooms: 2 };
+    const keeper = machine.run();
+    await eventually(async () => expect(await statesOf(keeper)).toEqual(['bad-link', 'ready', 'ready']));
+  });
+
   test('gives its last place to one of two links that come together', async () => {
     const machine = new FakeMachine('');
     machine.limits = { origins: [], maxRooms: 1 };
@@ -192,6 +212,38 @@ describe('a restore', () => {
     expect([machine.links, machine.log, await keeper.deps.journal.rooms()]).toEqual([before, [], []]);
   });
 
+  test('pushes no backup out, whether it fails or not', async () => {
+    const machine = machineWithRooms();
+    machine.backupCount = 1;
+    const keeper = machine.start();
+    await keeper.deps.backupsOf(LINK.id).add(BACKUP);
+    const before = machine.backups;
+    machine.failing.add('restore');
+    await expect(runTask(keeper, restoreOf(machine))).rejects.toThrow('restore has failed');
+    expect(machine.backups).toEqual(before);
+    machine.failing.clear();
+    await runTask(keeper, restoreOf(machine));
+    expect(machine.backups).toEqual([...before, expect.stringContaining(LINK.id)]);
+  });
+
+  test('refuses the backup of another room that is kept', async () => {
+    const machine = machineWithRooms();
+    const file = join(machine.folder, `${OTHER_ID}-20260504T180002114Z.jsonl`);
+    writeFileSync(file, BACKUP);
+    await expect(runTask(machine.start(), restoreOf(machine, { file }))).rejects.toThrow('would be a fork');
+  });
+
+  test('is forgotten together with the rooms that it has replaced', async () => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    const first = await runTask(keeper, restoreOf(machine));
+    await expect(runTask(keeper, restoreOf(machine))).rejects.toThrow('name it with --room');
+    const { room } = await runTask(keeper, restoreOf(machine, { room: first.room }));
+    const { message } = await runTask(keeper, { kind: 'forget', room });
+    expect(message).toContain(`has replaced: ${LINK.id}, ${first.room}.`);
+    expect([machine.links, machine.backups]).toEqual([`# Friday\r\n${OTHER_URL}`, []]);
+  });
+
   test('works with an app of 0.5.0, whose old copy goes after a deploy', async () => {
     const machine = machineWithRooms();
     machine.failing.add('storedRooms').add('erase');
@@ -247,6 +299,24 @@ describe('a release', () => {
     mkdirSync(machine.linksFile);
     await expect(runTask(keeper, { kind: 'add', link: LINK.url })).rejects.toThrow('nothing was changed');
   });
+});
+
+test('a command leaves the bytes of comments in an older encoding alone', async () => {
+  const machine = new FakeMachine('');
+  const comment = Buffer.from(`# Büro \x80, paused: ${OTHER_URL}\n`, 'latin1');
+  writeFileSync(machine.linksFile, comment);
+  await runTask(machine.start(), { kind: 'add', link: LINK.url });
+  expect(readFileSync(machine.linksFile)).toEqual(Buffer.concat([comment, Buffer.from(`${LINK.url}\n`)]));
+});
+
+test('a second --forget says that the copy is gone, once the site is back', async () => {
+  const machine = machineWithRooms();
+  machine.isSiteDown = true;
+  const keeper = machine.start();
+  await expect(runTask(keeper, FORGET)).rejects.toThrow('still has a copy');
+  machine.isSiteDown = false;
+  expect(await runTask(keeper, FORGET)).toMatchObject({ state: 'forgotten' });
+  expect(machine.stored.has(SECRET)).toBe(false);
 });
 
 test('a room that is forgotten while its site is down is deleted later, unless it is added again', async () => {

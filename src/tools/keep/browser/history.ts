@@ -1,0 +1,14 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** Where Chromium notes the addresses of its pages. A database may have a journal beside it. */
+const HISTORY = [
+  ...['History', 'Top Sites', 'Favicons'].flatMap((name) => [`Default/${name}`, `Default/${name}-journal`]),
+  ...['Sessions', 'Sessions_Encrypted', 'Session Storage'].map((name) => `Default/${name}`),
+  'segmentation_platform',
+];
+
+/** The addresses are members' links, also of rooms that are forgotten. No browser may run in this folder. */
+export async function deleteHistory(folder: string): Promise<void> {
+  for (const name of HISTORY) await rm(join(folder, name), { recursive: true, force: true });
+}
