@@ -29,12 +29,17 @@ const REST_MS = 2 * HOME_LINE.roundTripMs;
 const LONG_REST_MS = 1000;
 const KB = 1024;
 
+/** Besides three. The last device of these rooms has no vote. */
+const ROOM_SIZES = [2, 5] as const;
+type RoomSize = (typeof ROOM_SIZES)[number];
+
 type Kind =
   | 'link'
   | 'download'
   | 'reload'
   | 'write after reload'
   | 'first device’s write'
+  | `write in a room of ${RoomSize}`
   | 'write shown'
   | 'write confirmed'
   | 'silent loss';
@@ -49,7 +54,7 @@ export const peers: Benchmark = {
   note: `Each app is a Vite build that shows ${ENTRIES} entries of ${VALUE_BYTES} bytes. The products take turns in one browser. Each device is a browser context, which
 keeps IndexedDB in memory. It has the network of [\`join\`](#join). The time of a link or a reload starts with the navigation.
 
-A room has three devices. Members are voters on direct paths. Guests use the relay, and have one host. The peers have no roles, so
+A room has three devices, unless a row names another number. Members are on direct paths, and three of them vote, or one of two. Guests use the relay, and have one host. The peers have no roles, so
 their first device stands for the leader, and their write for an action. Yjs has y-webrtc and y-indexeddb. The Durable Object runs in a local workerd
 with SQLite, without Cloudflare's replication. \`bench/peers/products/package.json\` has the versions.`,
   run: async (context) => {
@@ -67,6 +72,10 @@ with SQLite, without Cloudflare's replication. \`bench/peers/products/package.js
       await measureRoom(context, 'server', products.server, durableObject);
       await measureRoom(context, 'member', products.member);
       await measureRoom(context, 'yjs', products.yjs, signaling);
+      for (const size of ROOM_SIZES) {
+        await measureSize(context, 'server', size, products.server, durableObject);
+        await measureSize(context, 'member', size, products.member);
+      }
       await measureGuests(context, products);
     };
     for (let round = 1; round <= rounds; round += 1) await unlessInterrupted(context, measureRound());
@@ -87,6 +96,8 @@ function ofMembers({ member: own, yjs, server }: Products): Comparison<Kind>[] {
       kind: 'first device’s write',
       limit: 0.6,
     },
+    { own, peers: [server], figure: 'the same, in a room of two', kind: 'write in a room of 2', limit: 0.6 },
+    { own, peers: [server], figure: 'the same, at the last of five devices', kind: 'write in a room of 5' },
     { ...both, figure: 'a follower’s write shows at the third voter', kind: 'write shown', limit: 1.1 },
     { own, peers: [server], figure: 'a follower’s write is confirmed', kind: 'write confirmed' },
     { ...both, figure: 'the leader’s device goes silent, until a write shows', kind: 'silent loss' },
@@ -143,6 +154,34 @@ async function measureRoom(
   }
   await first.silence();
   samples.add('silent loss', (await writeAndSee(second, third)).shownMs);
+}
+
+/** The first device writes, and the last one reads. */
+async function measureSize(
+  context: BenchContext,
+  app: ComparedApp,
+  size: RoomSize,
+  samples: Samples<Kind>,
+  server?: SocketServer,
+): Promise<void> {
+  context.checkInterrupt();
+  await using room = new FarRoom(context.testbed, 'direct', server);
+  const { page: first } = await room.visit(app);
+  const link = await openRoom(first);
+  const pages = [first];
+  let last = first;
+  while (pages.length < size) {
+    last = (await room.visit(app, link)).page;
+    await firstDataMs(last);
+    pages.push(last);
+  }
+  await untilSettled(pages);
+  await pause(LONG_REST_MS);
+  await checkLeader(first);
+  for (let write = 0; write < WRITES; write += 1) {
+    await pause(REST_MS);
+    samples.add(`write in a room of ${size}`, (await writeAndSee(first, last)).shownMs);
+  }
 }
 
 async function measureGuests(context: BenchContext, { guest, cachingGuest }: Products): Promise<void> {

@@ -43,8 +43,9 @@ export async function invite(page: Page): Promise<string> {
 
 export async function untilSettled(pages: readonly Page[]): Promise<void> {
   const poll = async (page: Page): Promise<void> => {
-    while (!(await page.evaluate(async () => (await window.board.store).isSettled?.() ?? true)))
-      await pause(POLL_MS);
+    const isSettled = async (devices: number): Promise<boolean> =>
+      (await window.board.store).isSettled?.(devices) ?? true;
+    while (!(await page.evaluate(isSettled, pages.length))) await pause(POLL_MS);
   };
   await inTime('Connecting all devices directly', Promise.all(pages.map(poll)));
 }

@@ -11,7 +11,7 @@ export interface BoardStore {
   /** Resolves with the fragment of the link for other devices. */
   invite?(): Promise<string>;
   /** Whether a room of three devices has its final roles and paths. */
-  isSettled?(): Promise<boolean>;
+  isSettled?(devices: number): Promise<boolean>;
   isLeader?(): boolean;
 }
 

@@ -16,12 +16,14 @@ openBoard(async (show) => {
     write: (key, value) => cluster.put(key, value, { timeoutMs: WRITE_TIMEOUT_MS }),
     invite: () => Promise.resolve(cluster.invitation),
     isLeader: () => cluster.status.role === 'leader',
-    isSettled: async () => {
+    isSettled: async (devices) => {
       const { links } = await cluster.diagnose();
       const { phase, members } = cluster.status;
       const voters = members.filter(({ kind }) => kind === 'voter');
       const direct = links.filter(({ path }) => path === 'direct');
-      return phase === 'ready' && voters.length === VOTERS && direct.length === VOTERS - 1;
+      // Of two browsers, only one votes.
+      const hasVoters = voters.length === (devices < VOTERS ? 1 : VOTERS);
+      return phase === 'ready' && hasVoters && direct.length === devices - 1;
     },
   };
 });
