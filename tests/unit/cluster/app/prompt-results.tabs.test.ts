@@ -135,11 +135,12 @@ describe.each([
       'an action of each member shows at a guest',
       inTabs(async (tabs) => {
         const all = await gather(tabs);
+        assert(all[0]);
         const actions = {
           write: (tx: { put(key: string, value: string): void }, key: string) => tx.put(key, '1'),
         };
         const runners = all.map(({ cluster }) => withActions(cluster, { version: 1, actions }));
-        const { guest } = await visit(tabs, await (all[0] as OpenTab).cluster.invite({ read: [''] }));
+        const { guest } = await visit(tabs, await all[0].cluster.invite({ read: [''] }));
         let keys: string[] = [];
         guest.live({ prefix: 'step' }).subscribe(({ entries }) => (keys = entries.map(({ key }) => key)));
         await guest.ready();
