@@ -56,8 +56,6 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       codeSplitting: false,
       sourcemap: true,
       minify: minify || minifyAll,
-      // These annotations only help a bundler to drop code, and a worker has none left to drop.
-      comments: { annotation: !minify },
     });
     await bundle.close();
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));

@@ -186,7 +186,7 @@ test('a guest of 0.4.0 gets `older-tabs` from an outdated member', async ({ othe
     withActions(appCluster, { version: 0, actions: { add: () => 0 } });
   }, '/lib/actions.js');
   expect(await add()).toBe('older-tabs');
-  expect((await member.status()).message).toContain('Reload');
+  expect((await member.status()).message).toContain('A reload has not helped');
   await addActions([member]);
   await member.until({ message: null });
   expect(await add()).toBe(2);

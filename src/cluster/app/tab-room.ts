@@ -3,6 +3,7 @@ import type { ParsedOptions } from '../api/options.ts';
 import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
 import { selfKeyOf } from '../member/identity.ts';
 import type { ClusterKeys } from '../net/secret.ts';
+import { versionKeyOf } from '../status/remedy.ts';
 import type { Platform } from '../supervisor/platform.ts';
 import { markCopy } from './copy-marks.ts';
 
@@ -48,6 +49,7 @@ export class TabRoom {
     const { tabStorage, browserStorage } = this.platform;
     markCopy(browserStorage, this.app, keys, false);
     forgetTakenLink(tabStorage, keys.secret);
+    tabStorage.removeItem(versionKeyOf(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }
 

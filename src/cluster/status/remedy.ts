@@ -48,6 +48,10 @@ interface EarlierPages {
 /** By the page's clock, and then by the key. A page may open a room again, and that is no reload. */
 const earlierPages = new WeakMap<object, Map<string, EarlierPages>>();
 
+export function versionKeyOf(subject: string): string {
+  return `tabraft/version/${subject}`;
+}
+
 /**
  * Call this whenever the page learns of a version, also if it has that one. A page that was loaded after its tab knew of
  * a version, and still lacks it, gains nothing by a reload. Null: the page is not outdated.
@@ -58,7 +62,7 @@ export function remedyFor(
   { highest, isOutdated }: { readonly highest: number; readonly isOutdated: boolean },
 ): Remedy | null {
   const { clock, tabStorage, browserStorage } = platform;
-  const key = `tabraft/version/${subject}`;
+  const key = versionKeyOf(subject);
   const versionIn = (storage: HintStorage): number => Number(storage.getItem(key) ?? 0);
   const byKey = earlierPages.get(clock) ?? new Map<string, EarlierPages>();
   const earlier = byKey.get(key) ?? { knew: versionIn(tabStorage), closedFor: versionIn(browserStorage) };
