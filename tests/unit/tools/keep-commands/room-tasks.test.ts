@@ -1,6 +1,4 @@
-import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import type * as Files from 'node:fs/promises';
-import { rename } from 'node:fs/promises';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import type { Keeper } from '../../../../src/tools/keep-commands/keeper.ts';
@@ -9,11 +7,6 @@ import { runTask, type RoomTask } from '../../../../src/tools/keep-commands/room
 import { answer, isHealthy } from '../../../../src/tools/keep-commands/serve.ts';
 import { BACKUP, FakeMachine } from '../../../support/fake-keeper.ts';
 import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
-
-vi.mock('node:fs/promises', async (original) => {
-  const real = await original<typeof Files>();
-  return { ...real, rename: vi.fn(real.rename) };
-});
 
 const OTHER_URL = LINK.url.replace(SECRET, OTHER_SECRET);
 const OTHER_ID = roomIdOf(OTHER_SECRET);
@@ -282,22 +275,6 @@ describe('a release', () => {
     spoil(machine);
     await expect(runTask(keeper, RELEASE)).rejects.toThrow(cause);
     expect([machine.links, machine.stored.size, await keeper.deps.journal.rooms()]).toEqual([before, 2, []]);
-  });
-
-  test('changes a file that is mounted in place, and refuses one that cannot be written', async () => {
-    const machine = machineWithRooms();
-    const real = vi.mocked(rename).getMockImplementation();
-    vi.mocked(rename).mockImplementation(async (from, to) => {
-      if (String(to).endsWith('links.txt')) throw Object.assign(new Error('busy'), { code: 'EBUSY' });
-      await real?.(from, to);
-    });
-    const keeper = machine.start();
-    await runTask(keeper, RELEASE);
-    await runTask(keeper, FORGET);
-    expect(machine.links).toBe(`# Friday\r\n${OTHER_URL}`);
-    rmSync(machine.linksFile);
-    mkdirSync(machine.linksFile);
-    await expect(runTask(keeper, { kind: 'add', link: LINK.url })).rejects.toThrow('nothing was changed');
   });
 });
 

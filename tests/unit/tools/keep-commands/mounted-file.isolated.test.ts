@@ -1,0 +1,28 @@
+import { mkdirSync, rmSync } from 'node:fs';
+import type * as Files from 'node:fs/promises';
+import { expect, test, vi } from 'vitest';
+import { runTask } from '../../../../src/tools/keep-commands/room-tasks.ts';
+import { FakeMachine } from '../../../support/fake-keeper.ts';
+import { LINK, SECRET } from '../../../support/kept-room.ts';
+
+vi.mock('node:fs/promises', async (original) => {
+  const real = await original<typeof Files>();
+  const rename: typeof real.rename = async (from, to) => {
+    if (String(to).endsWith('links.txt')) throw Object.assign(new Error('busy'), { code: 'EBUSY' });
+    await real.rename(from, to);
+  };
+  return { ...real, rename };
+});
+
+test('a command changes a file that is mounted in place, and refuses one that cannot be written', async () => {
+  const machine = new FakeMachine(`# Friday\r\n${LINK.url}\r\n# The end`);
+  machine.stored.add(SECRET);
+  machine.hosted.add(SECRET);
+  const keeper = machine.start();
+  await runTask(keeper, { kind: 'release', room: LINK.id });
+  await runTask(keeper, { kind: 'forget', room: LINK.id });
+  expect(machine.links).toBe('# Friday\r\n# The end');
+  rmSync(machine.linksFile);
+  mkdirSync(machine.linksFile);
+  await expect(runTask(keeper, { kind: 'add', link: LINK.url })).rejects.toThrow('nothing was changed');
+});
