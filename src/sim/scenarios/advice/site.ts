@@ -98,7 +98,9 @@ export class Site {
 
   async inviteGuests(host: Cluster, count: number): Promise<void> {
     const { network } = this.room;
-    this.#guestLink = await host.invite({ read: [''], actions: ['sign'] });
+    // A new link has no round trip yet that a default timeout could follow.
+    const timeoutMs = 5000 + 4 * this.room.timeoutMs;
+    this.#guestLink = await host.invite({ read: [''], actions: ['sign'], timeoutMs });
     for (let number = 1; number <= count; number += 1) {
       const browser = new SimBrowser(network.time, network.options.diskMs);
       browser.hasServiceWorker = this.room.chance(0.3);

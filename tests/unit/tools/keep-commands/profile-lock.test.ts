@@ -26,3 +26,10 @@ test('the health check of 0.5.0, which sends nothing, gets an answer', async () 
   expect(await text(connect(holder.address() as string))).toBe('asked for ""');
   holder.close();
 });
+
+test('a holder that does not answer fails the question', async () => {
+  const folder = keepersFolder();
+  const holder = await lockProfile(folder, () => new Promise(() => undefined));
+  await expect(askHolder(folder, 'asked', 1)).rejects.toThrow('does not answer');
+  holder.close();
+});

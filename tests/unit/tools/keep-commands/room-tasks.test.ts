@@ -112,6 +112,18 @@ describe('a keeper that runs', () => {
     await eventually(async () => expect(await statesOf(keeper)).toEqual(['bad-link', 'ready', 'ready']));
   });
 
+  test('neither opens nor closes a room for the file while a command has that room', async () => {
+    const { machine, keeper } = await running();
+    await keeper.exclusively(LINK.id, async () => {
+      await keeper.close(LINK.id);
+      await keeper.sync();
+      expect(keeper.roomOf(LINK.id)).toBeNull();
+    });
+    await keeper.stop();
+    expect(() => keeper.open(LINK)).toThrow('is stopping');
+    expect(machine.pages).toEqual([OTHER_SECRET]);
+  });
+
   test('gives its last place to one of two links that come together', async () => {
     const machine = new FakeMachine('');
     machine.limits = { origins: [], maxRooms: 1 };
@@ -184,11 +196,14 @@ describe('a restore', () => {
     machine.limits = { origins: ['https://app.test'], maxRooms: null };
     rmSync(machine.linksFile);
     const keeper = machine.start();
-    await expect(runTask(keeper, { ...task, site: null } as RoomTask)).rejects.toThrow('add --site');
+    await expect(runTask(keeper, { ...task, site: null } as RoomTask)).rejects.toThrow(
+      /has no room \w{8}\. .*add --site/,
+    );
     await expect(runTask(keeper, { ...task, site: 'https://other.test/' } as RoomTask)).rejects.toThrow(
       '--origin',
     );
-    await runTask(keeper, task);
+    const { message } = await runTask(keeper, task);
+    expect(message).toMatch(room === null ? /^The backup is restored as/ : /^Room \w{8} is restored as/);
     expect(parseLinks(machine.links)).toMatchObject([
       { url: `https://app.test/list?a=1#c=${[...machine.stored].join()}` },
     ]);
@@ -226,6 +241,16 @@ describe('a restore', () => {
     await expect(runTask(machine.start(), restoreOf(machine, { file }))).rejects.toThrow('would be a fork');
   });
 
+  test('is forgotten without the room that it has replaced, if that one is kept again', async () => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    const { room } = await runTask(keeper, restoreOf(machine));
+    await runTask(keeper, { kind: 'add', link: LINK.url });
+    await runTask(keeper, { kind: 'forget', room });
+    expect(secretsIn(machine.links)).toEqual([OTHER_SECRET, SECRET]);
+    expect(machine.backups.join()).toContain(LINK.id);
+  });
+
   test('is forgotten together with the rooms that it has replaced', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
@@ -248,6 +273,7 @@ describe('a restore', () => {
     machine.failing.clear();
     machine.run();
     await eventually(() => expect(machine.stored.has(SECRET)).toBe(false));
+    await eventually(() => expect(machine.log.join()).toContain('An interrupted command has ended'));
   });
 });
 
@@ -284,6 +310,21 @@ test('a command leaves the bytes of comments in an older encoding alone', async 
   writeFileSync(machine.linksFile, comment);
   await runTask(machine.start(), { kind: 'add', link: LINK.url });
   expect(readFileSync(machine.linksFile)).toEqual(Buffer.concat([comment, Buffer.from(`${LINK.url}\n`)]));
+});
+
+test('a step that is repeated leaves the file as it is', async () => {
+  const machine = machineWithRooms();
+  const { file } = machine.start().deps;
+  await file.retire(LINK.id, { note: 'Gone' });
+  const once = machine.links;
+  await file.retire(LINK.id, { note: 'Gone' });
+  expect(machine.links).toBe(once);
+});
+
+test('a file in UTF-16 keeps its links if a comment is damaged', async () => {
+  const machine = new FakeMachine('');
+  writeFileSync(machine.linksFile, Buffer.from(`\uFEFF# \uD800\n${LINK.url}\n`, 'utf16le'));
+  expect(await machine.start().deps.file.lines()).toMatchObject([{ id: LINK.id }]);
 });
 
 test('a second --forget says that the copy is gone, once the site is back', async () => {
