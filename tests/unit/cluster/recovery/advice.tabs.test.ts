@@ -279,6 +279,44 @@ describe('a fork after a fresh start', () => {
       await tabs.sleep(5000);
       expectQuiet(restored, bob);
       expect(await keysOf(bob)).toEqual(['other']);
+      close(bob);
+      expect((await open(tabs, old, bob)).cluster.invitation).toBe(old);
+    }),
+  );
+
+  it(
+    'is not advised to be dismissed in a tab that has just been reloaded',
+    inTabs(async (tabs) => {
+      const { founder } = await fork(tabs, 'abc');
+      close(founder);
+      const { cluster } = await open(tabs, founder.cluster.invitation, founder);
+      const advice = new Set([cluster.status.advice]);
+      cluster.addEventListener('change', () => advice.add(cluster.status.advice));
+      await tabs.until(() => cluster.status.fork?.isOtherSideOpen === true);
+      expect([...advice]).not.toContain('dismiss-fork');
+    }),
+  );
+
+  it(
+    'lets a late survivor follow a successor that has a successor of its own',
+    inTabs(async (tabs) => {
+      const [ada, bob, cleo] = await tabs.gather('abc');
+      const old = tabs.invitation;
+      close(ada, bob);
+      await startAnew(tabs, cleo);
+      const middle = cleo.cluster.invitation;
+      const dan = await open(tabs, middle);
+      const eve = await open(tabs, middle);
+      const late = await open(tabs, old, ada);
+      await tabs.until(() => late.cluster.status.advice === 'join-other-side');
+      late.tab.browser.isOffline = true;
+      await tabs.sleep(5000);
+      close(cleo, dan);
+      await startAnew(tabs, eve);
+      late.tab.browser.isOffline = false;
+      await tabs.until(() => late.cluster.status.signaling === 'connected');
+      await late.cluster.joinOtherSide();
+      expect(roomsOf(late, eve)).toBe(1);
     }),
   );
 

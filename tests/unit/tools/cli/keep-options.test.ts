@@ -58,3 +58,7 @@ test.each([
 ])('keep refuses %s', (line, cause) => {
   expect(() => parse(line)).toThrow(cause);
 });
+
+test('a health check can name one room', () => {
+  expect(parse('--health --room 3fa9c1d2')?.task).toEqual({ kind: 'health', room: '3fa9c1d2' });
+});

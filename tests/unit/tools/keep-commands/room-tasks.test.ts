@@ -106,6 +106,7 @@ describe('a keeper that runs', () => {
     const before = machine.start();
     for (const room of [LINK.id, OTHER_ID]) await runTask(before, { kind: 'backup-now', room });
     await before.closeAll();
+    expect([machine.pages, machine.log]).toEqual([[], []]);
     writeFileSync(machine.linksFile, `${NEW_URL}\n${machine.links}`);
     machine.limits = { origins: [], maxRooms: 2 };
     const keeper = machine.run();
