@@ -94,7 +94,9 @@ function withoutGap(guess: Base): Base {
 
 /** The invitation will lead to the successor in the whole browser, so the newest copy of any of its tabs counts. */
 async function checkCopies<V>({ run, standIns }: RecoveryDeps<V>, base: Base): Promise<void> {
-  const state = await run.survivors?.election.ownCopyAfter(base, () => standIns.isSearching);
+  // In a fork, an older log may be that of a restored or copied browser, with writes of its own.
+  const end = run.lineage.isForked ? NO_BASE : base;
+  const state = await run.survivors?.election.ownCopyAfter(end, () => standIns.isSearching);
   if (state && !(await run.hasKeysOf(base, state))) throw newerCopy();
 }
 

@@ -285,6 +285,29 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
+    'costs a restored voter no write, although its log is older than the successor’s start',
+    inTabs(async (tabs) => {
+      const [ada, bob] = await tabs.gather('ab');
+      const old = tabs.invitation;
+      const profile = ada.tab.browser.backUp();
+      let voter = ada;
+      for (const key of ['one', 'two', 'three']) {
+        close(voter);
+        voter = await open(tabs, old, voter);
+        await bob.cluster.put(key, '1');
+      }
+      close(voter);
+      await startAnew(tabs, bob);
+      ada.tab.browser.restore(profile);
+      const restored = await open(tabs, old, ada);
+      await restored.cluster.put('own', '1');
+      await tabs.until(() => restored.cluster.status.advice === 'join-other-side');
+      await expect(restored.cluster.joinOtherSide()).rejects.toMatchObject({ code: 'newer-copy' });
+      expect(await keysOf(restored)).toEqual(['own']);
+    }),
+  );
+
+  it(
     'is not advised to be dismissed in a tab that has just been reloaded',
     inTabs(async (tabs) => {
       const { founder } = await fork(tabs, 'abc');
