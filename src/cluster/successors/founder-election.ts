@@ -78,7 +78,8 @@ export class FounderElection {
     const isOpen = (): boolean =>
       this.#now - this.#majorityAt < MISSING_MS ||
       run.signaling.state === 'connecting' ||
-      mesh.peers().some(({ state }) => state === 'connecting') ||
+      // A page that has never greeted may be between two attempts.
+      mesh.peers().some(({ state, memberId }) => state === 'connecting' || memberId === null) ||
       run.awaitsPresence ||
       isSearching();
     const searchEndsAt = this.#now + SEARCH_MS;
