@@ -28,3 +28,12 @@ test('only a live successor replaces a reported one, and the news goes on as a r
     { secret: 'c', isLive: false },
   ]);
 });
+
+test('a report of release 0.5.0 counts only if it differs from this tab’s', () => {
+  const lineage = { isForked: true, reportFork: vi.fn(), endFork: vi.fn() };
+  const gossip = new LineageGossip({ run: { lineage } } as never, { onAnnouncer: vi.fn() } as never);
+  gossip.onMessage('page', { type: 'fork', isOver: false, twin: null });
+  expect(lineage.reportFork).not.toHaveBeenCalled();
+  gossip.onMessage('page', { type: 'fork', isOver: true, twin: null });
+  expect(lineage.endFork).toHaveBeenCalledOnce();
+});
