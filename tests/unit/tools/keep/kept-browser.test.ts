@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -140,6 +140,10 @@ describe.skipIf(process.platform !== 'linux')('the browser of an earlier command
     const { profile, folder } = rig();
     const { child, exit } = startProcess(`--user-data-dir=${join(profile, used)}`);
     writeFileSync(join(profile, 'pid'), String(child.pid));
+    // The command line of a new process is empty for a moment.
+    await expect
+      .poll(() => readFileSync(`/proc/${String(child.pid)}/cmdline`, 'utf8'), { timeout: 20_000 })
+      .toContain('--user-data-dir');
     let waitedMs = 0;
     const fastClock: Clock = {
       ...systemClock,
