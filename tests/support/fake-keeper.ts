@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import type { Clock } from '../../src/base/clock.ts';
 import { RoomBackups } from '../../src/tools/keep/backups.ts';
@@ -90,9 +89,9 @@ export class FakeMachine {
     });
     onTestFinished(async () => {
       life.isOver = true;
-      // The folder is removed next, so no backup may be under way.
-      await Promise.race([keeper.stop(), sleep(50)]);
-      await Promise.race([keeper.closeAll(), sleep(50)]);
+      // `stop` waits until the backups are written. The test's folder is removed afterwards.
+      await keeper.stop();
+      await keeper.closeAll();
     });
     return keeper;
   }
