@@ -32,6 +32,16 @@ export class LinkFile {
     return parseLinks(await this.#textIfAny());
   }
 
+  /** The lines that name a room. */
+  async rooms(): Promise<RoomLink[]> {
+    return (await this.lines()).filter((line) => 'id' in line);
+  }
+
+  /** Null: no line names this room. */
+  async find(id: string): Promise<RoomLink | null> {
+    return (await this.rooms()).find((link) => link.id === id) ?? null;
+  }
+
   /** The comment that a restore or a release of the room has left. */
   async noteOf(id: string): Promise<{ readonly text: string; readonly link: RoomLink | null } | null> {
     const pattern = new RegExp(`^# (Room ${id} was [\\w ]+)(?:: (\\S+))?`, 'm');
@@ -43,7 +53,7 @@ export class LinkFile {
   /** The rooms that were restored as this one, directly or not, and are not listed again. The oldest comes first. */
   async predecessorsOf(id: string): Promise<string[]> {
     const notes = [...(await this.#textIfAny()).matchAll(RESTORED)];
-    const listed = (await this.lines()).flatMap((line) => ('id' in line ? line.id : []));
+    const listed = (await this.rooms()).map((link) => link.id);
     const chain = new Set([id]);
     for (const room of chain)
       for (const [, former = '', next] of notes)

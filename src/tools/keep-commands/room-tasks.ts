@@ -108,7 +108,7 @@ async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const earlier = await journal.read(id);
   if (earlier?.step !== 'leave') await finishTask(keeper, id);
   const pending = await journal.read(id);
-  const link = (await listedLink(keeper, id)) ?? (await file.noteOf(id))?.link ?? null;
+  const link = (await file.find(id)) ?? (await file.noteOf(id))?.link ?? null;
   const url = link?.url ?? pending?.url ?? null;
   const isKnown = url !== null || earlier !== null || (await keeper.deps.backupsOf(id).newest()) !== null;
   if (!isKnown) throw await noSuchRoom(keeper, id);
@@ -133,14 +133,14 @@ async function restoreRoom(
     throw new Error(`--restore: ${causeOf(error)}`);
   });
   const named = roomOfBackup(task.file);
-  if (named !== undefined && named !== task.room && (await listedLink(keeper, named)) !== null)
+  if (named !== undefined && named !== task.room && (await file.find(named)) !== null)
     throw new Error(
       `The file is a backup of room ${named}, which is kept too. A second room from it would be a fork.`,
     );
   // A backup of an unknown room must not be restored twice either.
   const id = task.room ?? createHash('sha256').update(backup).digest('hex').slice(0, 8);
   return afterEarlierTask(keeper, id, async () => {
-    const former = await listedLink(keeper, id);
+    const former = await file.find(id);
     const link = former ?? (await linkAtSite(keeper, id, task.site));
     await keeper.expectWritableFile();
     const found = async (page: RoomPage): Promise<string> => {
@@ -189,7 +189,7 @@ async function linkAtSite(keeper: Keeper, id: string, site: string | null): Prom
       ' To restore it without its link, add --site with the address of the app’s page.',
     );
   const link = linkOf(new URL(`#c=${randomBytes(16).toString('base64url')}`, site).href);
-  const refusal = refusalOf(link, (await file.lines()).filter((line) => 'id' in line).length, limits);
+  const refusal = refusalOf(link, (await file.rooms()).length, limits);
   if (refusal !== null) throw new Error(refusal);
   return link;
 }
@@ -204,19 +204,13 @@ async function openedRoom(keeper: Keeper, link: RoomLink): Promise<KeptRoom> {
   return room;
 }
 
-async function listedLink({ deps }: Keeper, id: string): Promise<RoomLink | null> {
-  return (await deps.file.lines()).filter((line) => 'id' in line).find((link) => link.id === id) ?? null;
-}
-
 async function expectLink(keeper: Keeper, id: string): Promise<RoomLink> {
-  return (await listedLink(keeper, id)) ?? Promise.reject(await noSuchRoom(keeper, id));
+  return (await keeper.deps.file.find(id)) ?? Promise.reject(await noSuchRoom(keeper, id));
 }
 
 async function noSuchRoom({ deps: { file } }: Keeper, id: string, advice = ''): Promise<Error> {
   const note = await file.noteOf(id);
-  const known = (await file.lines()).flatMap((line) =>
-    'id' in line ? `${line.id} (line ${line.line})` : [],
-  );
+  const known = (await file.rooms()).map((link) => `${link.id} (line ${link.line})`);
   const detail = note === null ? `The file has ${known.join(', ') || 'none'}.` : `${note.text}.`;
   return new Error(`${file.path} has no room ${id}. ${detail}${advice}`);
 }

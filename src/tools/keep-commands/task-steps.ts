@@ -83,7 +83,7 @@ async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] |
   const { file, journal } = keeper.deps;
   if (stored === null) {
     // The owner may have put the line back meanwhile.
-    const isListed = (await file.lines()).some((line) => 'id' in line && line.id === link.id);
+    const isListed = (await file.find(link.id)) !== null;
     return isListed ? undefined : withLendingPage(keeper, link, (page) => page.erase(link.secret));
   }
   const undo = async (page: RoomPage): Promise<void> => {
