@@ -6,7 +6,7 @@
  * - `follow-message`: do on this device what the message says, such as freeing space or closing the site's tabs.
  * - `ask-owner`: tell the owner of the site or of the room. The message says what they must do.
  * - `start-anew`: call `startAnew()`, if the missing tabs will not return.
- * - `join-other-side`: call `joinOtherSide()`. It drops no write.
+ * - `join-other-side`: call `joinOtherSide()`. It throws if it finds a write that the other side lacks.
  * - `drop-writes`: call `joinOtherSide({ dropWrites: true })`, once the user has agreed to lose this side's writes.
  * - `dismiss-fork`: call `dismissFork()`.
  */
