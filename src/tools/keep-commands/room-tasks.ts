@@ -143,12 +143,14 @@ async function restoreRoom(
     const former = await file.find(id);
     const link = former ?? (await linkAtSite(keeper, id, task.site));
     await keeper.expectWritableFile();
+    let unsaved: string | null = null;
     const found = async (page: RoomPage): Promise<string> => {
       // A page of release 0.5.0 cannot list its rooms.
       const stored = await page.storedRooms().catch(() => null);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
       const secret = (await page.restore(backup)).slice('#c='.length);
-      if (former !== null && stored?.includes(former.secret) !== false) await saveNewerData(keeper, former);
+      if (former !== null && stored?.includes(former.secret) !== false)
+        unsaved = await saveNewerData(keeper, former);
       const retirement = {
         note: `Room ${id} was restored as ${roomIdOf(secret)}`,
         successor: withSecret(link, secret),
@@ -163,17 +165,25 @@ async function restoreRoom(
         throw error;
       });
     const subject = task.room === null ? 'The backup' : `Room ${id}`;
-    const message = `${subject} is restored as ${room}. Its new member’s link is in ${file.path}.`;
+    const restored = `${subject} is restored as ${room}. Its new member’s link is in ${file.path}.`;
+    const message = withLeftover(restored, unsaved);
     return { room, state: 'restored', message: withLeftover(message, await finishTask(keeper, id)) };
   });
 }
 
-/** The copy that a restore deletes may be newer than every backup. It may also be the reason for the restore, and fail. */
-async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<void> {
+/**
+ * The copy that a restore deletes may be newer than every backup. It may also be too damaged for a backup, and the restore
+ * must then go on. Returns a sentence about that. Null: the copy is saved.
+ */
+async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | null> {
   if (keeper.roomOf(link.id) === null) keeper.open(link, true);
   keeper.markReplaced(link.id);
   const room = await openedRoom(keeper, link);
-  await room.backUp().catch(() => undefined);
+  return room.backUp().then(
+    () => null,
+    (error: unknown) =>
+      `The replaced copy could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
+  );
 }
 
 /** The link of a room that does not exist. It only makes the site's page call `openCluster`. */

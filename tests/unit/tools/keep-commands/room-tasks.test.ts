@@ -235,6 +235,14 @@ describe('a restore', () => {
     expect(machine.backups).toEqual([...before, expect.stringContaining(LINK.id)]);
   });
 
+  test('goes on if the replaced copy cannot be backed up, and says so', async () => {
+    const machine = machineWithRooms();
+    machine.failing.add('export');
+    const { message } = await runTask(machine.start(), restoreOf(machine));
+    expect(message).toMatch(/is restored as .* could not be backed up: export has failed/);
+    expect(message).not.toContain(SECRET);
+  });
+
   test('refuses the backup of another room that is kept', async () => {
     const machine = machineWithRooms();
     const file = join(machine.folder, `${OTHER_ID}-20260504T180002114Z.jsonl`);
