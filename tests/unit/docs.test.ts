@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
+import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 import { brokenLinks } from '../support/links.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -54,6 +55,17 @@ test('the relative links of the docs lead to files and headings', () => {
   expect(brokenLinks(ROOT, PAGES)).toEqual([]);
   // The check finds links that leave its root.
   expect(brokenLinks(join(ROOT, 'docs/performance'), ['targets.md'])).not.toEqual([]);
+});
+
+// A room can open with a fork in its status, and then no event follows.
+test('code that listens for a new status also reads the first one', async () => {
+  const listeners: { place: string; readsStatus: boolean }[] = [];
+  for (const page of PAGES)
+    for (const { heading, code } of await codeBlocksOf(page))
+      for (const [, room] of code.matchAll(/(\w+)\.addEventListener\('change'/g))
+        listeners.push({ place: `${page}: ${heading}`, readsStatus: code.includes(`${room}.status`) });
+  expect(listeners).not.toEqual([]);
+  expect(listeners.filter(({ readsStatus }) => !readsStatus)).toEqual([]);
 });
 
 test.each([
