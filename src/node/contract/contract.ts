@@ -293,6 +293,8 @@ export type OperationCall =
       readonly session: SessionPlace | null;
       /** It sets an ephemeral key. */
       readonly needsOwner?: boolean;
+      /** It names a revision or a token. Only the page reads this. */
+      readonly comparesRevisions?: boolean;
     }
   /** A read that captures the whole state. Its result names that state for `NodeApi.backup`. */
   | { readonly method: 'capture'; readonly consistency: Consistency }

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../../config/node-config.ts';
-import { decodeTransaction, encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
+import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
 import type { SessionPlace } from '../../../core/session/client.ts';
 import type {
   CallOf,
@@ -33,6 +33,8 @@ const HELD: Failure = {
   code: 'timed-out',
   reason: 'An earlier write of this tab waited for a transaction, so nothing was done.',
 };
+
+const COMPARISONS = ['ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_RANGE', 'ASSERT_LOCK'];
 
 /**
  * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
@@ -108,6 +110,7 @@ export class DataCalls {
       command: encodeTransaction(instructions),
       session,
       needsOwner,
+      comparesRevisions: instructions.some(({ op }) => COMPARISONS.includes(op)),
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
     if (isHeld === null) return this.call(call, timeoutMs, place);
@@ -170,6 +173,5 @@ export class DataCalls {
 }
 
 function comparesRevisions(call: OperationCall): boolean {
-  const ops = ['ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_RANGE', 'ASSERT_LOCK'];
-  return call.method === 'transact' && decodeTransaction(call.command).some(({ op }) => ops.includes(op));
+  return call.method === 'transact' && call.comparesRevisions === true;
 }
