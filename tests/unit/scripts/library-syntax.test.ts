@@ -8,7 +8,7 @@ import { buildLibrary } from '../../../scripts/package/build-library.mjs';
 /** Safari parses both only from 16.4. A build cannot rewrite a lookbehind. */
 const STATIC_BLOCK_OR_LOOKBEHIND = /\bstatic\s*\{|\(\?<[=!]/g;
 
-test('the built library has no syntax that Safari 16.0 lacks', async () => {
+test('the built library has no syntax that Safari 16.0 lacks, and no import that a bundler would rewrite', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   await buildLibrary(folder);
@@ -19,4 +19,8 @@ test('the built library has no syntax that Safari 16.0 lacks', async () => {
     const { code } = await transform(await readFile(join(folder, name), 'utf8'), { minifyWhitespace: true });
     expect(code.match(STATIC_BLOCK_OR_LOOKBEHIND), name).toBeNull();
   }
+  const worker = await readFile(join(folder, 'worker.js'), 'utf8');
+  expect(worker.match(/\bimport\((?:\/\*.*?\*\/ ?)*/g)).toEqual([
+    'import(/* @vite-ignore */ /* webpackIgnore: true */',
+  ]);
 });

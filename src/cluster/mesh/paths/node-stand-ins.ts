@@ -7,9 +7,6 @@ type Listener = (...values: unknown[]) => void;
 
 /** The base class of a peer. It emits events, and has no buffers, no `write` and no `pipe`. */
 class Duplex {
-  /** simple-peer ends both sides of the stream when it is destroyed, unless these say that they have ended. */
-  readonly _readableState = { ended: true };
-  readonly _writableState = { finished: true };
   /** A list is replaced and never changed, so that a listener may add or remove listeners. */
   readonly #listeners = new Map<string, readonly { listener: Listener; isOnce: boolean }[]>();
 
@@ -46,8 +43,6 @@ function randomBytes(length: number): { toString(): string } {
 
 /** What `require` returns, by the name of the module. */
 export const STAND_INS = {
-  // `Connection` drops binary messages, so they need no conversion.
-  buffer: { Buffer: { from: (data: ArrayBuffer): ArrayBuffer => data } },
   'get-browser-rtc': (): object | null => (typeof RTCPeerConnection === 'undefined' ? null : globalThis),
   'queue-microtask': (task: () => void): void => queueMicrotask(task),
   randombytes: randomBytes,

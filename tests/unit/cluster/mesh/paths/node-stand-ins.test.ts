@@ -2,9 +2,10 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { expect, it } from 'vitest';
 import { STAND_INS } from '../../../../../src/cluster/mesh/paths/node-stand-ins.ts';
+import { slimPeer } from '../../../../../scripts/package/slim-peer.mjs';
 
 /** The build removes the calls of these modules. */
-const LEFT_OUT = ['debug', 'err-code'];
+const LEFT_OUT = ['buffer', 'debug', 'err-code'];
 
 it('each module that simple-peer requires has a stand-in, or is left out', () => {
   const source = readFileSync(createRequire(import.meta.url).resolve('simple-peer'), 'utf8');
@@ -29,7 +30,13 @@ it('a stream calls its listeners in order, and those of `once` only once', () =>
   ]);
 });
 
-it('a stream counts as ended, because simple-peer would otherwise call methods that it lacks', () => {
-  const { _readableState, _writableState } = new STAND_INS['readable-stream'].Duplex();
-  expect([_readableState.ended, _writableState.finished]).toEqual([true, true]);
+it('the built peer uses only members that it or its base class has', () => {
+  const { load } = slimPeer() as unknown as { load: { handler(path: string): string } };
+  const code = load.handler(createRequire(import.meta.url).resolve('simple-peer'));
+  const namesOf = (pattern: RegExp): string[] => Array.from(code.matchAll(pattern), ([, name = '']) => name);
+  const own = [...namesOf(/^ {2}(#?\w+) \(/gm), ...namesOf(/\bthis\.(#?\w+) = /g)];
+  const { prototype } = STAND_INS['readable-stream'].Duplex;
+  expect(namesOf(/\bthis\.(#?\w+)/g).filter((name) => !own.includes(name) && !(name in prototype))).toEqual(
+    [],
+  );
 });
