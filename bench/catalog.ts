@@ -33,6 +33,7 @@ import { peersLocal } from './peers/one-browser.ts';
 import { read } from './read.ts';
 import { relayed } from './relayed.ts';
 import { reload } from './reload.ts';
+import { rest } from './rest.ts';
 import { rewind } from './rewind.ts';
 import { signaling } from './signaling.ts';
 import { sim } from './sim.ts';
@@ -76,6 +77,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   join,
   peers,
   peersLocal,
+  rest,
   reload,
   catchUp,
   members,

@@ -12,6 +12,9 @@ export interface Commit {
   readonly hasLibrary: boolean;
 }
 
+/** The release that is the baseline of idle rooms and keepers. */
+export const RELEASE = { name: 'release 0.5.0', commit: 'd72f6113' };
+
 export const LIBRARY_ENTRY = 'src/cluster/index.ts';
 export const SERVER_ENTRY = 'signaling/http.ts';
 /** The benchmark needs these files to build and serve the lab. */

@@ -21,8 +21,7 @@ export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['The pause when the leader’s tab closes', 'goodbye', 'the pause after the leader’s tab closes'],
     ['The pause when it crashes', 'failover', 'without a commit'],
   ],
-  'Traffic and size': [
-    ['An idle member sends and receives', 'network', 'an idle follower: traffic'],
+  Size: [
     ['The library and its worker, with gzip', 'size', 'library and worker together'],
     ['`tabraft/actions` adds', 'size', 'actions'],
     ['`tabraft/guest`, without the rest of the library', 'size', 'guest'],

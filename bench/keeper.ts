@@ -1,15 +1,14 @@
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import { ROOT } from '../scripts/setup/setup.mjs';
-import { rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { rowOf, wait, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { buildPage } from './build.ts';
-import { extract, findCommit } from './earlier.ts';
+import { extract, findCommit, RELEASE } from './earlier.ts';
 import { KeeperProcess } from './keeper-process.ts';
 import { servePage } from './page-server.ts';
-import { proportionalBytesOf, reportedUnder, type ProcessUse } from './processes.ts';
+import { cpuMsUnder, proportionalBytesOf, reportedUnder, type ProcessUse } from './processes.ts';
 import { spreadOf } from './statistics.ts';
 
 /** V8 collects the garbage of a page’s start, about 8 MB, within its first minute. */
@@ -17,7 +16,6 @@ const PLAN = { rooms: 10, settleMs: 60_000, idleMs: 60_000, guestsMs: 1_800_000 
 const QUICK_PLAN = { rooms: 3, settleMs: 45_000, idleMs: 10_000, guestsMs: 15_000 };
 const GUEST_EVERY_MS = 2000;
 const AFTER_DEPLOY_MS = 2000;
-const RELEASE = { name: 'release 0.5.0', commit: 'd72f6113' };
 
 interface Use {
   readonly browserMb: number;
@@ -63,6 +61,23 @@ No garbage collection is forced. The command runs from its sources, so its memor
   },
 };
 
+/** Runs a keeper of `root` that is alone in its rooms. `use` gets a function that reads the CPU time of its browser. */
+export async function withIdleKeeper<T>(
+  context: BenchContext,
+  root: string,
+  rooms: number,
+  use: (cpuMs: () => Promise<number>) => Promise<T>,
+): Promise<T> {
+  const folder = await mkdtemp(join(tmpdir(), 'tabraft-keeper-'));
+  return withRig(context, { root, folder }, async (rig) => {
+    const { links } = await foundRooms(rig, rooms);
+    return withKeeper(rig, links, async () => {
+      await context.testbed.endBrowser();
+      return use(async () => cpuMsUnder(await browserPidOf(rig)));
+    });
+  }).finally(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
+}
+
 /** Builds and serves the app with the library of `root`. */
 async function withRig<T>(
   context: BenchContext,
@@ -81,7 +96,9 @@ async function withRig<T>(
 
 /** Only this checkout has the long rows about guests. */
 async function measure(rig: Rig): Promise<[Figures, Row[]]> {
-  const { links, guestsLink } = await handOverRooms(rig);
+  const { links, guestsLink } = await foundRooms(rig, rig.plan.rooms);
+  // The hosts quit once the keeper has their rooms.
+  await withKeeper(rig, links, () => rig.context.testbed.endBrowser());
   const first = links.slice(0, 1);
   const all = await measureIdle(rig, links);
   const one = await measureIdle(rig, first);
@@ -132,7 +149,7 @@ function measureDeploys(rig: Rig, links: readonly string[], invitation: string):
       const from = running.output.length;
       await appendFile(join(folder, 'site/index.html'), `<script>/* ${Date.now()} */</script>`);
       while (!/new version[^]*"state":"ready"/.test(running.output.slice(from))) await running.until('ready');
-      await wait(rig, AFTER_DEPLOY_MS);
+      await wait(rig.context, AFTER_DEPLOY_MS);
       longest.push(await page.evaluate(() => window.kept.finish()));
       await page.reload();
     }
@@ -141,17 +158,16 @@ function measureDeploys(rig: Rig, links: readonly string[], invitation: string):
   });
 }
 
-/** Hosts found the rooms, and quit once the keeper has them. The guests' link is that of the first room. */
-async function handOverRooms(rig: Rig): Promise<{ links: string[]; guestsLink: string }> {
+/** Each room gets a host in the testbed's browser. The guests' link is that of the first room. */
+async function foundRooms(rig: Rig, rooms: number): Promise<{ links: string[]; guestsLink: string }> {
   const links: string[] = [];
   let guestsLink = '';
-  while (links.length < rig.plan.rooms) {
+  while (links.length < rooms) {
     const host = await openPerson(rig);
     const { member, guest } = await host.evaluate(() => window.kept.host());
     links.push(host.url() + member);
     guestsLink ||= guest;
   }
-  await withKeeper(rig, links, () => rig.context.testbed.endBrowser());
   return { links, guestsLink };
 }
 
@@ -159,9 +175,9 @@ function measureIdle(rig: Rig, links: readonly string[]): Promise<Use> {
   rig.context.tell(`idle rooms: ${links.length}`);
   return withKeeper(rig, links, async (running) => {
     const memoryOf = ({ pid }: ProcessUse): Promise<number> => proportionalBytesOf(pid);
-    await wait(rig, rig.plan.settleMs);
+    await wait(rig.context, rig.plan.settleMs);
     const before = await useOf(rig, running, memoryOf);
-    await wait(rig, rig.plan.idleMs);
+    await wait(rig.context, rig.plan.idleMs);
     const after = await useOf(rig, running, memoryOf);
     return { ...after, browserCpuMs: after.browserCpuMs - before.browserCpuMs };
   });
@@ -175,7 +191,7 @@ function measureGuests(rig: Rig, links: readonly string[], guestsLink: string): 
     for (const end = performance.now() + rig.plan.guestsMs; performance.now() < end || samples.length < 3;) {
       await Promise.all([
         page.evaluate((link) => window.kept.visit(link), guestsLink).then(() => page.reload()),
-        wait(rig, GUEST_EVERY_MS),
+        wait(rig.context, GUEST_EVERY_MS),
       ]);
       samples.push(await useOf(rig, running, ({ anonymousBytes }) => Promise.resolve(anonymousBytes)));
     }
@@ -213,12 +229,16 @@ async function withKeeper<T>(
   return result;
 }
 
+async function browserPidOf({ folder }: Rig): Promise<number> {
+  return Number(await readFile(join(folder, 'browser.pid'), 'utf8'));
+}
+
 async function useOf(
-  { folder }: Rig,
+  rig: Rig,
   running: KeeperProcess,
   bytesOf: (use: ProcessUse) => Promise<number>,
 ): Promise<Use> {
-  const browser = await reportedUnder(Number(await readFile(join(folder, 'browser.pid'), 'utf8')));
+  const browser = await reportedUnder(await browserPidOf(rig));
   const command = (await running.processes()).filter(({ parent }) => parent === process.pid);
   const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0);
   return {
@@ -232,11 +252,4 @@ async function openPerson({ context: { testbed }, url }: Rig): Promise<Page> {
   const page = await (await testbed.browser()).newPerson();
   await page.goto(url);
   return page;
-}
-
-async function wait({ context }: Rig, ms: number): Promise<void> {
-  for (let left = ms; left > 0; left -= 1000) {
-    context.checkInterrupt();
-    await pause(Math.min(left, 1000));
-  }
 }

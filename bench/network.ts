@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import { NotFormedError, type AppTabs } from './app-tabs.ts';
 import type { Link } from './distance.ts';
@@ -14,8 +13,8 @@ const LOSSY: Link = { roundTripMs: 200, lossPercent: 2 };
 const BAD: Link = { roundTripMs: 600, lossPercent: 5 };
 
 /** The writes are those of one run. */
-const PLAN = { writes: 10, lossyWrites: 50, settleMs: 5000, idleMs: 5000 };
-const QUICK_PLAN = { writes: 3, lossyWrites: 5, settleMs: 500, idleMs: 1000 };
+const PLAN = { writes: 10, lossyWrites: 50 };
+const QUICK_PLAN = { writes: 3, lossyWrites: 5 };
 /** Limits a series on a network that has stopped working. */
 const MAX_MS_FOR_EACH_WRITE = 2000;
 
@@ -29,14 +28,10 @@ const NONE: Target = { bound: 'at most', limit: 0, of: 'value' };
 
 export const network: Benchmark = {
   name: 'network',
-  about: `writes and idle traffic of three people, over an emulated round trip of ${FAR.roundTripMs} ms`,
+  about: `writes of three people, over an emulated round trip of ${FAR.roundTripMs} ms`,
   note: `The three voters use the library in separate browser contexts, which keep IndexedDB in memory. Chromium delays and
 drops their WebRTC packets. The baseline is the round trip that \`getStats()\` reports, so a ratio counts round trips. The
-percentiles with loss are those of one series, with ${PLAN.lossyWrites} writes for each run.
-
-The traffic is what one follower sends and receives on both of its connections, as \`getStats()\` counts it for the
-candidate pairs. It includes DTLS and SCTP. It excludes ICE checks, signaling, and the UDP and IP headers, which add 28
-bytes to each packet with IPv4.`,
+percentiles with loss are those of one series, with ${PLAN.lossyWrites} writes for each run.`,
   run: async (context) => {
     await using tabs = await context.testbed.openApp('people', { link: FAR });
     await write(tabs.follower, QUICK_PLAN.writes); // warm-up
@@ -44,9 +39,8 @@ bytes to each packet with IPv4.`,
       await writeRow(context, tabs.follower, 'a follower’s write', { bound: 'at most', limit: 1.2 }),
       await writeRow(context, tabs.leader, 'the leader’s write'),
     ];
-    const idle = await idleRows(context, tabs.follower);
     // Loss comes last, because it shrinks the congestion windows.
-    return [...writes, ...(await lossRows(context, tabs)), ...idle];
+    return [...writes, ...(await lossRows(context, tabs))];
   },
 };
 
@@ -102,37 +96,6 @@ async function lossRows(context: BenchContext, tabs: AppTabs): Promise<Row[]> {
       bound: 'at most',
       limit: 3.5,
     }),
-  ];
-}
-
-async function idleRows(context: BenchContext, follower: Page): Promise<Row[]> {
-  context.tell('an idle follower');
-  const { settleMs, idleMs } = planOf(context);
-  await pause(settleMs);
-  const periods: (readonly [Traffic, Traffic])[] = [];
-  let before = await trafficOf(follower);
-  while (periods.length < context.runs) {
-    await pause(idleMs);
-    const after = await trafficOf(follower);
-    periods.push([before, after]);
-    before = after;
-  }
-  const perSecond = (count: 'bytes' | 'packets' | 'messages'): number[] =>
-    periods.map(([from, to]) => (1000 * (to[count] - from[count])) / (to.atMs - from.atMs));
-  return [
-    rowOf('network', {
-      figure: 'an idle follower: traffic',
-      unit: 'MB/h',
-      values: perSecond('bytes').map((bytes) => (bytes * 3600) / 1e6),
-      target: { bound: 'at most', limit: 3, of: 'value' },
-    }),
-    ...(['packets', 'messages'] as const).map((count) =>
-      rowOf('network', {
-        figure: `an idle follower: ${count}`,
-        unit: `${count}/s`,
-        values: perSecond(count),
-      }),
-    ),
   ];
 }
 

@@ -5,6 +5,7 @@ import { peers } from './peers/devices.ts';
 import { INSTALL_COMMAND } from './peers/installation.ts';
 import { peersLocal } from './peers/one-browser.ts';
 import { short, times, type MeasuredRow, type Results } from './report.ts';
+import { rest } from './rest.ts';
 
 /** A row keeps its machine and the start of its run, because the pages combine several runs. */
 export type SavedRow = MeasuredRow & Pick<Results, 'machine' | 'startedAt'>;
@@ -45,6 +46,7 @@ Cloudflare's replication. In a checkout, these commands repeat the comparison, i
 \`\`\`sh
 ${INSTALL_COMMAND}
 npm run bench -- ${peers.name} ${peersLocal.name}
+npm run bench -- ${rest.name}   # the idle rooms: 40 minutes more
 \`\`\``;
 
 /** In targets.md, the generated tables follow this line. `pagesOf` keeps the text above it. */
@@ -123,7 +125,7 @@ function headlineCellsOf([label, benchmark, figure]: Headline, rows: readonly Sa
 }
 
 function peersSectionOf(rows: readonly SavedRow[]): string[] {
-  const tables = [peers, peersLocal].flatMap(({ name, about }) => {
+  const tables = [peers, peersLocal, rest].flatMap(({ name, about }) => {
     const own = rows.filter(({ benchmark }) => benchmark === name);
     const [first] = own;
     if (first === undefined) return [notSaved(name)];

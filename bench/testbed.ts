@@ -38,24 +38,28 @@ export class Testbed {
   #loadScript: Promise<string> | null = null;
   readonly #children = new AbortController();
   #closing: Promise<void> | null = null;
-  #earlier: Testbed | null = null;
+  readonly #earlier = new Map<string, Testbed>();
+  readonly #furtherBrowsers: Promise<RealBrowser>[] = [];
+  #profiles = 0;
   #configs = 0;
 
   /** `root`: the directory with the sources to measure. */
   constructor(
     private readonly tell: (text: string) => void,
-    private readonly root: string = ROOT,
+    readonly root: string = ROOT,
   ) {}
 
-  /** Returns a testbed for the sources of one earlier commit. It closes with this one. */
+  /** Returns a testbed for the sources of an earlier commit. It closes with this one. */
   async earlier(commit: Commit): Promise<Testbed> {
-    const root = join(await this.#directory, 'earlier');
+    const root = join(await this.#directory, commit.hash);
     this.#checkOpen();
-    if (this.#earlier === null) {
+    let testbed = this.#earlier.get(commit.hash);
+    if (testbed === undefined) {
       extract(commit, root);
-      this.#earlier = new Testbed((text) => this.tell(`${commit.name}: ${text}`), root);
+      testbed = new Testbed((text) => this.tell(`${commit.name}: ${text}`), root);
+      this.#earlier.set(commit.hash, testbed);
     }
-    return this.#earlier;
+    return testbed;
   }
 
   /** Opens a cluster of `tabs` settled members of the lab. With 0 tabs, it starts only the server. */
@@ -109,11 +113,25 @@ export class Testbed {
 
   async browser(): Promise<RealBrowser> {
     this.#checkOpen();
-    return (this.#browser ??= this.#launch());
+    return (this.#browser ??= this.#launch('profile'));
+  }
+
+  /** Starts a further browser with a new profile, so that its CPU time can be told apart. */
+  async openBrowser(): Promise<RealBrowser> {
+    this.#checkOpen();
+    this.#profiles += 1;
+    const browser = this.#launch(`profile-${this.#profiles}`);
+    this.#furtherBrowsers.push(browser);
+    return browser;
+  }
+
+  async #endFurtherBrowsers(): Promise<void> {
+    for (const browser of await Promise.allSettled(this.#furtherBrowsers.splice(0)))
+      if (browser.status === 'fulfilled') await browser.value.kill();
   }
 
   /**
-   * Ends the browser. The next use starts another one. Call it before measuring memory, because the process of a closed
+   * Ends all browsers. The next use starts another one. Call it before measuring memory, because the process of a closed
    * tab may live on for a while.
    */
   async endBrowser(): Promise<void> {
@@ -122,6 +140,7 @@ export class Testbed {
     this.#emptyPage = null;
     this.#bareAnimation = null;
     await browser?.kill();
+    await this.#endFurtherBrowsers();
   }
 
   /** Shows an empty page in the foreground, which hides all other tabs. */
@@ -156,7 +175,8 @@ export class Testbed {
 
   async #close(): Promise<void> {
     this.#children.abort();
-    await this.#earlier?.close();
+    for (const earlier of this.#earlier.values()) await earlier.close();
+    await this.#endFurtherBrowsers();
     const [browser, ...servers] = await Promise.allSettled([this.#browser, ...this.#pageServers.values()]);
     if (browser.status === 'fulfilled') await browser.value?.kill();
     for (const server of servers) if (server.status === 'fulfilled') await server.value.close();
@@ -176,8 +196,8 @@ export class Testbed {
     return (await import(url)) as typeof Server;
   }
 
-  async #launch(): Promise<RealBrowser> {
-    return RealBrowser.launch(findOrInstallBrowser(), join(await this.#directory, 'profile'), {
+  async #launch(profile: string): Promise<RealBrowser> {
+    return RealBrowser.launch(findOrInstallBrowser(), join(await this.#directory, profile), {
       hasMotion: true,
     });
   }

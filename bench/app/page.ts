@@ -10,6 +10,7 @@ import { timeEchoes } from './echo.ts';
 import { ElectionCounter } from './elections.ts';
 import type { Guests, Link } from './guests.ts';
 import type { Quiz } from './quiz.ts';
+import type { Resting } from './resting.ts';
 import { observeConnections, type Traffic } from './traffic.ts';
 
 /** The time at which each of several things happened, in milliseconds. All tabs of a cluster have the same clock. */
@@ -53,6 +54,8 @@ declare global {
     guests: Guests;
     /** Exists after `app.openQuiz()`. */
     quiz: Quiz;
+    /** Exists after `app.openResting()`. */
+    resting: Resting;
   }
 }
 
@@ -178,6 +181,12 @@ const api = {
   async openQuiz(): Promise<void> {
     window.quiz = (await import('./quiz.ts')).createQuiz(theCluster);
   },
+
+  async openResting(): Promise<void> {
+    window.resting = (await import('./resting.ts')).openResting(theCluster());
+  },
+
+  watchAsGuest: async (link: Link) => (await import('./resting.ts')).watchAsGuest(link),
 
   /** What a new member needs to join the cluster of `open`. */
   link: (): Link => ({ app: appName, invitation: theCluster().invitation }),

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import type { BenchContext, Benchmark } from '../benchmark.ts';
-import { cpuMsUnder, tabBytesUnder } from '../processes.ts';
+import { tabBytesUnder } from '../processes.ts';
 import { Tabs } from '../tabs.ts';
 import type { ComparedApp } from './build.ts';
 import { comparisonRow, Samples, type Comparison } from './comparison.ts';
@@ -13,12 +13,11 @@ const MAX_ROUNDS = 3;
 const WRITES = 5;
 /** The browser has started an empty tab's process after this time. */
 const REST_MS = 700;
-/** A new room stores its reserve of disk space after 10 s, and is idle only then. */
-const IDLE = { settleMs: 12_000, periodMs: 8000 };
-const IDLE_IF_QUICK = { settleMs: 2000, periodMs: 2000 };
+/** The tabs are idle for this time before their memory is measured. */
+const IDLE_MS = 20_000;
+const IDLE_IF_QUICK_MS = 4000;
 
-type Kind =
-  'further tab' | 'reload' | 'write confirmed' | 'write shown' | 'idle' | 'memory' | 'first tab closes';
+type Kind = 'further tab' | 'reload' | 'write confirmed' | 'write shown' | 'memory' | 'first tab closes';
 
 export const peersLocal: Benchmark = {
   name: NAME,
@@ -27,7 +26,7 @@ export const peersLocal: Benchmark = {
   findMissing: findMissingPeers,
   note: `The apps are like those of [\`peers\`](#peers), without a delay and without signaling. The profile is on disk, and one tab is in the foreground.
 Dexie has its default durability, which does not wait for the disk. A further tab of tabraft is a new member.
-The CPU time is that of all the browser's processes during ${IDLE.periodMs / 1000} s, after a rest of ${IDLE.settleMs / 1000} s. The memory is the anonymous memory of all its renderers.`,
+The memory is the anonymous memory of all the browser's renderers, after a rest of ${IDLE_MS / 1000} s. [\`rest\`](#rest) has the CPU time of idle tabs.`,
   run: async (context) => {
     const own = new Samples<Kind>('tabraft');
     const dexie = new Samples<Kind>('Dexie');
@@ -45,7 +44,6 @@ The CPU time is that of all the browser's processes during ${IDLE.periodMs / 100
       { ...both, figure: 'a write is confirmed', kind: 'write confirmed' },
       { ...both, figure: 'a write shows in another tab', kind: 'write shown' },
       { ...both, figure: 'the leader’s tab closes, until a write shows', kind: 'first tab closes' },
-      { ...both, figure: 'three idle tabs: CPU time', kind: 'idle', unit: '% of a core', limit: 2 },
       { ...both, figure: 'three idle tabs: memory', kind: 'memory', unit: 'MB' },
     ];
     return comparisons.map((each) => comparisonRow(NAME, each));
@@ -87,10 +85,6 @@ async function measureTabs(context: BenchContext, app: ComparedApp, samples: Sam
 
 async function measureIdle({ testbed, isQuick }: BenchContext, samples: Samples<Kind>): Promise<void> {
   const { pid } = await testbed.browser();
-  const { settleMs, periodMs } = isQuick ? IDLE_IF_QUICK : IDLE;
-  await pause(settleMs);
-  const beforeMs = await cpuMsUnder(pid);
-  await pause(periodMs);
-  samples.add('idle', (100 * ((await cpuMsUnder(pid)) - beforeMs)) / periodMs);
+  await pause(isQuick ? IDLE_IF_QUICK_MS : IDLE_MS);
   samples.add('memory', (await tabBytesUnder(pid)) / 1e6);
 }
