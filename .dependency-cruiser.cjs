@@ -66,7 +66,7 @@ const LAYERS = {
   'src/lab/stories': 'texts common plots',
   'src/lab/use': 'texts',
   'src/node': 'replica space contract platform operations copies network',
-  'src/runtime': 'round-trips driver session calls departures',
+  'src/runtime': 'round-trips driver session calls departures rest',
   'src/sim':
     'common disk nodes invariants platform workload actions coordination world scenarios mutants steered',
   'src/sim/platform': 'device web',

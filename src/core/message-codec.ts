@@ -116,6 +116,7 @@ const snapshot = {
   part: data,
 };
 const fullDisk = { nonce: integer, isDiskFull: constant(true) };
+const resting = { nonce: integer, rest: record({ term, index: integer, lease: integer }) };
 
 /**
  * The binary form of every message: a tag, the sender, the receiver, then these fields in their order. A tag never changes
@@ -172,6 +173,8 @@ const FORMS = [
     storedIndex: integer,
     placements: list(record({ ...attempt, index: integer }), MAX_PLACEMENTS),
   }),
+  form(33, 'ping', resting, ({ rest }) => rest !== undefined),
+  form(34, 'pong', resting, ({ rest }) => rest !== undefined),
 ];
 const BY_TAG = new Map(FORMS.map((each) => [each.tag, each]));
 

@@ -9,6 +9,18 @@ interface Probe {
   readonly nonce: number;
   /** The sender's browser has no space left. Only servers that read `FULL_DISK_VERSION` get this. */
   readonly isDiskFull?: true;
+  /** The message belongs to a round of a resting room, and `nonce` numbers that round. Only nodes that announce `rests` get this. */
+  readonly rest?: RestNote;
+}
+
+/** What a ping or a pong says in a resting room (docs/decisions/0092). */
+export interface RestNote {
+  /** The term of the leader that sends the pings. */
+  readonly term: number;
+  /** In a ping: the end of the log, at which the room rests. 0: the member only prepares for that. */
+  readonly index: number;
+  /** In a pong: the lease of the member's tab. 0: it has none. */
+  readonly lease: number;
 }
 
 /** The driver's own test of a link. It passes the proxies like any other message. */

@@ -440,6 +440,9 @@ export class Mesh {
   #onUnlisted(page: string): void {
     this.#listed.delete(page);
     this.#endCircuit(page);
+    // The tab may have crashed. A resting node would notice that only at its next round.
+    const link = this.#remotes.get(page)?.link;
+    if (link) this.#context.host.probeLink(link.id);
     this.#forgetIfGone(page);
     this.#onPresenceChange(page);
   }

@@ -488,7 +488,7 @@ export class NodeHandle<
 
   #linkHost(): LinkHost {
     return {
-      comparesCopies: this.options.config.voting !== undefined,
+      isOfApp: this.options.config.voting !== undefined,
       addChannel: (link, channel) => this.#addChannel(link, channel),
       addPort: (link) => (this.hasNode ? this.#addPort(link) : null),
       addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),

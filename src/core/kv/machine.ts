@@ -53,6 +53,8 @@ export class KeyValueMachine {
    * say which deleted keys were ephemeral. So it may be too high after a snapshot is restored.
    */
   lastWrite = 0;
+  /** Grows with each change of a key or a lock, but not with the renewal of a lease. Snapshots do not have this number. */
+  changeCount = 0;
   /** Null: there is no listener. */
   listener: KeyValueListener | null = null;
   /** Called when a lock is requested, granted or released. Null: any lock may have changed. */
@@ -264,6 +266,7 @@ export class KeyValueMachine {
     const item = this.#items.getEncoded(key);
     const revision = this.#revision;
     if (item === undefined && value === null) return;
+    this.changeCount += 1;
     this.#history.add(revision, key, value, item?.value ?? null);
     const isLasting = item?.owner === 0 || (value !== null && owner === 0);
     if (isLasting && isUserData(key)) this.lastWrite = revision;
@@ -281,6 +284,7 @@ export class KeyValueMachine {
   }
 
   #changeOwner(change: OwnerChange): void {
+    this.changeCount += 1;
     if (change.op === 'DISOWN') {
       this.#release([change.owner]);
       return;

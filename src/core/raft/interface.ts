@@ -11,6 +11,12 @@ export type Input =
   | { readonly type: 'tick' }
   /** The tab slept. The old leader may still be alive, so it gets a whole election timeout to be heard. */
   | { readonly type: 'woke' }
+  /**
+   * The room has rested, so this server got no ticks (`rest.ts`). A leader counts `ms` from the start of the round, and a
+   * follower from its last response. `complete`: all members have responded to the leader's round, and the rest goes on.
+   * `unanswered`: the next round is overdue.
+   */
+  | { readonly type: 'rested'; readonly ms: number; readonly outcome: 'complete' | 'unanswered' | 'woken' }
   | { readonly type: 'message'; readonly message: RaftMessage }
   /** The `persist` effect with this sequence number, and all earlier ones, are durable. */
   | { readonly type: 'persisted'; readonly sequence: number }

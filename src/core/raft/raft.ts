@@ -13,6 +13,7 @@ import { handleRoundTrip } from './pace.ts';
 import * as reads from './reads.ts';
 import * as replication from './replication.ts';
 import * as requests from './requests.ts';
+import { handleRested } from './rest.ts';
 import * as receiver from './snapshot-receiver.ts';
 import { snapshotsInTransfer } from './snapshot-sender.ts';
 import * as snapshots from './snapshots.ts';
@@ -69,6 +70,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'woke':
       resetElectionTimer(raft);
       leaveParent(raft);
+      return;
+    case 'rested':
+      handleRested(raft, input);
       return;
     case 'message':
       handleMessage(raft, input.message);

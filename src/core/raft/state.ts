@@ -361,6 +361,8 @@ export interface Raft {
   heartbeatElapsedTicks: number;
   /** Log time. It is never behind any command in the log, and advances with each tick while this server leads. */
   logTimeMs: number;
+  /** The end of the log when this follower last rested, and the tick of its last response then. Absent: it never has. */
+  lastRest?: { readonly index: number; readonly tick: number };
 
   // Clients.
   readonly requests: IntegerMap<PendingRequest>;

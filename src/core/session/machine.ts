@@ -156,6 +156,12 @@ export class SessionMachine {
     return next;
   }
 
+  /** How much log time the session has left after the newest entry. 0: there is no such session. */
+  leftMsOf(id: number): number {
+    const session = this.#sessions.get(id);
+    return session === undefined ? 0 : session.usedAtMs + session.ttlMs - this.#timeMs;
+  }
+
   /** The log time of the newest entry. */
   get timeMs(): number {
     return this.#timeMs;

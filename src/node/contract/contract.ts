@@ -245,6 +245,8 @@ export interface Capabilities {
   readonly batches?: boolean;
   /** It compares copies, so it reads and sends summaries. */
   readonly copies?: boolean;
+  /** It can rest, so it reads the pings of a resting room. */
+  readonly rests?: boolean;
 }
 
 /**

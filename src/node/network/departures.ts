@@ -59,6 +59,10 @@ export class Departures {
     this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
   }
 
+  get isFlaky(): boolean {
+    return this.#placer.isFlaky;
+  }
+
   get forkedSiblings(): readonly string[] {
     return this.#siblings.forked;
   }

@@ -97,6 +97,11 @@ export class LinkTable<S = never> {
     return this.guard?.isApart(link) === true;
   }
 
+  /** What the node at the other end has announced. Undefined: it has not, or there is no link. */
+  capabilitiesOf(member: MemberId): Capabilities | undefined {
+    return this.#capabilities.get(this.#byMember.get(member) ?? '');
+  }
+
   /** The number of members with an open link. */
   get openCount(): number {
     return this.#byMember.size;

@@ -13,6 +13,7 @@ import { createRandom } from '../../core/common/random.ts';
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import { Comeback } from '../../runtime/driver/comeback.ts';
 import { FullDisks } from '../../runtime/driver/full-disks.ts';
+import { Rest } from '../../runtime/rest/rest.ts';
 import { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { slowestRoundTripMs, writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Storage, StorageError } from '../../storage/common/storage.ts';
@@ -93,6 +94,7 @@ export class NetworkedReplica<S = never> {
   readonly #departures: Departures | null = null;
   /** Null in the same case. */
   readonly copyCalls: CopyCalls | null = null;
+  readonly #rest: Rest | null = null;
   readonly #copies: StoredCopies | null = null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
@@ -168,6 +170,14 @@ export class NetworkedReplica<S = never> {
       this.#links.guard = guard;
       this.copyCalls = createCopyCalls(this, guard, copies);
       this.#departures = new Departures({ ...parts, core, pinger, copies, history: guard.own });
+      this.#rest = new Rest({
+        ...core,
+        clock,
+        pinger,
+        send,
+        canRest: (member) => this.#links.capabilitiesOf(member)?.rests === true,
+        isNeeded: () => this.#fullDisks.isAnyFull || this.#departures?.isFlaky === true,
+      });
     }
     const isBehind = (): boolean => core.raft.appliedIndex < (parts.shownIndex ?? 0);
     this.operations = new NodeOperations({
@@ -192,19 +202,26 @@ export class NetworkedReplica<S = never> {
     return new LinkTable<S>(platform, clusterId, memberId, links, createStamps, {
       onMessage: (message, stamp) => this.#onMessage(message, stamp),
       onLinks: (linked) => {
+        this.#rest?.wake();
         this.pinger.setLinks(linked);
         this.core.driver.setLinks(linked);
         this.#departures?.onLinks(linked);
         extension?.onLinks(linked);
       },
-      onHint: (hint) => this.#departures?.onHint(hint),
+      onHint: (hint) => {
+        this.#rest?.wake();
+        this.#departures?.onHint(hint);
+      },
       onSeen: (member, write) => {
         if (member === memberId) this.#links.guard?.own.setSeen(write);
         else this.#copies?.seen.set(member, write);
       },
       onCapabilities: (member, { level, observers = false, batches }) =>
         this.core.driver.setMemberVersion(member, level, observers, batches),
-      onProbe: (member) => void this.pinger.ping(member, SILENCE_MS),
+      onProbe: (member) => {
+        this.#rest?.wake();
+        void this.pinger.ping(member, SILENCE_MS);
+      },
       roundTripMs: (member) => this.pinger.typicalMs(member),
       onRejected: (reason) => this.#rejected('frames', reason),
     });
@@ -321,6 +338,7 @@ export class NetworkedReplica<S = never> {
 
   /** Resolves once links and storage are released. */
   async close(): Promise<void> {
+    this.#rest?.close();
     this.#departures?.close();
     this.pinger.close();
     this.#fullDisks.close();
@@ -334,6 +352,7 @@ export class NetworkedReplica<S = never> {
 
   #onMessage(message: Message, stamp: S | null): void {
     this.extension?.onReceived(message, stamp);
+    if (this.#rest?.receive(message) === true) return;
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
       // The full disk of an observer, or of a tab that waits to be added, blocks no writes.
@@ -379,6 +398,7 @@ export class NetworkedReplica<S = never> {
         const write = this.#links.guard?.own.takeNewWrite();
         if (write) this.subscriptions.postSeen(write);
         this.#departures?.onTurn();
+        this.#rest?.onTurn();
         this.subscriptions.showEarlyCopy();
         this.parts.onChange();
       },

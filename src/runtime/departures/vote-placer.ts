@@ -51,6 +51,11 @@ export class VotePlacer {
 
   constructor(private readonly deps: PlacerDeps) {}
 
+  /** A silent page has lately responded again. A silent voter then keeps its vote for longer. */
+  get isFlaky(): boolean {
+    return this.deps.clock.now() < this.#flakyUntil;
+  }
+
   /** Call this when a hint has arrived. */
   review(): void {
     this.#reviewAt = 0;
@@ -141,7 +146,7 @@ export class VotePlacer {
     const laterMs = this.#laterMs;
     if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
       roster.setAway(id, true);
-      return silentMs >= GONE_MS + laterMs ? 'gone' : clock.now() < this.#flakyUntil ? 'quiet' : 'silent';
+      return silentMs >= GONE_MS + laterMs ? 'gone' : this.isFlaky ? 'quiet' : 'silent';
     }
     if (!hasResponded || silent > raft.election.timeoutRange[0] || !pinger.isReachable(id)) return 'quiet';
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;

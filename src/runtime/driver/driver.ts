@@ -72,6 +72,8 @@ export class Driver {
   #lastChunkSent: Promise<void> = Promise.resolve();
   #isScheduled = false;
   #isPaused = false;
+  /** Ends the rest. Null: the core gets its ticks. */
+  #wake: (() => void) | null = null;
   #stopped: string | null = null;
   #canRestart = false;
   #stopCode: StopCode | null = null;
@@ -214,9 +216,29 @@ export class Driver {
     this.#outbox.send(message, termSequence > durableSequence ? termSequence : 0);
   }
 
+  /** No input waits for its turn, so `raft` shows all that this node knows. */
+  get isBetweenTurns(): boolean {
+    return this.#inputs.length === 0 && !this.#isPaused && this.#stopped === null;
+  }
+
+  /** Stops the ticks. `wake` is called before the next input, and must call `noteRested`. */
+  rest(wake: () => void): void {
+    this.#wake = wake;
+    this.#ticker.stop();
+  }
+
+  /** Tells the core how long it got no ticks. They start again, unless the rest goes on. */
+  noteRested(ms: number, outcome: Extract<Input, { type: 'rested' }>['outcome']): void {
+    this.#push({ type: 'rested', ms, outcome });
+    if (outcome === 'complete') return;
+    this.#wake = null;
+    if (this.#stopped === null) this.#ticker.start();
+  }
+
   /** Pauses the node as if it got no processor time: messages wait, and timers stand still. */
   pause(): void {
     if (this.#isPaused || this.#stopped !== null) return;
+    this.#wake?.();
     this.#isPaused = true;
     this.#ticker.stop();
     this.#commitIndexWriter.cancel();
@@ -243,6 +265,10 @@ export class Driver {
   /** The commit index that this node stored when it was last idle. */
   get idleIndex(): number {
     return this.#commitIndexWriter.storedIndex;
+  }
+
+  get isResting(): boolean {
+    return this.#wake !== null;
   }
 
   get isPaused(): boolean {
@@ -284,6 +310,7 @@ export class Driver {
   stop(reason: string, unsent: readonly RequestId[] = []): void {
     if (this.#stopped !== null) return;
     this.#stopped = reason;
+    this.#wake?.();
     this.#ticker.stop();
     this.#commitIndexWriter.cancel();
     this.#snapshots.cancel();
@@ -322,6 +349,7 @@ export class Driver {
   }
 
   #feed(input: Input): void {
+    this.#wake?.();
     this.#ticker.catchUp();
     this.#push(input);
   }

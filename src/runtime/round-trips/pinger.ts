@@ -45,6 +45,7 @@ interface Peer {
   sampledAt: number;
   /** A silence has ended. Until `samples` has only later round trips, the round trip may be as long as `ms`. */
   rise: { ms: number; until: number; pongs: number } | null;
+  /** Infinity: the member was reachable when the room began to rest, and counts as heard until it wakes. */
   heardAt: number;
   /**
    * When the last message came that was neither a ping nor a pong. If those counted, two members would skip too many
@@ -101,7 +102,7 @@ export class Pinger {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
     this.#hear(id, peer);
-    peer.talkedAt = peer.heardAt;
+    peer.talkedAt = this.clock.now();
   }
 
   receive(message: PingMessage): void {
@@ -110,7 +111,7 @@ export class Pinger {
     const sentAt = peer?.sentAt.get(message.nonce);
     if (peer !== undefined) this.#hear(message.from, peer);
     if (message.type === 'ping') {
-      if (peer !== undefined && this.#peers.size > FEW_PEERS) peer.talkedAt = peer.heardAt;
+      if (peer !== undefined && this.#peers.size > FEW_PEERS) peer.talkedAt = this.clock.now();
       this.send({ type: 'pong', from: this.options.id, to: message.from, nonce: message.nonce });
       return;
     }
@@ -139,7 +140,7 @@ export class Pinger {
 
   #hear(id: MemberId, peer: Peer): void {
     const silentMs = this.clock.now() - peer.heardAt;
-    peer.heardAt = this.clock.now();
+    peer.heardAt = Math.max(peer.heardAt, this.clock.now());
     if (silentMs <= QUIET_PERIODS * this.options.periodMs) return;
     peer.rise = { ms: silentMs, until: peer.heardAt + RISE_SILENCES * silentMs, pongs: 0 };
     // If the member has only stalled, this shows it at once.
@@ -180,7 +181,7 @@ export class Pinger {
   /** For how long a linked member has sent nothing. Null: there is no link. */
   silentMs(id: MemberId): number | null {
     const heardAt = this.#peers.get(id)?.heardAt;
-    return heardAt === undefined ? null : this.clock.now() - heardAt;
+    return heardAt === undefined ? null : Math.max(0, this.clock.now() - heardAt);
   }
 
   roundTripMs(id: MemberId): number | null {
@@ -202,6 +203,17 @@ export class Pinger {
   cautiousMs(id: MemberId): number {
     const rise = this.#peers.get(id)?.rise ?? null;
     return Math.max(this.typicalMs(id), rise !== null && this.clock.now() < rise.until ? rise.ms : 0);
+  }
+
+  /** Sends no pings until `wake`. The rounds of the resting room show that the members are still there. */
+  rest(): void {
+    this.#cancel();
+    for (const [id, peer] of this.#peers) if (this.isReachable(id)) peer.heardAt = Infinity;
+  }
+
+  wake(): void {
+    this.#cancel = this.#pingLater();
+    for (const peer of this.#peers.values()) peer.heardAt = Math.min(peer.heardAt, this.clock.now());
   }
 
   close(): void {

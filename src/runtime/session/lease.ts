@@ -11,6 +11,8 @@ export const LEASE_TTL_MS = 10_000;
 /** How often a tab renews its session. */
 export const RENEW_MS = LEASE_TTL_MS / 4;
 const RETRY_MS = 500;
+/** After a rest, a renewal that is due lets the call go first that has woken the room. */
+const AFTER_REST_MS = 100;
 /** A lease lasts at least so many round trips. It must outlast two writes of two round trips each, and the pause between them. */
 const TTL_ROUND_TRIPS = 10;
 /** A slower tab gets no lease, because it would keep its locks for too long after a crash. */
@@ -32,12 +34,16 @@ export interface LeaseTerm {
 interface Held {
   readonly session: ClientSession;
   readonly ttlMs: number;
-  /** When the node asked for the newest renewal that succeeded. The cluster counts from a later moment. */
-  renewedAt: number;
-  cancel: () => void;
+  /** The session is certain to last until then. This counts from a request, and the cluster from a later moment. */
+  endsAt: number;
+  /** Cancels the next renewal. Null: a renewal is in flight. */
+  cancel: (() => void) | null;
 }
 
 type Done = (result: SessionResult) => void;
+
+/** Records that the lease lasts at least so long from an earlier moment, at which `Lease.startTerm` was called. */
+export type ConfirmTerm = (lastsMs: number) => void;
 
 /**
  * The session to which this tab's keys and locks belong. They are released when it ends. The node renews it for as long
@@ -51,6 +57,8 @@ export class Lease {
   /** The lease stays open until this time, even if it owns nothing. */
   #wantedUntil = 0;
   #isOpening = false;
+  /** Called once, when the lease has next been renewed or has ended. */
+  #onRenewed: (() => void) | null = null;
   /** The callers that wait for a session, each with the function that cancels its timeout. */
   readonly #waiting = new Map<Done, () => void>();
 
@@ -102,8 +110,28 @@ export class Lease {
 
   /** Stops renewing the session. Its keys and locks are released when it expires. */
   close(): void {
-    this.#held?.cancel();
+    this.#held?.cancel?.();
     this.#held = null;
+  }
+
+  /** Calls `done` once the log has a new renewal, or there is no lease. A later call replaces this one. */
+  renewNow(done: () => void): void {
+    const held = this.#held;
+    this.#onRenewed = done;
+    if (held === null) this.#reportRenewed();
+    else if (held.cancel !== null) this.#renew(held);
+  }
+
+  /** Writes no renewal until `wake`. No renewal may be in flight. The rounds of the resting room confirm the terms. */
+  rest(): void {
+    this.#held?.cancel?.();
+  }
+
+  wake(): void {
+    const held = this.#held;
+    if (held === null) return;
+    const renewedAt = held.endsAt - CERTAIN_SHARE * held.ttlMs;
+    this.#renewIn(held, Math.max(AFTER_REST_MS, renewedAt + RENEW_MS - this.clock.now()));
   }
 
   /** Opening two sessions does no harm: the unused one expires. */
@@ -124,12 +152,10 @@ export class Lease {
       return;
     }
     const { ttlMs } = this;
-    const askedAt = this.clock.now();
-    const announce = this.#prepareTerm();
+    const confirm = this.startTerm();
     this.request(openingRequest(ttlMs), Math.max(RENEW_MS, OPEN_ROUND_TRIPS * roundTripMs), (result) => {
       this.#isOpening = false;
-      const failure = this.#opened(result, askedAt, ttlMs);
-      announce();
+      const failure = this.#opened(result, ttlMs, confirm);
       const { id } = this;
       if (id !== null) this.#respond({ outcome: 'ok', session: id });
       else if (failure !== null && !isWorthTrying(result)) this.#respond(failure);
@@ -138,7 +164,7 @@ export class Lease {
     });
   }
 
-  #opened(result: OperationResult, askedAt: number, ttlMs: number): Failure | null {
+  #opened(result: OperationResult, ttlMs: number, confirm: ConfirmTerm): Failure | null {
     // Nothing is owned yet, so nothing has happened.
     if (result.outcome !== 'ok') return { ...result, outcome: 'failed' };
     const reply = this.#replies.decode(result.value);
@@ -147,8 +173,9 @@ export class Lease {
       return { outcome: 'failed', code: 'overloaded', reason: `The cluster refused: ${reason}.` };
     }
     const session = new ClientSession(reply.session);
-    const held: Held = { session, ttlMs, renewedAt: askedAt, cancel: () => undefined };
+    const held: Held = { session, ttlMs, endsAt: 0, cancel: null };
     this.#held = held;
+    confirm(ttlMs);
     this.#renewIn(held, RENEW_MS);
     return null;
   }
@@ -167,22 +194,23 @@ export class Lease {
     return this.clock.deviceNow?.() ?? this.clock.now();
   }
 
-  /** Call it before a request, and its result after the response. A response that a sleep may have overtaken gives no term. */
-  #prepareTerm(): () => void {
+  /** Call it before a request, and its result after the response. The page gets no term that a sleep may have overtaken. */
+  startTerm(): ConfirmTerm {
+    const askedAt = this.clock.now();
     const askedOn = this.date();
     const leadMs = dateLeadOf(this.clock);
-    return () => {
+    return (lastsMs) => {
       const held = this.#held;
-      if (held === null || Math.abs(dateLeadOf(this.clock) - leadMs) > PARTED_MS) return;
-      this.onTerm(
-        { leftMs: this.#leftMs(held), endsAt: askedOn + CERTAIN_SHARE * held.ttlMs },
-        held.session.id,
-      );
+      if (held === null) return;
+      held.endsAt = askedAt + CERTAIN_SHARE * lastsMs;
+      const leftMs = this.#leftMs(held);
+      if (leftMs <= 0 || Math.abs(dateLeadOf(this.clock) - leadMs) > PARTED_MS) return;
+      this.onTerm({ leftMs, endsAt: askedOn + CERTAIN_SHARE * lastsMs }, held.session.id);
     };
   }
 
-  #leftMs({ renewedAt, ttlMs }: Held): number {
-    return renewedAt + CERTAIN_SHARE * ttlMs - this.clock.now();
+  #leftMs({ endsAt }: Held): number {
+    return endsAt - this.clock.now();
   }
 
   #renewIn(held: Held, delayMs: number): void {
@@ -193,10 +221,11 @@ export class Lease {
 
   #renew(held: Held): void {
     const { session } = held;
-    const askedAt = this.clock.now();
-    const announce = this.#prepareTerm();
+    held.cancel?.();
+    held.cancel = null;
+    const confirm = this.startTerm();
     const leftMs = this.#leftMs(held);
-    if (leftMs <= 0 || (askedAt > this.#wantedUntil && !this.deps.isUsed(session.id))) {
+    if (leftMs <= 0 || (this.clock.now() > this.#wantedUntil && !this.deps.isUsed(session.id))) {
       this.#end(held);
       return;
     }
@@ -209,17 +238,22 @@ export class Lease {
         this.#end(held);
         return;
       }
-      if (reply !== null) {
-        held.renewedAt = askedAt;
-        announce();
-      }
+      if (reply !== null) confirm(held.ttlMs);
       this.#renewIn(held, reply === null ? RETRY_MS : RENEW_MS);
+      if (reply !== null) this.#reportRenewed();
     });
   }
 
   #end(held: Held): void {
     this.close();
     this.deps.onEnd(held.session.id);
+    this.#reportRenewed();
+  }
+
+  #reportRenewed(): void {
+    const done = this.#onRenewed;
+    this.#onRenewed = null;
+    done?.();
   }
 }
 

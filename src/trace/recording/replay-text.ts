@@ -56,6 +56,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
       return `epoch ${input.epoch.number} of the registers`;
     case 'tick':
     case 'woke':
+    case 'rested':
     case 'compact':
     case 'withdraw':
     case 'committed':

@@ -120,6 +120,7 @@ function renderInput(node: string, input: Input): string {
     case 'supply':
     case 'tick':
     case 'woke':
+    case 'rested':
     case 'compact':
     case 'withdraw':
     case 'committed':

@@ -62,6 +62,7 @@ const ControlSchema = v.variant('type', [
         observers: v.exactOptional(v.boolean()),
         batches: v.exactOptional(v.boolean()),
         copies: v.exactOptional(v.boolean()),
+        rests: v.exactOptional(v.boolean()),
       }),
     ),
   }),

@@ -1,0 +1,151 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import { isSettled } from '../../core/raft/rest.ts';
+import { RENEW_MS, type ConfirmTerm } from '../session/lease.ts';
+import type { RestDeps, RestMessage } from './rest-deps.ts';
+
+/** A member holds its pong back for this long. So a round renews a lease as often as the log would. */
+export const ROUND_MS = RENEW_MS;
+/** After its pong, a member waits this long for the next round. That is less than any election timeout. */
+export const GRACE_MS = 600;
+/** The nonce of a ping that only wakes its receiver. No round and no other ping has it. */
+export const WAKE_NONCE = 0;
+/** A follower that has woken wakes the others after this time, unless it has heard the leader, who then does that. */
+const TELL_MS = 100;
+
+/** What a node knows from its last pong. */
+interface Responded {
+  readonly term: number;
+  readonly round: number;
+  readonly at: number;
+  /** A term of the lease that starts at this pong, and one that starts at the pong before. */
+  readonly confirm: ConfirmTerm;
+  readonly confirmEarlier: ConfirmTerm | null;
+}
+
+/** One node's part in a rest (docs/decisions/0092). The leader has it too, and gets its own pings. */
+export class RestingNode {
+  #responded: Responded | null = null;
+  #pingedAt = 0;
+  /** Cancels the next pong, the wait for the next round, or the pings that wake the others. */
+  #cancel = (): void => undefined;
+
+  constructor(
+    private readonly deps: RestDeps,
+    private readonly onWake: () => void,
+  ) {}
+
+  onPing(ping: RestMessage): void {
+    const { raft, lease } = this.deps;
+    if (!this.isFromLeader(ping)) return;
+    if (ping.rest.index === 0) {
+      this.wake();
+      this.#responded = null;
+      lease.renewNow(() => this.#respond(ping));
+    } else if (this.mayRest(ping)) this.#rest(ping);
+    else {
+      this.wake();
+      // The others rest, so no heartbeat would come.
+      this.#sendWake(ping.from === raft.id ? [] : [ping.from]);
+    }
+  }
+
+  isFromLeader({ from, rest }: RestMessage): boolean {
+    const { raft } = this.deps;
+    return rest.term === raft.term && from === raft.leader;
+  }
+
+  /** This node has responded to the round before, and has done nothing since. */
+  mayRest({ nonce, rest }: RestMessage): boolean {
+    const { raft, driver } = this.deps;
+    const isNext = this.#responded?.term === rest.term && this.#responded.round + 1 === nonce;
+    const isIdle = driver.isResting || (driver.isBetweenTurns && isSettled(raft));
+    return isNext && isIdle && raft.appliedIndex === rest.index;
+  }
+
+  #rest(ping: RestMessage): void {
+    const { clock, driver, pinger, lease } = this.deps;
+    if (driver.isResting) this.#responded?.confirmEarlier?.(this.leaseMs());
+    else {
+      driver.rest(() => this.wake());
+      pinger.rest();
+      lease.rest();
+    }
+    this.#pingedAt = clock.now();
+    this.#setTimer(this.pauseMs(), () => {
+      this.#setTimer(GRACE_MS, () => this.wake('unanswered'));
+      this.#respond(ping);
+    });
+  }
+
+  pauseMs(): number {
+    return ROUND_MS;
+  }
+
+  /**
+   * How long the lease lasts from this node's pong before the last one. The round after that pong is complete. So each member
+   * has paused for `ROUND_MS` since then, and still followed this leader, whose log time was then that of the newest entry.
+   */
+  leaseMs(): number {
+    const { machine, lease } = this.deps;
+    return ROUND_MS + machine.leftMsOf(lease.id ?? 0);
+  }
+
+  #respond({ from, nonce, rest }: RestMessage): void {
+    const { clock, raft, lease, send } = this.deps;
+    const confirmEarlier = this.#responded?.confirm ?? null;
+    this.#responded = {
+      term: rest.term,
+      round: nonce,
+      at: clock.now(),
+      confirm: lease.startTerm(),
+      confirmEarlier,
+    };
+    send({ type: 'pong', from: raft.id, to: from, nonce, rest: { ...rest, lease: lease.id ?? 0 } });
+  }
+
+  /** For how long the core has not been told of the time. A leader's log time runs from its ping, and a follower's from its pong. */
+  restedMs(): number {
+    const { clock, raft } = this.deps;
+    const since = raft.leadership === null ? (this.#responded?.at ?? this.#pingedAt) : this.#pingedAt;
+    // A tab that has slept makes up for no time, as with its ticks.
+    return Math.floor(Math.min(clock.now() - since, ROUND_MS + GRACE_MS));
+  }
+
+  wake(outcome: 'unanswered' | 'woken' = 'woken'): void {
+    const { raft, driver, pinger, lease } = this.deps;
+    if (!driver.isResting) return;
+    const isOverdue = outcome === 'unanswered' && raft.leadership === null;
+    driver.noteRested(isOverdue ? GRACE_MS : this.restedMs(), outcome);
+    this.#responded = null;
+    pinger.wake();
+    lease.wake();
+    this.#setTimer(TELL_MS, () => this.wakeOthers());
+    this.onWake();
+  }
+
+  /** A leader wakes the others with its heartbeats. If it hangs, each voter must be awake for the election. */
+  wakeOthers(): void {
+    const { raft } = this.deps;
+    if (raft.leadership === null) this.#sendWake(raft.membership.linked);
+  }
+
+  /** Call it after a message of the leader. */
+  onLeaderHeard(): void {
+    if (!this.deps.driver.isResting) this.#cancel();
+  }
+
+  close(): void {
+    this.wake();
+    this.#cancel();
+  }
+
+  #sendWake(members: readonly MemberId[]): void {
+    const { raft, send } = this.deps;
+    for (const to of members) send({ type: 'ping', from: raft.id, to, nonce: WAKE_NONCE });
+  }
+
+  #setTimer(delayMs: number, callback: () => void): void {
+    this.#cancel();
+    this.#cancel = this.deps.clock.after(delayMs, callback);
+  }
+}
