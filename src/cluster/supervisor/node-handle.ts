@@ -488,7 +488,8 @@ export class NodeHandle<
 
   #linkHost(): LinkHost {
     return {
-      isOfApp: this.options.config.voting !== undefined,
+      comparesCopies: this.options.config.voting !== undefined,
+      canRest: this.options.config.voting !== undefined,
       addChannel: (link, channel) => this.#addChannel(link, channel),
       addPort: (link) => (this.hasNode ? this.#addPort(link) : null),
       addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),

@@ -77,7 +77,11 @@ export class ControlChannel {
       type: 'hello',
       memberId: this.context.memberId,
       reads: CAPABILITIES,
-      node: { ...OWN_CAPABILITIES, ...(this.context.host.isOfApp === true && { copies: true, rests: true }) },
+      node: {
+        ...OWN_CAPABILITIES,
+        ...(this.context.host.comparesCopies === true && { copies: true }),
+        ...(this.context.host.canRest === true && { rests: true }),
+      },
     };
   }
 

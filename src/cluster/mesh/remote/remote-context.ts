@@ -7,8 +7,9 @@ import type { ClusterKeys } from '../../net/secret.ts';
 
 /** Runs the consensus links: this page's worker. */
 export interface LinkHost {
-  /** The node is an app's. So it compares its copy with those of other nodes, and can rest. */
-  readonly isOfApp?: boolean;
+  /** The node compares its copy with those of other nodes. */
+  readonly comparesCopies?: boolean;
+  readonly canRest?: boolean;
   readonly addChannel: AddChannel;
   /** Adds a link whose frames pass through the page. Returns the page's end. Null: there is no worker. */
   addPort(link: string): MessagePort | null;

@@ -469,7 +469,7 @@ export class Remote {
       opening,
       send: (payload) => number === this.#circuitNumber && this.context.sendCircuit(this.page, payload),
       addPort: (link) => host.addPort(link),
-      ...(host.isOfApp === true && { preview: JSON.stringify(this.#control.hello) }),
+      ...(host.comparesCopies === true && { preview: JSON.stringify(this.#control.hello) }),
       onPreview: (link, text) => this.#control.onPreview(link, text),
     });
     this.#own(this.#circuit);
