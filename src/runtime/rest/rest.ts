@@ -14,8 +14,9 @@ export class Rest {
 
   constructor(private readonly deps: RoundsDeps) {
     const send = (message: PingMessage): void => {
-      if (message.to === deps.raft.id) this.#onRound(message as RestMessage);
-      else deps.send(message);
+      if (message.to !== deps.raft.id) deps.send(message);
+      else if (message.nonce === WAKE_NONCE) this.wake();
+      else this.#onRound(message as RestMessage);
     };
     this.#rounds = new RestRounds({ ...deps, send }, () => this.wake());
     this.#node = new RestingNode({ ...deps, send }, () => this.#rounds.onWork());

@@ -35,17 +35,16 @@ export class RestingNode {
   ) {}
 
   onPing(ping: RestMessage): void {
-    const { raft, lease } = this.deps;
     if (!this.isFromLeader(ping)) return;
     if (ping.rest.index === 0) {
       this.wake();
       this.#responded = null;
-      lease.renewNow(() => this.#respond(ping));
+      this.deps.lease.renewNow(() => this.#respond(ping));
     } else if (this.mayRest(ping)) this.#rest(ping);
     else {
       this.wake();
-      // The others rest, so no heartbeat would come.
-      this.#sendWake(ping.from === raft.id ? [] : [ping.from]);
+      // The leader rests, so no heartbeat would come.
+      this.#sendWake([ping.from]);
     }
   }
 

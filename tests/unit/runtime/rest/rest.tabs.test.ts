@@ -104,6 +104,23 @@ describe('an idle room', () => {
   );
 
   it(
+    'keeps the circuits of a relayed room, also those that carry no round',
+    inTabs(async (tabs) => {
+      const all: OpenTab[] = [];
+      for (const tab of [tabs.openTab(), tabs.openTab(), tabs.openTab()]) {
+        tabs.links.paths.blockDirect(tab.browser);
+        all.push(await tabs.open(tab));
+      }
+      await untilResting(tabs, all);
+      const end = tabs.time.now + 120_000;
+      await tabs.until(() => !all.every(isResting) || tabs.time.now > end);
+      expect(all.every(isResting)).toBe(true);
+      for (const { cluster } of all)
+        expect((await cluster.diagnose()).links.map(({ path }) => path)).toEqual(['server', 'server']);
+    }),
+  );
+
+  it(
     'rests without a voter that has closed, and wakes when it returns',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
