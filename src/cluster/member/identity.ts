@@ -21,6 +21,8 @@ export class Identity {
   #clusterId = '';
   /** The pages for which the clock has last asked. */
   #asked = '';
+  /** The leader's page, in the term in which this tab has last found one. */
+  #followed: { readonly term: number | undefined; readonly page: string } | null = null;
   #cancelWait: (() => void) | null = null;
 
   constructor(
@@ -90,15 +92,22 @@ export class Identity {
     }
   }
 
-  /** Null: this tab leads, or knows no leader. A copied profile runs the leader's member in a second page, which does not count. */
+  /**
+   * Null: this tab leads, or knows no leader. A copied profile runs the leader's member in a second page, which does not count.
+   * The node needs a moment to set that page apart. But a leader keeps its page for its whole term, so a tab that has the time
+   * follows no other.
+   */
   #leaderPage(): string | null {
     const { run } = this.tab.supervisor;
     if (run === null || run.status?.role === 'leader') return null;
-    const { leader, members = [] } = run.status ?? {};
+    const { leader, term, members = [] } = run.status ?? {};
     const id = members.find(({ name }) => name === leader)?.id;
-    return (
-      this.tab.topics.peers.find(({ memberId, page }) => memberId === id && !run.isApart(page))?.page ?? null
-    );
+    const pages = this.tab.topics.peers.filter(({ memberId, page }) => memberId === id && !run.isApart(page));
+    const known = this.#followed;
+    const hasTime = this.clock.isSet && !this.clock.isGuess;
+    if (known === null || known.term !== term || run.isApart(known.page) || !hasTime)
+      this.#followed = pages[0] === undefined ? null : { term, page: pages[0].page };
+    return pages.find(({ page }) => page === this.#followed?.page)?.page ?? null;
   }
 
   #store(): void {

@@ -54,23 +54,27 @@ describe('a room keeps its time', () => {
       })(),
   );
 
-  it.each(['ABC', 'AB'] as const)(
-    'in %s, when a copy of the leader has been offline for a minute',
-    (letters) =>
-      inTabs(async (tabs) => {
-        const all: OpenTab[] = await tabs.gather(letters);
-        const [leader] = all as [OpenTab];
-        const movedMs = noteTime(tabs, leader);
-        const tab = copyOf(tabs, leader, 2);
-        tab.browser.isOffline = true;
-        const copy = await tabs.open(tab);
-        // A copy of the only voter can write, and so begins a fork.
-        if (letters === 'AB') await copy.cluster.put('side', 'copy');
-        await leader.cluster.put('side', 'original');
-        await tabs.sleep(60_000);
-        tab.browser.isOffline = false;
-        await expectSteady(tabs, all, movedMs);
-      })(),
+  // The seed decides whether the copy's page tells its time before a follower's node has set it apart.
+  it.each(['ABC', 'AB'].flatMap((letters) => [1, 2, 3, 4].map((seed) => [letters, seed] as const)))(
+    'in %s, when a copy of the leader has been offline for a minute, with the seed %i',
+    (letters, seed) =>
+      inTabs(
+        async (tabs) => {
+          const all: OpenTab[] = await tabs.gather(letters);
+          const [leader] = all as [OpenTab];
+          const movedMs = noteTime(tabs, leader);
+          const tab = copyOf(tabs, leader, 2);
+          tab.browser.isOffline = true;
+          const copy = await tabs.open(tab);
+          // A copy of the only voter can write, and so begins a fork.
+          if (letters === 'AB') await copy.cluster.put('side', 'copy');
+          await leader.cluster.put('side', 'original');
+          await tabs.sleep(60_000);
+          tab.browser.isOffline = false;
+          await expectSteady(tabs, all, movedMs);
+        },
+        { seed },
+      )(),
   );
 
   it.each([
