@@ -456,11 +456,12 @@ describe('an ephemeral key', () => {
   );
 
   it(
-    'costs 24 entries a minute, and none once it is deleted',
+    'costs 24 entries a minute while the room is awake, and none once it is deleted',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const { revision } = await cluster.put('online', 'yes', { ephemeral: true });
-      await tabs.sleep(61_000);
+      for (let second = 0; second < 61; second += 1)
+        await Promise.all([cluster.get('online'), tabs.sleep(1000)]);
       expect(await cluster.delete('online')).toEqual({ revision: revision + 25 });
       await tabs.sleep(60_000);
       expect(await cluster.put('a', '1')).toEqual({ revision: revision + 26 });

@@ -64,19 +64,23 @@ describe('beside a slow member', () => {
 
   it(
     'guests stay with the quick one, try the other less and less often, and spread once it is quick too',
-    inTabs(async (tabs) => {
-      const [quick, slow] = await tabs.gather('ab');
-      // Only the guests can measure this delay, because the members have a direct path.
-      slow.tab.browser.linkDelaysMs.set('server', 1000);
-      await crowd(tabs, await quick.cluster.invite({}));
-      await tabs.sleep(70_000);
-      const count = countDials(tabs);
-      await tabs.sleep(30_000);
-      expect([await servedBy(quick), count.dials]).toEqual([8, 0]);
-      slow.tab.browser.linkDelaysMs.clear();
-      await tabs.sleep(50_000);
-      expect(await servedBy(slow)).toBeGreaterThan(0);
-    }),
+    inTabs(
+      async (tabs) => {
+        const [quick, slow] = await tabs.gather('ab');
+        // Only the guests can measure this delay, because the members have a direct path.
+        slow.tab.browser.linkDelaysMs.set('server', 1000);
+        await crowd(tabs, await quick.cluster.invite({}));
+        await tabs.sleep(70_000);
+        const count = countDials(tabs);
+        await tabs.sleep(30_000);
+        expect([await servedBy(quick), count.dials]).toEqual([8, 0]);
+        slow.tab.browser.linkDelaysMs.clear();
+        await tabs.sleep(50_000);
+        expect(await servedBy(slow)).toBeGreaterThan(0);
+      },
+      // Each guest ranks the members at random. With this seed, some prefer the slow one.
+      { seed: 2 },
+    ),
   );
 
   it(
