@@ -13,7 +13,7 @@ import { createRandom } from '../../core/common/random.ts';
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import { Comeback } from '../../runtime/driver/comeback.ts';
 import { FullDisks } from '../../runtime/driver/full-disks.ts';
-import { Rest } from '../../runtime/rest/rest.ts';
+import type { createRest, Rest } from '../../runtime/rest/rest.ts';
 import { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { slowestRoundTripMs, writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Storage, StorageError } from '../../storage/common/storage.ts';
@@ -56,6 +56,8 @@ export interface RunningParts {
   readonly links: MessagePort;
   /** As in `StartOptions`. */
   readonly shownIndex?: number;
+  /** Absent: this node never rests. The lab's worker leaves that code out. */
+  readonly createRest?: typeof createRest;
   /** Something in `status` may have changed. */
   onChange(): void;
   onNotice?(notice: NodeNotice): void;
@@ -94,7 +96,7 @@ export class NetworkedReplica<S = never> {
   readonly #departures: Departures | null = null;
   /** Null in the same case. */
   readonly copyCalls: CopyCalls | null = null;
-  readonly #rest: Rest | null = null;
+  readonly #rest: Rest | undefined;
   readonly #copies: StoredCopies | null = null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
@@ -170,7 +172,7 @@ export class NetworkedReplica<S = never> {
       this.#links.guard = guard;
       this.copyCalls = createCopyCalls(this, guard, copies);
       this.#departures = new Departures({ ...parts, core, pinger, copies, history: guard.own });
-      this.#rest = new Rest({
+      this.#rest = parts.createRest?.({
         ...core,
         clock,
         pinger,

@@ -66,3 +66,7 @@ export class Rest {
     else this.#rounds.onPong(message);
   }
 }
+
+export function createRest(deps: RoundsDeps): Rest {
+  return new Rest(deps);
+}

@@ -8,6 +8,7 @@ import { itemView } from '../../node/contract/item-view.ts';
 import { NetworkedReplica } from '../../node/network/networked-replica.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import type { HostedParts } from '../../node/worker-main.ts';
+import { createRest } from '../../runtime/rest/rest.ts';
 import { Tracer } from '../../trace/log/tracer.ts';
 import {
   NO_FAULTS,
@@ -73,7 +74,7 @@ export class TestedNode implements NodeControl {
         this.#hits.add(id);
       },
     });
-    const node = await NetworkedReplica.start(parts, plug);
+    const node = await NetworkedReplica.start({ ...parts, createRest }, plug);
     this.#running = { core: node.core, plug, tracer };
     plug.setRules(this.#view.rules);
     if (parts.isFounder) uplink.report({ type: 'founded', cluster, items: itemsOf(node.core) });
