@@ -64,10 +64,12 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
     raft.lastRest = { index: raft.log.lastIndex, tick: raft.ticks - ticks };
     return;
   }
-  // The members that have rested count as heard. The absence of the others has grown.
+  // The members that have rested count as heard. The absence of the others has grown. After the rest, they count as heard
+  // half a timeout ago: heartbeats then come at the busy pace until each has responded.
+  const doubtTicks = outcome === 'complete' ? 0 : raft.election.timeoutRange[0] / 2;
   for (const progress of raft.leadership.progress.values()) {
     if (!isPresent(raft, progress)) continue;
-    progress.heardAtTick += ticks;
+    progress.heardAtTick = raft.ticks + ticks - Math.ceil(doubtTicks);
     progress.roundBeganAtTick += ticks;
   }
   raft.ticks += ticks;

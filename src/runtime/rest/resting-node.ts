@@ -118,7 +118,7 @@ export class RestingNode {
     this.#responded = null;
     pinger.wake();
     lease.wake();
-    this.#setTimer(TELL_MS, () => this.wakeOthers());
+    this.#setTimer(isOverdue ? 0 : TELL_MS, () => this.wakeOthers());
     this.onWake();
   }
 

@@ -94,6 +94,13 @@ describe('a leader that has rested', () => {
     expect(cluster.raft('A').leadership?.progress.get(id('B'))?.isCaughtUp).toBe(true);
   });
 
+  it('repeats its heartbeats at the busy pace until they are answered', () => {
+    const cluster = idleCluster();
+    cluster.input('A', { type: 'rested', ms: 3100, outcome: 'unanswered' });
+    const effects = Array.from({ length: 5 }, () => cluster.input('A', { type: 'tick' })).flat();
+    expect(effects.filter(({ type }) => type === 'send')).toHaveLength(3 * 2);
+  });
+
   it('counts the rest towards the absence of a learner', () => {
     const cluster = idleCluster('ABC', 'D');
     cluster.isolate('D');
