@@ -4,6 +4,11 @@ import type { ActionContext } from '../common/context.ts';
 /** Both are shares of the age at which receipts are deleted. They make 10 and 30 minutes. */
 const RENEWAL_AGE = 1 / 12;
 const MAX_AGE = 1 / 4;
+/**
+ * A tab that renews on time has not slept, and has a majority. So its copy is recent, and a local read leaves a resting room
+ * in peace. This share of the age makes one more minute.
+ */
+const ON_TIME_AGE = 1.1 * RENEWAL_AGE;
 /** The read has no caller who waits for its end, so it takes its time on a slow link. */
 const READ_MS = 120_000;
 
@@ -58,11 +63,12 @@ export class RecentRevision {
   async #ask(): Promise<void> {
     const { seam, mirror } = this.context;
     const askedOn = seam.clock.deviceNow();
+    const consistency = this.#age <= ON_TIME_AGE ? 'local' : 'linearizable';
     this.#isAsking = true;
     // A guest's mirror has no other receipts, so its revision stands still while others call. Their receipts are deleted next.
     mirror.watch.ask();
     // After a failure, the next second asks again.
-    const items = await seam.read([EXECUTOR_KEY], { timeoutMs: READ_MS }).catch(() => null);
+    const items = await seam.read([EXECUTOR_KEY], { consistency, timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
     if (items === null) return;
     // The node may have caught up only for this read.

@@ -11,6 +11,9 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
 const MIN_WAIT_MS = 10_000;
 const WAIT_TIMEOUTS = 2;
 
+/** A smaller correction of the time is not stored. Each question to the leader brings one, also in a resting room. */
+const STORED_STEP_MS = 100;
+
 /** Who this browser is in a cluster, and what time it is there. Both outlive the page, and move to a successor. */
 export class Identity {
   readonly clock: SharedClock;
@@ -41,9 +44,13 @@ export class Identity {
       reference: () => this.#leaderPage(),
       hasQuorum: () => tab.supervisor.run?.status?.hasQuorum === true,
       store: (aheadMs, stepBack) => {
-        this.#stepBack = stepBack;
-        this.#aheadMs = String(Math.round(aheadMs));
-        this.#store();
+        const hasMoved =
+          this.#aheadMs === null || !(Math.abs(aheadMs - Number(this.#aheadMs)) < STORED_STEP_MS);
+        if (hasMoved || stepBack !== this.#stepBack) {
+          this.#stepBack = stepBack;
+          this.#aheadMs = String(Math.round(aheadMs));
+          this.#store();
+        }
         onTime();
       },
     });
