@@ -16,7 +16,7 @@ import { Transactions } from '../data/transactions/transactions.ts';
 import { GuestServer, type GuestServerSetup } from '../guests/server/guest-server.ts';
 import { Invitations } from '../guests/server/invitations.ts';
 import { Identity } from '../member/identity.ts';
-import { createMemberSeam, type MemberParts } from './member-seam.ts';
+import { createMemberSeam, wakeForActions, type MemberParts } from './member-seam.ts';
 import type { ClusterStatus } from '../status/status.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { NodeHandle } from '../supervisor/node-handle.ts';
@@ -59,6 +59,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#invitations = new Invitations(this.guestServer);
     this[TAB_PARTS] = { data: deps.data, topics: deps.topics, sharedClock: this.identity.clock };
     this[SEAM] = createMemberSeam(deps, this.guestServer, this.actionsReport);
+    wakeForActions(deps);
   }
 
   abstract get status(): ClusterStatus;

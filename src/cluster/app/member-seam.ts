@@ -6,7 +6,7 @@ import type { Grant } from '../guests/protocol/grants.ts';
 import type { GuestServer } from '../guests/server/guest-server.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { MemberTab } from '../member/cluster-tab.ts';
-import { GUESTS_WAIT_TOPIC } from '../seam/action-protocol.ts';
+import { GUESTS_WAIT_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
 import { remedyFor, remedyForHosts } from '../status/remedy.ts';
@@ -18,6 +18,8 @@ import type { Topics } from '../topics/topics.ts';
 const PATIENCE_TIMEOUTS = 1.5;
 const MIN_PATIENCE_MS = 3000;
 const PATIENCE_MARGIN_MS = 1000;
+/** A room needs longer than this to rest again, so further actions need not wake it. */
+const AWAKE_MS = 1000;
 
 export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
 
@@ -82,5 +84,19 @@ export function createMemberSeam<V>(
     onDiagnose(diagnose) {
       report.diagnose = diagnose;
     },
+  };
+}
+
+/**
+ * An action goes from page to page, so its caller's node would rest on. If the executor's tab hangs and leads, nobody would notice
+ * that before the next round. This also holds for the actions that a member passes on for its guests.
+ */
+export function wakeForActions<V>({ data, topics, setup }: MemberTab<AppHandle, NodeConfig, V>): void {
+  const { clock } = setup.platform;
+  let wokenAt = -Infinity;
+  topics.onSend = (topic) => {
+    if (topic !== REQUEST_TOPIC || clock.now() - wokenAt < AWAKE_MS) return;
+    wokenAt = clock.now();
+    data.calls.node?.post({ type: 'wake' });
   };
 }

@@ -10,6 +10,8 @@ import type { PageMesh } from '../supervisor/platform.ts';
 export class Topics {
   /** Called when a page has greeted over a new path. What was sent to it just before may be lost. */
   readonly greetingListeners = new Set<(page: string) => void>();
+  /** Called for each message to another page. */
+  onSend: (topic: string) => void = () => undefined;
   readonly #listeners = new Map<string, (body: never, page: string) => void>();
 
   constructor(
@@ -34,6 +36,7 @@ export class Topics {
 
   /** `body` is JSON. `lossy`: the message may wait for a slow path, or be dropped. */
   send(page: string, topic: string, body: unknown, lossy = false): void {
+    this.onSend(topic);
     this.transmit(page, { type: 'topic', topic, body, lossy });
   }
 

@@ -401,6 +401,8 @@ export type WatchMessage =
 
 /** The other messages of the page on the operation port. */
 export type PageRequest =
+  /** The page waits for another page, which may be the leader's. So this node must not rest. */
+  | { readonly type: 'wake' }
   /** The tab of this member waits for what this node has committed. */
   | { readonly type: 'supply'; readonly member: MemberId }
   /** `port` carries `WatchMessage` and `WatchResponse`. `isResumed`: an earlier node has already fed this watch. */

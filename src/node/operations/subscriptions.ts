@@ -44,6 +44,9 @@ export class Subscriptions {
 
   handle(request: PageRequest): void {
     switch (request.type) {
+      case 'wake':
+        this.replica.driver.wake();
+        return;
       case 'supply':
         this.replica.driver.supply(request.member);
         return;

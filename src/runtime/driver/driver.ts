@@ -227,6 +227,10 @@ export class Driver {
     this.#ticker.stop();
   }
 
+  wake(): void {
+    this.#wake?.();
+  }
+
   /** Tells the core how long it got no ticks. They start again, unless the rest goes on. */
   noteRested(ms: number, outcome: Extract<Input, { type: 'rested' }>['outcome']): void {
     this.#push({ type: 'rested', ms, outcome });
@@ -238,7 +242,7 @@ export class Driver {
   /** Pauses the node as if it got no processor time: messages wait, and timers stand still. */
   pause(): void {
     if (this.#isPaused || this.#stopped !== null) return;
-    this.#wake?.();
+    this.wake();
     this.#isPaused = true;
     this.#ticker.stop();
     this.#commitIndexWriter.cancel();
@@ -310,7 +314,7 @@ export class Driver {
   stop(reason: string, unsent: readonly RequestId[] = []): void {
     if (this.#stopped !== null) return;
     this.#stopped = reason;
-    this.#wake?.();
+    this.wake();
     this.#ticker.stop();
     this.#commitIndexWriter.cancel();
     this.#snapshots.cancel();
@@ -349,7 +353,7 @@ export class Driver {
   }
 
   #feed(input: Input): void {
-    this.#wake?.();
+    this.wake();
     this.#ticker.catchUp();
     this.#push(input);
   }

@@ -13,8 +13,8 @@ import {
   timeUntil,
   untilResting,
 } from '../../../support/resting-room.ts';
-import { visit } from '../../../support/sim-guests.ts';
-import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { visit, visitWith } from '../../../support/sim-guests.ts';
+import { inTabs, votersIn, SimTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const FAST = { networkMs: [2, 2], diskMs: [1, 1], portMs: [0, 0] } as const;
 /** A fault comes this long after the rest has begun: just after a round, in the middle of one, and just before the pongs. */
@@ -46,7 +46,9 @@ describe('an idle room', () => {
         const changes = changesOf(all);
         const writes = vi.spyOn(Disk.prototype, 'write');
         const messages = vi.spyOn(LinkTable.prototype, 'send');
+        const hints = all.map(({ tab }) => vi.spyOn(tab.browser.localStorage, 'set'));
         await tabs.sleep(100_000);
+        expect(hints.flatMap(({ mock }) => mock.calls)).toEqual([]);
         expect(writes.mock.calls.length).toBe(0);
         expect(messages.mock.calls.filter(([message]) => !('rest' in message))).toEqual([]);
         expect(messages.mock.calls.length).toBeLessThanOrEqual(2 * 40 * (all.length - 1));
@@ -102,6 +104,24 @@ describe('an idle room', () => {
         }
       }, FAST)(),
   );
+
+  it('rests on while its members and guests renew the revisions of their actions', () => {
+    const tabs = new SimTabs();
+    const test = async () => {
+      const all = await tabs.gather('ab');
+      const [, follower] = all.map(({ cluster }) => withActions(cluster, COUNTER));
+      const guest = await visitWith(tabs, await all[0].cluster.invite({ actions: ['add'] }), COUNTER);
+      await guest.run('add', 'count');
+      await tabs.sleep(30_000);
+      const writes = vi.spyOn(Disk.prototype, 'write');
+      const messages = vi.spyOn(LinkTable.prototype, 'send');
+      await tabs.sleep(40 * 60_000);
+      expect(writes.mock.calls.length).toBe(0);
+      expect(messages.mock.calls.filter(([message]) => !('rest' in message))).toEqual([]);
+      expect([await follower?.run('add', 'count'), await guest.run('add', 'count')]).toEqual([2, 3]);
+    };
+    return tabs.time.run(test(), 3_600_000);
+  });
 
   it(
     'keeps the circuits of a relayed room, also those that carry no round',
@@ -220,6 +240,21 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
       await tabs.sleep(20_000);
       expect(holders.slice(1).filter(({ isAborted }) => isAborted)).toEqual([]);
     })(),
+  );
+
+  it(
+    'a leader that hangs costs an action one election',
+    inTabs(async (tabs) => {
+      const all = await tabs.gather('abc');
+      const [, follower] = all.map(({ cluster }) => withActions(cluster, COUNTER));
+      await follower?.run('add', 'count');
+      await untilResting(tabs, all);
+      await tabs.sleep(momentMs);
+      hang(all[0]);
+      const start = tabs.time.now;
+      expect(await follower?.run('add', 'count')).toBe(2);
+      expect(tabs.time.now - start).toBeLessThan(2200);
+    }, FAST),
   );
 
   it.each([
