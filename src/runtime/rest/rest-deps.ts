@@ -19,5 +19,5 @@ export interface RestDeps {
   readonly lease: Lease;
   readonly pinger: Pinger;
   /** A message to this node itself arrives within the call. */
-  send(message: PingMessage): void;
+  readonly send: (message: PingMessage) => void;
 }
