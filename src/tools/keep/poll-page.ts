@@ -10,8 +10,8 @@ export interface PageTiming {
   readonly deployEveryMs: number;
 }
 
-/** A look at an idle page takes at most this long. */
-const IDLE_LOOK_MS = 5000;
+/** A look at an idle page takes at most this long. These looks are much of what a resting room costs its keeper. */
+const IDLE_LOOK_MS = 10_000;
 /** No event tells that a page has got its actions. */
 const ACTIONS_LOOK_MS = 500;
 /** A busy room changes all the time, and each look costs CPU time. */
