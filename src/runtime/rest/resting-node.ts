@@ -16,7 +16,6 @@ const TELL_MS = 100;
 interface Responded {
   readonly term: number;
   readonly round: number;
-  readonly at: number;
   /** A term of the lease that starts at this pong, and one that starts at the pong before. */
   readonly confirm: ConfirmTerm;
   readonly confirmEarlier: ConfirmTerm | null;
@@ -25,7 +24,11 @@ interface Responded {
 /** One node's part in a rest (docs/decisions/0092). The leader has it too, and gets its own pings. */
 export class RestingNode {
   #responded: Responded | null = null;
-  #pingedAt = 0;
+  /**
+   * Log time runs from this moment if the rest ends: from the leader's last ping, or from a follower's last pong in this rest. The
+   * pong that has prepared the rest does not count, because other leases may have been renewed after it.
+   */
+  #logTimeFrom = 0;
   /** Cancels the next pong, the wait for the next round, or the pings that wake the others. */
   #cancel = (): void => undefined;
 
@@ -62,15 +65,17 @@ export class RestingNode {
   }
 
   #rest(ping: RestMessage): void {
-    const { clock, driver, pinger, lease } = this.deps;
+    const { clock, raft, driver, pinger, lease } = this.deps;
+    const isLeader = raft.leadership !== null;
+    if (isLeader || !driver.isResting) this.#logTimeFrom = clock.now();
     if (driver.isResting) this.#responded?.confirmEarlier?.(this.leaseMs());
     else {
       driver.rest(() => this.wake());
       pinger.rest();
       lease.rest();
     }
-    this.#pingedAt = clock.now();
     this.#setTimer(this.pauseMs(), () => {
+      if (!isLeader) this.#logTimeFrom = clock.now();
       this.#setTimer(GRACE_MS, () => this.wake('unanswered'));
       this.#respond(ping);
     });
@@ -90,24 +95,20 @@ export class RestingNode {
   }
 
   #respond({ from, nonce, rest }: RestMessage): void {
-    const { clock, raft, lease, send } = this.deps;
+    const { raft, lease, send } = this.deps;
     const confirmEarlier = this.#responded?.confirm ?? null;
     this.#responded = {
       term: rest.term,
       round: nonce,
-      at: clock.now(),
       confirm: lease.startTerm(),
       confirmEarlier,
     };
     send({ type: 'pong', from: raft.id, to: from, nonce, rest: { ...rest, lease: lease.id ?? 0 } });
   }
 
-  /** For how long the core has not been told of the time. A leader's log time runs from its ping, and a follower's from its pong. */
+  /** The log time that the core has missed. A tab that has slept makes up for no more than a round. */
   restedMs(): number {
-    const { clock, raft } = this.deps;
-    const since = raft.leadership === null ? (this.#responded?.at ?? this.#pingedAt) : this.#pingedAt;
-    // A tab that has slept makes up for no time, as with its ticks.
-    return Math.floor(Math.min(clock.now() - since, ROUND_MS + GRACE_MS));
+    return Math.floor(Math.min(this.deps.clock.now() - this.#logTimeFrom, ROUND_MS + GRACE_MS));
   }
 
   wake(outcome: 'unanswered' | 'woken' = 'woken'): void {

@@ -9,6 +9,7 @@ import {
   hang,
   hold,
   isResting,
+  replicaOf,
   restsWithin,
   timeUntil,
   untilResting,
@@ -180,6 +181,28 @@ describe('an idle room', () => {
       },
       { ...FAST, networkMs: [roundTripMs / 2, roundTripMs / 2] },
     )(),
+  );
+
+  it(
+    'gets no log time from before its rest, if a follower leads next',
+    inTabs(
+      async (tabs) => {
+        const [a, b] = await tabs.gather('abc');
+        await hold(a);
+        await untilResting(tabs, [b]);
+        const restedAt = tabs.time.now;
+        const { raft, machine } = replicaOf(b);
+        const { timeMs } = machine;
+        await tabs.sleep(1000);
+        hang(a);
+        replicaOf(b).driver.campaign();
+        await tabs.until(() => raft.leadership !== null);
+        expect(raft.logTimeMs - timeMs).toBeGreaterThan(1000);
+        // The test has noticed the rest up to 5 ms late.
+        expect(raft.logTimeMs - timeMs).toBeLessThan(tabs.time.now - restedAt + 5);
+      },
+      { ...FAST, networkMs: [140, 140] },
+    ),
   );
 
   it(
