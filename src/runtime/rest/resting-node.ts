@@ -48,6 +48,7 @@ export class RestingNode {
       this.wake();
       // The leader rests, so no heartbeat would come.
       this.#sendWake([ping.from]);
+      this.#setTimer(TELL_MS, () => this.wakeOthers());
     }
   }
 
