@@ -19,6 +19,8 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'waits', nodes: 5, from: 801, seeds: 3 },
   { algorithm: 'copies', nodes: 3, from: 901, seeds: 30 },
   { algorithm: 'advice', nodes: 3, from: 1001, seeds: 40 },
+  { algorithm: 'rest', nodes: 3, from: 1101, seeds: 36 },
+  { algorithm: 'rest', nodes: 5, from: 1201, seeds: 4 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
   // From seed 10,000 on, the nodes have the rules of an app.
   { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },

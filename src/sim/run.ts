@@ -3,6 +3,7 @@ import { runCopies } from './scenarios/copies/run.ts';
 import { runDays } from './scenarios/days/run.ts';
 import { runGuests } from './scenarios/guests/run.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
+import { runRest } from './scenarios/rest/run.ts';
 import { runTabs } from './scenarios/tabs/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
 import { checkIdleWorld } from './world/idle-world.ts';
@@ -17,6 +18,7 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   if (algorithm === 'advice') return runAdvice(options);
   if (algorithm === 'guests') return runGuests(options);
   if (algorithm === 'waits') return runWaits(options);
+  if (algorithm === 'rest') return runRest(options);
   const world = createWorld({ ...options, algorithm });
   // The result and its hash are those of the part that a link to the seed replays.
   const result = await playWorld(world, seed);

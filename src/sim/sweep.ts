@@ -1,3 +1,4 @@
+import { MUST_HAPPEN_AT_REST } from './scenarios/rest/run.ts';
 import { MUST_HAPPEN_WITH_ADVICE } from './scenarios/advice/run.ts';
 import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
@@ -61,6 +62,8 @@ export const MIN_SEEDS_FOR_FULL_COVERAGE = 100;
 const MIN_OPERATIONS_PER_SEED = 50;
 /** In a run of days or waits, each tab makes only a call or two after each event. */
 const MIN_OPERATIONS_AFTER_EVENTS = 20;
+/** Each call wakes the room. */
+const MIN_OPERATIONS_AT_REST = 2;
 /** What must happen in every sweep, besides all kinds of faults. */
 const MUST_HAPPEN = [
   'late-delivery',
@@ -127,6 +130,7 @@ function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
   if (algorithm === 'advice') return MUST_HAPPEN_WITH_ADVICE;
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
+  if (algorithm === 'rest') return MUST_HAPPEN_AT_REST;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
 }
@@ -177,6 +181,11 @@ function sorted(counters: ReadonlyMap<string, number>): Record<string, number> {
   return Object.fromEntries([...counters].sort(([a], [b]) => a.localeCompare(b)));
 }
 
+function minOperations(algorithm: SimAlgorithm | null): number {
+  if (algorithm === 'rest') return MIN_OPERATIONS_AT_REST;
+  return isScripted(algorithm) ? MIN_OPERATIONS_AFTER_EVENTS : MIN_OPERATIONS_PER_SEED;
+}
+
 function shortcomings(
   { seeds, acknowledged }: { readonly seeds: number; readonly acknowledged: number },
   lost: number,
@@ -185,8 +194,7 @@ function shortcomings(
 ): string[] {
   const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
-  const isSparse = isScripted(algorithm);
-  if (acknowledged < (isSparse ? MIN_OPERATIONS_AFTER_EVENTS : MIN_OPERATIONS_PER_SEED) * seeds)
+  if (acknowledged < minOperations(algorithm) * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
   if (lost > seeds / 10) found.push(`${lost} of ${seeds} runs lost their quorum for good`);
   return found;

@@ -24,7 +24,8 @@ import { drawSeries } from './fault-series.ts';
  * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
  * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
  * `waits`: whole tabs, whose calls are timed on slow networks and after absences. `copies`: whole tabs, whose browsers are
- * restored or copied. `advice`: whole tabs, whose users do what their status advises.
+ * restored or copied. `advice`: whole tabs, whose users do what their status advises. `rest`: whole tabs, whose room is
+ * mostly idle.
  */
 export const ALGORITHMS = [
   'raft',
@@ -36,10 +37,11 @@ export const ALGORITHMS = [
   'waits',
   'copies',
   'advice',
+  'rest',
 ] as const;
 export type SimAlgorithm = (typeof ALGORITHMS)[number];
 
-const SCRIPTED = ['days', 'waits', 'copies', 'advice'] as const;
+const SCRIPTED = ['days', 'waits', 'copies', 'advice', 'rest'] as const;
 
 export type TabAlgorithm = 'tabs' | 'guests' | (typeof SCRIPTED)[number];
 

@@ -5,6 +5,7 @@ import { ADVICE_MUTANTS } from '../scenarios/advice/mutants.ts';
 import { COPY_MUTANTS } from '../scenarios/copies/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
 import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
+import { REST_MUTANTS } from '../scenarios/rest/mutants.ts';
 import { TAB_MUTANTS } from '../scenarios/tabs/mutants.ts';
 import { WAIT_MUTANTS } from '../scenarios/waits/mutants.ts';
 import { NODE_MUTANTS } from './node-mutants.ts';
@@ -18,6 +19,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...WAIT_MUTANTS,
   ...COPY_MUTANTS,
   ...ADVICE_MUTANTS,
+  ...REST_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */

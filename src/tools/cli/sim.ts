@@ -45,7 +45,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                   users come and go for several days; guests adds guests, whose invitations come and go;
                   waits times the calls of members and guests on slow networks and after absences;
                   copies restores browsers from backups, and copies them; advice lets users do what their
-                  status advises after outages, forks and deploys
+                  status advises after outages, forks and deploys; rest aims faults at an idle room
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and

@@ -1,0 +1,74 @@
+import { ClusterError } from '../../../cluster/index.ts';
+import { ROUND_TRIPS } from '../waits/limits.ts';
+import type { RestJudge } from './judge.ts';
+import { PATIENT, type RestRoom, type RestVisit } from './room.ts';
+
+const KEY = 'count';
+/** Disks and ports take at most this long for a call. It is less than a tick. */
+const LOCAL_MS = 35;
+/** After a fault, a call may also wait for a few ticks. */
+const TICKS_MS = 250;
+
+/** Makes single calls, and checks their results and their times. */
+export class RestCalls {
+  /** The revision of the newest value that a call has written or read. */
+  #revision = 0;
+  readonly #shown = new Map<RestVisit, () => number>();
+
+  constructor(
+    private readonly room: RestRoom,
+    private readonly judge: RestJudge,
+  ) {}
+
+  add(visit: RestVisit): void {
+    const view = visit.cluster.live({ key: KEY });
+    this.#shown.set(visit, () => view.getSnapshot().entries[0]?.revision ?? 0);
+  }
+
+  /** Without a fault, neither the call nor any view waits for a timer. */
+  async makeFirst(visit: RestVisit): Promise<void> {
+    const { room } = this;
+    const kind = room.pick(['read', 'write', 'write', visit.act === null ? 'write' : 'action'] as const);
+    const tookMs = await this.#make(visit, kind);
+    const limitMs = LOCAL_MS + ROUND_TRIPS.member[kind] * room.roundTripMs;
+    room.referee.check(tookMs <= limitMs, 'noTimer', `the ${kind} of ${visit.name} takes ${tookMs} ms`);
+    if (kind !== 'write') return;
+    const revision = this.#revision;
+    await room.sleep(LOCAL_MS + (visit === room.leader ? 0.5 : 1) * room.roundTripMs);
+    for (const other of room.visits)
+      room.referee.check((this.#shown.get(other)?.() ?? 0) >= revision, 'noTimer', `${other.name} sees late`);
+  }
+
+  /** A tab that keeps its majority waits only for the elections that an awake room needs too. */
+  async makeInFault(visit: RestVisit): Promise<void> {
+    const { room, judge } = this;
+    const kind = room.pick(['read', 'write'] as const);
+    const fate = judge.fateOf(visit);
+    const tookMs = await this.#make(visit, kind);
+    if (fate.lackedMs > 0 || fate.mayLose) return;
+    const limitMs =
+      TICKS_MS + (ROUND_TRIPS.member[kind] + 2) * judge.roundTripMs + judge.elections * judge.electionMs;
+    room.referee.check(tookMs <= limitMs, 'prompt', `the ${kind} of ${visit.name} takes ${tookMs} ms`);
+  }
+
+  /** Returns how long the call took. */
+  async #make({ name, cluster, act }: RestVisit, kind: 'read' | 'write' | 'action'): Promise<number> {
+    const { referee, now: calledAt } = this.room;
+    const before = this.#revision;
+    referee.note('call', `${kind} of ${name}`);
+    try {
+      if (kind === 'action') await act?.();
+      else {
+        const call = kind === 'read' ? cluster.get(KEY, PATIENT) : cluster.put(KEY, `${calledAt}`, PATIENT);
+        const revision = (await call)?.revision ?? 0;
+        referee.check(revision >= before, 'fresh', `${name} gets revision ${revision} after ${before}`);
+        this.#revision = Math.max(this.#revision, revision);
+      }
+      referee.note('answer', `${kind} of ${name}`);
+    } catch (error) {
+      const isExcused = error instanceof ClusterError && !this.judge.isCalm;
+      referee.check(isExcused, 'works', `the ${kind} of ${name}: ${String(error)}`);
+    }
+    return this.room.now - calledAt;
+  }
+}

@@ -1,0 +1,120 @@
+import type { Message } from '../../../core/message.ts';
+import type { SimBrowser } from '../../platform/device/browser.ts';
+import type { Thread } from '../../platform/device/thread.ts';
+import type { RestJudge } from './judge.ts';
+import { nodesOf, type RestRoom, type RestVisit } from './room.ts';
+import type { NodeTap } from './wiretap.ts';
+
+interface Stage {
+  readonly room: RestRoom;
+  readonly judge: RestJudge;
+  readonly wiretap: NodeTap;
+}
+
+/** Starts a fault, and returns the function that ends it. */
+type Inject = (victim: RestVisit, stage: Stage, forMs: number) => () => unknown;
+
+const NOTHING = (): void => undefined;
+
+export const FAULTS = {
+  close: (victim, stage) => end(victim, stage, () => victim.tab.closeWithGoodbye()),
+  // Only the signaling server and the tab's own browser notice it.
+  crash: (victim, stage) => end(victim, stage, () => victim.tab.close()),
+  'worker-crash': (victim, { judge }) => {
+    judge.fateOf(victim).mayLose = true;
+    victim.tab.worker?.crash();
+    return NOTHING;
+  },
+  'worker-hang': ({ tab }) => freeze(tab.workers.map(({ thread }) => thread)),
+  'tab-hang': ({ tab }) => freeze([tab.page, ...tab.workers.map(({ thread }) => thread)]),
+  // The monotonic clock stands still.
+  sleep: ({ tab: { browser } }, { room, judge }) => {
+    for (const visit of tabsOf(room, [browser])) judge.fateOf(visit).mayLose = true;
+    browser.sleep();
+    return () => browser.wake();
+  },
+  'sleep-with-clock': ({ tab: { browser } }, { room }) => {
+    const tabs = tabsOf(room, [browser]).map(({ tab }) => tab);
+    const threads = tabs.flatMap(({ page, workers }) => [page, ...workers.map(({ thread }) => thread)]);
+    const ends = [cut(room, [browser]), freeze(threads)];
+    return () => ends.forEach((each) => each());
+  },
+  'cut-off': ({ tab }, { room }) => cut(room, [tab.browser]),
+  'cut-off-with-leader': (victim, { room, judge }) => {
+    judge.leaderFaults += 1;
+    return cut(room, [victim.tab.browser, (room.leader ?? victim).tab.browser]);
+  },
+  'cut-from-leader': (victim, stage) => {
+    const leader = stage.room.leader ?? victim;
+    const joins = ({ from, to }: Message, one: RestVisit, other: RestVisit): boolean =>
+      runs(one, from) && runs(other, to);
+    return hold(
+      [victim, leader],
+      stage,
+      (sent) => joins(sent, victim, leader) || joins(sent, leader, victim),
+    );
+  },
+  mute: (victim, stage) => hold([victim], stage, ({ from }) => runs(victim, from)),
+  deaf: (victim, stage) => {
+    if (victim === stage.room.leader) stage.judge.onUnmeasuredSilence();
+    return hold([victim], stage, ({ to }) => runs(victim, to));
+  },
+  stall: ({ tab: { browser } }, { room }, forMs) => {
+    browser.stalledUntil = room.now + Math.min(forMs, room.draw([200, 3000]));
+    return NOTHING;
+  },
+  'slow-link': ({ tab: { browser } }, { room }) => {
+    const addedMs = room.draw([50, 500]);
+    browser.extraDelayMs += addedMs;
+    return () => (browser.extraDelayMs -= addedMs);
+  },
+  newcomer: ({ tab }, { room }) => {
+    const opened = room.open(room.openTab(room.draw([0, 1]) === 0 ? tab.browser : undefined));
+    return () => opened;
+  },
+} satisfies Record<string, Inject>;
+
+export type RestFault = keyof typeof FAULTS;
+
+function tabsOf(room: RestRoom, browsers: readonly SimBrowser[]): RestVisit[] {
+  return room.visits.filter(({ tab }) => browsers.includes(tab.browser));
+}
+
+function runs({ tab }: RestVisit, member: string): boolean {
+  return nodesOf(tab).some(({ raft }) => raft.id === member);
+}
+
+function end(victim: RestVisit, { room, judge }: Stage, close: () => void): () => unknown {
+  judge.fateOf(victim).mayLose = true;
+  room.visits = room.visits.filter((visit) => visit !== victim);
+  close();
+  return async () => {
+    victim.tab.reload();
+    // Its member may have been removed meanwhile. The node then starts again.
+    judge.fateOf(await room.open(victim.tab)).mayLose = true;
+  };
+}
+
+function freeze(threads: readonly Thread[]): () => void {
+  for (const thread of threads) thread.freeze();
+  return () => threads.forEach((thread) => thread.thaw());
+}
+
+/** These browsers reach only each other and the signaling server. */
+function cut(room: RestRoom, side: readonly SimBrowser[]): () => void {
+  const others = [...room.browsers].filter((browser) => !side.includes(browser));
+  for (const { blocked } of side) for (const other of others) blocked.add(other);
+  return () => side.forEach(({ blocked }) => blocked.clear());
+}
+
+function hold(ends: readonly RestVisit[], stage: Stage, isHeld: (message: Message) => boolean): () => void {
+  const fates = ends.map((visit) => stage.judge.fateOf(visit));
+  const release = stage.wiretap.hold(isHeld);
+  // A leader that is heard, but hears nobody, must first step down.
+  if (ends.some((visit) => visit === stage.room.leader)) stage.judge.leaderFaults += 1;
+  for (const fate of fates) fate.isInDoubt = true;
+  return () => {
+    release();
+    for (const fate of fates) Object.assign(fate, { isInDoubt: false, hadAt: stage.room.now });
+  };
+}

@@ -1,0 +1,71 @@
+import type { Lock } from '../../../cluster/index.ts';
+import type { RestRoom, RestVisit } from './room.ts';
+
+/** All holders wait for this lock. Each also has a lock with the name of its tab. */
+const CONTESTED = 'contested';
+const RETRY_MS = 100;
+
+const isPresence = (key: string): boolean => key.startsWith('people/');
+
+/** Tabs that keep their locks and presences for as long as they can. */
+export class Holders {
+  /** Gets the name of the tab. */
+  onLoss: (name: string, what: string) => void = () => undefined;
+  readonly #visits = new Set<RestVisit>();
+  readonly #held = new Map<Lock, () => boolean>();
+
+  constructor(private readonly room: RestRoom) {
+    const { oracle } = room.referee;
+    oracle.onChange = ({ key, value, previous }) => {
+      if (isPresence(key) && value === null) this.onLoss(previous ?? '', 'presence');
+    };
+    oracle.onEntry = () => {
+      for (const [{ name }, isTrusted] of this.#held)
+        if (!oracle.latest.requests.has(name))
+          room.referee.check(!isTrusted(), 'trusted', `the log has freed the lock "${name}"`);
+    };
+  }
+
+  add(visit: RestVisit): void {
+    this.#visits.add(visit);
+    void this.#keep(visit, visit.name);
+    void this.#keep(visit, CONTESTED);
+    // The library stores a presence again after each failure.
+    void visit.cluster
+      .presence('people')
+      .set(visit.name)
+      .catch(() => undefined);
+  }
+
+  /** Whether the log has the tab's lock, and its presence. Empty: it has asked for neither. */
+  owned(visit: RestVisit): boolean[] {
+    const { requests, values } = this.room.referee.oracle.latest;
+    if (!this.#visits.has(visit)) return [];
+    return [requests.has(visit.name), [...values.values()].includes(visit.name)];
+  }
+
+  /** The room has settled, so no presence of an earlier lease may be left. */
+  checkPresences(): void {
+    const { referee, visits } = this.room;
+    const names = [...referee.oracle.latest.values].flatMap(([key, name]) => (isPresence(key) ? name : []));
+    const isOpen = (name: string): boolean => name === 'guest' || visits.some((visit) => visit.name === name);
+    referee.check(names.every(isOpen) && new Set(names).size === names.length, 'presence', names.join());
+  }
+
+  async #keep({ name, cluster, tab: { page } }: RestVisit, lockName: string): Promise<void> {
+    const { referee } = this.room;
+    const hold = async (lock: Lock): Promise<void> => {
+      referee.note('lock granted', `"${lockName}" to ${name}`);
+      for (const [other, isTrusted] of this.#held)
+        referee.check(other.name !== lockName || !isTrusted(), 'oneHolder', `${name} gets "${lockName}"`);
+      this.#held.set(lock, () => page.isAlive && !lock.signal.aborted);
+      if (!lock.signal.aborted) await new Promise((resolve) => (lock.signal.onabort = resolve));
+      this.#held.delete(lock);
+      this.onLoss(name, `lock "${lockName}"`);
+    };
+    while (page.isAlive) {
+      await cluster.locks.request(lockName, hold).catch(() => undefined); // `hold` has reported the loss
+      await page.sleep(RETRY_MS);
+    }
+  }
+}

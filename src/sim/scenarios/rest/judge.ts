@@ -1,0 +1,240 @@
+import type { ClusterStatus } from '../../../cluster/index.ts';
+import { electorates, isQuorum } from '../../../core/raft/configuration.ts';
+import { configurationInForce } from '../../../core/raft/state.ts';
+import type { Holders } from './holders.ts';
+import { nodesOf, type RestRoom, type RestVisit } from './room.ts';
+
+const POLL_MS = 100;
+/** The times of the manual. */
+const LEASE_MS = 10_000;
+const VOTE_MS = 10_000;
+const ELECTION_MS = 2000;
+/** Election timeouts grow with the round trip up to this one. */
+const LONGEST_ROUND_TRIP_MS = 1500;
+/** For a minute after a silence of this length, a leader waits longer for a silent voter. It counts from its election. */
+const SILENT_MS = 2000;
+const FLAKY_MS = 60_000;
+const OUTAGE_MS = 6000;
+const CONTACT_MS = 6000;
+/** A round and its grace. */
+const UNNOTICED_MS = 3100;
+/** A change of the leader may delay the end of a lease by its election, and by this. */
+const LEADER_CHANGE_MS = 1000;
+
+/** What has happened to one tab in this episode. */
+interface Fate {
+  /** When it last had a majority, and when it last had none. */
+  hadAt: number;
+  lackedAt: number;
+  lackedMs: number;
+  /** When its page or its worker last did not run. */
+  downAt: number;
+  /** It has ended or slept, which costs its locks. */
+  mayLose: boolean;
+  /** Only some of its messages arrive, so the manual does not say on which side it is. */
+  isInDoubt: boolean;
+}
+
+/** Knows which tabs really have a majority, and compares that with their locks, votes and status. */
+export class RestJudge {
+  /** No fault has struck since the room has settled. */
+  isCalm = false;
+  /** The faults of this episode that have hit the leader. */
+  leaderFaults = 0;
+  /** The longest of this episode. */
+  roundTripMs = 0;
+  #termBefore = 0;
+  /** When a tab was last in doubt. */
+  #doubtAt = 0;
+  /** When a silent tab last returned. */
+  #returnedAt = -Infinity;
+  readonly #fates = new Map<RestVisit, Fate>();
+  readonly #calmStatus = new Map<RestVisit, string>();
+
+  constructor(
+    private readonly room: RestRoom,
+    private readonly holders: Holders,
+  ) {
+    holders.onLoss = (name, what) => this.#onLoss(name, what);
+  }
+
+  get elections(): number {
+    return Math.max(this.room.term - this.#termBefore, this.leaderFaults);
+  }
+
+  /** The longest election timeout, a pre-vote and a vote. */
+  get electionMs(): number {
+    const { roundTripMs } = this;
+    return Math.max(1000, 8 * roundTripMs) + Math.max(1000, 4 * roundTripMs) + 2 * roundTripMs;
+  }
+
+  fateOf(visit: RestVisit): Fate {
+    const { now } = this.room;
+    const fresh = { hadAt: now, lackedAt: now, lackedMs: 0, downAt: now, mayLose: false, isInDoubt: false };
+    const fate = this.#fates.get(visit) ?? fresh;
+    this.#fates.set(visit, fate);
+    return fate;
+  }
+
+  /** The room has settled. From now on, no status may change. */
+  onCalm(): void {
+    const { room } = this;
+    this.isCalm = true;
+    this.holders.checkPresences();
+    this.leaderFaults = 0;
+    this.roundTripMs = room.roundTripMs;
+    this.#termBefore = room.term;
+    this.#fates.clear();
+    this.#calmStatus.clear();
+    const running = room.visits.flatMap(({ tab }) => nodesOf(tab).map(({ raft }) => raft.id as string));
+    for (const visit of room.visits) {
+      const { status } = visit.cluster;
+      const isTrue = status.members.every(({ id, reachable }) => reachable === running.includes(id));
+      room.referee.check(isTrue && status.phase === 'ready', 'status', `${visit.name}: ${describe(status)}`);
+      room.referee.check(
+        !this.holders.owned(visit).includes(false),
+        'answerKeeps',
+        `${visit.name} lacks its lock or presence`,
+      );
+      this.#calmStatus.set(visit, describe(status));
+      this.fateOf(visit);
+    }
+  }
+
+  /** A silence ends, but no ping gets its response. The nodes must take that for a slow link, and wait longer. */
+  onUnmeasuredSilence(): void {
+    this.roundTripMs = Math.max(this.roundTripMs, LONGEST_ROUND_TRIP_MS);
+  }
+
+  onStatus(visit: RestVisit): void {
+    const { referee } = this.room;
+    const status = describe(visit.cluster.status);
+    const before = this.#calmStatus.get(visit);
+    referee.note('status', `${visit.name}: ${status}`);
+    referee.check(!this.isCalm || status === before, 'status', `${visit.name}: ${status}, after ${before}`);
+  }
+
+  async keepWatching(): Promise<void> {
+    for (;;) {
+      await this.room.sleep(POLL_MS);
+      if (!this.isCalm) this.#review(POLL_MS);
+    }
+  }
+
+  /** The calm ends. Call it before each fault. */
+  onFault(): void {
+    if (this.isCalm) for (const fate of this.#fates.values()) fate.hadAt = this.room.now;
+    this.isCalm = false;
+    this.#review(0);
+  }
+
+  #review(passedMs: number): void {
+    const { now, roundTripMs } = this.room;
+    this.roundTripMs = Math.max(this.roundTripMs, roundTripMs);
+    const running = this.room.visits.filter((visit) => this.#isRunning(visit));
+    for (const [visit, fate] of this.#fates) {
+      if (!running.includes(visit)) fate.downAt = now;
+      if (fate.isInDoubt) this.#doubtAt = this.#returnedAt = now;
+      const majorities = fate.downAt < now ? this.#majoritiesOf(visit, running) : [false];
+      if (majorities.includes(true) && now - fate.hadAt > SILENT_MS) this.#returnedAt = now;
+      if (majorities.includes(true)) fate.hadAt = now;
+      if (majorities.includes(false))
+        Object.assign(fate, { lackedAt: now, lackedMs: fate.lackedMs + passedMs });
+    }
+    for (const [visit, fate] of this.#fates)
+      if (!fate.isInDoubt && now - fate.hadAt > OUTAGE_MS) this.#checkSilent(visit, fate, running);
+  }
+
+  #isRunning(visit: RestVisit): boolean {
+    const { page, worker, browser } = visit.tab;
+    const isStopped = browser.isAsleep || page.isFrozen || worker?.thread.isFrozen === true;
+    return !isStopped && nodesOf(visit.tab).length > 0 && !this.fateOf(visit).isInDoubt;
+  }
+
+  #reaches({ tab: { browser: one } }: RestVisit, { tab: { browser: other } }: RestVisit): boolean {
+    const { now, network } = this.room;
+    const isStalled = one !== other && Math.max(one.stalledUntil, other.stalledUntil) > now;
+    return !isStalled && network.links.paths.carriesDirect(one, other);
+  }
+
+  /** Whether the nodes that the tab reaches are a majority, by the configuration of each. */
+  #majoritiesOf(visit: RestVisit, running: readonly RestVisit[]): boolean[] {
+    const nodes = running.flatMap((other) => (this.#reaches(visit, other) ? nodesOf(other.tab) : []));
+    const isHere = (id: string): boolean => nodes.some(({ raft }) => raft.id === id);
+    const known = nodes.map(({ raft }) => configurationInForce(raft)).filter(({ index }) => index > 0);
+    return known.length === 0
+      ? [false]
+      : known.map(({ configuration }) => isQuorum(electorates(configuration), isHere));
+  }
+
+  /** The tab has been without a majority for a while. */
+  #checkSilent(visit: RestVisit, { hadAt, downAt }: Fate, running: readonly RestVisit[]): void {
+    const { referee, now, shape } = this.room;
+    const { name, cluster } = visit;
+    // A follower beside a leader without a majority begins to wait only when that leader has stepped down.
+    const timeouts = running.some((other) => other !== visit && this.#reaches(visit, other)) ? 2 : 1;
+    const limitMs = Math.max(OUTAGE_MS, UNNOTICED_MS + timeouts * this.electionMs + 2 * POLL_MS);
+    if (now - Math.max(hadAt, downAt, this.#doubtAt) > limitMs) {
+      this.#noteOnce('outage reported');
+      referee.check(!cluster.status.hasQuorum, 'status', `${name} hides an outage of ${now - hadAt} ms`);
+    }
+    const others = running.filter((other) => this.fateOf(other).lackedAt < now);
+    if (others.length === 0 || this.#isHeardBy(visit, others, running)) return;
+    const silentMs = now - Math.max(hadAt, Math.min(...others.map((other) => this.fateOf(other).lackedAt)));
+    const delayMs = this.elections * (this.electionMs + LEADER_CHANGE_MS) + 3 * this.roundTripMs;
+    if (silentMs > LEASE_MS + delayMs + 2 * POLL_MS) {
+      this.#noteOnce('lease ended');
+      referee.check(
+        !this.holders.owned(visit).includes(true),
+        'silentLoses',
+        `${name} has its lock after ${silentMs} ms`,
+      );
+    }
+    const restarts = hadAt < this.#returnedAt + FLAKY_MS ? this.elections : 0;
+    const voteMs = VOTE_MS + (1 + restarts) * this.electionMs - ELECTION_MS;
+    const spares = others.filter((other) => now - this.fateOf(other).lackedAt > voteMs);
+    if (silentMs > voteMs && !shape.includes('K'))
+      referee.check(
+        !this.#keepsVote(visit, spares),
+        'placement',
+        `${name} has its vote after ${silentMs} ms`,
+      );
+  }
+
+  /** Whether the tab votes, although one of the others is in a browser without a vote. */
+  #keepsVote(visit: RestVisit, others: readonly RestVisit[]): boolean {
+    const members = others[0]?.cluster.status.members ?? [];
+    const votes = ({ cluster: { status } }: RestVisit): boolean =>
+      members.some(({ name, kind }) => name === status.name && kind === 'voter');
+    const isSpare = ({ tab }: RestVisit): boolean =>
+      ![visit, ...this.room.visits].some((other) => other.tab.browser === tab.browser && votes(other));
+    const isBack = this.room.visits.some(
+      (other) => other !== visit && other.tab.browser === visit.tab.browser,
+    );
+    return votes(visit) && !isBack && others.some(isSpare);
+  }
+
+  #noteOnce(event: string): void {
+    if (!this.room.referee.coverage.has(event)) this.room.referee.note(event);
+  }
+
+  #isHeardBy(visit: RestVisit, others: readonly RestVisit[], running: readonly RestVisit[]): boolean {
+    return running.includes(visit) && others.some((other) => this.#reaches(visit, other));
+  }
+
+  /** An awake room would have left the tab without contact for as long as the fault, its elections and a renewal take. */
+  #onLoss(name: string, what: string): void {
+    const { referee } = this.room;
+    const fate = [...this.#fates].find(([visit]) => visit.name === name)?.[1];
+    const apartMs = (fate?.lackedMs ?? 0) + this.elections * this.electionMs + 4 * this.roundTripMs;
+    const isExcused = !this.isCalm && (fate === undefined || fate.mayLose || apartMs >= CONTACT_MS);
+    referee.note('loss', `${what} of ${name}`);
+    referee.check(isExcused, 'answerKeeps', `${name} loses its ${what}`);
+  }
+}
+
+function describe({ phase, leader, members, message }: ClusterStatus): string {
+  const names = (holds: (member: ClusterStatus['members'][number]) => boolean): string =>
+    members.flatMap((member) => (holds(member) ? member.name : [])).join('');
+  return `${phase}, leader ${leader}, voters ${names(({ kind }) => kind === 'voter')}, reaches ${names(({ reachable }) => reachable)}, message ${message}`;
+}

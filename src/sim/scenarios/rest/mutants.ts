@@ -1,0 +1,139 @@
+import { NodeHandle } from '../../../cluster/supervisor/node-handle.ts';
+import type { LinkCommand } from '../../../node/contract/contract.ts';
+import { Driver } from '../../../runtime/driver/driver.ts';
+import { RestRounds, type RoundsDeps } from '../../../runtime/rest/rest-rounds.ts';
+import { RestingNode, ROUND_MS } from '../../../runtime/rest/resting-node.ts';
+import { Pinger } from '../../../runtime/round-trips/pinger.ts';
+import { Lease } from '../../../runtime/session/lease.ts';
+import { patch, type TabMutant } from '../tabs/patch.ts';
+
+/** A protected method of `NodeHandle`. */
+interface Commands {
+  command(command: LinkCommand): void;
+}
+
+const NOTHING = (): void => undefined;
+
+/** Changes the parts of each node after each of its turns. */
+function afterTurn(change: (deps: RoundsDeps) => unknown): TabMutant['patchTabs'] {
+  return patch(RestRounds.prototype, 'onTurn', (onTurn, rounds) => () => {
+    change(Reflect.get(rounds, 'deps') as RoundsDeps);
+    onTurn();
+  });
+}
+
+const BUGS: readonly TabMutant[] = [
+  {
+    name: 'never-rests',
+    bug: 'an idle room stays awake',
+    patchTabs: patch(RestRounds.prototype, 'onTurn', () => NOTHING),
+  },
+  {
+    name: 'slow-room-rests',
+    bug: 'a room tries to rest, however long its round trips are',
+    patchTabs: patch(RestRounds.prototype, 'isFit', () => () => true),
+  },
+  {
+    name: 'flaky-room-rests',
+    bug: 'a room rests while a silent voter keeps its vote for longer',
+    patchTabs: afterTurn((deps) => (deps.isNeeded = () => false)),
+  },
+  {
+    name: 'rests-with-orphan',
+    bug: 'a room rests although no member has named one of its leases',
+    patchTabs: patch(RestRounds.prototype, 'hasEachOwnerResponded', () => () => true),
+  },
+  {
+    name: 'rests-without-renewal',
+    bug: 'a member does not renew its lease before a rest',
+    patchTabs: patch(Lease.prototype, 'renewNow', () => (done) => done()),
+  },
+  {
+    name: 'rests-while-busy',
+    bug: 'a member that waits for its leader begins to rest',
+    patchTabs: patch(RestingNode.prototype, 'mayRest', () => () => true),
+  },
+  {
+    name: 'round-of-majority',
+    bug: 'a round is complete once most members have responded',
+    patchTabs: patch(RestRounds.prototype, 'isComplete', () => (round) => {
+      return 2 * round.leases.size > round.members.length;
+    }),
+  },
+  {
+    name: 'pong-too-soon',
+    bug: 'a member holds its pong back for only half of a round',
+    patchTabs: patch(RestingNode.prototype, 'pauseMs', () => () => ROUND_MS / 2),
+  },
+  {
+    name: 'rested-lease-too-long',
+    bug: 'a holder counts a round that is not complete yet',
+    patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() + ROUND_MS),
+  },
+  {
+    name: 'rested-lease-too-short',
+    bug: 'a holder does not count the pause of the members',
+    patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() - ROUND_MS),
+  },
+  {
+    name: 'log-time-runs-at-rest',
+    bug: 'a complete round does not set log time back',
+    patchTabs: patch(Driver.prototype, 'noteRested', (noteRested, { raft }) => (ms, outcome) => {
+      const timeMs = raft.logTimeMs + ms;
+      noteRested(ms, outcome);
+      if (outcome === 'complete') queueMicrotask(() => (raft.logTimeMs = timeMs));
+    }),
+  },
+  {
+    name: 'absence-stands-still',
+    bug: 'a complete round adds nothing to the absence of a member',
+    patchTabs: patch(Driver.prototype, 'noteRested', (noteRested) => (ms, outcome) => {
+      noteRested(outcome === 'complete' ? 0 : ms, outcome);
+    }),
+  },
+  {
+    name: 'last-round-forgotten',
+    bug: 'a node that wakes does not count the time of its last round',
+    patchTabs: patch(RestingNode.prototype, 'restedMs', () => () => 0),
+  },
+  {
+    name: 'last-round-twice',
+    bug: 'a node that wakes counts that time twice',
+    patchTabs: patch(RestingNode.prototype, 'restedMs', (restedMs) => () => 2 * restedMs()),
+  },
+  {
+    name: 'rest-lost-in-election',
+    bug: 'a new leader does not add the time since its last pong',
+    patchTabs: afterTurn(({ raft }) => delete raft.lastRest),
+  },
+  {
+    name: 'wakes-alone',
+    bug: 'a follower that hears no leader lets the others rest',
+    patchTabs: patch(RestingNode.prototype, 'wakeOthers', () => NOTHING),
+  },
+  {
+    name: 'lease-sleeps-on',
+    bug: 'a node that wakes renews its lease no more',
+    patchTabs: patch(Lease.prototype, 'wake', () => NOTHING),
+  },
+  {
+    name: 'pinger-sleeps-on',
+    bug: 'a node that wakes still counts all members as heard',
+    patchTabs: patch(Pinger.prototype, 'wake', () => NOTHING),
+  },
+  {
+    name: 'crash-not-probed',
+    bug: 'a node does not probe a tab that the server no longer lists',
+    patchTabs: patch(NodeHandle.prototype as unknown as Commands, 'command', (command) => (given) => {
+      if (given.type !== 'probe') command(given);
+    }),
+  },
+  {
+    name: 'learner-sees-late',
+    bug: 'a learner hears of a commit only with a tick, or after its own response',
+    patchTabs: afterTurn(({ raft }) => Object.assign(raft.options, { offersCommitted: false })),
+  },
+];
+
+/** Bugs in the rest of an idle room. */
+export const REST_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'rest' as const }));

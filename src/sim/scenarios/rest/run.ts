@@ -1,0 +1,237 @@
+import type { RunResult, SeedOptions } from '../../invariants/result.ts';
+import type { DurationRange } from '../../platform/device/virtual-time.ts';
+import { RestCalls } from './calls.ts';
+import { FAULTS, type RestFault } from './faults.ts';
+import { Holders } from './holders.ts';
+import { RestJudge } from './judge.ts';
+import { nodesOf, REMOVE_LEARNER_MS, RestRoom, type RestVisit } from './room.ts';
+import { NodeTap } from './wiretap.ts';
+
+const LIMIT_MS = 3_600_000;
+/** The times of the manual. */
+const ROUND_MS = 2500;
+const GRACE_MS = 600;
+const MAX_ROUND_TRIP_MS = 300;
+/** A room stays awake for a minute after a silent member has returned. */
+const SETTLE_MS = 100_000;
+/** The executor's work after an action, five quiet seconds, and two rounds. */
+const ASLEEP_MS = 15_000;
+/** Until then, the connection to a crashed tab may fail, and a browser that has returned may get its vote. */
+const AFTERMATH_MS = 33_000;
+
+const KINDS = Object.keys(FAULTS) as RestFault[];
+/** Half of the first faults are one of these. No link reports them at once. */
+const SILENT_KINDS: readonly RestFault[] = ['crash', 'tab-hang', 'sleep', 'cut-off', 'cut-off-with-leader'];
+const MOMENTS = ['preparation', 'first round', 'ping', 'mid-round', 'pong', 'grace', 'waking'] as const;
+type Moment = (typeof MOMENTS)[number];
+
+export const MUST_HAPPEN_AT_REST = [
+  ...KINDS,
+  ...MOMENTS.map((moment) => `aimed at ${moment}`),
+  'rested',
+  'lease ended',
+  'outage reported',
+  'leader replaced',
+  'learner removed',
+  'voter absent',
+];
+
+/** Runs one seed of a room that is mostly idle. In each episode it rests, a fault strikes at a chosen moment, and it rests again. */
+export async function runRest({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
+  const room = new RestRoom(seed, nodes, narrate);
+  const run = new RestRun(room);
+  const detach = run.wiretap.attach();
+  await room.referee.play(() => run.play(seed), mutant, LIMIT_MS);
+  detach();
+  const committed = room.referee.oracle.latest.revision;
+  return room.referee.resultOf({ seed, elections: room.term - 1, committed, faults: run.counts });
+}
+
+class RestRun {
+  readonly counts = new Map<string, number>();
+  readonly wiretap: NodeTap;
+  readonly judge: RestJudge;
+  readonly #calls: RestCalls;
+
+  constructor(readonly room: RestRoom) {
+    const holders = new Holders(room);
+    this.wiretap = new NodeTap(room);
+    this.judge = new RestJudge(room, holders);
+    this.#calls = new RestCalls(room, this.judge);
+    const holdersInTen = room.pick([0, 5, 10, 10]);
+    room.onVisit = (visit) => {
+      visit.cluster.addEventListener('change', () => this.judge.onStatus(visit));
+      this.#calls.add(visit);
+      if (room.draw([1, 10]) <= holdersInTen) holders.add(visit);
+    };
+  }
+
+  async play(seed: number): Promise<void> {
+    const { room } = this;
+    await room.form(seed % 5 === 0);
+    void this.judge.keepWatching();
+    await this.#rest();
+    if (seed % 3 === 0) await this.#depart();
+    if (seed % 3 === 1 && room.shape === 'ABCD') await this.#relapse();
+    // A large room costs much time, and so does one that stays awake.
+    const episodes = room.visits.length > 4 || this.#slowestMs > MAX_ROUND_TRIP_MS ? 1 : 2;
+    for (let count = 0; count < episodes; count += 1) {
+      await this.#aimAt(room.pick(MOMENTS));
+      await this.#strike();
+      await this.#rest();
+    }
+    await this.#calls.makeFirst(room.pick(room.visits));
+  }
+
+  /** The round trip between the leader and its slowest member, without the few milliseconds that vary. */
+  get #slowestMs(): number {
+    const browsers = new Set(this.room.visits.map(({ tab }) => tab.browser));
+    return browsers.size === 1 ? 0 : 2 * Math.max(...[...browsers].map(({ extraDelayMs }) => extraDelayMs));
+  }
+
+  /** The room must come to rest, and then do nothing but its rounds. A slow one must stay awake. */
+  async #rest(): Promise<void> {
+    const { room, wiretap } = this;
+    const { referee } = room;
+    if (this.#slowestMs > MAX_ROUND_TRIP_MS) {
+      await room.sleep(AFTERMATH_MS);
+      // The first pings of a link may pass through the server, which can halve their way.
+      const mayTry = this.#slowestMs <= 2 * MAX_ROUND_TRIP_MS || wiretap.roundAt < room.now - ROUND_MS * 4;
+      referee.check(mayTry, 'rests', `a room tries to rest at a round trip of ${this.#slowestMs} ms`);
+      this.judge.onCalm();
+      return;
+    }
+    const isQuiet = (): boolean => room.isResting && room.now - wiretap.lastWork.at > ROUND_MS + GRACE_MS;
+    await room.sleep(AFTERMATH_MS);
+    referee.check(await room.until(isQuiet, SETTLE_MS), 'rests', `at last, ${wiretap.lastWork.what}`);
+    this.judge.onCalm();
+    const { rounds, lastWork } = wiretap;
+    const forMs = room.draw(
+      room.pick<DurationRange>([
+        [0, 5000],
+        [10_000, 40_000],
+      ]),
+    );
+    await room.sleep(forMs);
+    const others = room.visits.flatMap(({ tab }) => nodesOf(tab)).length - 1;
+    const sent = wiretap.rounds - rounds;
+    if (wiretap.dialledAt > lastWork.at) return;
+    referee.note('rested');
+    referee.check(wiretap.lastWork === lastWork, 'idle', wiretap.lastWork.what);
+    referee.check(sent <= 2 * others * (forMs / ROUND_MS + 1), 'idle', `${sent} messages in ${forMs} ms`);
+  }
+
+  /** A tab goes for good, and the room rests without it. A voter stays a member, and a learner is removed. */
+  async #depart(): Promise<void> {
+    const { room, judge } = this;
+    const { referee, shape, visits } = room;
+    const last = visits.at(-1);
+    const isAlone = visits.filter(({ tab }) => tab.browser === last?.tab.browser).length === 1;
+    if (last === undefined || !isAlone || visits.length < 3 || shape.includes('K')) return;
+    const { name } = last.cluster.status;
+    this.#inject(room.pick(['close', 'crash']), last, 0);
+    await room.sleep(REMOVE_LEARNER_MS + ROUND_MS + GRACE_MS + judge.electionMs);
+    const kind = room.leader?.cluster.status.members.find((member) => member.name === name)?.kind;
+    referee.note(kind === 'voter' ? 'voter absent' : 'learner removed');
+    referee.check(kind !== 'learner', 'absent', `${name} is still a member`);
+    await this.#rest();
+  }
+
+  /** A voter hangs twice. The second time is at the start of a round, if the room rests in between. */
+  async #relapse(): Promise<void> {
+    const { room } = this;
+    for (const forMs of [7000, 12_000]) {
+      await this.wiretap.next('later round', ASLEEP_MS);
+      const voter = room.visits.find(({ cluster }) => cluster.status.role === 'follower');
+      if (voter === undefined) break;
+      const end = this.#inject('tab-hang', voter, forMs);
+      await room.sleep(forMs);
+      end();
+    }
+    await this.#rest();
+  }
+
+  async #aimAt(moment: Moment): Promise<void> {
+    const { room, wiretap } = this;
+    const { roundTripMs } = room;
+    const isInRound = moment === 'ping' || moment === 'mid-round' || moment === 'pong' || moment === 'grace';
+    if (moment === 'waking') void this.#calls.makeInFault(room.pick(room.visits));
+    else if (!isInRound) await this.#calls.makeFirst(room.pick(room.visits));
+    const stage = isInRound ? 'later round' : moment;
+    if (stage !== 'waking' && this.#slowestMs <= MAX_ROUND_TRIP_MS)
+      room.referee.check(await wiretap.next(stage, ASLEEP_MS), 'rests', `no ${stage} comes`);
+    const delays: Partial<Record<Moment, DurationRange>> = {
+      ping: [0, 0],
+      'mid-round': [0, ROUND_MS],
+      pong: [ROUND_MS - 10, ROUND_MS + roundTripMs + 10],
+      grace: [ROUND_MS, ROUND_MS + GRACE_MS],
+    };
+    await room.sleep(room.draw(delays[moment] ?? [0, room.pick([1, 3]) * roundTripMs]));
+    // This call crosses the leader's ping.
+    if (moment === 'ping') void this.#calls.makeInFault(room.pick(room.visits));
+    room.referee.note(`aimed at ${moment}`);
+  }
+
+  /** One fault, or two in a row. Some tabs call meanwhile. */
+  async #strike(): Promise<void> {
+    const { room } = this;
+    const forMs = room.draw(
+      room.pick<DurationRange>([
+        [100, 4000],
+        [4000, 12_000],
+        [15_000, 18_000],
+        [15_000, 18_000],
+      ]),
+    );
+    const kind = room.pick(room.pick([KINDS, SILENT_KINDS]));
+    const victim = this.#pickVictim();
+    const isOfLeader = victim === room.leader;
+    const ends = [this.#inject(kind, victim, forMs)];
+    const soon = (): number => room.draw([0, room.pick([10, 500, ROUND_MS + GRACE_MS])]);
+    for (let left = room.pick([0, 0, 1, 2]); left > 0; left -= 1)
+      room.network.time.after(Math.min(soon(), forMs), () => {
+        if (room.visits.length === 0) return;
+        const caller = room.pick(room.visits);
+        caller.tab.page.run(() => void this.#calls.makeInFault(caller));
+      });
+    const ended = room.sleep(forMs);
+    if (room.draw([1, 4]) === 1 && room.visits.length > 1) {
+      await room.sleep(Math.min(soon(), forMs));
+      const second = room.pick(KINDS);
+      if (kind === 'stall' || second === 'stall') this.judge.onUnmeasuredSilence();
+      ends.push(this.#inject(second, this.#pickVictim(), forMs));
+    } else if (isOfLeader && (kind === 'close' || kind === 'crash')) await this.#checkSuccession(kind);
+    await ended;
+    room.referee.note('healed');
+    await Promise.all(ends.map((end) => end()));
+  }
+
+  #pickVictim(): RestVisit {
+    const { room } = this;
+    const any = room.pick(room.visits);
+    return room.pick([any, room.leader ?? any]);
+  }
+
+  #inject(kind: RestFault, victim: RestVisit, forMs: number): () => unknown {
+    const { room, judge } = this;
+    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
+    room.referee.note('fault', `${kind} of ${victim.name} for ${forMs} ms`);
+    judge.onFault();
+    if (victim.tab.browser === room.leader?.tab.browser && kind !== 'newcomer') judge.leaderFaults += 1;
+    return FAULTS[kind](victim, this, forMs);
+  }
+
+  /** After a goodbye, the others elect at once. After a crash, they wait for one election timeout. No call hurries them. */
+  async #checkSuccession(kind: 'close' | 'crash'): Promise<void> {
+    const { room, judge } = this;
+    const { now: goneAt, term } = room;
+    const keepsMajority = (): boolean => room.visits.every((visit) => judge.fateOf(visit).lackedMs === 0);
+    await room.until(() => (room.term > term && room.leader !== undefined) || !keepsMajority(), 20_000, 10);
+    if (!keepsMajority()) return;
+    const tookMs = room.now - goneAt;
+    const waits = judge.elections - Number(kind === 'close');
+    const limitMs = 500 + waits * judge.electionMs + 4 * judge.roundTripMs;
+    room.referee.note('leader replaced');
+    room.referee.check(tookMs <= limitMs, 'replaced', `that takes ${tookMs} ms after a ${kind}`);
+  }
+}
