@@ -86,7 +86,12 @@ function levelsOfTab(
       now: Number(cluster !== null && partsOf(cluster).data.calls.isHolding),
     },
     ...workers.flatMap(({ thread, replica }) => [
-      { what: 'timers of a worker', now: thread.timers, idle: idle.workerTimers },
+      // A resting node has one timer in place of its ticks and its pings.
+      {
+        what: 'timers of a worker',
+        now: thread.timers,
+        idle: idle.workerTimers - Number(replica?.driver.isResting === true),
+      },
       ...(replica === null ? [] : levelsOfReplica(replica, present)),
     ]),
   ];

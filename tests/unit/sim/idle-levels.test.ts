@@ -99,7 +99,7 @@ describe('a run of whole tabs', () => {
     [
       'a worker keeps a timer',
       ({ tab }) => tab.worker?.thread.after(1e6, never),
-      /^timers of a worker in 1: 4,/,
+      /^timers of a worker in 1: 3, and 2 when/,
     ],
     [
       'a page keeps a listener',
