@@ -51,7 +51,8 @@ export class Rest {
       (type === 'heartbeatResponse' || type === 'appendResponse') && message.term === raft.term;
     if (isResponse && driver.isResting && this.#rounds.includes(from)) return true;
     if (type === 'readIndexRequest' || driver.isResting) this.wake();
-    if (from === raft.leader) this.#node.onLeaderHeard();
+    const goesToAll = type === 'heartbeat' || type === 'appendRequest';
+    if (from === raft.leader && goesToAll) this.#node.onLeaderHeard();
     return false;
   }
 

@@ -130,7 +130,7 @@ export class RestingNode {
     if (raft.leadership === null) this.#sendWake(raft.membership.linked);
   }
 
-  /** Call it after a message of the leader. */
+  /** Call it after a message that the leader sends to all members, and that wakes them. */
   onLeaderHeard(): void {
     if (!this.deps.driver.isResting) this.#cancel();
   }

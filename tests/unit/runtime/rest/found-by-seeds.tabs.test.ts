@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hang, isResting, timeUntil } from '../../../support/resting-room.ts';
+import { hang, isResting, timeUntil, untilResting } from '../../../support/resting-room.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 it(
@@ -15,5 +15,21 @@ it(
       await written;
     },
     { networkMs: [30, 30] },
+  ),
+);
+
+it(
+  'a follower wakes the others, if the leader serves its read and hangs before the next heartbeat',
+  inTabs(
+    async (tabs) => {
+      const all = await tabs.gather('abc');
+      const [a, b, c] = all;
+      await untilResting(tabs, all);
+      await b.cluster.get('key');
+      hang(a);
+      expect(isResting(c)).toBe(true);
+      expect(await timeUntil(tabs, () => !isResting(c))).toBeLessThan(200);
+    },
+    { networkMs: [1, 1] },
   ),
 );
