@@ -42,6 +42,8 @@ export class RestingNode {
     if (ping.rest.index === 0) {
       this.wake();
       this.#responded = null;
+      // Nothing measures the round trip during the rest, and the election timeout follows it. The pong precedes the first round.
+      void this.deps.pinger.ping(ping.from, GRACE_MS);
       this.deps.lease.renewNow(() => this.#respond(ping));
     } else if (this.mayRest(ping)) this.#rest(ping);
     else {

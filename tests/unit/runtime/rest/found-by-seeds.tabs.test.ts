@@ -1,5 +1,7 @@
-import { expect, it } from 'vitest';
-import { hang, isResting, timeUntil, untilResting } from '../../../support/resting-room.ts';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Message } from '../../../../src/core/message.ts';
+import { LinkTable } from '../../../../src/node/network/links.ts';
+import { hang, isResting, replicaOf, timeUntil, untilResting } from '../../../support/resting-room.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 it(
@@ -32,4 +34,24 @@ it(
     },
     { networkMs: [1, 1] },
   ),
+);
+
+it(
+  'a follower measures its leader again before a rest, so it keeps no election timeout of a slow time',
+  inTabs(async (tabs) => {
+    const all = await tabs.gather('ab');
+    const [a, b] = all;
+    const timeouts = () => replicaOf(b).raft.election.timeoutRange;
+    b.tab.browser.extraDelayMs = 400;
+    await tabs.sleep(60_000);
+    expect([isResting(b), timeouts()[0] > 100]).toEqual([false, true]);
+    // Each tab measures the link every ten seconds. The leader is the next to do so.
+    const send = vi.spyOn(LinkTable.prototype, 'send');
+    onTestFinished(() => send.mockRestore());
+    const isProbe = ([{ type, to }]: [Message, unknown]) => type === 'ping' && to === replicaOf(a).raft.id;
+    await tabs.until(() => send.mock.calls.some(isProbe));
+    b.tab.browser.extraDelayMs = 0;
+    await untilResting(tabs, all);
+    expect(timeouts()).toEqual([20, 40]);
+  }),
 );
