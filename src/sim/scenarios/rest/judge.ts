@@ -8,6 +8,7 @@ const POLL_MS = 100;
 /** The times of the manual. */
 const LEASE_MS = 10_000;
 const VOTE_MS = 10_000;
+export const MAX_ROUND_TRIP_MS = 300;
 const ELECTION_MS = 2000;
 /** Election timeouts grow with the round trip up to this one. */
 const LONGEST_ROUND_TRIP_MS = 1500;
@@ -43,6 +44,8 @@ export class RestJudge {
   leaderFaults = 0;
   /** The longest of this episode. */
   roundTripMs = 0;
+  /** The longest of the run. A room that has begun to rest then keeps the election timeouts of that time. */
+  #longestRoundTripMs = 0;
   #termBefore = 0;
   /** When a tab was last in doubt. */
   #doubtAt = 0;
@@ -82,7 +85,7 @@ export class RestJudge {
     this.isCalm = true;
     this.holders.checkPresences();
     this.leaderFaults = 0;
-    this.roundTripMs = room.roundTripMs;
+    this.roundTripMs = Math.max(room.roundTripMs, Math.min(this.#longestRoundTripMs, MAX_ROUND_TRIP_MS));
     this.#termBefore = room.term;
     this.#fates.clear();
     this.#calmStatus.clear();
@@ -131,6 +134,7 @@ export class RestJudge {
   #review(passedMs: number): void {
     const { now, roundTripMs } = this.room;
     this.roundTripMs = Math.max(this.roundTripMs, roundTripMs);
+    this.#longestRoundTripMs = Math.max(this.#longestRoundTripMs, roundTripMs);
     const running = this.room.visits.filter((visit) => this.#isRunning(visit));
     for (const [visit, fate] of this.#fates) {
       if (!running.includes(visit)) fate.downAt = now;

@@ -3,7 +3,7 @@ import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { RestCalls } from './calls.ts';
 import { FAULTS, type RestFault } from './faults.ts';
 import { Holders } from './holders.ts';
-import { RestJudge } from './judge.ts';
+import { MAX_ROUND_TRIP_MS, RestJudge } from './judge.ts';
 import { nodesOf, REMOVE_LEARNER_MS, RestRoom, type RestVisit } from './room.ts';
 import { NodeTap } from './wiretap.ts';
 
@@ -11,7 +11,6 @@ const LIMIT_MS = 3_600_000;
 /** The times of the manual. */
 const ROUND_MS = 2500;
 const GRACE_MS = 600;
-const MAX_ROUND_TRIP_MS = 300;
 /** A room stays awake for a minute after a silent member has returned. */
 const SETTLE_MS = 100_000;
 /** The executor's work after an action, five quiet seconds, and two rounds. */
