@@ -14,7 +14,7 @@ import {
   timeUntil,
   untilResting,
 } from '../../../support/resting-room.ts';
-import { visit, visitWith } from '../../../support/sim-guests.ts';
+import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, votersIn, SimTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const FAST = { networkMs: [2, 2], diskMs: [1, 1], portMs: [0, 0] } as const;
@@ -111,7 +111,9 @@ describe('an idle room', () => {
     const test = async () => {
       const all = await tabs.gather('ab');
       const [, follower] = all.map(({ cluster }) => withActions(cluster, COUNTER));
-      const guest = await visitWith(tabs, await all[0].cluster.invite({ actions: ['add'] }), COUNTER);
+      const invitation = await all[0].cluster.invite({ actions: ['add'] });
+      const opened = await tabs.openTab().openGuest({ app: 'test', signaling: '/signaling', invitation });
+      const guest = withActions(opened, COUNTER);
       await guest.run('add', 'count');
       await tabs.sleep(30_000);
       const writes = vi.spyOn(Disk.prototype, 'write');
