@@ -211,7 +211,7 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
     const cluster = await openCluster({ app: 'recipes' });
     document.body.innerHTML = '<div id="vue"></div><div id="svelte"></div><lit-seats></lit-seats><button>Buy</button>';
     document.querySelector('button').onclick = () => cluster.update('seat/1', (guests = '') => guests + 'Ada');
-    mount(Seats, { target: document.querySelector('#svelte'), props: { cluster } });
+    mount(Seats, { target: document.querySelector('#svelte'), props: { room: cluster } });
     const setup = () => {
       const seats = useLive(cluster, 'seat/');
       return () => seats.value.entries.map(({ value }) => h('p', value));

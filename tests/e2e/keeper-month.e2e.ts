@@ -184,7 +184,7 @@ test('a keeper is operated for a month, and a stream of actions in another room 
       .replace(/import (.*) from 'tabraft'/, "const $1 = await import('tabraft')")
       .replaceAll("'auction'", "'potluck'");
     const [id, link] = await visitor.evaluate<[string, string]>(
-      `(async (cluster) => { ${code} return [next.roomId, next.invitation]; })(appCluster)`,
+      `(async (room) => { ${code} return [next.roomId, next.invitation]; })(appCluster)`,
     );
     expect(await keep(['--forget', old])).toMatchObject({ status: 0 });
     expect(await keep(['--add'], site.url + link)).toMatchObject({ status: 0 });

@@ -17,8 +17,8 @@ describe('the manual’s recipes', () => {
       await old.run('set', 'Cake', '');
       await old.run('set', 'Salad', 'Ada');
       await Promise.all([
-        play(migration, { cluster: second.cluster, withActions }),
-        play(migration, { cluster: third.cluster, withActions }, `rules.run('bring', 'Cake', 'Bob', 8)`),
+        play(migration, { room: second.cluster, withActions }),
+        play(migration, { room: third.cluster, withActions }, `rules.run('bring', 'Cake', 'Bob', 8)`),
       ]);
       await expect(old.run('set', 'Soup', '')).rejects.toMatchObject({ code: 'outdated' });
       expect(await first.cluster.entries({ prefix: 'dish/' })).toMatchObject([
@@ -35,7 +35,7 @@ describe('the manual’s recipes', () => {
       voter.tab.closeWithGoodbye();
       await tabs.until(() => !cluster.status.hasQuorum);
       await Promise.all([
-        play(migration, { cluster, withActions }),
+        play(migration, { room: cluster, withActions }),
         tabs.sleep(60_000).then(() => tabs.open(tabs.openTab(voter.tab.browser))),
       ]);
       expect(await cluster.get('format')).toMatchObject({ value: '2' });
@@ -52,7 +52,7 @@ describe('the manual’s recipes', () => {
       const files: unknown[] = [];
       const anchor = { href: null, click: (): number => files.push(anchor.href) };
       const document = { createElement: () => anchor, querySelector: () => ({ files }) };
-      await play(saving, { cluster, document, URL: { createObjectURL: (blob: Blob) => blob } });
+      await play(saving, { room: cluster, document, URL: { createObjectURL: (blob: Blob) => blob } });
 
       const tab = tabs.openTab();
       const room = await play<Cluster>(

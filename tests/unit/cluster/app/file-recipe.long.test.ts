@@ -35,7 +35,7 @@ interface Files {
 }
 
 const filesOf = ({ cluster }: { cluster: Cluster }): Promise<Files> =>
-  play(recipe, { cluster, Blob: MemoryBlob }, '{ saveFile, loadFile, deleteFile }');
+  play(recipe, { room: cluster, Blob: MemoryBlob }, '{ saveFile, loadFile, deleteFile }');
 
 /** Random bytes, which the type determines. */
 function blobOf(type: string, sizeBytes: number): MemoryBlob {

@@ -26,7 +26,7 @@ async function listOf(cluster: Cluster): Promise<List> {
     expect.soft(items.filter(({ id, text }) => text !== textOf(id))).toEqual([]);
   };
   const shown = () => ids;
-  return play(recipe, { cluster, show, shown }, '{ insertItem, moveItem, deleteItem, shown }');
+  return play(recipe, { room: cluster, show, shown }, '{ insertItem, moveItem, deleteItem, shown }');
 }
 
 async function openThree(ids: string) {
@@ -86,7 +86,7 @@ test('the list holds 1,680 UUIDs, and a further insert changes nothing', async (
   const [{ cluster }] = await network.openTabs(1, { app: 'list' });
   const uuidOf = (at: number): string => String(at).padStart(36, '0');
   const ids = Array.from({ length: 1679 }, (_, at) => uuidOf(at));
-  const list = await play<List>(recipe, { cluster, show: () => undefined }, '{ insertItem }');
+  const list = await play<List>(recipe, { room: cluster, show: () => undefined }, '{ insertItem }');
   await cluster.put('list/order', JSON.stringify(ids));
   await insert(list, uuidOf(1679));
   await expect(insert(list, uuidOf(1680))).rejects.toMatchObject({ code: 'invalid' });

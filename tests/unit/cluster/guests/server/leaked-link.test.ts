@@ -15,7 +15,7 @@ function playRecipe({ tab, cluster }: Pick<Awaited<ReturnType<typeof openWith>>,
   const manual = readFileSync(new URL('../../../../../docs/security.md', import.meta.url), 'utf8');
   const [, recipe = ''] = /## If a link has leaked[^]*?```ts\s+import .*([^]*?)```/.exec(manual) ?? [];
   const scope = {
-    cluster,
+    room: cluster,
     createCluster: (options: object) => tab.createCluster({ ...options, app: 'test', codec: 'json' }),
     deleteCluster: (options: { invitation: string }) =>
       tab.inPage(() => deleteCluster({ ...options, app: 'test' })),
