@@ -24,7 +24,7 @@ async function recipeOf(page: string, heading: string): Promise<string> {
 const PAGES = {
   member: async () => `const showLink = () => {}, render = () => {};
     ${await recipeOf('library', 'Open a room')}
-    globalThis.opened = cluster;`,
+    globalThis.opened = room;`,
   guest: () =>
     Promise.resolve(`import { openGuest, takeLink } from '/lib/guest.js';
     globalThis.openWith = (invitation) => openGuest({ app: 'seats', signaling: '/signaling', invitation, cache: true });

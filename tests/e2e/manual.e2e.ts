@@ -62,7 +62,7 @@ test('the package has the users’ pages, and each of their links leads to a fil
 
 test('the code blocks for apps have the right types', async () => {
   const typed = pages.filter((page) => ![...PLAIN_PAGES, LAB_PAGE, TUTORIAL].includes(page));
-  const given = `declare const cluster: import('tabraft').Cluster, banner: HTMLElement, text: string;
+  const given = `declare const room: import('tabraft').Cluster, banner: HTMLElement, text: string;
     declare function render(what: unknown): void;
     declare function showLink(link: string): void;
     declare function cleanUp(): Promise<void>;`;
@@ -70,7 +70,7 @@ test('the code blocks for apps have the right types', async () => {
 });
 
 test('the code blocks in plain JavaScript call the package correctly', async () => {
-  const given = `declare const server: import('node:http').Server, cluster: import('tabraft').Cluster;
+  const given = `declare const server: import('node:http').Server, room: import('tabraft').Cluster;
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
     interface ImportMeta { env: { PROD: boolean } }

@@ -62,7 +62,7 @@ it('calls are prompt after faults, and their seed repeats exactly', async () => 
 });
 
 it('the manual states the round trips that the simulator allows', () => {
-  const manual = readFileSync(new URL('../../docs/guarantees.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../docs/library-reference.md', import.meta.url), 'utf8');
   const rows = [...manual.matchAll(/^\| \*\*(\w+)\*\*.* \| (\d+) \| (\d*) ?\|$/gm)];
   const column = (at: number): Record<string, number> =>
     Object.fromEntries(

@@ -11,7 +11,7 @@ import { Oracle } from './oracle.ts';
 import type { Thread } from '../platform/device/thread.ts';
 import type { VirtualTime } from '../platform/device/virtual-time.ts';
 
-/** The guarantees of docs/guarantees.md, docs/library-reference.md and docs/actions.md. */
+/** The guarantees of docs/guarantees.md, docs/actions.md, docs/library-reference.md and docs/rare-cases.md. */
 export const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',

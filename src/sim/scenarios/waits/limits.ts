@@ -1,4 +1,4 @@
-/** How long each call may take. "How long a call takes" in docs/guarantees.md has these numbers, and a test compares them. */
+/** How long each call may take. "How long a call takes" in docs/library-reference.md has these numbers, and a test compares them. */
 
 /** A time of `floorMs` plus so many round trips. */
 export interface Limit {
