@@ -213,7 +213,7 @@ export class SimTab {
   /** The user closes the tab, so its page gets `pagehide` first. */
   closeWithGoodbye(): void {
     this.sayGoodbye();
-    this.reload();
+    this.crash();
   }
 
   /** The page gets `pagehide`. */
@@ -253,7 +253,7 @@ export class SimTab {
   }
 
   /** The page ends without notice. The new page has no cluster open. */
-  reload(): void {
+  crash(): void {
     this.close();
     this.world.links.unload(this.page);
     this.page = new Thread(this.time, this.browser);

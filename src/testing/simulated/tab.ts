@@ -126,7 +126,7 @@ export class SimulatedTab implements TestTab {
     await this.#session.publish();
     return async () => {
       if (!this.#isOpen || !this.#isAway) return;
-      this.#sim.reload();
+      this.#sim.crash();
       await this.#load();
     };
   }

@@ -99,7 +99,7 @@ test(
       await tabs.sleep(1000);
       await host.run('add', 'n');
       await tabs.sleep(65_000);
-      host.tab.reload();
+      host.tab.crash();
       const [count] = await Promise.all([guest.run('add', 'n'), openWith(tabs, RULES, host.tab)]);
       expect(count).toBe(3);
     },

@@ -80,8 +80,8 @@ it.runIf(hasReleases())(
       await tabs.sleep(5000);
       await run('set');
       await tabs.until(() => blocked.length === 2);
-      old.reload();
-      current.reload();
+      old.crash();
+      current.crash();
       await open(withActions, current);
       await tabs.open(old);
       await tabs.until(() => failed.length > 0);

@@ -62,7 +62,7 @@ it(
   inTabs(async (tabs) => {
     const { tab, run } = await openWith(tabs, OPTIONS);
     await Promise.all([run('set', 'a', 9000), run('set', 'b', 5000), run('set', 'later', 90_000_000)]);
-    tab.reload();
+    tab.crash();
     tab.browser.epochMs += 86_400_000;
     const order: unknown[] = [];
     const ring = (tx: Tx, id: string) => (order.push(id), actions.ring(tx, id));

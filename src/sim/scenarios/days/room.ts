@@ -221,7 +221,7 @@ export class DayRoom {
     person.visits = person.visits.filter((each) => each !== visit);
     person.closedTabs.push(tab);
     if (saysGoodbye) tab.closeWithGoodbye();
-    else tab.reload();
+    else tab.crash();
   }
 
   /** Writes a new key. Returns its revision, or null if the write has not succeeded. */

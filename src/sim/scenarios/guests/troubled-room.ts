@@ -168,7 +168,7 @@ export class TroubledRoom {
   #close(tab: SimTab): void {
     this.#clusters.delete(tab);
     if (this.#network.time.draw([0, 1]) === 0) tab.closeWithGoodbye();
-    else tab.reload();
+    else tab.crash();
   }
 
   async #addGuest(invitation: string): Promise<void> {

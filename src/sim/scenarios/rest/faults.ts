@@ -89,7 +89,7 @@ function end(victim: RestVisit, { room, judge }: Stage, close: () => void): () =
   room.visits = room.visits.filter((visit) => visit !== victim);
   close();
   return async () => {
-    victim.tab.reload();
+    victim.tab.crash();
     // Its member may have been removed meanwhile. The node then starts again.
     judge.fateOf(await room.open(victim.tab)).mayLose = true;
   };

@@ -96,7 +96,7 @@ class Meeting {
     const at = this.#present.findIndex(({ tab }) => tab === this.#tabs[person]);
     const [guest] = this.#present.splice(at, 1);
     if (kind === 'goodbye') guest?.tab.closeWithGoodbye();
-    else guest?.tab.reload();
+    else guest?.tab.crash();
     this.#result.departures += 1;
   }
 

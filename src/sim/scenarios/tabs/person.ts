@@ -39,7 +39,7 @@ export abstract class Person<C extends Closable = Closable> {
     if (saysGoodbye) this.tab.sayGoodbye();
     this.app = null;
     this.referee.setRestarting(this.name, false);
-    this.tab.reload();
+    this.tab.crash();
   }
 
   /** Closes or leaves the cluster, and opens it again later in the same page. */

@@ -67,7 +67,7 @@ export class Episodes {
       return this.#reopen(person);
     },
     crash: async (person) => {
-      person.tab.reload();
+      person.tab.crash();
       person.opening = null;
       this.#stopwatch.onFault(this.#stopwatch.msOf(SILENCE));
       await this.#callEverywhere();

@@ -51,7 +51,7 @@ describe('votes', () => {
       const [founder] = await tabs.gather('a');
       founder.tab.worker?.replica?.driver.compact();
       await tabs.sleep(1000);
-      founder.tab.reload();
+      founder.tab.crash();
       tabs.policy = { quorum: 'fixed', voters: 3 };
       await tabs.open(founder.tab);
       const [last] = (await tabs.gather('bcde')).reverse() as [OpenTab];
@@ -61,7 +61,7 @@ describe('votes', () => {
 
   it.each([
     ['said goodbye', 500, ({ tab }: OpenTab) => tab.closeWithGoodbye()],
-    ['is silent', 7000, ({ tab }: OpenTab) => tab.reload()],
+    ['is silent', 7000, ({ tab }: OpenTab) => tab.crash()],
   ])('leave a voter that %s within %i ms', (_, limitMs, end) =>
     inTabs(async (tabs) => {
       const [a, b, c, , , f] = await tabs.gather('abcdef');
@@ -96,12 +96,12 @@ describe('votes', () => {
     'outlast a host with two tabs',
     inTabs(async (tabs) => {
       const [first, second, guest] = await tabs.gather('aabcd');
-      for (const { tab } of [first, second]) tab.reload();
+      for (const { tab } of [first, second]) tab.crash();
       await guest.cluster.put('k', 'v');
     }),
   );
 
-  it.each(['closeWithGoodbye', 'reload'] as const)('of a dynamic quorum follow the last tab (%s)', (end) =>
+  it.each(['closeWithGoodbye', 'crash'] as const)('of a dynamic quorum follow the last tab (%s)', (end) =>
     inTabs(async (tabs) => {
       tabs.policy = DYNAMIC;
       const [host, ...guests] = await tabs.gather('abc');
@@ -202,7 +202,7 @@ describe('a voter without a leader', () => {
     inTabs(
       async (tabs) => {
         const [a, b, c] = await tabs.gather('abc');
-        for (const { tab } of [a, b]) tab.reload();
+        for (const { tab } of [a, b]) tab.crash();
         await tabs.sleep(10_000);
         await tabs.open(b.tab);
         await tabs.until(() => c.cluster.status.outage?.needed !== 1);
@@ -218,7 +218,7 @@ describe('a voter without a leader', () => {
       tabs.policy = { voters: 5 };
       const all = await tabs.gather('abcdef');
       const [a, b, , , , learner] = all;
-      for (const { tab } of all) tab.reload();
+      for (const { tab } of all) tab.crash();
       const hurry = vi.fn();
       tabs.options.onReplica = ({ driver }) => (driver.hurry = hurry);
       await tabs.open(a.tab);
@@ -270,7 +270,7 @@ describe('locks and ephemeral keys go within a second', () => {
     inTabs(async (tabs) => {
       const [, b, , second] = await tabs.gather('abcc');
       await own(second);
-      second.tab.reload();
+      second.tab.crash();
       await expectReleased(tabs, b);
     }),
   );
@@ -456,7 +456,7 @@ describe('the status', () => {
       await tabs.sleep(5000);
       expect(c.cluster.status.outage).toEqual({ cause: 'cut-off', missing: ['A', 'B'], needed: 1 });
       expect([a, b].map(({ cluster }) => cluster.status.isEssential)).toEqual([true, true]);
-      c.tab.reload();
+      c.tab.crash();
       b.tab.closeWithGoodbye();
       await tabs.sleep(5000);
       expect(a.cluster.status.outage).toEqual({ cause: 'others-left', missing: ['B', 'C'], needed: 1 });

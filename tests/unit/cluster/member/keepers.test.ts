@@ -15,7 +15,7 @@ describe.each(['fixed', 'dynamic'] as const)('in a %s room', (quorum) => {
       tabs.policy = { quorum };
       const [a, b, c, keeper] = await tabs.gather('abcK');
       expect([votersIn(a), keepersIn(a)]).toEqual(['D', 'D']);
-      for (const { tab } of [a, b, c]) tab.reload();
+      for (const { tab } of [a, b, c]) tab.crash();
       await keeper.cluster.put('dish', 'soup');
       const { cluster } = await tabs.open(b.tab);
       await cluster.put('drink', 'tea');
@@ -82,7 +82,7 @@ describe('a keeper’s browser', () => {
     'is no keeper after its last open tab has left, although it has a closed copy',
     inTabs(async (tabs) => {
       const [keeper, sibling, person] = await tabs.gather('KKa');
-      sibling.tab.reload();
+      sibling.tab.crash();
       await tabs.sleep(1000);
       await keeper.cluster.leave();
       await tabs.open(sibling.tab);
@@ -113,7 +113,7 @@ describe('while the keeper is down', () => {
       const [keeper] = await tabs.gather('K');
       await tabs.sleep(1000);
       keeper.tab.browser.sleep();
-      person.tab.reload();
+      person.tab.crash();
       const reloaded = await tabs.open(person.tab);
       expect(keepersIn(reloaded)).toBe('C');
       expect(reloaded.cluster.status.outage).toEqual({ cause: 'keeper-away', missing: ['C'], needed: 1 });

@@ -26,7 +26,7 @@ describe('a learner', () => {
       const id = idOf(lost);
       const { name } = lost.cluster.status;
       await lost.cluster.put('before', '1');
-      lost.tab.reload();
+      lost.tab.crash();
       const expected = ['A', 'B', 'C', 'D'].map((each) => `${each} ${each === name ? 'learner' : 'voter'}`);
       await tabs.until(() => kindsIn(fourth).join() === expected.join());
       await fourth.cluster.put('after', '2');
@@ -60,7 +60,7 @@ describe('a learner', () => {
       await hasJoinedAgain(idOf(fourth));
 
       const second = idOf(fourth);
-      tab.reload();
+      tab.crash();
       expect(await remove(leader, idOf(fourth))).toMatchObject({ outcome: 'ok' });
       fourth = await tabs.open(tab);
       await hasJoinedAgain(second);
@@ -123,7 +123,7 @@ it(
     expect(cluster.status.message).toBe(
       'The browser has closed this tab’s storage. This tab’s node was started again 5 times, and stopped each time. Reload the page.',
     );
-    tab.reload();
+    tab.crash();
     expect(await (await tabs.open(tab)).cluster.get('before')).toMatchObject({ value: 'closing' });
   }),
 );

@@ -296,7 +296,7 @@ describe('a hand-over', () => {
     'lets two voters leave together just after the third has fallen silent',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
-      c.tab.reload();
+      c.tab.crash();
       await tabs.sleep(1500);
       await Promise.all([a.cluster.leave(), b.cluster.leave()]);
       // They could hand nothing over, so the third needs them back.

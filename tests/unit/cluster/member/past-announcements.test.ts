@@ -51,7 +51,7 @@ it(
     await tabs.until(() => told.mock.calls.some(([, , { wish }]) => wish === 'leave'));
     await tabs.sleep(100);
     told.mockRestore();
-    for (const { tab } of [second, first]) tab.reload();
+    for (const { tab } of [second, first]) tab.crash();
     await tabs.sleep(1000);
     await tabs.open(first.tab);
     await tabs.sleep(1000);

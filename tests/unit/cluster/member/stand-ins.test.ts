@@ -6,7 +6,7 @@ import { nodeStatus } from '../../../support/node-status.ts';
 import { inTabs, SimTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const close = ({ tab }: OpenTab) => tab.closeWithGoodbye();
-const crash = ({ tab }: OpenTab) => tab.reload();
+const crash = ({ tab }: OpenTab) => tab.crash();
 const freeze = ({ tab }: OpenTab) => void tab.freeze();
 const ENDS = [
   ['closed', close],

@@ -46,7 +46,7 @@ it(
   'after a failover, the new leader and its follower log the election and their resent commands',
   inTabs(async (tabs) => {
     const [leader, ...others] = await openLogged(tabs);
-    leader.tab.reload();
+    leader.tab.crash();
     await Promise.all(others.map(({ cluster }) => cluster.put('seat', 'Ada')));
     await tabs.sleep(3000);
     for (const other of others) {

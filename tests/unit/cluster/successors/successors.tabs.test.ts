@@ -222,7 +222,7 @@ describe('a successor whose founder is gone', () => {
         const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
         joiner.cluster.startAnew().catch(() => undefined);
         await tabs.sleep(afterMs);
-        for (const { tab } of [joiner, founder]) tab.reload();
+        for (const { tab } of [joiner, founder]) tab.crash();
         const next = await back(tabs, joiner, old);
         // The commit index may not be stored yet, but a fresh start takes the whole log.
         await next.cluster.startAnew({ successor: 'ignore' });
@@ -236,7 +236,7 @@ describe('a successor whose founder is gone', () => {
       const { joiner, old } = await olderSuccessor(tabs, unchanged);
       joiner.cluster.startAnew().catch(() => undefined);
       await tabs.until(() => clustersIn(joiner) === 2);
-      joiner.tab.reload();
+      joiner.tab.crash();
       await joiner.tab.deleteCluster({ app: 'test', invitation: old });
       expect(clustersIn(joiner)).toBe(0);
     }),
@@ -295,7 +295,7 @@ describe('a successor whose founder is gone', () => {
     inTabs(async (tabs) => {
       const [a, b, c, founder, joiner, late] = await tabs.gather('abcdef');
       const old = tabs.invitation;
-      for (const { tab } of hasHeard ? [a, b, c] : [a, b, c, late]) tab.reload();
+      for (const { tab } of hasHeard ? [a, b, c] : [a, b, c, late]) tab.crash();
       await tabs.until(
         () => !founder.cluster.status.hasQuorum && founder.cluster.status.outage?.needed === 2,
       );
@@ -442,7 +442,7 @@ describe('startAnew()', () => {
   it.each(['founds', 'joins'])('ends the stand-ins of the old cluster when it %s a successor', (how) =>
     inTabs(async (tabs) => {
       const [a, b, other, caller, closed] = await tabs.gather('abcdd');
-      for (const { tab } of [closed, a, b]) tab.reload();
+      for (const { tab } of [closed, a, b]) tab.crash();
       const held = () =>
         caller.tab.browser.locks.query().held.filter((name) => /^tabraft\/(?!page\/)/.test(name));
       await tabs.until(() => !caller.cluster.status.hasQuorum && !other.cluster.status.hasQuorum);
@@ -475,7 +475,7 @@ describe('startAnew()', () => {
       joiner.tab.page.freeze();
       await tabs.sleep(1000);
       await founder.cluster.close();
-      joiner.tab.reload();
+      joiner.tab.crash();
       await (await back(tabs, founder, old)).cluster.put('k', 'v');
     }),
   );

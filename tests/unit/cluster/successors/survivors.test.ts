@@ -10,7 +10,7 @@ async function survivorsOf(tabs: SimTabs): Promise<[OpenTab, OpenTab]> {
   // The state is larger than one message.
   for (let at = 0; at < 8; at += 1) await a.cluster.put(`late/${at}`, `${at}`.repeat(60_000));
   await tabs.until(async () => (await newest.cluster.get('late/7', { consistency: 'local' })) !== null);
-  for (const { tab } of [a, b, c]) tab.reload();
+  for (const { tab } of [a, b, c]) tab.crash();
   await tabs.sleep(7000);
   behind.tab.browser.isOffline = false;
   // The last messages of the voters arrive only now, so they seem present for a moment.
@@ -79,7 +79,7 @@ describe('startAnew()', () => {
     inTabs(async (tabs) => {
       const [late, founder] = await survivorsOf(tabs);
       const old = tabs.invitation;
-      late.tab.reload();
+      late.tab.crash();
       await founder.cluster.startAnew();
       founder.tab.closeWithGoodbye();
       const { cluster: successor } = await tabs.open(founder.tab);
@@ -102,7 +102,7 @@ describe('startAnew()', () => {
       await a.cluster.put('after the fork', 'v');
       expect(c.cluster.status.hasSuccessor).toBe(false);
       await tabs.sleep(1000);
-      for (const { tab } of [a, b, c]) tab.reload();
+      for (const { tab } of [a, b, c]) tab.crash();
       const { cluster } = await tabs.open(c.tab);
       await expect(cluster.startAnew()).rejects.toMatchObject({ code: 'newer-copy' });
       await cluster.startAnew({ successor: 'ignore' });

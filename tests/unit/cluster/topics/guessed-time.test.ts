@@ -120,7 +120,7 @@ it(
   inTabs(async (tabs) => {
     const [voter, other] = await tabs.gather('AB');
     const movedMs = noteTime(tabs, voter);
-    for (const { tab } of [voter, other]) tab.reload();
+    for (const { tab } of [voter, other]) tab.crash();
     other.tab.browser.epochMs -= HOUR_MS;
     const all = await Promise.all([tabs.open(other.tab), tabs.open(voter.tab)]);
     await tabs.sleep(3000);
@@ -133,7 +133,7 @@ it(
   inTabs(async (tabs) => {
     const [voter, other] = await tabs.gather('AB');
     other.tab.browser.isOffline = true;
-    voter.tab.reload();
+    voter.tab.crash();
     voter.tab.browser.epochMs += HOUR_MS;
     const movedMs = noteTime(tabs, await tabs.open(voter.tab));
     await tabs.sleep(21_000);

@@ -74,7 +74,7 @@ describe('now()', () => {
       tab.browser.epochMs += hours * HOUR;
       await tabs.sleep(25_000);
       for (const each of all) expect(Math.abs(offsetOf(each) - before)).toBeLessThan(100);
-      tab.reload();
+      tab.crash();
       tab.browser.isOffline = true;
       expect(Math.abs(offsetOf(await tabs.open(tab)) - before)).toBeLessThan(100);
     }, FAR)(),
@@ -146,7 +146,7 @@ describe('now()', () => {
     it.each(['before', 'after'])('ignores a correction %s the page has loaded again', (when) =>
       inTabs(async (tabs) => {
         const { tab, errorOf } = await setBack(tabs);
-        tab.reload();
+        tab.crash();
         if (when === 'before') tab.browser.epochMs += BACK;
         const opened = await tabs.open(tab);
         if (when === 'after') tab.browser.epochMs += BACK;
@@ -174,7 +174,7 @@ describe('now()', () => {
       tab.browser.epochMs -= 120_000;
       await tabs.sleep(300_000);
       const before = cluster.now();
-      tab.reload();
+      tab.crash();
       expect((await tabs.open(tab)).cluster.now()).toBeGreaterThanOrEqual(before);
     }),
   );
@@ -183,7 +183,7 @@ describe('now()', () => {
     'runs at half speed in a tab that has shown too late a time',
     inTabs(async (tabs) => {
       const [a, { tab }] = await openApart(tabs);
-      tab.reload();
+      tab.crash();
       tab.browser.epochMs += 10_000;
       const b = await tabs.open(tab);
       expect(spreadOf([a, b])).toBeGreaterThan(9900);
@@ -219,7 +219,7 @@ describe('now()', () => {
     inTabs(async (tabs) => {
       const { tab, cluster: first } = await tabs.open();
       await first.ready();
-      tab.reload();
+      tab.crash();
       for (const key of tab.browser.localStorage.keys())
         if (key.endsWith('/clock')) tab.browser.localStorage.delete(key);
       const { cluster } = await tabs.open(tab);
@@ -245,7 +245,7 @@ it(
     for (const { tab } of [sibling, a, c]) tab.close();
     await tabs.until(() => b.cluster.status.outage?.cause === 'others-left');
     await b.cluster.startAnew();
-    b.tab.reload();
+    b.tab.crash();
     const { cluster } = await tabs.open(b.tab);
     expect(cluster.self.id).toBe(id);
     expect(Math.abs(cluster.now() - a.tab.browser.dateMs)).toBeLessThan(100);

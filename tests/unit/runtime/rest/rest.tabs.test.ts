@@ -248,7 +248,7 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
   it(
     'a leader that crashes is replaced within an election timeout',
     inRest('abc', async (tabs, [a, b]) => {
-      a.tab.reload();
+      a.tab.crash();
       expect(await timeUntil(tabs, hasNewLeader(b))).toBeLessThan(2100);
     }),
   );

@@ -9,7 +9,7 @@ it(
   inTabs(async (tabs) => {
     const [{ tab, cluster }, other] = await tabs.openThree();
     await other.cluster.put('seat', 'Ada');
-    tab.reload();
+    tab.crash();
     const again = await tabs.open(tab);
     expect(await again.cluster.get('seat')).toMatchObject({ value: 'Ada' });
     expect(again.cluster.status.name).toBe(cluster.status.name);

@@ -247,7 +247,7 @@ describe('a request', () => {
       const host = await tabs.open();
       const guest = await tabs.open();
       await guest.cluster.get('ready');
-      host.tab.reload();
+      host.tab.crash();
       const waiting = hold(guest);
       const impatient = hold(guest, { ifAvailable: true }, 'other');
       expect(await impatient.ended).toMatchObject({ code: 'no-leader', outcome: 'failed' });

@@ -71,7 +71,7 @@ describe('presence', () => {
       let most = 0;
       a.cluster.presence('people').subscribe(({ entries }) => (most = Math.max(most, entries.length)));
       await b.cluster.presence('people').set('before');
-      b.tab.reload();
+      b.tab.crash();
       await (await tabs.open(b.tab)).cluster.presence('people').set('after');
       await tabs.sleep(15_000);
       expect([most, valuesOf(a.cluster.presence('people'))]).toEqual([1, ['after']]);
@@ -86,7 +86,7 @@ describe('the presence of a tab without a quorum', () => {
       const all = await tabs.gather('abc');
       await setAll(all);
       await tabs.sleep(1000);
-      for (const { tab } of all) tab.reload();
+      for (const { tab } of all) tab.crash();
       await tabs.sleep(60_000);
 
       const { cluster } = await tabs.open(all[1].tab);
@@ -111,7 +111,7 @@ describe('the presence of a tab without a quorum', () => {
       const all = await tabs.gather('aabcde');
       await setAll(all);
       await tabs.sleep(1000);
-      for (const at of [0, 3, 4, 5] as const) all[at].tab.reload();
+      for (const at of [0, 3, 4, 5] as const) all[at].tab.crash();
       await tabs.sleep(30_000);
       const { phase, members } = all[2].cluster.status;
       expect([phase, members.filter(({ reachable }) => reachable).length]).toEqual(['no-quorum', 3]);

@@ -27,7 +27,7 @@ const RESTARTS: Record<string, (tabs: SimTabs, opened: OpenTab) => Promise<Clust
     return cluster;
   },
   'a reload': async (tabs, { tab }) => {
-    tab.reload();
+    tab.crash();
     return (await tabs.open(tab)).cluster;
   },
 };

@@ -20,7 +20,7 @@ async function cutOff(tabs: SimTabs): Promise<[OpenTab, OpenTab]> {
 
 /** Resolves once the node runs. */
 async function reload(tabs: SimTabs, { tab }: OpenTab): Promise<OpenTab> {
-  tab.reload();
+  tab.crash();
   const opened = await tabs.open(tab);
   await opened.cluster.get('dish/1', LOCAL);
   return opened;

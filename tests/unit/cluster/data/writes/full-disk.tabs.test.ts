@@ -74,7 +74,7 @@ describe('a full disk', () => {
         count = await fill(cluster, 1, count);
         await tabs.sleep(25_000);
       } while (cluster.status.message?.includes('nothing can be added') !== true);
-      tab.reload();
+      tab.crash();
       await expectToRecover(tabs, await tabs.open(tab), count);
     }),
   );

@@ -36,7 +36,7 @@ class Party {
   }
 
   async open(cache = true, tab = this.tab): Promise<Guest<unknown>> {
-    tab.reload();
+    tab.crash();
     const logger = ({ message }: { message: string }): void => void this.warnings.push(message);
     return (await visit(this.tabs, this.link, tab, { cache, logger })).guest;
   }

@@ -154,7 +154,7 @@ it(
     const early = await visit(tabs, link);
     await early.guest.ready();
     await tabs.until(() => early.guest.status.phase === 'revoked');
-    tab.reload();
+    tab.crash();
     tab.browser.epochMs -= 3_600_000;
     const again = await tabs.open(tab);
     const { guest } = await visit(tabs, link);

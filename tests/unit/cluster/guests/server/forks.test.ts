@@ -25,7 +25,7 @@ async function startAnew(tabs: SimTabs) {
   const { invitation } = tabs;
   const link = await laptop.cluster.invite(RIGHTS);
   await tabs.sleep(1000);
-  for (const { tab } of [laptop, desktop]) tab.reload();
+  for (const { tab } of [laptop, desktop]) tab.crash();
   await tabs.sleep(10_000);
   await phone.cluster.startAnew();
   const reopen = ({ tab }: Member): Promise<Member> => {

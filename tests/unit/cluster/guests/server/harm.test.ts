@@ -194,7 +194,7 @@ describe('receipts', () => {
       await (await visitWith(tabs, await cluster.invite(rights), APP)).run('long', 60_000);
 
       for (const { guest } of guests) await guest.close();
-      tab.reload();
+      tab.crash();
       tab.browser.epochMs += 3 * 3_600_000;
       await openWith(tabs, APP, tab);
       await (await visitWith(tabs, link, APP)).run('long', 60_000);

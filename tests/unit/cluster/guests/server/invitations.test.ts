@@ -179,7 +179,7 @@ describe('invitations', () => {
       ]);
       await expect(one.run('add', 'n')).rejects.toMatchObject({ code: 'forbidden' });
       expect(await host.cluster.entries({ prefix: 'people/' })).toEqual([]);
-      one.tab.reload();
+      one.tab.crash();
       const { guest } = await visit(tabs, link, one.tab);
       expect(guest.self.id).toBe(id);
       await expect(guest.ready()).rejects.toMatchObject(FORBIDDEN);

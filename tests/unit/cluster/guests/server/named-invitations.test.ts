@@ -105,7 +105,7 @@ it(
   inTabs(async (tabs) => {
     const { tab, cluster } = await tabs.open();
     const link = await cluster.invite(PUPILS);
-    tab.reload();
+    tab.crash();
     expect(await (await tabs.open(tab)).cluster.invite(PUPILS)).toBe(link);
   }),
 );

@@ -53,10 +53,10 @@ describe('a room that is restored with its invitations', () => {
       await host.cluster.revoke(link, { guest: removed.guest.self.id });
       const listed = (await host.cluster.invitations()).map((each) => ({ ...each, guests: [] }));
       const backup = await person.cluster.export(ALL);
-      for (const { tab } of [host, person, ada, removed]) tab.reload();
+      for (const { tab } of [host, person, ada, removed]) tab.crash();
       const first = await restore(tabs, backup);
       const again = await first.cluster.export(ALL);
-      first.tab.reload();
+      first.tab.crash();
 
       const { cluster } = await restore(tabs, again);
       expect(await cluster.invitations()).toEqual(listed);
@@ -123,7 +123,7 @@ describe('a room that is restored with its invitations', () => {
       const sent = run('add', 'n').catch((error: unknown) => error);
       await tabs.until(async () => (await host.valueOf('n')) === 21);
       const backup = await host.cluster.export(ALL);
-      host.tab.reload();
+      host.tab.crash();
       mute.mockRestore();
       await tabs.until(() => guest.status.phase === 'waiting');
       const unsent = run('add', 'n', 100);
@@ -133,7 +133,7 @@ describe('a room that is restored with its invitations', () => {
       expect(await unsent).toBe(121);
       expect(shown()).toEqual([121, 121]);
 
-      first.tab.reload();
+      first.tab.crash();
       await restore(tabs, backup);
       await tabs.sleep(15_000);
       expect(shown()).toEqual([21, 21]);
@@ -146,11 +146,11 @@ describe('a room that is restored with its invitations', () => {
     'is no fork while the original has no quorum, and becomes one if that starts anew',
     inTabs(async (tabs) => {
       const { host, person, link, backup } = await openRoom(tabs);
-      host.tab.reload();
+      host.tab.crash();
       const restored = await restore(tabs, backup);
       const joined = await openWith(tabs, APP);
       await tabs.sleep(10_000);
-      person.tab.reload();
+      person.tab.crash();
       tabs.invitation = person.cluster.invitation;
       const returned = await openWith(tabs, APP, person.tab);
       // A guest prefers the member in its own browser.
@@ -208,13 +208,13 @@ describe('a room that is restored with its invitations', () => {
     'notices a second restore of its backup, and tells a member without a vote that opens later',
     inTabs(async (tabs) => {
       const { host, person, backup } = await openRoom(tabs);
-      for (const { tab } of [host, person]) tab.reload();
+      for (const { tab } of [host, person]) tab.crash();
       const first = await restore(tabs, backup);
       const second = await restore(tabs, backup, tabs.openTab(first.tab.browser));
       await tabs.sleep(2000);
       expect(forksOf(first, second)).toEqual([true, true]);
 
-      first.tab.reload();
+      first.tab.crash();
       const { invitation } = tabs;
       tabs.invitation = host.cluster.invitation;
       await openWith(tabs, APP, host.tab);
