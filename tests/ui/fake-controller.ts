@@ -16,7 +16,7 @@ import type { PageController } from '../../src/lab/model/page-controller.ts';
 import type { Entered, ShownCode } from '../../src/lab/model/pairing.ts';
 import { formatEvent } from '../../src/trace/events/event.ts';
 import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
-import { courseOf } from '../../src/lab/model/course.ts';
+import { courseOf } from '../../src/lab/model/run-chart.ts';
 import { checkOperations } from '../../src/check/linearizability.ts';
 import type {
   LessonAct,

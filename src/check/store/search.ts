@@ -4,7 +4,7 @@ import type { HistoryOperation } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from '../search/orders.ts';
 import type { SearchLimits, SearchResult } from '../search/search.ts';
 import { SearchTimeline } from '../search/timeline.ts';
-import { Successors, type SuccessorState } from './successors.ts';
+import { Successors, type SuccessorState } from './next-steps.ts';
 import { StoreNames } from './names.ts';
 import { States, type Known } from './states.ts';
 import { RevisionOrder } from './revision-order.ts';

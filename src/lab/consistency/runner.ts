@@ -2,7 +2,7 @@ import type { TestObstacle, TestReport } from '../model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { createRandom } from '../../core/common/random.ts';
-import type { Course } from '../model/course.ts';
+import type { Course } from '../model/run-chart.ts';
 import { describeObstacles } from './obstacles.ts';
 import type { OpenWrite } from '../model/open-write.ts';
 import {

@@ -1,6 +1,6 @@
 import type { FaultRule, LinkCounters, Status, TestObstacle } from '../model/api.ts';
 import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
-import { courseOf, type Course, type FaultPeriod, type TimedRequest } from '../model/course.ts';
+import { courseOf, type Course, type FaultPeriod, type TimedRequest } from '../model/run-chart.ts';
 import type { Method } from '../model/endpoint.ts';
 import { ObstacleFinder } from './obstacles.ts';
 import { RULE_PREFIX } from './common/catalog.ts';

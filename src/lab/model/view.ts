@@ -10,7 +10,7 @@ import type {
 } from './api.ts';
 import { whyNotStartAnew } from '../../cluster/lab.ts';
 import type { CheckResult } from '../../check/linearizability.ts';
-import type { Course } from './course.ts';
+import type { Course } from './run-chart.ts';
 import type { OpenWrite } from './open-write.ts';
 import type { TraceVerdict } from '../../check/traces/trace-invariants.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';

@@ -1,4 +1,4 @@
-import type { SliceState } from '../../model/course.ts';
+import type { SliceState } from '../../model/run-chart.ts';
 
 /** Lengths are in pixels. */
 export interface WantedLabel {

@@ -2,7 +2,7 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { Resized } from '../../common/resized.ts';
-import { SLICES, type Course, type CourseLane, type FaultPeriod } from '../../model/course.ts';
+import { SLICES, type Course, type CourseLane, type FaultPeriod } from '../../model/run-chart.ts';
 import * as text from '../texts/run-picture.ts';
 import { marksOf, placeLabels, type PlacedLabel } from './run-layout.ts';
 import { faultName } from './words.ts';

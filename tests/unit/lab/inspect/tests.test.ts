@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { courseOf, SLICES } from '../../../../src/lab/model/course.ts';
+import { courseOf, SLICES } from '../../../../src/lab/model/run-chart.ts';
 import { healingOf, nextStepOf } from '../../../../src/lab/inspect/tests/healing.ts';
 import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-layout.ts';
 import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/scripts.ts';
