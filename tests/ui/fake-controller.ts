@@ -16,7 +16,7 @@ import type { PageController } from '../../src/lab/model/page-controller.ts';
 import type { Entered, ShownCode } from '../../src/lab/model/pairing.ts';
 import { formatEvent } from '../../src/trace/events/event.ts';
 import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
-import { courseOf } from '../../src/lab/model/run-chart.ts';
+import { runChartOf } from '../../src/lab/model/run-chart.ts';
 import { checkOperations } from '../../src/check/linearizability.ts';
 import type {
   LessonAct,
@@ -360,7 +360,7 @@ export function testView(change: Partial<TestView> = {}): TestView {
     obstacles: [],
     report: null,
     earlier: [],
-    course: null,
+    chart: null,
     check: null,
     historyBegin: performance.timeOrigin,
     openWrites: [],
@@ -380,12 +380,12 @@ export function failedTest(): TestView {
     { member: 'A', fromMs: 1, toMs: 2, isAnswered: true },
     { member: 'B', fromMs: 3, toMs: 4, isAnswered: true },
   ];
-  const course = courseOf(
+  const chart = runChartOf(
     requests,
     [{ kind: 'isolate', member: 'B', isOfTest: true, fromMs: 1, toMs: 3 }],
     4,
   );
-  return testView({ check, course, report: testReport({ passed: false, error, verdict, faults }) });
+  return testView({ check, chart, report: testReport({ passed: false, error, verdict, faults }) });
 }
 
 /** One in which a write to k got no response. It began at this moment of `performance.now()`. */

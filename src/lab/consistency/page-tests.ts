@@ -86,9 +86,9 @@ export class Tests {
     this.#running = running;
     this.deps.onRunning();
     try {
-      const { report, history, historyBegin, openWrites, check, course } = await running;
+      const { report, history, historyBegin, openWrites, check, chart } = await running;
       this.#history = history;
-      this.#change({ report, check, course, historyBegin: pageTimeOf(historyBegin), openWrites });
+      this.#change({ report, check, chart, historyBegin: pageTimeOf(historyBegin), openWrites });
       return report;
     } catch (error) {
       const steps = [...(this.view?.steps ?? [])];
@@ -180,7 +180,7 @@ function startOf(name: string, options: TestOptions): TestView {
     ...options,
     obstacles: [],
     earlier: [],
-    course: null,
+    chart: null,
     steps: [],
     progress: { fraction: 0, text: 'starting' },
     isCancelling: false,

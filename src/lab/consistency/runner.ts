@@ -2,7 +2,7 @@ import type { TestObstacle, TestReport } from '../model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { createRandom } from '../../core/common/random.ts';
-import type { Course } from '../model/run-chart.ts';
+import type { RunChart } from '../model/run-chart.ts';
 import { describeObstacles } from './obstacles.ts';
 import type { OpenWrite } from '../model/open-write.ts';
 import {
@@ -28,7 +28,7 @@ export interface TestResult {
   readonly openWrites: readonly OpenWrite[];
   /** Null: there was nothing to judge. */
   readonly check: CheckResult | null;
-  readonly course: Course | null;
+  readonly chart: RunChart | null;
 }
 
 export interface RunnerDeps extends Omit<TestRunDeps, 'random' | 'onFault' | 'onRepaired'> {
@@ -70,7 +70,7 @@ export async function runTest(
   // A test that throws may leave clients running.
   ending.abort();
   const unwatched = await watching;
-  const { obstacles, course } = port;
+  const { obstacles, chart } = port;
   const uncleaned = await failureOf(() => run.cleanUp());
   // The answers of two clusters make no history.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
@@ -97,7 +97,7 @@ export async function runTest(
     ...(obstacles.length > 0 && { obstacles }),
   };
   const { history, openWrites } = run;
-  return { report, history, historyBegin: performance.timeOrigin, openWrites, check, course };
+  return { report, history, historyBegin: performance.timeOrigin, openWrites, check, chart };
 }
 
 /** Ends the run when it is cancelled or blocked. Looks a last time after its end, to find the cause of a sudden error. */

@@ -1,6 +1,6 @@
 import type { FaultRule, LinkCounters, Status, TestObstacle } from '../model/api.ts';
 import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
-import { courseOf, type Course, type FaultPeriod, type TimedRequest } from '../model/run-chart.ts';
+import { runChartOf, type RunChart, type FaultPeriod, type TimedRequest } from '../model/run-chart.ts';
 import type { Method } from '../model/endpoint.ts';
 import { ObstacleFinder } from './obstacles.ts';
 import { RULE_PREFIX } from './common/catalog.ts';
@@ -116,9 +116,9 @@ export class WatchedPort implements ClusterPort {
     return met;
   }
 
-  get course(): Course | null {
+  get chart(): RunChart | null {
     const faults = [...this.#faults, ...this.#obstacles].sort((one, other) => one.fromMs - other.fromMs);
-    return courseOf(this.#requests, faults, performance.now());
+    return runChartOf(this.#requests, faults, performance.now());
   }
 }
 

@@ -1,6 +1,6 @@
 /** A run over time, for its picture. Times are milliseconds by the clock of its history. */
-export interface Course extends Period {
-  readonly lanes: readonly CourseLane[];
+export interface RunChart extends Period {
+  readonly lanes: readonly ChartLane[];
   readonly faults: readonly FaultPeriod[];
 }
 
@@ -13,7 +13,7 @@ export interface Period {
 export type SliceState = 'idle' | 'waiting' | 'answered';
 
 /** The requests to one member, in slices of equal length. */
-export interface CourseLane {
+export interface ChartLane {
   readonly member: string;
   readonly slices: readonly SliceState[];
 }
@@ -34,12 +34,12 @@ export interface TimedRequest extends Period {
 /** The picture has the same size for a run of any length. */
 export const SLICES = 72;
 
-/** The course lasts from the first request until `toMs`. Null: there was no request. */
-export function courseOf(
+/** The chart lasts from the first request until `toMs`. Null: there was no request. */
+export function runChartOf(
   requests: readonly TimedRequest[],
   faults: readonly FaultPeriod[],
   toMs: number,
-): Course | null {
+): RunChart | null {
   if (requests.length === 0) return null;
   const fromMs = requests.reduce((first, request) => Math.min(first, request.fromMs), toMs - 1);
   const sliceAt = (ms: number): number =>

@@ -10,7 +10,7 @@ import type {
 } from './api.ts';
 import { whyNotStartAnew } from '../../cluster/lab.ts';
 import type { CheckResult } from '../../check/linearizability.ts';
-import type { Course } from './run-chart.ts';
+import type { RunChart } from './run-chart.ts';
 import type { OpenWrite } from './open-write.ts';
 import type { TraceVerdict } from '../../check/traces/trace-invariants.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
@@ -104,7 +104,7 @@ export interface TestView {
   report: TestReport | null;
   /** The reports of the runs before this one: the last for each test and algorithm. */
   earlier: readonly TestReport[];
-  course: Course | null;
+  chart: RunChart | null;
   /** The checker's findings, for the picture. */
   check: CheckResult | null;
   /** When the clock of the test's history was at zero, by the page's clock. */

@@ -2,7 +2,7 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { Resized } from '../../common/resized.ts';
-import { SLICES, type Course, type CourseLane, type FaultPeriod } from '../../model/run-chart.ts';
+import { SLICES, type RunChart, type ChartLane, type FaultPeriod } from '../../model/run-chart.ts';
 import * as text from '../texts/run-picture.ts';
 import { marksOf, placeLabels, type PlacedLabel } from './run-layout.ts';
 import { faultName } from './words.ts';
@@ -22,7 +22,7 @@ export class MomentEvent extends CustomEvent<number> {
 /** Draws a run: a lane of requests for each member, in front of a band for each fault. */
 @customElement('tabraft-run-picture')
 export class RunPicture extends LitElement {
-  @property({ attribute: false }) course: Course | null = null;
+  @property({ attribute: false }) chart: RunChart | null = null;
   @property({ attribute: false }) momentMs: number | null = null;
   @state() private width = 0;
 
@@ -135,20 +135,20 @@ export class RunPicture extends LitElement {
   ];
 
   override render(): unknown {
-    const { course } = this;
-    if (course === null) return nothing;
-    const names = course.faults.map(nameOf);
+    const { chart } = this;
+    if (chart === null) return nothing;
+    const names = chart.faults.map(nameOf);
     // If the names have no room, the bands get numbers, and a list explains them.
-    const isNumbered = this.#place(course, names).includes(null);
+    const isNumbered = this.#place(chart, names).includes(null);
     return html`
-      ${this.#renderLabels(course, isNumbered ? names.map((_, at) => String(at + 1)) : names)}
+      ${this.#renderLabels(chart, isNumbered ? names.map((_, at) => String(at + 1)) : names)}
       <div class="lanes">
-        ${course.faults.map((fault) => band(course, fault))} ${course.lanes.map(lane)}
-        ${this.#renderSlider(course)}
+        ${chart.faults.map((fault) => band(chart, fault))} ${chart.lanes.map(lane)}
+        ${this.#renderSlider(chart)}
       </div>
       <p class="axis" aria-hidden="true">
         <span>${text.seconds(0)}</span><span>${text.legend}</span>
-        <span>${text.seconds(course.toMs - course.fromMs)}</span>
+        <span>${text.seconds(chart.toMs - chart.fromMs)}</span>
       </p>
       <ol class=${isNumbered ? '' : 'hidden-text'} aria-label=${text.faultList} ?hidden=${names.length === 0}>
         ${names.map((name) => html`<li>${name}</li>`)}
@@ -156,23 +156,23 @@ export class RunPicture extends LitElement {
     `;
   }
 
-  #place(course: Course, labels: readonly string[]): (PlacedLabel | null)[] {
-    const wanted = course.faults.map(({ fromMs }, at) => ({
-      left: this.width * fractionOf(course, fromMs),
+  #place(chart: RunChart, labels: readonly string[]): (PlacedLabel | null)[] {
+    const wanted = chart.faults.map(({ fromMs }, at) => ({
+      left: this.width * fractionOf(chart, fromMs),
       width: CHARACTER_PX * (labels[at]?.length ?? 0) + 2,
     }));
     return placeLabels(wanted, this.width);
   }
 
-  #renderLabels(course: Course, labels: readonly string[]): unknown {
-    const places = this.#place(course, labels);
+  #renderLabels(chart: RunChart, labels: readonly string[]): unknown {
+    const places = this.#place(chart, labels);
     const rows = 1 + Math.max(-1, ...places.map((place) => place?.row ?? -1));
     return html`<div class="names" aria-hidden="true" style="height: ${rows * ROW_PX}px">
       ${places.map((place, at) =>
         place === null
           ? nothing
           : html`<span
-              class=${course.faults[at]?.isOfTest === true ? '' : 'foreign'}
+              class=${chart.faults[at]?.isOfTest === true ? '' : 'foreign'}
               ?data-moved=${place.left === this.width - place.width}
               style="left: ${place.left}px; width: ${place.width}px; bottom: ${place.row * ROW_PX}px"
               >${labels[at]}</span
@@ -181,17 +181,17 @@ export class RunPicture extends LitElement {
     </div>`;
   }
 
-  #renderSlider(course: Course): unknown {
-    const atMs = this.momentMs ?? course.fromMs;
-    const fraction = fractionOf(course, atMs);
+  #renderSlider(chart: RunChart): unknown {
+    const atMs = this.momentMs ?? chart.fromMs;
+    const fraction = fractionOf(chart, atMs);
     const slice = Math.floor(SLICES * fraction);
-    const faults = course.faults.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).map(nameOf);
-    const answering = course.lanes
+    const faults = chart.faults.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).map(nameOf);
+    const answering = chart.lanes
       .filter(({ slices }) => slices[slice] === 'answered')
       .map(({ member }) => member);
     const choose = ({ target }: Event): void => {
       const middle = ((target as HTMLInputElement).valueAsNumber + 0.5) / SLICES;
-      this.dispatchEvent(new MomentEvent(course.fromMs + middle * (course.toMs - course.fromMs)));
+      this.dispatchEvent(new MomentEvent(chart.fromMs + middle * (chart.toMs - chart.fromMs)));
     };
     return html`<div class="cursor" ?hidden=${this.momentMs === null} style="left: ${100 * fraction}%"></div>
       <input
@@ -199,14 +199,14 @@ export class RunPicture extends LitElement {
         max=${SLICES - 1}
         .value=${String(slice)}
         aria-label=${text.moment}
-        aria-valuetext=${text.atMoment(text.seconds(atMs - course.fromMs), faults, answering)}
+        aria-valuetext=${text.atMoment(text.seconds(atMs - chart.fromMs), faults, answering)}
         @change=${choose}
         @click=${choose}
       />`;
   }
 }
 
-function fractionOf({ fromMs, toMs }: Course, atMs: number): number {
+function fractionOf({ fromMs, toMs }: RunChart, atMs: number): number {
   return (atMs - fromMs) / (toMs - fromMs);
 }
 
@@ -214,13 +214,13 @@ function nameOf(fault: FaultPeriod): string {
   return fault.isOfTest ? faultName(fault) : text.notOfTest(faultName(fault));
 }
 
-function band(course: Course, { fromMs, toMs, isOfTest }: FaultPeriod): unknown {
-  const left = 100 * fractionOf(course, fromMs);
-  const right = 100 - 100 * fractionOf(course, toMs);
+function band(chart: RunChart, { fromMs, toMs, isOfTest }: FaultPeriod): unknown {
+  const left = 100 * fractionOf(chart, fromMs);
+  const right = 100 - 100 * fractionOf(chart, toMs);
   return html`<div class="band ${isOfTest ? '' : 'foreign'}" style="left: ${left}%; right: ${right}%"></div>`;
 }
 
-function lane({ member, slices }: CourseLane): unknown {
+function lane({ member, slices }: ChartLane): unknown {
   const percent = (length: number): number => (100 * length) / SLICES;
   return html`<div class="lane" aria-hidden="true">
     <span>${text.lane(member)}</span>

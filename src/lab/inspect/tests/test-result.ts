@@ -67,8 +67,8 @@ export class TestResultCard extends LitElement {
     const figures = test.report?.figures ?? [];
     return html`
       <tabraft-run-picture
-        ?hidden=${test.course === null}
-        .course=${test.course}
+        ?hidden=${test.chart === null}
+        .chart=${test.chart}
         .momentMs=${this.momentMs}
         @moment=${this.#onMoment}
       ></tabraft-run-picture>
@@ -77,9 +77,9 @@ export class TestResultCard extends LitElement {
     `;
   }
 
-  #renderHistory({ check, course, historyBegin, algorithm }: TestView): unknown {
+  #renderHistory({ check, chart, historyBegin, algorithm }: TestView): unknown {
     return html`<div class="row">
-        <p class="small soft" ?hidden=${course === null}>${picture.hint}</p>
+        <p class="small soft" ?hidden=${chart === null}>${picture.hint}</p>
         <button
           class="text-button"
           aria-expanded=${this.showsHistory}

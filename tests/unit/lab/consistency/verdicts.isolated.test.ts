@@ -137,17 +137,17 @@ it.each<TestName>(['fault-tolerant-linearizability', 'eventual-consistency'])(
 it('the picture ends a fault of the nemesis when the user heals it', async () => {
   const cluster = new UsedCluster();
   setTimeout(() => cluster.fake.rules.clear(), 300);
-  const { report, course } = await cluster.run('nemesis');
+  const { report, chart } = await cluster.run('nemesis');
   expect(endOf(report)).toBe('passed');
-  expect(course?.faults.map(({ fromMs, toMs }) => toMs - fromMs)[0]).toBe(400);
+  expect(chart?.faults.map(({ fromMs, toMs }) => toMs - fromMs)[0]).toBe(400);
 });
 
 it('the nemesis takes none of its own faults for an obstacle, and draws each', async () => {
-  const { report, course } = await new UsedCluster().run('nemesis', ['pause', 'crash', 'isolate']);
+  const { report, chart } = await new UsedCluster().run('nemesis', ['pause', 'crash', 'isolate']);
   expect([endOf(report), report.obstacles]).toEqual(['passed', undefined]);
-  expect(course?.faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'isolate', 'pause']);
-  expect(course?.faults.every(({ isOfTest }) => isOfTest)).toBe(true);
-  expect(course?.lanes.map(({ member }) => member)).toEqual(MEMBERS);
+  expect(chart?.faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'isolate', 'pause']);
+  expect(chart?.faults.every(({ isOfTest }) => isOfTest)).toBe(true);
+  expect(chart?.lanes.map(({ member }) => member)).toEqual(MEMBERS);
 });
 
 it('a wrong answer fails a test that a fault of the user has stopped', async () => {
@@ -179,9 +179,9 @@ it('a test does not judge the answers of two clusters', async () => {
 it('a test says that it needs more tabs', async () => {
   const cluster = new UsedCluster();
   cluster.states.delete('C');
-  const { report, course } = await cluster.run('nemesis');
+  const { report, chart } = await cluster.run('nemesis');
   expect(report.error).toContain('too few tabs were open');
-  expect([report.durationMs, course]).toEqual([10_000, null]);
+  expect([report.durationMs, chart]).toEqual([10_000, null]);
 });
 
 it('a run has one count, which is that of its history', async () => {
@@ -194,8 +194,8 @@ it('the picture shows a closed tab from the moment when it was last heard', asyn
   const cluster = new UsedCluster();
   const startMs = performance.now();
   setTimeout(() => cluster.states.set('C', 'gone'), 500);
-  const { course } = await cluster.run('nemesis');
-  expect(course?.faults.find(({ kind }) => kind === 'closed')?.fromMs).toBe(startMs + 400);
+  const { chart } = await cluster.run('nemesis');
+  expect(chart?.faults.find(({ kind }) => kind === 'closed')?.fromMs).toBe(startMs + 400);
 });
 
 it('a test in an observer’s tab names the user’s fault', async () => {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { courseOf, SLICES } from '../../../../src/lab/model/run-chart.ts';
+import { runChartOf, SLICES } from '../../../../src/lab/model/run-chart.ts';
 import { healingOf, nextStepOf } from '../../../../src/lab/inspect/tests/healing.ts';
 import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-layout.ts';
 import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/scripts.ts';
@@ -34,7 +34,7 @@ it('a lane shows a wait as one mark, and an answer only where one came', () => {
     { member: 'A', fromMs: 0, toMs: 5, isAnswered: true },
     { member: 'A', fromMs: 10, toMs: 20, isAnswered: false },
   ];
-  expect(marksOf(courseOf(requests, [], SLICES)?.lanes[0]?.slices ?? [])).toEqual([
+  expect(marksOf(runChartOf(requests, [], SLICES)?.lanes[0]?.slices ?? [])).toEqual([
     { state: 'waiting', from: 0, to: 5 },
     { state: 'answered', from: 5, to: 6 },
     { state: 'waiting', from: 10, to: 21 },
