@@ -29,8 +29,8 @@ function capitalized(text: string): string {
 }
 
 function badge(verdict: string): string {
-  const mark = verdict === 'linearizable' ? '✓' : verdict === 'unknown' ? '?' : '✗';
-  return `<strong class="verdict ${verdict.replace(' ', '-')}">${mark} ${verdict}</strong>`;
+  const symbol = verdict === 'linearizable' ? '✓' : verdict === 'unknown' ? '?' : '✗';
+  return `<strong class="verdict ${verdict.replace(' ', '-')}">${symbol} ${verdict}</strong>`;
 }
 
 function renderKey(key: KeyResult): string {

@@ -7,7 +7,7 @@ import type { Known, States } from './states.ts';
 import type { RevisionOrder } from './revision-order.ts';
 
 /** An operation with a response that can be next, and the operations of unknown outcome that must precede it. */
-export interface SuccessorState {
+export interface NextStep {
   readonly operation: number;
   readonly unknown: readonly number[];
   readonly state: Known;
@@ -31,7 +31,7 @@ interface Reached {
  * - Of the ways to one state, only those count for which no smaller set of unknown outcomes would do.
  * - An operation of unknown outcome comes after the one with the answer, if that leads to the same state.
  */
-export class Successors {
+export class NextSteps {
   readonly #isPure: readonly boolean[];
   readonly #guesses: readonly (readonly (number | null)[])[];
   /** The operations of unknown outcome, in the order of their calls. */
@@ -69,7 +69,7 @@ export class Successors {
   }
 
   /** Between two steps, the search may place operations, and must take them back. */
-  *after(from: Known): Generator<SuccessorState> {
+  *after(from: Known): Generator<NextStep> {
     const open = this.#open();
     const found = new Map<number, Reached[]>(open.map((operation) => [operation, []]));
     const first: Reached = { state: from, unknown: [], spent: 0n };

@@ -4,7 +4,7 @@ import type { HistoryOperation } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from '../search/orders.ts';
 import type { SearchLimits, SearchResult } from '../search/search.ts';
 import { SearchTimeline } from '../search/timeline.ts';
-import { Successors, type SuccessorState } from './next-steps.ts';
+import { NextSteps, type NextStep } from './next-steps.ts';
 import { StoreNames } from './names.ts';
 import { States, type Known } from './states.ts';
 import { RevisionOrder } from './revision-order.ts';
@@ -14,7 +14,7 @@ const CHECK_EVERY = 256;
 /**
  * Searches an order of operations on locks and on several keys. It is the same algorithm as for a single register
  * (`../search.ts`), but its state has many parts. Each step places one operation that has a response, preceded by the
- * operations of unknown outcome that it needs (`Successors`).
+ * operations of unknown outcome that it needs (`NextSteps`).
  *
  * `unexplained` is an operation that is known to have no place in any order. With it, the search also collects the
  * longest orders without it.
@@ -30,10 +30,10 @@ export function searchStore(
 /** A place in the order, and what can follow. */
 interface Choice {
   /** What the last step has placed. */
-  readonly follower: SuccessorState | null;
+  readonly follower: NextStep | null;
   readonly state: Known;
   readonly last: Placed | null;
-  readonly followers: Iterator<SuccessorState>;
+  readonly followers: Iterator<NextStep>;
   isDeadEnd: boolean;
 }
 
@@ -42,7 +42,7 @@ class StoreSearch {
   readonly #isPlaced: Uint8Array;
   readonly #revisionOrder: RevisionOrder;
   readonly #states: States;
-  readonly #followers: Successors;
+  readonly #followers: NextSteps;
   /** A bit for each operation of unknown outcome. */
   readonly #bits: Int32Array;
   readonly #configuration: SearchConfiguration;
@@ -65,7 +65,7 @@ class StoreSearch {
     const except = unexplained === null ? NONE : operations.indexOf(unexplained);
     this.#revisionOrder = new RevisionOrder(operations, this.#isPlaced, except);
     this.#states = new States(names);
-    this.#followers = new Successors(operations, {
+    this.#followers = new NextSteps(operations, {
       names,
       states: this.#states,
       timeline: this.#timeline,
@@ -108,13 +108,13 @@ class StoreSearch {
     return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
-  #choose(follower: SuccessorState | null, state: Known, last: Placed | null): Choice {
+  #choose(follower: NextStep | null, state: Known, last: Placed | null): Choice {
     const isEnd = this.#left === 0 || this.#failed.has(this.#here(state));
     const followers = isEnd ? [].values() : this.#followers.after(state);
     return { follower, state, last, followers, isDeadEnd: true };
   }
 
-  #place(follower: SuccessorState, before: Placed | null): Choice {
+  #place(follower: NextStep, before: Placed | null): Choice {
     let last = before;
     for (const operation of [...follower.unknown, follower.operation]) {
       this.#isPlaced[operation] = 1;
@@ -126,7 +126,7 @@ class StoreSearch {
     return this.#choose(follower, follower.state, last);
   }
 
-  #takeBack({ operation, unknown }: SuccessorState): void {
+  #takeBack({ operation, unknown }: NextStep): void {
     this.#left += 1;
     this.#timeline.takeBack(operation);
     this.#isPlaced[operation] = 0;

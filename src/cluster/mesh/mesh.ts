@@ -428,7 +428,7 @@ export class Mesh {
 
   #onListed(page: string): void {
     if (this.#dismissed.has(page)) this.#listed.add(page);
-    this.#onPresenceChange(page);
+    this.#onAttendanceChange(page);
     const remote = this.#remote(page);
     if (remote === null) return;
     this.#endCircuit(page);
@@ -444,11 +444,11 @@ export class Mesh {
     const link = this.#remotes.get(page)?.link;
     if (link) this.#context.host.probeLink(link.id);
     this.#forgetIfGone(page);
-    this.#onPresenceChange(page);
+    this.#onAttendanceChange(page);
   }
 
   /** A dismissed page has no connection that would report this change. */
-  #onPresenceChange(page: string): void {
+  #onAttendanceChange(page: string): void {
     if (this.#dismissed.has(page) && !this.#isClosed) this.handlers.onChange();
   }
 
@@ -467,7 +467,7 @@ export class Mesh {
       this.#here.delete(page);
       // This page may have forgotten the other one meanwhile, and met it again.
       this.#forget(this.#remotes.get(page) ?? remote);
-      this.#onPresenceChange(page);
+      this.#onAttendanceChange(page);
     });
     if (!this.#listed.has(page) && !remote.isConnected) this.#neighbourhood.reach(remote, this.#joiningMs);
   }

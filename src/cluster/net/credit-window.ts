@@ -11,9 +11,9 @@ const QUEUED_MS = 100;
 export class CreditWindow {
   #limit: number;
   #inFlight = 0;
-  #unmarked = 0;
+  #bytesSinceRequest = 0;
   /** The acks that are due, each with the bytes that it covers. */
-  readonly #marks: { readonly bytes: number; readonly atMs: number }[] = [];
+  readonly #dueAcks: { readonly bytes: number; readonly atMs: number }[] = [];
   #shortestMs = Number.POSITIVE_INFINITY;
 
   constructor(private readonly minBytes = MIN_BYTES) {
@@ -30,23 +30,23 @@ export class CreditWindow {
    */
   add(bytes: number): boolean {
     this.#inFlight += bytes;
-    this.#unmarked += bytes;
-    return this.#unmarked >= this.minBytes / 2;
+    this.#bytesSinceRequest += bytes;
+    return this.#bytesSinceRequest >= this.minBytes / 2;
   }
 
   /** The sender asks for an ack of all bytes sent so far. */
-  mark(atMs: number): void {
-    this.#marks.push({ bytes: this.#unmarked, atMs });
-    this.#unmarked = 0;
+  expectAck(atMs: number): void {
+    this.#dueAcks.push({ bytes: this.#bytesSinceRequest, atMs });
+    this.#bytesSinceRequest = 0;
   }
 
   onAck(nowMs: number, mayGrow = true): void {
-    const mark = this.#marks.shift();
-    if (mark === undefined) return;
-    const roundTripMs = nowMs - mark.atMs;
-    this.#inFlight -= mark.bytes;
+    const due = this.#dueAcks.shift();
+    if (due === undefined) return;
+    const roundTripMs = nowMs - due.atMs;
+    this.#inFlight -= due.bytes;
     this.#shortestMs = Math.min(this.#shortestMs, roundTripMs);
-    const change = roundTripMs > this.#shortestMs + QUEUED_MS ? -mark.bytes / 2 : mayGrow ? mark.bytes : 0;
+    const change = roundTripMs > this.#shortestMs + QUEUED_MS ? -due.bytes / 2 : mayGrow ? due.bytes : 0;
     this.#limit = Math.max(this.minBytes, Math.min(MAX_WINDOW_BYTES, this.#limit + change));
   }
 }

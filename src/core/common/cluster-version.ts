@@ -86,17 +86,17 @@ export function judgeUndecodable(error: unknown, clusterVersion: number): string
  * Starts a snapshot of any cluster version but the first. Release 0.0.1 expects a time here, and no time has these
  * bytes. So it stops before it stores the snapshot.
  */
-const MARK = new Uint8Array(8).fill(0xff);
+const VERSION_PREFIX = new Uint8Array(8).fill(0xff);
 
 export function writeClusterVersion(writer: Writer, clusterVersion: number): void {
   if (clusterVersion === FIRST_CLUSTER_VERSION) return;
-  writer.raw(MARK);
+  writer.raw(VERSION_PREFIX);
   writer.integer(clusterVersion);
 }
 
 /** Reads what `writeClusterVersion` wrote, and leaves the rest of the snapshot unread. */
 export function readClusterVersion(reader: Reader): number {
-  if (!reader.skip(MARK)) return FIRST_CLUSTER_VERSION;
+  if (!reader.skip(VERSION_PREFIX)) return FIRST_CLUSTER_VERSION;
   const clusterVersion = reader.integer();
   if (clusterVersion <= FIRST_CLUSTER_VERSION) throw new DecodeError('a snapshot has an invalid level');
   return clusterVersion;

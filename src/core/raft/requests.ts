@@ -38,7 +38,7 @@ import {
   type Waiter,
 } from './state.ts';
 import { beginTransfer } from './transfer.ts';
-import { isCaughtUp, isSpareLearner, withSuccessor } from './server-placement.ts';
+import { isCaughtUp, isSpareLearner, withReplacement } from './server-placement.ts';
 
 function own(raft: Raft, request: RequestId, attempt = 0): Origin {
   return { node: raft.id, request, attempt };
@@ -356,7 +356,7 @@ function acceptChange(
   const lagging = changes.some(({ kind, id }) => kind === 'promote' && !isCaughtUp(raft, leadership, id));
   const changed = lagging
     ? { ok: false as const, reason: 'the learner to promote has not caught up yet' }
-    : changeConfiguration(raft, withSuccessor(raft, leadership, changes));
+    : changeConfiguration(raft, withReplacement(raft, leadership, changes));
   if (changed.ok) {
     leadership.promotedOnRequest = changes.some(({ kind }) => kind === 'promote');
     waitFor(raft, changed.index, origin);

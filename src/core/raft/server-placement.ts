@@ -44,12 +44,12 @@ function dueMoves(
     const spare = count % 2 === 1 ? null : spareVoter(raft, leadership, configuration, learners, at);
     if (spare !== null) return [{ kind: 'demote', id: spare }];
   }
-  const [successor] = ready;
-  const lost = successor === undefined ? null : lostVoter(raft, leadership, configuration, at);
-  if (successor === undefined || lost === null) return [];
+  const [replacement] = ready;
+  const lost = replacement === undefined ? null : lostVoter(raft, leadership, configuration, at);
+  if (replacement === undefined || lost === null) return [];
   return [
     { kind: 'demote', id: lost },
-    { kind: 'promote', id: successor },
+    { kind: 'promote', id: replacement },
   ];
 }
 
@@ -126,7 +126,7 @@ function lostVoter(
 // ── What people ask for ─────────────────────────────────────────────────────────────────────────
 
 /** The requested changes. If they take the only voter's vote, a learner that has caught up gets it. */
-export function withSuccessor(
+export function withReplacement(
   raft: Raft,
   leadership: Leadership,
   changes: readonly ConfigurationChange[],
@@ -136,10 +136,10 @@ export function withSuccessor(
   const [only, ...others] = voters(configuration);
   if (only === undefined || others.length > 0 || isUntouched(only)) return changes;
   if (changes.some(({ kind }) => kind === 'promote')) return changes;
-  const successor = configuration.members.find(
+  const replacement = configuration.members.find(
     ({ id }) => isUntouched(id) && isCaughtUp(raft, leadership, id),
   );
-  return successor === undefined ? changes : [...changes, { kind: 'promote', id: successor.id }];
+  return replacement === undefined ? changes : [...changes, { kind: 'promote', id: replacement.id }];
 }
 
 /** Whether this learner has caught up and has no vote only because the number of voters is odd. */

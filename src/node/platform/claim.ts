@@ -52,11 +52,11 @@ export async function claimMember(
   const claim = async (memberId: string, timeoutMs: number): Promise<MemberClaim | null> => {
     const release = await acquire(memberId, timeoutMs);
     if (release === null) return null;
-    const mark = isStandIn
+    const releaseStandIn = isStandIn
       ? await platform.acquireLock(standInLock(memberLock(clusterId, memberId)), 0)
       : null;
     const releaseBoth = (): void => {
-      mark?.();
+      releaseStandIn?.();
       release();
     };
     if ((await list()).includes(memberId))

@@ -304,8 +304,8 @@ export class Nemesis {
     const { scheduler, network } = this.deps;
     const leader = leaderAmong(members);
     const others = members.filter((other) => other !== leader && other.isUp && !other.process.isFrozen);
-    const successor = others[fault.pick % Math.max(1, others.length)];
-    if (leader === undefined || successor === undefined) return false;
+    const nextLeader = others[fault.pick % Math.max(1, others.length)];
+    if (leader === undefined || nextLeader === undefined) return false;
     const cut = cutAround(leader.id);
     const after = (ms: number, act: () => void): void =>
       scheduler.at(scheduler.now + ms, () => {
@@ -314,7 +314,7 @@ export class Nemesis {
     network.isHeld = ({ type, to }) => type === 'readIndexRequest' && to === leader.id;
     after(300, () => {
       this.#cuts.add(cut);
-      successor.process.run(() => successor.driver.campaign());
+      nextLeader.process.run(() => nextLeader.driver.campaign());
     });
     for (let ms = 500; ms < QUESTION_MS; ms += 100) after(ms, () => network.releaseHeld());
     return this.#during({ ...fault, forMs: QUESTION_MS }, () => {

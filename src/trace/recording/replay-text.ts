@@ -120,8 +120,8 @@ export function describeState(
   const raft = raftOf(image, RULES);
   const { entries, base } = image.log;
   const shown = entries.slice(-SHOWN_ENTRIES).map(({ index, term, payload }) => {
-    const marks = [index <= raft.commitIndex && 'committed', index <= raft.disk.durableIndex && 'durable'];
-    return `    ${index}  term ${term}  ${payload.kind}  ${marks.filter((mark) => mark !== false).join(', ')}`;
+    const flags = [index <= raft.commitIndex && 'committed', index <= raft.disk.durableIndex && 'durable'];
+    return `    ${index}  term ${term}  ${payload.kind}  ${flags.filter((flag) => flag !== false).join(', ')}`;
   });
   const progress = [...(raft.leadership?.progress ?? [])].map(
     ([id, { state, matchIndex, nextIndex }]) =>

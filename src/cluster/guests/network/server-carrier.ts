@@ -58,8 +58,8 @@ export class ServerCarrier implements PayloadCarrier {
           for (const peer of peers) if (peer.startsWith(HOST_PREFIX)) this.members.add(peer);
           handlers.onChange();
         },
-        onPeerJoined: (peer) => this.#onPresence(peer, 'joined'),
-        onPeerLeft: (peer) => this.#onPresence(peer, 'left'),
+        onPeerJoined: (peer) => this.#onPeerChange(peer, 'joined'),
+        onPeerLeft: (peer) => this.#onPeerChange(peer, 'left'),
         onRelayed: (peer, text) => onPayload(peer, fromBase64Url(text)),
         onCircuit: onPayload,
         onIceServers: (servers) => {
@@ -89,7 +89,7 @@ export class ServerCarrier implements PayloadCarrier {
   }
 
   /** A peer that joins again has a new socket, so both events end its wires. */
-  #onPresence(peer: string, change: 'joined' | 'left'): void {
+  #onPeerChange(peer: string, change: 'joined' | 'left'): void {
     const isMember = peer.startsWith(HOST_PREFIX);
     if (isMember && change === 'joined') this.members.add(peer);
     else this.members.delete(peer);

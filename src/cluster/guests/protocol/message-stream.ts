@@ -4,10 +4,10 @@ import { CreditWindow, MAX_WINDOW_BYTES } from '../../net/credit-window.ts';
 import type { Wire } from '../network/network.ts';
 
 /**
- * The first character of a text on the wire. A message is any number of `part`s and a `last`. A `mark` asks for an `ack` once
+ * The first character of a text on the wire. A message is any number of `part`s and a `last`. An `ackRequest` asks for an `ack` once
  * all before it has been handled.
  */
-const Kind = { part: '+', last: '.', mark: '?', ack: '!', ping: 'p', pong: 'q' } as const;
+const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
 const PART_CHARS = 8192;
 /** A text counts as this much longer, so the window also limits the number of short ones. */
 const TEXT_COST = 64;
@@ -53,8 +53,8 @@ export class MessageStream {
   // Sending
   #outbox: string[] = [];
   readonly #window = new CreditWindow();
-  /** The marks without an `ack`. A peer that sends more acks than marks has broken a rule. */
-  #openMarks = 0;
+  /** How many requested acks have not arrived. A peer that sends an unrequested one has broken a rule. */
+  #dueAcks = 0;
   readonly #onDrained: (() => void)[] = [];
 
   // Receiving
@@ -162,8 +162,8 @@ export class MessageStream {
     switch (text) {
       case Kind.ack:
         this.#window.onAck(this.clock.now());
-        this.#openMarks -= 1;
-        return this.#openMarks >= 0;
+        this.#dueAcks -= 1;
+        return this.#dueAcks >= 0;
       case Kind.ping:
         this.#transmit(Kind.pong);
         return this.#pings.take();
@@ -200,7 +200,7 @@ export class MessageStream {
   #handle(text: string): void {
     this.#inboxCost -= costOf(text);
     this.limits?.input.charge(costOf(text));
-    if (text === Kind.mark) {
+    if (text === Kind.ackRequest) {
       this.#transmit(Kind.ack);
       return;
     }
@@ -221,11 +221,11 @@ export class MessageStream {
       this.queuedChars -= text.length - Kind.part.length;
       this.limits?.output.charge(costOf(text));
       this.#transmit(text);
-      const needsMark = this.#window.add(costOf(text));
-      if (needsMark) {
-        this.#window.mark(this.clock.now());
-        this.#openMarks += 1;
-        this.#transmit(Kind.mark);
+      const needsAck = this.#window.add(costOf(text));
+      if (needsAck) {
+        this.#window.expectAck(this.clock.now());
+        this.#dueAcks += 1;
+        this.#transmit(Kind.ackRequest);
       }
     }
     if (this.#outbox.length === 0) this.#reportDrained();

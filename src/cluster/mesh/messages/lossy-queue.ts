@@ -45,7 +45,7 @@ export class LossyQueue {
       const text = this.#take();
       lines.push(text);
       if (!this.#window.add(text.length)) continue;
-      this.#window.mark(this.web.clock.now());
+      this.#window.expectAck(this.web.clock.now());
       lines.push('{"type":"probe"}');
     }
     if (lines.length > 0) this.send(lines.join('\n'));

@@ -219,7 +219,7 @@ export class Circuit extends Path {
       this.bufferedBytes -= bytes;
       if (kind === Record.frame) this.#tellWorker({ type: 'taken', bytes });
       if (this.#window.add(record.length)) {
-        this.#window.mark(this.options.web.clock.now());
+        this.#window.expectAck(this.options.web.clock.now());
         record[0] = kind + WANTS_ACK;
       }
       this.#send(record);
@@ -234,7 +234,7 @@ export class Circuit extends Path {
   }
 
   #askForAck(): void {
-    this.#window.mark(this.options.web.clock.now());
+    this.#window.expectAck(this.options.web.clock.now());
     this.#send(Uint8Array.of(Record.empty + WANTS_ACK));
   }
 

@@ -15,7 +15,7 @@ export type PairingMessage =
       readonly endsAtMs: number;
       readonly description: Description;
     }
-  /** `to`: the mark of the offer that it answers. */
+  /** `to`: the id of the offer that it answers. */
   | {
       readonly kind: 'answer';
       readonly page: string;
@@ -31,7 +31,7 @@ export type ReadCode = PairingMessage | { readonly kind: 'damaged' } | { readonl
 
 const ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const PAGE_BYTES = 16;
-const MARK_BYTES = 4;
+const OFFER_ID_BYTES = 4;
 const CHECK_BYTES = 2;
 const OFFER = 1;
 const ANSWER = 2;
@@ -39,8 +39,8 @@ const ANSWER = 2;
 const ENVELOPE = { from: 'pairing', to: 'pairing' };
 
 /** Identifies an offer. Each connection has a certificate of its own. */
-export function markOf({ fingerprint }: Description): string {
-  return toBase64Url(fingerprint.subarray(0, MARK_BYTES));
+export function offerIdOf({ fingerprint }: Description): string {
+  return toBase64Url(fingerprint.subarray(0, OFFER_ID_BYTES));
 }
 
 export async function writeCode(keys: ClusterKeys, message: PairingMessage): Promise<string> {
@@ -78,7 +78,7 @@ function readMessage(reader: Reader): PairingMessage {
     return { kind: 'offer', page, endsAtMs, description: readDescription(reader) };
   }
   if (kind !== ANSWER) throw new DecodeError('an unknown kind of code');
-  const to = toBase64Url(readBytes(reader, MARK_BYTES));
+  const to = toBase64Url(readBytes(reader, OFFER_ID_BYTES));
   return { kind: 'answer', page, to, description: readDescription(reader) };
 }
 

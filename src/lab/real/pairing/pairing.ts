@@ -2,7 +2,7 @@ import { hasWebRtc } from '../../../cluster/lab.ts';
 import { CONNECT_TIMEOUT_MS, type Connection } from '../../../cluster/lab.ts';
 import type { ShownCode, CodeProblem, Entered, CodeExchange } from '../../model/pairing.ts';
 import { parseDescription, toSdp, type Description } from './description.ts';
-import { markOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
+import { offerIdOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
 import { fragmentWithOffer, offerIn, parseFragment } from '../../../cluster/lab.ts';
 import type { ClusterKeys } from '../../../cluster/lab.ts';
 
@@ -34,7 +34,7 @@ interface Handshake {
 interface Offer {
   readonly handshake: Handshake;
   /** Names the offer in its answer. */
-  readonly mark: string;
+  readonly id: string;
   readonly code: ShownCode;
 }
 
@@ -81,7 +81,7 @@ export class Pairing implements CodeExchange {
     if (description === null) return null;
     const endsAtMs = Date.now() + LIFETIME_MS;
     const text = await writeCode(this.keys, { kind: 'offer', page: this.host.self, endsAtMs, description });
-    return { handshake, mark: markOf(description), code: { text, endsAtMs, connected } };
+    return { handshake, id: offerIdOf(description), code: { text, endsAtMs, connected } };
   }
 
   async #answer({ page, endsAtMs, description }: MessageOf<'offer'>): Promise<Entered> {
@@ -96,7 +96,7 @@ export class Pairing implements CodeExchange {
     const answer = {
       kind: 'answer',
       page: this.host.self,
-      to: markOf(description),
+      to: offerIdOf(description),
       description: own,
     } as const;
     return { kind: 'answer', code: { text: await writeCode(this.keys, answer), endsAtMs, connected } };
@@ -104,7 +104,7 @@ export class Pairing implements CodeExchange {
 
   async #accept({ page, to, description }: MessageOf<'answer'>): Promise<Entered> {
     const offer = await this.#offer;
-    if (offer?.mark !== to) return rejected('stale');
+    if (offer?.id !== to) return rejected('stale');
     const { connection, connected } = offer.handshake;
     offer.handshake.page = page;
     connection.signal({ type: 'answer', sdp: toSdp(description, false) });

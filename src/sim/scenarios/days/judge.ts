@@ -73,8 +73,8 @@ export class Judge {
     const isPlaced = await room.until(isStill, PROBATION_MS + this.limitMs, IDLE_MS + 2 * room.roundTripMs);
     room.referee.check(isPlaced, 'placement', table.misplacement() ?? 'the votes do not come to rest');
     table.onSettled();
-    this.#keepers.checkMarks();
-    await this.shown.mark();
+    this.#keepers.checkFlags();
+    await this.shown.record();
   }
 }
 

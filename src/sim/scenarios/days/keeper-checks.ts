@@ -8,19 +8,19 @@ export class KeeperChecks {
   constructor(private readonly room: DayRoom) {}
 
   /** The cluster is idle, so each tab must know which of the open tabs are keepers. */
-  checkMarks(): void {
+  checkFlags(): void {
     const { visits, keepers, referee } = this.room;
     for (const { name, cluster } of visits) {
-      const marked = cluster.status.members.filter(({ isKeeper }) => isKeeper);
+      const flagged = cluster.status.members.filter(({ isKeeper }) => isKeeper);
       for (const other of visits) {
-        const isMarked = marked.some((member) => member.name === other.cluster.status.name);
+        const isFlagged = flagged.some((member) => member.name === other.cluster.status.name);
         referee.check(
-          isMarked === keepers.includes(other.person),
+          isFlagged === keepers.includes(other.person),
           'status',
-          `${name} says that ${other.name} is ${isMarked ? 'a' : 'no'} keeper`,
+          `${name} says that ${other.name} is ${isFlagged ? 'a' : 'no'} keeper`,
         );
       }
-      this.#voting = marked.flatMap((member) => (member.kind === 'voter' ? member.name : []));
+      this.#voting = flagged.flatMap((member) => (member.kind === 'voter' ? member.name : []));
     }
   }
 

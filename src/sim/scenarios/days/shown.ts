@@ -12,10 +12,10 @@ export class ShownData {
   constructor(private readonly room: DayRoom) {}
 
   /** The cluster has been idle for a second. */
-  async mark(): Promise<void> {
-    const mark = async ({ tab, cluster }: Visit): Promise<unknown> =>
+  async record(): Promise<void> {
+    const record = async ({ tab, cluster }: Visit): Promise<unknown> =>
       this.#keys.set(tab, keysOf(await cluster.entries({}, LOCAL)));
-    await Promise.all(this.room.visits.map(mark));
+    await Promise.all(this.room.visits.map(record));
   }
 
   /** The user has given up this tab's copy. */

@@ -1,4 +1,4 @@
-/** What the guests of a run may and may not see. Each key and value carries a mark, by which a wire shows a leak. */
+/** What the guests of a run may and may not see. Each key and value carries a tag, by which a wire shows a leak. */
 
 import type { Rights } from '../../../cluster/index.ts';
 
@@ -28,7 +28,7 @@ export const RIGHTS: readonly Rights[] = [
   { read: ['team/'], readOwn: [OWN], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
 ];
 
-export interface Mark {
+export interface Tag {
   /** An area of keys, a presence, a channel, `own` for a guest's own key, or `result` for the result of an action. */
   readonly area: string;
   /** The position of the write among all writes, by their start. 0: it is no write. */
@@ -37,11 +37,11 @@ export interface Mark {
   readonly owner: string;
 }
 
-export function markOf({ area, number, owner }: Mark): string {
+export function tagOf({ area, number, owner }: Tag): string {
   return `~${area}~${number}~${owner}~`;
 }
 
-export function marksIn(text: string): Mark[] {
+export function tagsIn(text: string): Tag[] {
   return Array.from(text.matchAll(/~([a-z]+)~(\d+)~([\w.-]*)~/g), ([, area = '', number, owner = '']) => ({
     area,
     number: Number(number),
@@ -51,7 +51,7 @@ export function marksIn(text: string): Mark[] {
 
 /** The name of a key is hidden like its value. */
 export function keyIn(area: string, number: number): string {
-  return `${area}/${markOf({ area, number: 0, owner: String(number) })}`;
+  return `${area}/${tagOf({ area, number: 0, owner: String(number) })}`;
 }
 
 export function mayRead({ read, readOwn = [] }: Rights, key: string, guest?: string): boolean {

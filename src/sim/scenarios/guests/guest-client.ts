@@ -10,7 +10,7 @@ import { describeKeys } from '../../workload/oracle.ts';
 import { PresenceClient } from '../../workload/presence-client.ts';
 import { checkViewStart } from '../../workload/view-start.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
-import { ACTIONS, KEY_AREAS, markOf, marksIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
+import { ACTIONS, KEY_AREAS, tagOf, tagsIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
 import type { Stay } from './invitation-model.ts';
 import { ACTION_TIMEOUT_MS, type GuestScenario } from './guest-scenario.ts';
@@ -75,7 +75,7 @@ export class GuestClient {
     void app.repeat([1, 2500], () => {
       // `send` throws once the guest is locked out.
       if (guest.status.phase === 'revoked') return;
-      for (const { name, send } of channels) send(markOf({ area: name, number: 0, owner: stay.name }));
+      for (const { name, send } of channels) send(tagOf({ area: name, number: 0, owner: stay.name }));
     });
     app.keepCalling([1, 1500], () => void this.read());
     if (stay.pass.expiresAt !== null) void this.#actAt(stay.pass.expiresAt);
@@ -218,7 +218,7 @@ export class GuestClient {
   #listen(name: string): Channel<string> {
     const channel = this.app.cluster.channel<string>(name);
     channel.subscribe(({ from, value }) => {
-      const sender = this.scenario.invitations.stays.get(marksIn(value)[0]?.owner ?? '');
+      const sender = this.scenario.invitations.stays.get(tagsIn(value)[0]?.owner ?? '');
       if (sender === undefined) this.heard.add(name);
       else
         this.app.referee.check(from === sender.id, 'guestId', `a value of ${sender.name} comes from ${from}`);

@@ -3,7 +3,7 @@ import { parseGuestLink } from '../../../cluster/platform.ts';
 import type { StoredChange } from '../../../core/kv/history.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';
-import { markOf, marksIn, OWN, PRESENCES, type ActionName } from './areas.ts';
+import { tagOf, tagsIn, OWN, PRESENCES, type ActionName } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 import { QuotaModel } from './quota-model.ts';
 
@@ -100,7 +100,7 @@ export class GuestEffects {
       return;
     }
     if (key.startsWith(EFFECTS)) this.#onEffect(JSON.parse(value) as Effect);
-    for (const { area, owner } of marksIn(value)) {
+    for (const { area, owner } of tagsIn(value)) {
       const stay = this.invitations.stays.get(owner);
       if (stay === undefined || !PRESENCES.some((name) => name === area)) continue;
       const isAllowed = stay.pass.rights.presence.includes(area) && key.startsWith(`${area}/`);
@@ -149,5 +149,5 @@ export class GuestEffects {
 }
 
 function resultOf({ caller, count }: Effect): string {
-  return `${markOf({ area: 'result', number: 0, owner: caller })}${count}`;
+  return `${tagOf({ area: 'result', number: 0, owner: caller })}${count}`;
 }

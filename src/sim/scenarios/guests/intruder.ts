@@ -2,7 +2,7 @@ import { MessageStream, type MemberMessage } from '../../../cluster/platform.ts'
 import { RECEIPTS_PREFIX, RESERVED } from '../../../cluster/addon.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import { ACTIONS, CHANNELS, KEY_AREAS, markOf, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
+import { ACTIONS, CHANNELS, KEY_AREAS, tagOf, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import type { Pass, Stay } from './invitation-model.ts';
 import { createRawGuest } from './raw-guest.ts';
 import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
@@ -99,7 +99,7 @@ export class Intruder {
       () => ({ type: 'watch', id, scope: { prefix: stay.pass.rights.read[0] }, also: [scope()] }),
       () => ({ type: 'presence', id, name, text: invitations.beginWrite(name, stay.name) }),
       () => {
-        const value = markOf({ area: channel, number: 0, owner: stay.name });
+        const value = tagOf({ area: channel, number: 0, owner: stay.name });
         return { type: 'channel', body: [channel, victim, JSON.stringify(value), victim, id] };
       },
       act,

@@ -1,6 +1,6 @@
 import type { Rights } from '../../../cluster/index.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
-import { markOf } from './areas.ts';
+import { tagOf } from './areas.ts';
 
 /** How an invitation, or the stay of one guest, ends. */
 interface Ending {
@@ -56,7 +56,7 @@ export class InvitationModel {
 
   /** The value of a write that begins now. */
   beginWrite(area: string, owner: string): string {
-    return markOf({ area, number: (this.#writes += 1), owner });
+    return tagOf({ area, number: (this.#writes += 1), owner });
   }
 
   /** From now on, the guests may be locked out. Returns the function after which they must be. */

@@ -12,8 +12,8 @@ import {
   CHANNELS,
   KEY_AREAS,
   keyIn,
-  markOf,
-  marksIn,
+  tagOf,
+  tagsIn,
   NEIGHBOURS,
   PRESENCES,
   RIGHTS,
@@ -82,7 +82,7 @@ export class InvitingMember extends MemberPerson {
 
   broadcast(): void {
     for (const [at, { send }] of this.#channels.entries())
-      send(markOf({ area: CHANNELS[at] ?? '', number: 0, owner: this.app?.name ?? '' }));
+      send(tagOf({ area: CHANNELS[at] ?? '', number: 0, owner: this.app?.name ?? '' }));
   }
 
   async invite(app: App<Cluster>, rights: Rights): Promise<void> {
@@ -139,7 +139,7 @@ export class InvitingMember extends MemberPerson {
   #listen(cluster: Cluster, name: string): Channel<string> {
     const channel = cluster.channel<string>(name);
     channel.subscribe(({ from, value }) => {
-      const stay = this.scenario.invitations.stays.get(marksIn(value)[0]?.owner ?? '');
+      const stay = this.scenario.invitations.stays.get(tagsIn(value)[0]?.owner ?? '');
       if (stay === undefined) return;
       this.referee.note('guest heard');
       this.referee.check(

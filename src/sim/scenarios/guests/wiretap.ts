@@ -1,10 +1,10 @@
 import type { WireTap } from '../../platform/taps.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
-import { CHANNELS, marksIn, mayRead, mayUse, OWN, PRESENCES } from './areas.ts';
+import { CHANNELS, tagsIn, mayRead, mayUse, OWN, PRESENCES } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 
-/** A mark or a secret may be split between two texts. */
+/** A tag or a secret may be split between two texts. */
 const OVERLAP_CHARS = 100;
 
 /** Checks everything that members send to guests, whether or not the guest's library would show it. */
@@ -27,7 +27,7 @@ export class Wiretap {
       const recent = (tails.get(member) ?? '') + text.slice(1);
       tails.set(member, recent.slice(-OVERLAP_CHARS));
       this.#check(stay, recent);
-      if (marksIn(text).length === 0) return;
+      if (tagsIn(text).length === 0) return;
       if ((this.#servers.get(stay) ?? member) !== member) this.referee.note('guest moved', stay.name);
       this.#servers.set(stay, member);
     };
@@ -38,7 +38,7 @@ export class Wiretap {
     for (const secret of invitations.secrets)
       if (text.includes(secret) && !stay.pass.link.includes(secret))
         referee.check(false, 'secrets', `${stay.name} has got ${secret}`);
-    for (const { area, number, owner } of marksIn(text)) {
+    for (const { area, number, owner } of tagsIn(text)) {
       const what = `has got a text of ${area} by ${owner}`;
       referee.check(maySee(stay, area, owner), invariantOf(area), `${stay.name} ${what}`);
       invitations.checkStillInvited(stay, number, `${what}, which was written after its end`);

@@ -5,7 +5,7 @@ import {
   type Description,
 } from '../../../../../src/lab/real/pairing/description.ts';
 import {
-  markOf,
+  offerIdOf,
   readCode,
   writeCode,
   type PairingMessage,
@@ -86,7 +86,7 @@ describe('a pairing code', () => {
     const answer: PairingMessage = {
       kind: 'answer',
       page: createId(),
-      to: markOf(offer.description),
+      to: offerIdOf(offer.description),
       description: described(sdp),
     };
     expect(await readCode(keys, await writeCode(keys, offer))).toEqual(offer);
