@@ -63,7 +63,7 @@ export class GuardedNode {
   }
 
   hear(link: string, { guard }: GuardedNode): void {
-    this.guard.onSummary(link, encodeSummary(guard.own.summaryFor(this.raft.id, guard.isOutdated)));
+    this.guard.onSummary(link, encodeSummary(guard.own.summaryFor(this.raft.id, guard.isAbandoned)));
   }
 
   meet(link: string, name: string, ...log: Parameters<typeof markedLog>): void {

@@ -22,17 +22,17 @@ export class CopyTransfer {
   }
 
   onMessage(page: string, message: MessageOf<'copy-request' | 'copy-part'>): void {
-    if (message.type === 'copy-request') void this.#offer(page, message);
+    if (message.type === 'copy-request') void this.#sendChunk(page, message);
     else this.#part = { page, message };
   }
 
   /** Null: the page has left. With `isLog`, only `data` counts. */
   async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
-    let part = await this.#request(page, 0, isLog);
+    let part = await this.#requestChunk(page, 0, isLog);
     if (part === null) return null;
     const { index, term, timeMs, bytes } = part;
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
-    for (let offset = 0; part !== null; part = await this.#request(page, offset)) {
+    for (let offset = 0; part !== null; part = await this.#requestChunk(page, offset)) {
       const chunk = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;
       if (chunk?.length !== Math.min(COPY_CHUNK_BYTES, bytes - offset))
         throw new Error('The tab with the newest data could not send it. Try again.');
@@ -43,20 +43,20 @@ export class CopyTransfer {
     return null;
   }
 
-  async #request(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
+  async #requestChunk(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
     const { mesh } = this.deps;
-    const take = (): MessageOf<'copy-part'> | null =>
+    const arrived = (): MessageOf<'copy-part'> | null =>
       this.#part?.page === page && this.#part.message.offset === offset ? this.#part.message : null;
     const hasLeft = (): boolean => !mesh.connectedPages().includes(page);
     this.#part = null;
     tell(mesh, page, { type: 'copy-request', offset, isLog });
-    await waitWhileRunning(this.deps.run, PART_MS, () => take() !== null || hasLeft());
+    await waitWhileRunning(this.deps.run, PART_MS, () => arrived() !== null || hasLeft());
     if (hasLeft()) return null;
-    return take() ?? Promise.reject(new Error(NO_RESPONSE));
+    return arrived() ?? Promise.reject(new Error(NO_RESPONSE));
   }
 
-  async #offer(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
-    if (offset === 0) this.#offered.set(page, await this.#take(isLog === true));
+  async #sendChunk(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
+    if (offset === 0) this.#offered.set(page, await this.#takeCopy(isLog === true));
     const state = this.#offered.get(page);
     const { index = 0, term = 0, timeMs = 0, data = new Uint8Array() } = state ?? {};
     const text = toBase64Url(data.subarray(offset, offset + COPY_CHUNK_BYTES));
@@ -64,7 +64,7 @@ export class CopyTransfer {
     if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered.delete(page);
   }
 
-  async #take(isLog: boolean): Promise<Partial<BootstrapState> | null> {
+  async #takeCopy(isLog: boolean): Promise<Partial<BootstrapState> | null> {
     if (!isLog) return this.deps.run.bootstrapState();
     const data = await this.deps.run.logCopy();
     return data && { data };

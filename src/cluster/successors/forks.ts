@@ -90,7 +90,7 @@ export class Forks {
     this.#sawFork = kind !== null;
   }
 
-  onTold(page: string, { otherSide, weight }: MessageOf<'lineage'>): void {
+  onLineageMessage(page: string, { otherSide, weight }: MessageOf<'lineage'>): void {
     this.#pages.set(page, { otherSide, weight });
   }
 

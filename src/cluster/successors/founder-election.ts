@@ -28,7 +28,7 @@ type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
  */
 export class FounderElection {
   /** When this tab last reached a majority, or else when it started. */
-  #majorityAt: number;
+  #majorityMissingSince: number;
   #stage: 'idle' | 'asking' | 'founding' = 'idle';
   /** Another tab may be founding the successor until this time. */
   #foundingElsewhereUntil = 0;
@@ -38,7 +38,7 @@ export class FounderElection {
     private readonly deps: SurvivorDeps,
     private readonly transfer: CopyTransfer,
   ) {
-    this.#majorityAt = this.#now;
+    this.#majorityMissingSince = this.#now;
   }
 
   get #now(): number {
@@ -50,14 +50,15 @@ export class FounderElection {
     return Math.max(0, ...(this.deps.run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
   }
 
-  #awaitFounder(): void {
+  #deferToOtherFounder(): void {
     this.#foundingElsewhereUntil = this.#now + FOUNDER_MS + FOUNDER_ROUND_TRIPS * this.#roundTripMs;
   }
 
   onChange(): void {
     const { status } = this.deps.run;
-    if (status !== null && whyNotStartAnew(status) !== null) this.#majorityAt = Number.POSITIVE_INFINITY;
-    else this.#majorityAt = Math.min(this.#majorityAt, this.#now);
+    if (status !== null && whyNotStartAnew(status) !== null)
+      this.#majorityMissingSince = Number.POSITIVE_INFINITY;
+    else this.#majorityMissingSince = Math.min(this.#majorityMissingSince, this.#now);
   }
 
   onMessage(page: string, message: MessageOf<'survey' | 'survivor'>): void {
@@ -75,15 +76,15 @@ export class FounderElection {
     const found = (): Successor | null => (mayJoin ? run.destination : null);
     const wait = (timeoutMs: number): Promise<void> =>
       this.#waitAsSurvivor(timeoutMs, () => found() !== null);
-    const isOpen = (): boolean =>
-      this.#now - this.#majorityAt < MISSING_MS ||
+    const shouldKeepWaiting = (): boolean =>
+      this.#now - this.#majorityMissingSince < MISSING_MS ||
       run.signaling.state === 'connecting' ||
       // A page that has never greeted may be between two attempts.
       mesh.peers().some(({ state, memberId }) => state === 'connecting' || memberId === null) ||
       run.awaitsPresence ||
       isSearching();
     const searchEndsAt = this.#now + SEARCH_MS;
-    while (found() === null && this.#now < searchEndsAt && isOpen()) await wait(SEARCH_POLL_MS);
+    while (found() === null && this.#now < searchEndsAt && shouldKeepWaiting()) await wait(SEARCH_POLL_MS);
     for (;;) {
       await wait(mayJoin ? this.#foundingElsewhereUntil - this.#now : 0);
       if (found() !== null) return found();
@@ -132,7 +133,7 @@ export class FounderElection {
     const responses = await this.#survey(this.deps.mesh.connectedPages());
     if (responses.some(([, { hasQuorum }]) => hasQuorum))
       throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
-    if (responses.some(([, { isAhead }]) => isAhead)) this.#awaitFounder();
+    if (responses.some(([, { isAhead }]) => isAhead)) this.#deferToOtherFounder();
     this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
   }
@@ -162,7 +163,7 @@ export class FounderElection {
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;
     const isAhead = this.#stage === 'founding' || (this.#stage === 'asking' && mesh.self < page);
-    if (!isAhead) this.#awaitFounder();
+    if (!isAhead) this.#deferToOtherFounder();
     await run.refresh();
     const hasQuorum = run.status?.hasQuorum ?? false;
     tell(mesh, page, { type: 'survivor', ...logEndOf(run.status), hasQuorum, isAhead });

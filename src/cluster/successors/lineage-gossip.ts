@@ -43,7 +43,7 @@ export class LineageGossip {
     else {
       run.lineage.mergeRecord(message.record);
       run.lineage.addPredecessors(message.predecessors.filter((each) => each.secret !== secret));
-      this.forks.onTold(page, message);
+      this.forks.onLineageMessage(page, message);
     }
   }
 

@@ -30,7 +30,7 @@ interface RoomVisitor {
 export class RoomVisit {
   #mesh: PageMesh | null = null;
   readonly #heard = new Set<string>();
-  #isListed = false;
+  #hasPageList = false;
   #isClosed = false;
 
   constructor(
@@ -43,7 +43,7 @@ export class RoomVisit {
 
   /** One of the room's pages is still being connected. `hasServer`: the server can be reached, so its list is awaited too. */
   isConnecting(hasServer: boolean): boolean {
-    if (this.#mesh === null || (hasServer && !this.#isListed)) return true;
+    if (this.#mesh === null || (hasServer && !this.#hasPageList)) return true;
     return this.#mesh.peers().some(({ state }) => state === 'connecting');
   }
 
@@ -79,7 +79,7 @@ export class RoomVisit {
       WITHOUT_NODE,
       {
         onChange: () => visitor.onChange?.(),
-        onSignaling: ({ state }) => (this.#isListed = state === 'connected'),
+        onSignaling: ({ state }) => (this.#hasPageList = state === 'connected'),
         onRejected: NOTHING,
         onConnected: greet,
         onGreeted: greet,

@@ -5,7 +5,7 @@ import type { KeyRange } from '../../core/kv/range.ts';
 import type { SessionPlace } from '../../core/session/client.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
-import type { TabPresence } from '../../runtime/departures/roster.ts';
+import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { ItemView } from './item-view.ts';
@@ -199,7 +199,7 @@ export interface VotingStatus {
    */
   readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
   /** The members that this browser stores. Null: not known yet. */
-  readonly siblings: Pick<TabPresence, 'stored' | 'closed'> | null;
+  readonly siblings: Pick<TabAnnouncement, 'stored' | 'closed'> | null;
   /** The members whose tabs are known to be closed. */
   readonly left: readonly string[];
   /** The members that a stand-in or a closing tab runs. Absent: there are none. */
@@ -208,7 +208,7 @@ export interface VotingStatus {
 
 /** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
 export type DepartureHint = { readonly member: string; readonly page: string } & (
-  | { readonly type: 'presence'; readonly presence: TabPresence }
+  | { readonly type: 'presence'; readonly presence: TabAnnouncement }
   | { readonly type: 'disconnected' }
   | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
 );

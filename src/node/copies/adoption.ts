@@ -35,7 +35,7 @@ export class Adoption {
     if (newMember !== null) await stored.ifClosed(newMember, () => stored.create(newMember, copy));
     await replace(self, guard.own);
     // A closed copy of the side that the user has left would bring the fork back.
-    if (guard.isChosen) await stored.eachParted(this.#history, guard.own.marks, replace);
+    if (guard.wasRejectedByUser) await stored.forEachParted(this.#history, guard.own.marks, replace);
   }
 
   /**
@@ -52,7 +52,7 @@ export class Adoption {
     const isLost = (id: MemberId): boolean => {
       const runs = this.#peers.filter(({ member }) => member === id);
       if (runs.length === 0) return members.includes(id) || electors.includes(shortId(id));
-      return runs.every(({ summary }) => summary.isOutdated || this.#isOtherSide(summary));
+      return runs.every(({ summary }) => summary.isAbandoned || this.#isOtherSide(summary));
     };
     return storedConfigurations(this.copy)
       .slice(-2)

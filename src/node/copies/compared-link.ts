@@ -14,7 +14,7 @@ export class ComparedLink {
   /** Each function delivers a message that has arrived before the first summary. */
   readonly early: (() => void)[] = [];
   #difference: { readonly of: readonly object[]; readonly value: MarkDifference } | null = null;
-  #told: CopySummary | null = null;
+  #lastSent: CopySummary | null = null;
 
   /** `send` returns false if the link has not taken the summary. */
   constructor(
@@ -23,7 +23,7 @@ export class ComparedLink {
     private readonly send: (summary: Uint8Array) => boolean,
   ) {}
 
-  get isWaiting(): boolean {
+  get awaitsSummary(): boolean {
     return this.summary === null && this.compares !== false;
   }
 
@@ -36,23 +36,23 @@ export class ComparedLink {
   }
 
   /** Sends a summary unless the other node has this one's marks. False: it still lacks them. */
-  tellMarks(isOutdated: boolean): boolean {
-    return this.#told?.marks === this.own.marks || this.#tell(isOutdated);
+  sendIfMarksChanged(isAbandoned: boolean): boolean {
+    return this.#lastSent?.marks === this.own.marks || this.#sendSummary(isAbandoned);
   }
 
   /** Sends a summary if anything in it has changed. */
-  tellAll(isOutdated: boolean): void {
-    const told = this.#told;
+  sendIfChanged(isAbandoned: boolean): void {
+    const lastSent = this.#lastSent;
     const fields = ['term', 'commitIndex', 'lastIndex', 'marks'] as const;
-    if (told?.isOutdated !== isOutdated || fields.some((name) => told[name] !== this.own[name]))
-      this.#tell(isOutdated);
+    if (lastSent?.isAbandoned !== isAbandoned || fields.some((name) => lastSent[name] !== this.own[name]))
+      this.#sendSummary(isAbandoned);
   }
 
-  #tell(isOutdated: boolean): boolean {
+  #sendSummary(isAbandoned: boolean): boolean {
     if (this.compares !== true) return true;
-    const summary = this.own.summaryFor(this.member, isOutdated);
+    const summary = this.own.summaryFor(this.member, isAbandoned);
     if (!this.send(encodeSummary(summary))) return false;
-    this.#told = summary;
+    this.#lastSent = summary;
     return true;
   }
 }

@@ -69,7 +69,7 @@ export interface CopySummary extends CopyHistory {
   /** The random number of the sender's run. */
   readonly run: number;
   /** The sender has given its copy up. */
-  readonly isOutdated: boolean;
+  readonly isAbandoned: boolean;
   /** The last term in which the receiver is known to have voted. */
   readonly votedTerm: number;
   /** The receiver is known to have stored the log up to here. */
@@ -96,7 +96,7 @@ export function judgeCopy(
   difference: MarkDifference,
   isSameMember: boolean,
 ): CopyVerdict {
-  if (other.isOutdated) return 'prevails';
+  if (other.isAbandoned) return 'prevails';
   if (haveParted(own, other, difference)) {
     if (hasOwnWrites(own, difference)) return hasOwnWrites(other, difference) ? 'forked' : 'prevails';
     // Without writes, the longer log prevails, so that lock tokens keep rising.

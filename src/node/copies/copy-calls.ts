@@ -16,11 +16,11 @@ export function createCopyCalls(
   stored: StoredCopies,
 ): CopyCalls {
   return {
-    logCopy: () => (guard.isOutdated ? null : encodeLogCopy(node.core)),
-    leaveFork: () => guard.giveUp('chosen'),
-    dropOtherSide: () => stored.eachParted(guard.own, guard.own.marks, (member) => stored.delete(member)),
+    logCopy: () => (guard.isAbandoned ? null : encodeLogCopy(node.core)),
+    leaveFork: () => guard.abandon('rejected'),
+    dropOtherSide: () => stored.forEachParted(guard.own, guard.own.marks, (member) => stored.delete(member)),
     adoptCopy: async (bytes, newMember) => {
-      assert(guard.isOutdated, 'only a copy that was given up is replaced');
+      assert(guard.isAbandoned, 'only a copy that was given up is replaced');
       const adoption = new Adoption(guard, stored, decodeLogCopy(bytes));
       await node.close();
       await adoption.replace(node.core.raft.id, newMember as MemberId | null);

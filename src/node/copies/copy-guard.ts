@@ -14,7 +14,7 @@ const REVIEW_MS = 250;
 const MAX_EARLY = 1000;
 
 /** Why a node gives its copy up: by a verdict, or because its user has chosen the other side of a fork. */
-type Reason = 'parted' | 'behind' | 'chosen';
+type AbandonReason = 'parted' | 'behind' | 'rejected';
 
 interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export class CopyGuard {
   /** Null: all links are shared, and this node keeps its copy. */
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
-  #reason: Reason | null = null;
+  #reason: AbandonReason | null = null;
   #lacksWrites = false;
   #cancelReview: (() => void) | null = null;
 
@@ -42,18 +42,18 @@ export class CopyGuard {
   }
 
   /** This node has given its copy up. It stays only until its page has fetched another one. */
-  get isOutdated(): boolean {
+  get isAbandoned(): boolean {
     return this.#reason !== null;
   }
 
-  get isChosen(): boolean {
-    return this.#reason === 'chosen';
+  get wasRejectedByUser(): boolean {
+    return this.#reason === 'rejected';
   }
 
   /** The link carries only summaries. */
   isApart(id: string): boolean {
     const link = this.#links.get(id);
-    return this.isOutdated || link?.verdict !== 'shared' || link.member === this.deps.raft.id;
+    return this.isAbandoned || link?.verdict !== 'shared' || link.member === this.deps.raft.id;
   }
 
   /** The other nodes that have sent a summary. */
@@ -69,16 +69,16 @@ export class CopyGuard {
 
   onClosed(id: string): void {
     this.#links.delete(id);
-    this.#report();
+    this.#updateStatus();
   }
 
   setCompares(id: string, compares: boolean): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
     link.compares ??= compares;
-    link.tellMarks(this.isOutdated);
-    this.#report();
-    if (!link.isWaiting) for (const deliver of link.early.splice(0)) deliver();
+    link.sendIfMarksChanged(this.isAbandoned);
+    this.#updateStatus();
+    if (!link.awaitsSummary) for (const deliver of link.early.splice(0)) deliver();
   }
 
   /** Throws `DecodeError`. */
@@ -93,14 +93,14 @@ export class CopyGuard {
   /** Call it before each message. False: the message must be dropped. */
   maySend(id: string): boolean {
     // The log may be ahead of a state that is being replaced. Only replies to observers are sent at that moment.
-    return this.deps.driver.isRestoring || this.#links.get(id)?.tellMarks(this.isOutdated) === true;
+    return this.deps.driver.isRestoring || this.#links.get(id)?.sendIfMarksChanged(this.isAbandoned) === true;
   }
 
   /** Calls `deliver` now or later, if the message is from this node's history. */
   receive(id: string, message: Message, deliver: () => void): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
-    if (link.isWaiting) {
+    if (link.awaitsSummary) {
       if (link.early.length < MAX_EARLY) link.early.push(() => this.receive(id, message, deliver));
       return;
     }
@@ -109,7 +109,7 @@ export class CopyGuard {
     if (!this.hasForgotten(link, message)) deliver();
     // A leader of an earlier release cannot send a copy. The page then wipes this member, as if it had been removed.
     else if (link.summary === null) this.deps.driver.withdraw();
-    else this.giveUp('behind');
+    else this.abandon('behind');
   }
 
   /** A heartbeat commits only entries that its receiver has acknowledged. */
@@ -120,8 +120,8 @@ export class CopyGuard {
   }
 
   /** The node stops voting, leading and writing, for good. */
-  giveUp(reason: Reason): void {
-    if (this.isOutdated) return;
+  abandon(reason: AbandonReason): void {
+    if (this.isAbandoned) return;
     this.#reason = reason;
     this.deps.driver.withdraw();
     this.#review();
@@ -140,10 +140,10 @@ export class CopyGuard {
     const verdict = judgeCopy(own, summary, difference, member === this.deps.raft.id);
     link.verdict = verdict;
     this.#lacksWrites ||= verdict === 'forked' || (verdict === 'parted' && hasOwnWrites(summary, difference));
-    if (verdict === 'parted' || verdict === 'behind') this.giveUp(verdict);
+    if (verdict === 'parted' || verdict === 'behind') this.abandon(verdict);
     if (verdict !== before) {
-      link.tellAll(this.isOutdated);
-      this.#report();
+      link.sendIfChanged(this.isAbandoned);
+      this.#updateStatus();
     }
     if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(REVIEW_MS, () => this.#review());
   }
@@ -153,7 +153,7 @@ export class CopyGuard {
     const { summary, verdict } = link;
     if (summary === null) return false;
     const differs = link.differenceFrom(summary).index <= Math.min(this.own.lastIndex, summary.lastIndex);
-    return differs || verdict !== 'shared' || this.isOutdated;
+    return differs || verdict !== 'shared' || this.isAbandoned;
   }
 
   #review(): void {
@@ -161,20 +161,26 @@ export class CopyGuard {
     this.#cancelReview = null;
     for (const link of this.#links.values()) {
       this.#judge(link);
-      if (this.#isInDoubt(link)) link.tellAll(this.isOutdated);
+      if (this.#isInDoubt(link)) link.sendIfChanged(this.isAbandoned);
     }
-    this.#report();
+    this.#updateStatus();
   }
 
-  #report(): void {
-    const apart = [...this.#links].flatMap(([id, { isWaiting }]) =>
-      !isWaiting && this.isApart(id) ? id : [],
+  #updateStatus(): void {
+    const apart = [...this.#links].flatMap(([id, { awaitsSummary }]) =>
+      !awaitsSummary && this.isApart(id) ? id : [],
     );
-    const { isOutdated } = this;
-    const isForked = !isOutdated && [...this.#links.values()].some(({ verdict }) => verdict === 'forked');
+    const { isAbandoned } = this;
+    const isForked = !isAbandoned && [...this.#links.values()].some(({ verdict }) => verdict === 'forked');
     const status =
-      isOutdated || apart.length > 0
-        ? { apart, isForked, isOutdated, lacksWrites: this.#lacksWrites, sources: this.#sources() }
+      isAbandoned || apart.length > 0
+        ? {
+            apart,
+            isForked,
+            isOutdated: isAbandoned,
+            lacksWrites: this.#lacksWrites,
+            sources: this.#sources(),
+          }
         : null;
     if (JSON.stringify(status) === JSON.stringify(this.status)) return;
     this.status = status;
@@ -191,8 +197,8 @@ export class CopyGuard {
   }
 
   #isSource(link: ComparedLink, summary: CopySummary): boolean {
-    if (summary.isOutdated) return false;
-    if (this.#reason === null || this.isChosen) return link.verdict === 'forked';
+    if (summary.isAbandoned) return false;
+    if (this.#reason === null || this.wasRejectedByUser) return link.verdict === 'forked';
     if (haveParted(this.own, summary, link.differenceFrom(summary))) return link.verdict === 'parted';
     return this.#reason === 'behind' && compareEnds(summary, this.own) >= 0;
   }

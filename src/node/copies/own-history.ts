@@ -80,7 +80,7 @@ export class OwnHistory implements CopyHistory {
     return this.marks.findLast((mark) => mark.index <= index)?.run;
   }
 
-  summaryFor(member: string, isOutdated: boolean): CopySummary {
+  summaryFor(member: string, isAbandoned: boolean): CopySummary {
     const { term, commitIndex, lastIndex, lastTerm, lastWrite, marks, run } = this;
     const votedTerm = marks.findLast(({ voters }) => voters.includes(shortId(member)))?.term ?? 0;
     // A configuration is committed by its own voters.
@@ -94,7 +94,7 @@ export class OwnHistory implements CopyHistory {
       lastWrite,
       marks,
       run,
-      isOutdated,
+      isAbandoned,
       votedTerm,
       storedIndex,
     };

@@ -43,14 +43,14 @@ export class StoredCopies {
   }
 
   /** Runs `work` for each closed copy that is read and has parted from `history`, under its lock. `assumed`: as for `historyOf`. */
-  async eachParted(
+  async forEachParted(
     history: CopyHistory,
     assumed: readonly StoredMark[],
     work: (member: MemberId, closed: CopyHistory) => Promise<void>,
   ): Promise<void> {
     for (const member of await this.list()) {
       await this.ifClosed(member, async () => {
-        const closed = await this.read(member, assumed).catch(unlessTransient);
+        const closed = await this.read(member, assumed).catch(rethrowIfTransient);
         if (closed !== null && haveParted(closed, history, differenceOf(closed, history)))
           await work(member, closed);
       });
@@ -87,7 +87,7 @@ export class StoredCopies {
 }
 
 /** The caller may try again after a transient error. `Siblings` reports a copy that stays unreadable. */
-function unlessTransient(error: unknown): null {
+function rethrowIfTransient(error: unknown): null {
   if (error instanceof StorageError && error.isTransient) throw error;
   return null;
 }

@@ -9,7 +9,7 @@ export function encodeSummary(summary: CopySummary): Uint8Array {
     for (const value of [term, commitIndex, lastIndex, lastTerm, lastWrite, votedTerm, storedIndex])
       writer.integer(value);
     writer.word(summary.run);
-    writer.bool(summary.isOutdated);
+    writer.bool(summary.isAbandoned);
     writer.integer(summary.marks.length);
     let last = { index: 0, term: 0 };
     for (const mark of summary.marks) {
@@ -33,7 +33,7 @@ export function decodeSummary(bytes: Uint8Array): CopySummary {
     votedTerm: reader.integer(),
     storedIndex: reader.integer(),
     run: reader.word() >>> 0,
-    isOutdated: reader.bool(),
+    isAbandoned: reader.bool(),
     marks: readMarks(reader),
   };
 }

@@ -87,7 +87,7 @@ export class Departures {
     const member = hint.member as MemberId;
     const isOfVoter = (id: MemberId): boolean => isVoter(configurationInForce(raft).configuration, id);
     if (hint.type === 'presence') {
-      const isNew = this.#roster.onPresence(member, hint.page, hint.presence);
+      const isNew = this.#roster.onAnnouncement(member, hint.page, hint.presence);
       if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
       // A tab that opened and closed unnoticed may have stored a member.
       if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();

@@ -444,7 +444,7 @@ export class NetworkedReplica<S = never> {
 
   #role(): Role {
     const { raft, driver } = this.core;
-    if (this.#links.guard?.isOutdated === true) return 'joining';
+    if (this.#links.guard?.isAbandoned === true) return 'joining';
     const role = driver.stoppedReason === null ? roleOf(raft) : 'stopped';
     if (role === 'stopped' || raft.role !== 'follower' || raft.observers.parent === null) return role;
     return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';

@@ -2,7 +2,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
-import type { TabPresence } from '../../runtime/departures/roster.ts';
+import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
 import type { NodeNotice } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
@@ -21,7 +21,7 @@ const SETTLED_MS = 5000;
 /** A copy counts as unreadable after this many failed reads. */
 const READS = 3;
 
-export type SiblingList = Pick<TabPresence, 'stored' | 'closed'>;
+export type SiblingList = Pick<TabAnnouncement, 'stored' | 'closed'>;
 
 interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
   readonly platform: WorkerPlatform;

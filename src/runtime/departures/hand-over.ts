@@ -41,29 +41,30 @@ export class HandOver {
     while (!raft.membership.isRemoved && clock.now() < deadline) {
       const { configuration } = configurationInForce(raft);
       if (this.#isLast()) {
-        await this.#untilHeard();
+        await this.#awaitPongs();
         return 'alone';
       }
       if (raft.observers.parent !== null) return 'removed'; // An observer is not a member.
       const hasVote = isVoter(configuration, raft.id);
       // Once this member is removed, no tab knows that its browser has left.
-      const { hasStaleMark } = keepers;
-      if (hasStaleMark) keepers.store();
+      const { listsStaleCopy } = keepers;
+      if (listsStaleCopy) keepers.store();
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
-      const isDue = raft.leader !== null && !hasStaleMark && (!hasVote || !placesVotes(raft, raft.leader));
-      if (isDue) {
+      const mayRequestRemoval =
+        raft.leader !== null && !listsStaleCopy && (!hasVote || !placesVotes(raft, raft.leader));
+      if (mayRequestRemoval) {
         const outcome = await this.#requestRemoval(deadline);
         // A voter may be removed through a joint configuration, which still needs it.
         if (outcome === 'ok' && !hasVote) return 'removed';
         if (outcome !== 'failed') result = 'unknown';
       }
-      await sleep(clock, isDue ? RETRY_MS : POLL_MS);
+      await sleep(clock, mayRequestRemoval ? RETRY_MS : POLL_MS);
     }
     return raft.membership.isRemoved ? 'removed' : result;
   }
 
   /** A goodbye could overtake the notice of a removal, because it takes another channel. A pong shows that it has arrived. */
-  async #untilHeard(): Promise<void> {
+  async #awaitPongs(): Promise<void> {
     const { raft, clock, pinger } = this.deps;
     const timeoutMs = raft.election.timeoutRange[0] * raft.options.tickMs;
     const awaited = new Set(raft.membership.linked.filter((id) => pinger.isReachable(id)));
@@ -94,7 +95,7 @@ export class HandOver {
     const isExcused = ({ id, kind }: Member): boolean =>
       kind === 'learner' &&
       !pinger.isReachable(id) &&
-      (roster.hasSeenLeave || roster.browserOf(id) === roster.browserOf(raft.id));
+      (roster.hasSeenRecentLeave || roster.browserOf(id) === roster.browserOf(raft.id));
     const isLeaving = (id: MemberId): boolean => roster.intentOf(id) === 'leave' && pinger.isReachable(id);
     return (
       configuration.outgoing === null && others.every(isExcused) && !raft.membership.linked.some(isLeaving)

@@ -35,13 +35,13 @@ export class Keepers {
 
   constructor(private readonly deps: KeepersDeps) {}
 
-  /** The ids of the marked members, with spaces between them. Null: there are none. */
+  /** The ids of the listed members, with spaces between them. Null: there are none. */
   get #stored(): string | null {
     return this.deps.values.get(KEEPERS_KEY);
   }
 
   /**
-   * A browser is a keeper if one of its members is marked, or asks for that. When the browser leaves, its closed copies lose
+   * A browser is a keeper if one of its members is listed, or asks for that. When the browser leaves, its closed copies lose
    * their marks at once. The leaving tabs keep theirs until they are removed, because `leave` may fail.
    */
   list(): MemberId[] {
@@ -49,8 +49,8 @@ export class Keepers {
     const members = allMembers(configurationInForce(raft).configuration).map(({ id }) => id);
     const browsersWith = (holds: (id: MemberId) => boolean): Set<string> =>
       new Set(members.filter(holds).map((id) => roster.browserOf(id)));
-    const marked = this.#stored?.split(' ') ?? [];
-    const keeping = browsersWith((id) => marked.includes(id) || roster.asksToKeep(id));
+    const listed = this.#stored?.split(' ') ?? [];
+    const keeping = browsersWith((id) => listed.includes(id) || roster.asksToKeep(id));
     if (keeping.size === 0) return [];
     const isLeaving = (id: MemberId): boolean => roster.intentOf(id) === 'leave';
     const leaving = browsersWith(isLeaving);
@@ -62,7 +62,7 @@ export class Keepers {
   }
 
   /** A closed copy of this browser still has its mark, although the browser leaves. */
-  get hasStaleMark(): boolean {
+  get listsStaleCopy(): boolean {
     const { raft, roster } = this.deps;
     const keepers: readonly string[] = this.list();
     const isStale = (id: string): boolean =>

@@ -21,7 +21,7 @@ export interface PlacedMember {
    * `quiet`: it has not responded for a moment. `silent`: a learner may take its vote. `gone`: the number of voters may
    * also fall.
    */
-  readonly presence: 'here' | 'quiet' | 'silent' | 'gone';
+  readonly attendance: 'here' | 'quiet' | 'silent' | 'gone';
   readonly wish: DepartureIntent;
   readonly isCaughtUp: boolean;
   /** False: it runs an earlier release, which would not place the votes as leader. */
@@ -55,22 +55,22 @@ function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): re
   // In a fixed quorum, a browser keeps its vote while it is away, unless another one takes it.
   const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
   const count = voterCount(Math.max(spread.length, kept.length), policy);
-  if (count === 1) return inOneBrowser(members, candidates, policy);
-  const absent = [...kept.filter(responses), ...kept.filter((member) => !responses(member))];
-  return onePerBrowser([...spread, ...absent]).slice(0, count);
+  if (count === 1) return votersWithMajorityInOneBrowser(members, candidates, policy);
+  const keptInOrder = [...kept.filter(isResponding), ...kept.filter((member) => !isResponding(member))];
+  return onePerBrowser([...spread, ...keptInOrder]).slice(0, count);
 }
 
 /** The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason. */
 function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
-  const needsSuccessor = members.some(
-    ({ isVoter, presence, wish }) =>
-      isVoter && (wish !== 'stay' || presence === 'silent' || presence === 'gone'),
+  const needsReplacement = members.some(
+    ({ isVoter, attendance, wish }) =>
+      isVoter && (wish !== 'stay' || attendance === 'silent' || attendance === 'gone'),
   );
   const staying = members.filter(({ wish }) => wish === 'stay');
-  const voters = (wanted: PlacedMember['presence']): PlacedMember[] =>
-    staying.filter(({ isVoter, presence }) => isVoter && presence === wanted);
+  const voters = (wanted: PlacedMember['attendance']): PlacedMember[] =>
+    staying.filter(({ isVoter, attendance }) => isVoter && attendance === wanted);
   const learners = staying.filter(
-    (member) => !member.isVoter && isFit(member) && (member.isSteady || needsSuccessor),
+    (member) => !member.isVoter && canTakeOver(member) && (member.isSteady || needsReplacement),
   );
   return [...voters('here'), ...voters('quiet'), ...learners, ...voters('silent')];
 }
@@ -79,23 +79,23 @@ function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
  * Fewer than three browsers cannot survive the loss of any one. So one of them has the majority, and the other may
  * leave. Several tabs of that browser vote, so that one of them may hang.
  */
-function inOneBrowser(
+function votersWithMajorityInOneBrowser(
   members: readonly PlacedMember[],
   candidates: readonly PlacedMember[],
   policy: VotingPolicy,
 ): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   const holder = voters.find(({ browser }) => 2 * inBrowser(voters, browser).length > voters.length)?.browser;
-  const isHolderHere = candidates.some(({ browser }) => browser === holder);
-  const isLeft = voters.some(({ wish }) => wish === 'leave');
-  const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isLeft;
-  const deciding = isHolderHere || staysWithHolder ? holder : candidates[0]?.browser;
+  const holderHasCandidate = candidates.some(({ browser }) => browser === holder);
+  const isVoterLeaving = voters.some(({ wish }) => wish === 'leave');
+  const staysWithHolder = holder !== undefined && policy.quorum === 'fixed' && !isVoterLeaving;
+  const deciding = holderHasCandidate || staysWithHolder ? holder : candidates[0]?.browser;
   const own = inBrowser(candidates, deciding);
-  if (isLeft && !own.some(responses)) return lastVoter(members, voters);
+  if (isVoterLeaving && !own.some(isResponding)) return lastVoter(members, voters);
   if (own.length === 0) return voters;
-  const guest = candidates.filter(({ browser }) => browser !== deciding).slice(0, 1);
-  const count = voterCount(own.length + guest.length, policy);
-  return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - guest.length), ...guest];
+  const outsideVoter = candidates.filter(({ browser }) => browser !== deciding).slice(0, 1);
+  const count = voterCount(own.length + outsideVoter.length, policy);
+  return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - outsideVoter.length), ...outsideVoter];
 }
 
 /**
@@ -106,10 +106,10 @@ function lastVoter(
   members: readonly PlacedMember[],
   voters: readonly PlacedMember[],
 ): readonly PlacedMember[] {
-  const present = voters.filter(responses);
+  const present = voters.filter(isResponding);
   const last = present.find(({ wish }) => wish !== 'leave') ?? present.find(({ isLeader }) => isLeader);
-  const isAwaited = members.some(isStaying);
-  return last === undefined || (last.wish === 'yield' && isAwaited) ? voters : [last];
+  const isAnyStaying = members.some(isStaying);
+  return last === undefined || (last.wish === 'yield' && isAnyStaying) ? voters : [last];
 }
 
 /** An even number of voters survives no more losses than the odd number below it (docs/decisions/0029). */
@@ -126,21 +126,21 @@ function inBrowser(members: readonly PlacedMember[], wanted: string | undefined)
   return members.filter(({ browser }) => browser === wanted);
 }
 
-function responses({ presence }: PlacedMember): boolean {
-  return presence === 'here';
+function isResponding({ attendance }: PlacedMember): boolean {
+  return attendance === 'here';
 }
 
-function isStaying({ wish, presence }: PlacedMember): boolean {
-  return wish === 'stay' && (presence === 'here' || presence === 'quiet');
+function isStaying({ wish, attendance }: PlacedMember): boolean {
+  return wish === 'stay' && (attendance === 'here' || attendance === 'quiet');
 }
 
-function isFit(member: PlacedMember): boolean {
-  return responses(member) && member.isCaughtUp && member.wish === 'stay';
+function canTakeOver(member: PlacedMember): boolean {
+  return isResponding(member) && member.isCaughtUp && member.wish === 'stay';
 }
 
 /** Whether more than half of these voters respond. */
-function canDecide(voters: readonly PlacedMember[]): boolean {
-  return 2 * voters.filter(responses).length > voters.length;
+function hasRespondingMajority(voters: readonly PlacedMember[]): boolean {
+  return 2 * voters.filter(isResponding).length > voters.length;
 }
 
 /**
@@ -153,12 +153,15 @@ export function nextStep(
   wanted: readonly PlacedMember[],
 ): LeaderOperation | null {
   // A change that cannot be committed would make the next election need both sets of voters.
-  if (!canDecide(members.filter(({ isVoter }) => isVoter)) || !canDecide(wanted)) return null;
+  if (!hasRespondingMajority(members.filter(({ isVoter }) => isVoter)) || !hasRespondingMajority(wanted))
+    return null;
   const changes = members
     .filter((member) => member.isVoter !== wanted.includes(member))
     .map(({ id, isVoter }): ConfigurationChange => ({ kind: isVoter ? 'demote' : 'promote', id }));
   if (changes.length > 0) return { kind: 'change', changes };
   const isClosing = wanted.some(({ isLeader, wish }) => isLeader && wish !== 'stay');
-  const heir = isClosing ? wanted.find((member) => isFit(member) && member.placesVotes) : undefined;
-  return heir === undefined ? null : { kind: 'transfer', to: heir.id };
+  const nextLeader = isClosing
+    ? wanted.find((member) => canTakeOver(member) && member.placesVotes)
+    : undefined;
+  return nextLeader === undefined ? null : { kind: 'transfer', to: nextLeader.id };
 }

@@ -3,7 +3,7 @@ import type { DepartureIntent } from './placement.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** What a tab announces about itself and its browser. */
-export interface TabPresence {
+export interface TabAnnouncement {
   readonly wish: DepartureIntent;
   /** For how long the tab has been open. */
   readonly ageMs: number;
@@ -15,12 +15,12 @@ export interface TabPresence {
   readonly isKeeper?: boolean | undefined;
 }
 
-interface Known {
-  /** Null: the member's current tab has announced no presence, or that tab is gone. */
-  presence: TabPresence | null;
-  /** The page that announced the presence, and when. A presence may arrive before the link of its page opens. */
+interface MemberRecord {
+  /** Null: the member's current tab has announced no announcement, or that tab is gone. */
+  announcement: TabAnnouncement | null;
+  /** The page that announced the announcement, and when. A announcement may arrive before the link of its page opens. */
   page: string | null;
-  toldAt: number;
+  announcedAt: number;
   /** The members that its browser stores. This outlives the tab, because a member stays in its browser. */
   stored: readonly string[];
   openedAt: number;
@@ -45,7 +45,7 @@ const JOINT_LEAVE_MS = 30_000;
 
 /** What this node knows about the tabs that run the members. All of it is a hint, and none of it is stored. */
 export class Roster {
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, MemberRecord>();
   #linked: ReadonlySet<string>;
   #browsers: Map<string, string> | null = null;
   #leaveSeenAt = Number.NEGATIVE_INFINITY;
@@ -57,38 +57,38 @@ export class Roster {
     this.#linked = new Set([self]);
   }
 
-  /** Returns whether this is the page's first presence. */
-  onPresence(member: string, page: string, presence: TabPresence): boolean {
-    const known = this.#of(member);
+  /** Returns whether this is the page's first announcement. */
+  onAnnouncement(member: string, page: string, announcement: TabAnnouncement): boolean {
+    const known = this.#recordOf(member);
     const isFirst = known.page !== page;
-    const toldAt = this.clock.now();
+    const announcedAt = this.clock.now();
     Object.assign(known, {
-      presence,
+      announcement,
       page,
-      toldAt,
-      stored: presence.stored,
-      openedAt: toldAt - presence.ageMs,
+      announcedAt,
+      stored: announcement.stored,
+      openedAt: announcedAt - announcement.ageMs,
     });
     this.#browsers = null;
-    if (presence.wish === 'leave' && member !== this.self) this.#leaveSeenAt = toldAt;
-    for (const closed of presence.closed) {
+    if (announcement.wish === 'leave' && member !== this.self) this.#leaveSeenAt = announcedAt;
+    for (const closed of announcement.closed) {
       this.onGoodbye(closed, null);
       // The connection of a crashed tab may outlast its browser's membership.
-      if (presence.wish === 'leave') this.#of(closed).presence = null;
+      if (announcement.wish === 'leave') this.#recordOf(closed).announcement = null;
     }
     return isFirst;
   }
 
-  /** A presence counts only while its page is connected. A page that connects again repeats it. */
+  /** A announcement counts only while its page is connected. A page that connects again repeats it. */
   onDisconnected(member: string, page: string | null): void {
-    const known = this.#of(member);
-    if (page === known.page) known.presence = null;
+    const known = this.#recordOf(member);
+    if (page === known.page) known.announcement = null;
   }
 
   /** False: the member has a link, so the goodbye is that of an earlier page. */
   onGoodbye(member: string, page: string | null): boolean {
     if (this.#linked.has(member)) return false;
-    const known = this.#of(member);
+    const known = this.#recordOf(member);
     known.closedAt ??= this.clock.now();
     known.isAway = true;
     this.onDisconnected(member, page);
@@ -98,21 +98,21 @@ export class Roster {
   onLinks(linked: readonly MemberId[], isMember: (id: MemberId) => boolean): void {
     this.#linked = new Set([this.self, ...linked]);
     for (const id of linked) {
-      const known = this.#of(id);
+      const known = this.#recordOf(id);
       if (known.closedAt === null) continue;
       known.closedAt = null;
-      if (known.presence === null) known.openedAt = this.clock.now();
+      if (known.announcement === null) known.openedAt = this.clock.now();
       this.setAway(id, false);
     }
-    for (const [id, { toldAt }] of this.#known) {
-      const isOld = this.clock.now() - toldAt > KEPT_MS;
+    for (const [id, { announcedAt }] of this.#known) {
+      const isOld = this.clock.now() - announcedAt > KEPT_MS;
       if (isOld && !this.#linked.has(id) && !isMember(id as MemberId)) this.#known.delete(id);
     }
   }
 
   /** Returns whether the same page has just come back, which shows a flaky link. */
   setAway(member: string, isAway: boolean): boolean {
-    const known = this.#of(member);
+    const known = this.#recordOf(member);
     const isBack = known.isAway && !isAway;
     if (isAway && !known.isAway) known.awayPage = known.page;
     known.isAway = isAway;
@@ -125,22 +125,22 @@ export class Roster {
 
   /** The member's departure intent. Null: its tab has announced none, or runs an earlier release. */
   intentOf(member: string): DepartureIntent | null {
-    return this.#known.get(member)?.presence?.wish ?? null;
+    return this.#known.get(member)?.announcement?.wish ?? null;
   }
 
   /** Whether the member's tab has the option `keeper`, and stays. */
   asksToKeep(member: string): boolean {
-    const presence = this.#known.get(member)?.presence;
-    return presence?.isKeeper === true && presence.wish === 'stay';
+    const announcement = this.#known.get(member)?.announcement;
+    return announcement?.isKeeper === true && announcement.wish === 'stay';
   }
 
   /** Another tab has just begun to leave for good. */
-  get hasSeenLeave(): boolean {
+  get hasSeenRecentLeave(): boolean {
     return this.clock.now() - this.#leaveSeenAt < JOINT_LEAVE_MS;
   }
 
   openedAt(member: string): number {
-    return this.#of(member).openedAt;
+    return this.#recordOf(member).openedAt;
   }
 
   /** For how long the member's tab has been closed. Null: it is not known to be closed. */
@@ -152,13 +152,13 @@ export class Roster {
   /** Whether an open tab of the member's browser reports that no tab runs the member. */
   isSpareCopy(member: string): boolean {
     return [...this.#linked].some((id) => {
-      const presence = this.#known.get(id)?.presence;
-      return presence?.wish === 'stay' && presence.closed.includes(member);
+      const announcement = this.#known.get(id)?.announcement;
+      return announcement?.wish === 'stay' && announcement.closed.includes(member);
     });
   }
 
   isSteady(member: string): boolean {
-    const { returns, backAt } = this.#of(member);
+    const { returns, backAt } = this.#recordOf(member);
     return this.clock.now() - backAt >= (PROBATION_MS[Math.min(returns, PROBATION_MS.length - 1)] ?? 0);
   }
 
@@ -182,12 +182,12 @@ export class Roster {
     return parents;
   }
 
-  #of(member: string): Known {
+  #recordOf(member: string): MemberRecord {
     const now = this.clock.now();
     const known = this.#known.get(member) ?? {
-      presence: null,
+      announcement: null,
       page: null,
-      toldAt: now,
+      announcedAt: now,
       stored: [],
       openedAt: now,
       closedAt: null,

@@ -37,7 +37,7 @@ export interface PlacerDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly roster: Roster;
-  readonly keepers: Pick<Keepers, 'list' | 'store' | 'hasStaleMark'>;
+  readonly keepers: Pick<Keepers, 'list' | 'store' | 'listsStaleCopy'>;
   readonly pinger: Pick<Pinger, 'isReachable' | 'ping' | 'silentMs' | 'roundTripMs'>;
   readonly request: Request;
   policy(): VotingPolicy;
@@ -46,7 +46,7 @@ export interface PlacerDeps {
 /** Moves the votes to the tabs that should have them, while this node leads. It requests one step at a time. */
 export class VotePlacer {
   #reviewAt = 0;
-  #isBusy = false;
+  #isStepInFlight = false;
   #flakyUntil = 0;
 
   constructor(private readonly deps: PlacerDeps) {}
@@ -65,7 +65,7 @@ export class VotePlacer {
   onTurn(): void {
     const { raft, clock, request } = this.deps;
     const { leadership, log, commitIndex } = raft;
-    if (leadership === null || this.#isBusy || clock.now() < this.#reviewAt) return;
+    if (leadership === null || this.#isStepInFlight || clock.now() < this.#reviewAt) return;
     // Before its first commit, a leader may not have applied the policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
     if (!hasCommitted || settledVoters(raft) === null || raft.transfer !== null) return;
@@ -73,9 +73,9 @@ export class VotePlacer {
     const step = this.plan(leadership);
     this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
     if (step === null) return;
-    this.#isBusy = true;
+    this.#isStepInFlight = true;
     request(step, STEP_TIMEOUT_MS, ({ outcome }) => {
-      this.#isBusy = false;
+      this.#isStepInFlight = false;
       this.#reviewAt = clock.now() + (outcome === 'ok' ? 0 : RETRY_MS);
     });
   }
@@ -114,27 +114,27 @@ export class VotePlacer {
 
   #placed({ id, kind }: Member, leadership: Leadership | null, keepers: readonly MemberId[]): PlacedMember {
     const { raft, roster } = this.deps;
-    const presence = this.#presenceOf(id, leadership);
-    const isCurrent = placesVotes(raft, id);
-    const intent = isCurrent ? roster.intentOf(id) : null;
-    // Without its presence, a second tab of some browser would be mistaken for another browser.
-    const isKnown = intent !== null || !isCurrent;
+    const attendance = this.#attendanceOf(id, leadership);
+    const canPlaceVotes = placesVotes(raft, id);
+    const intent = canPlaceVotes ? roster.intentOf(id) : null;
+    // Without its attendance, a second tab of some browser would be mistaken for another browser.
+    const isKnown = intent !== null || !canPlaceVotes;
     const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
     return {
       id,
       isVoter: kind === 'voter',
       isLeader: id === raft.leader,
       browser: roster.browserOf(id),
-      presence,
+      attendance,
       wish: intent ?? 'stay',
       isCaughtUp: isKnown && hasLog,
-      placesVotes: isCurrent,
+      placesVotes: canPlaceVotes,
       isSteady: roster.isSteady(id),
       isKeeper: keepers.includes(id),
     };
   }
 
-  #presenceOf(id: MemberId, leadership: Leadership | null): PlacedMember['presence'] {
+  #attendanceOf(id: MemberId, leadership: Leadership | null): PlacedMember['attendance'] {
     const { raft, roster, pinger, clock } = this.deps;
     if (id === raft.id) return 'here';
     if (roster.closedForMs(id) !== null) return 'gone';
@@ -143,10 +143,10 @@ export class VotePlacer {
     const silentMs = silent * raft.options.tickMs;
     const hasResponded = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
     // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
-    const laterMs = this.#laterMs;
-    if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + laterMs) {
+    const extraWaitMs = this.#extraWaitMs;
+    if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + extraWaitMs) {
       roster.setAway(id, true);
-      return silentMs >= GONE_MS + laterMs ? 'gone' : this.isFlaky ? 'quiet' : 'silent';
+      return silentMs >= GONE_MS + extraWaitMs ? 'gone' : this.isFlaky ? 'quiet' : 'silent';
     }
     if (!hasResponded || silent > raft.election.timeoutRange[0] || !pinger.isReachable(id)) return 'quiet';
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
@@ -154,7 +154,7 @@ export class VotePlacer {
   }
 
   /** The waits for other members grow with the election timeout, which follows the round trips. */
-  get #laterMs(): number {
+  get #extraWaitMs(): number {
     const { election, options } = this.deps.raft;
     return (election.timeoutRange[1] - options.electionTimeoutTicks[1]) * options.tickMs;
   }
@@ -162,11 +162,11 @@ export class VotePlacer {
   #isArriving({ progress }: Leadership, { id, isVoter, isCaughtUp: isReady }: PlacedMember): boolean {
     const { raft, pinger } = this.deps;
     const knownForMs = (raft.ticks - (progress.get(id)?.sinceTick ?? raft.ticks)) * raft.options.tickMs;
-    return !isVoter && !isReady && knownForMs < ARRIVAL_MS + this.#laterMs && pinger.isReachable(id);
+    return !isVoter && !isReady && knownForMs < ARRIVAL_MS + this.#extraWaitMs && pinger.isReachable(id);
   }
 }
 
-/** Whether a member runs a release that announces its presence, and places votes when it leads. */
+/** Whether a member runs a release that announces its attendance, and places votes when it leads. */
 export function placesVotes(raft: Raft, id: MemberId): boolean {
   return id === raft.id || versionOf(raft, id) >= VOTING_VERSION;
 }

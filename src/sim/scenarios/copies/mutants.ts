@@ -47,9 +47,13 @@ const BUGS: readonly TabMutant[] = [
       patch(Roster.prototype, 'onDisconnected', () => NOTHING),
       patch(
         Roster.prototype,
-        'onPresence',
-        (onPresence) => (member, page, presence) =>
-          onPresence(member, page, presence.wish === 'leave' ? { ...presence, closed: [] } : presence),
+        'onAnnouncement',
+        (onAnnouncement) => (member, page, announcement) =>
+          onAnnouncement(
+            member,
+            page,
+            announcement.wish === 'leave' ? { ...announcement, closed: [] } : announcement,
+          ),
       ),
     ),
   },

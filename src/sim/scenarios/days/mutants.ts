@@ -114,7 +114,7 @@ const BUGS: readonly TabMutant[] = [
       (members) => (leadership) =>
         members(leadership).map((member) => ({
           ...member,
-          isKeeper: member.isKeeper && member.wish === 'stay' && member.presence !== 'gone',
+          isKeeper: member.isKeeper && member.wish === 'stay' && member.attendance !== 'gone',
         })),
     ),
   },

@@ -44,7 +44,7 @@ it(
   'a keeper stays one, although its tab has crashed in leave() and its browser is closed',
   inTabs(async (tabs) => {
     const [person, , first, second] = await tabs.gather('aLKK');
-    const told = vi.spyOn(Roster.prototype, 'onPresence');
+    const told = vi.spyOn(Roster.prototype, 'onAnnouncement');
     // The intent arrives, and the request for the removal never does.
     second.tab.stallPorts(60_000, () => true);
     void second.cluster.leave();

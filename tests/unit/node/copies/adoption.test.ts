@@ -56,11 +56,11 @@ describe('an adoption', () => {
 
   it.each([
     ['parted', 'DE'],
-    ['chosen', 'E'],
+    ['rejected', 'E'],
   ] as const)('for the reason %s leaves the closed copies %s', async (reason, left) => {
     const { disks, stored, adoptionOf } = browser();
     const node = new GuardedNode('A', [[3, 7]]);
-    node.guard.giveUp(reason);
+    node.guard.abandon(reason);
     await stored.create(id('D'), markedLog([[3, 7], 'write']) as never);
     await stored.create(id('E'), markedLog([]) as never);
     await adoptionOf(node).replace(id('A'), null);

@@ -10,7 +10,7 @@ type Mark = readonly [index: number, term: number, run: number];
 function copy(later: readonly Mark[], more: Partial<CopySummary> = {}): CopySummary {
   const marks = [[3, 2, 1] as const, ...later].map(([index, term, run]) => ({ index, term, run }));
   const term = marks.at(-1)?.term ?? 0;
-  const known = { votedTerm: 0, storedIndex: 0, isOutdated: false };
+  const known = { votedTerm: 0, storedIndex: 0, isAbandoned: false };
   return {
     term,
     lastTerm: term,
@@ -66,7 +66,7 @@ describe('two copies', () => {
     ['a leadership goes on in one of them', copy([X], endsAt(30)), copy([], WROTE), 'parted prevails'],
     ['only their random numbers differ', copy([X], { run: 4 }), copy([Y]), 'parted prevails'],
     ['both have written', copy([X], WROTE), copy([Y], WROTE), 'forked forked'],
-    ['one has given up', copy([X], { ...WROTE, isOutdated: true }), copy([Y], WROTE), 'forked prevails'],
+    ['one has given up', copy([X], { ...WROTE, isAbandoned: true }), copy([Y], WROTE), 'forked prevails'],
     ['one has forgotten a vote', copy([], endsAt(9)), copy([X], { votedTerm: 3 }), 'behind shared'],
     [
       'one remembers its vote',
@@ -109,7 +109,7 @@ it('a summary survives its encoding, and a cut one is rejected', () => {
     run: 2 ** 31,
     votedTerm: 3,
     storedIndex: 4,
-    isOutdated: true,
+    isAbandoned: true,
   });
   expect(decodeSummary(encodeSummary(summary))).toEqual(summary);
   expect(() => decodeSummary(encodeSummary(summary).subarray(0, -1))).toThrow(DecodeError);

@@ -15,7 +15,7 @@ async function markedLearner(tabs: SimTabs) {
   const values = { get: () => raft.id };
   const keepers = new Keepers({ clock, raft, roster, values, request: (...given) => requests.push(given) });
   const announce = (member: string, wish: 'stay' | 'yield') =>
-    roster.onPresence(member, 'page', { wish, ageMs: 0, stored: [], closed: [], isKeeper: true });
+    roster.onAnnouncement(member, 'page', { wish, ageMs: 0, stored: [], closed: [], isKeeper: true });
   return { keepers, clock, requests, announce, self: raft.id, leader: raft.leader ?? expect.unreachable() };
 }
 

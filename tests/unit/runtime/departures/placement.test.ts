@@ -5,9 +5,9 @@ import type { VotingPolicy } from '../../../../src/core/session/voting.ts';
 
 const TRAITS: Record<string, Partial<PlacedMember>> = {
   leader: { isLeader: true },
-  quiet: { presence: 'quiet' },
-  silent: { presence: 'silent' },
-  gone: { presence: 'gone' },
+  quiet: { attendance: 'quiet' },
+  silent: { attendance: 'silent' },
+  gone: { attendance: 'gone' },
   yield: { wish: 'yield' },
   leave: { wish: 'leave' },
   behind: { isCaughtUp: false },
@@ -25,7 +25,7 @@ function membersOf(text: string): PlacedMember[] {
       browser: name.charAt(0).toLowerCase(),
       isVoter: name !== name.toLowerCase(),
       isLeader: false,
-      presence: 'here',
+      attendance: 'here',
       wish: 'stay',
       isCaughtUp: true,
       placesVotes: true,

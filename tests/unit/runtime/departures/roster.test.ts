@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { Roster, type TabPresence } from '../../../../src/runtime/departures/roster.ts';
+import { Roster, type TabAnnouncement } from '../../../../src/runtime/departures/roster.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 const B = id('B');
 const C = id('C');
-const STAYS: TabPresence = { wish: 'stay', ageMs: 0, stored: [], closed: [] };
+const STAYS: TabAnnouncement = { wish: 'stay', ageMs: 0, stored: [], closed: [] };
 const isMember = (): boolean => true;
 
 function rig(): { clock: ManualClock; roster: Roster } {
@@ -13,9 +13,11 @@ function rig(): { clock: ManualClock; roster: Roster } {
   return { clock, roster: new Roster(id('A'), clock) };
 }
 
-it('a roster knows the first presence of each page, its wish and its age', () => {
+it('a roster knows the first announcement of each page, its wish and its age', () => {
   const { clock, roster } = rig();
-  const isFirst = ['one', 'one', 'two'].map((page) => roster.onPresence(B, page, { ...STAYS, ageMs: 300 }));
+  const isFirst = ['one', 'one', 'two'].map((page) =>
+    roster.onAnnouncement(B, page, { ...STAYS, ageMs: 300 }),
+  );
   expect(isFirst).toEqual([true, false, true]);
   expect([roster.intentOf(B), roster.intentOf(C), roster.openedAt(B)]).toEqual([
     'stay',
@@ -40,7 +42,7 @@ it.each([
 ])('a goodbye of %s decides whether a new link is a new tab', (_, page, intent, openedAfterMs) => {
   const { clock, roster } = rig();
   const began = clock.now();
-  roster.onPresence(B, 'one', STAYS);
+  roster.onAnnouncement(B, 'one', STAYS);
   roster.onGoodbye(B, page);
   clock.advance(500);
   roster.onLinks([B], isMember);
@@ -54,7 +56,7 @@ it.each([
 it('a roster forgets a stranger without a link after a minute', () => {
   const { clock, roster } = rig();
   const all = [B, C, id('D')];
-  for (const member of all) roster.onPresence(member, 'page', STAYS);
+  for (const member of all) roster.onAnnouncement(member, 'page', STAYS);
   const intentsAfter = (ms: number): unknown[] => {
     clock.advance(ms);
     roster.onLinks([B], (member) => member === C);
@@ -66,11 +68,11 @@ it('a roster forgets a stranger without a link after a minute', () => {
 
 it('a copy is spare only while a linked tab that stays says so', () => {
   const { roster } = rig();
-  roster.onPresence(B, 'page', { ...STAYS, closed: [C] });
+  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C] });
   expect([roster.isSpareCopy(C), roster.closedForMs(C)]).toEqual([false, 0]);
   roster.onLinks([B], isMember);
   expect([roster.isSpareCopy(C), roster.isSpareCopy(B)]).toEqual([true, false]);
-  roster.onPresence(B, 'page', { ...STAYS, closed: [C], wish: 'leave' });
+  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C], wish: 'leave' });
   expect(roster.isSpareCopy(C)).toBe(false);
 });
 
@@ -90,7 +92,7 @@ it('a member that returns often waits longer for a vote, until it has stayed for
 
 it('only the return of the same page shows a flaky link', () => {
   const { roster } = rig();
-  roster.onPresence(B, 'one', STAYS);
+  roster.onAnnouncement(B, 'one', STAYS);
   expect([false, true, false, false, true].map((isAway) => roster.setAway(B, isAway))).toEqual([
     false,
     false,
@@ -98,15 +100,15 @@ it('only the return of the same page shows a flaky link', () => {
     false,
     false,
   ]);
-  roster.onPresence(B, 'two', STAYS);
+  roster.onAnnouncement(B, 'two', STAYS);
   expect([true, false].map((isAway) => roster.setAway(B, isAway))).toEqual([false, false]);
 });
 
 it('members are in one browser if lists connect them', () => {
   const { roster } = rig();
   const browsers = (): number => new Set(Array.from('BCDE', (name) => roster.browserOf(id(name)))).size;
-  roster.onPresence(B, 'b', { ...STAYS, stored: [B, C] });
+  roster.onAnnouncement(B, 'b', { ...STAYS, stored: [B, C] });
   expect(browsers()).toBe(3);
-  roster.onPresence(id('D'), 'd', { ...STAYS, stored: [C, id('D')] });
+  roster.onAnnouncement(id('D'), 'd', { ...STAYS, stored: [C, id('D')] });
   expect([browsers(), roster.browserOf(id('E'))]).toEqual([2, id('E')]);
 });

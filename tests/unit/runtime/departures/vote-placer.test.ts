@@ -16,7 +16,7 @@ async function eagerPlacer(tabs: SimTabs) {
     clock,
     raft,
     roster: new Roster(raft.id, clock),
-    keepers: { list: () => [], store: () => undefined, hasStaleMark: false },
+    keepers: { list: () => [], store: () => undefined, listsStaleCopy: false },
     pinger: {
       isReachable: () => true,
       ping: () => Promise.resolve(0),
