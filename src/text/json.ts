@@ -25,7 +25,7 @@ const REASONS: Readonly<Record<string, string>> = {
 /** Parses JSON. Throws a `TextError` that names the place and the cause. `start` is where the text begins. */
 export function parseJson(text: string, start?: TextPlace): unknown {
   try {
-    // JSON.parse accepts the mark of invalid bytes within a text.
+    // JSON.parse accepts the placeholder for invalid bytes within a text.
     if (indexOfInvalid(text) === -1) return JSON.parse(text);
   } catch (error) {
     throw jsonError(text, start) ?? error;

@@ -4,10 +4,13 @@ import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import { COPY_CHUNK_BYTES, tell, type MessageOf } from '../supervisor/departure-messages.ts';
 import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
 
-/** The first chunk of a large state takes a while to copy. */
+/** The timeout for one chunk. It is long, because the sender copies its whole state before the first one. */
 const PART_MS = 30_000;
 
-/** Carries a tab's state to a tab that founds the successor, or has given its own copy up. That tab asks for one chunk at a time. */
+/**
+ * Sends and fetches a node's data between pages, one requested chunk at a time. A tab fetches it to found a successor
+ * (the cluster that `startAnew()` creates) from the newest data, or to replace a copy that its own node has abandoned.
+ */
 export class CopyTransfer {
   /** The chunk that has arrived since the last request. */
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
@@ -16,6 +19,7 @@ export class CopyTransfer {
 
   constructor(private readonly deps: SurvivorDeps) {}
 
+  /** Frees the copies that were held for pages which have disconnected. */
   onChange(): void {
     for (const page of this.#offered.keys())
       if (!this.deps.mesh.connectedPages().includes(page)) this.#offered.delete(page);
@@ -26,7 +30,10 @@ export class CopyTransfer {
     else this.#part = { page, message };
   }
 
-  /** Null: the page has left. With `isLog`, only `data` counts. */
+  /**
+   * Fetches the state of that page's node. With `isLog`, `data` is an encoded `LogCopy` instead, and the other fields
+   * mean nothing. Null: the page has left. Throws if it times out, has no copy, or sends a chunk that does not fit.
+   */
   async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
     let part = await this.#requestChunk(page, 0, isLog);
     if (part === null) return null;
@@ -43,6 +50,7 @@ export class CopyTransfer {
     return null;
   }
 
+  /** Asks for the chunk at `offset`, and waits for it. Null: the page has left. Throws after `PART_MS`. */
   async #requestChunk(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
     const { mesh } = this.deps;
     const arrived = (): MessageOf<'copy-part'> | null =>
@@ -55,6 +63,7 @@ export class CopyTransfer {
     return arrived() ?? Promise.reject(new Error(NO_RESPONSE));
   }
 
+  /** Answers a request. Offset 0 takes a copy, which is held until its last chunk is sent. Without a copy, it sends 0 bytes. */
   async #sendChunk(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
     if (offset === 0) this.#offered.set(page, await this.#takeCopy(isLog === true));
     const state = this.#offered.get(page);

@@ -4,20 +4,28 @@ import { NO_BASE, REVISION_GAP } from './lineage.ts';
 import { compareSides, OpenSides, type OpenSide } from './open-sides.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
-/** A restored cluster asks again after five seconds. It counts as open for that long, and for so many election timeouts. */
+/**
+ * A cluster that was restored from a backup probes for its original every five seconds. After a contact, the other
+ * cluster counts as open for that long, plus `OTHER_ORIGIN_TIMEOUTS` election timeouts.
+ */
 const OTHER_ORIGIN_MS = 5000;
 const OTHER_ORIGIN_TIMEOUTS = 3;
 /** Without a quorum, the election timeout does not show how slow the network is. This time fits the slowest one. */
 const OTHER_ORIGIN_IN_OUTAGE_MS = 30_000;
-/** The weight of a tab that tells none. A side without a quorum moves to it, and one with a quorum stays. */
+/** The weight of a tab whose release sends none. A side without a quorum moves to it, and one with a quorum stays. */
 const UNKNOWN_WEIGHT = '1';
 
-/** What this tab or a connected one sees of the other side of a fork. */
+/** What this tab or a connected one sees of the other side of a fork. `prevails`: this side's tabs should move there. */
 export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
 
 /**
- * The one state of a member's forks (docs/decisions/0087). Four detectors feed it: the announcers of other clusters, the
- * comparison of linked copies, that of this browser's closed copies, and the probe of a restored cluster.
+ * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork in
+ * the `Lineage`, which the members share and the status shows (docs/decisions/0087). There are three kinds:
+ *
+ * - `started-anew`: `startAnew()` has founded a successor, and its predecessor or a second successor runs too. A cluster
+ *   with a quorum says so through announcers: connections of its voters to the signaling rooms of related clusters.
+ * - `copied-browser`: the node has found a conflicting log of its own cluster, at a peer or stored in this browser.
+ * - `restored-backup`: a cluster from a backup runs beside its original. Each is the "other origin" for the other.
  */
 export class Forks {
   readonly sides = new OpenSides();
@@ -25,30 +33,34 @@ export class Forks {
   readonly #pages = new Map<string, Pick<MessageOf<'lineage'>, 'otherSide' | 'weight'>>();
   /** Null: no cluster of another origin has been heard lately. */
   #cancelOtherOrigin: (() => void) | null = null;
+  /** This tab saw a fork at the last `onChange`. */
   #sawFork = false;
 
   constructor(private readonly deps: SurvivorDeps) {}
 
-  /** This cluster, as its announcers describe it. */
+  /** This cluster, as its announcers describe it. Each start anew skips `REVISION_GAP` indexes, so the log's end counts them. */
   get self(): OpenSide & { readonly secret: string; readonly generation: number } {
     const generation = Math.floor((this.deps.run.status?.lastIndex ?? 0) / REVISION_GAP);
     return { secret: this.deps.secret, base: null, generation, isSuccessor: false };
   }
 
-  /** Null: neither this tab nor a connected one sees another side. */
+  /** The other side as this tab or a connected tab of its own side sees it, preferably one that prevails. Null: none sees any. */
   get otherSide(): OtherSide | null {
     const told = [...this.#pages].flatMap(([page, { otherSide }]) =>
       otherSide === null || this.deps.run.isApart(page) ? [] : otherSide,
     );
     const { seen } = this;
-    // Another tab may see a further cluster. Its view of one that this tab sees too may be older.
+    // Trust another tab only about a cluster that this tab does not see, because its view may be older.
     const further = told.find(
       ({ prevails, cluster }) => prevails && cluster && cluster.secret !== seen?.cluster?.secret,
     );
     return seen?.prevails === true ? seen : (further ?? seen ?? told[0] ?? null);
   }
 
-  /** The other side that this tab sees itself. */
+  /**
+   * The other side that this tab sees itself: a conflicting peer, else the highest-ranking announced cluster, else
+   * another origin.
+   */
   get seen(): OtherSide | null {
     const { run } = this.deps;
     if (run.status?.copies?.isForked === true) {
@@ -66,8 +78,9 @@ export class Forks {
   }
 
   /**
-   * Orders the sides of a fork within one cluster. A quorum counts most, and then the number of open tabs, so each tab
-   * that moves confirms the order. The pages' ids break a tie. Empty: this tab sees no such fork.
+   * Ranks this side of a `copied-browser` fork: the side with the greater string stays. A quorum counts most, and then
+   * the number of open tabs, so each tab that moves confirms the order. The pages' ids break a tie. Empty: this tab sees
+   * no such fork.
    */
   get weight(): string {
     const { run, mesh } = this.deps;
@@ -77,6 +90,10 @@ export class Forks {
     return [Number(run.status.hasQuorum), count, own.at(-1), mesh.self].join('.');
   }
 
+  /**
+   * Runs when the tab's status or connections change. Reports a fork that is new, or still visible after its report has
+   * ended.
+   */
   onChange(): void {
     const { run, mesh } = this.deps;
     const { lineage, status } = run;
@@ -94,25 +111,31 @@ export class Forks {
     this.#pages.set(page, { otherSide, weight });
   }
 
-  /** An announcer has entered this cluster's signaling room. It hangs up after its message. */
+  /**
+   * Records the cluster of an announcer in this cluster's signaling room. That cluster counts as open while the page
+   * stays there without a connection: an announcer hangs up after its message, unlike a member.
+   */
   onAnnouncer(page: string, side: OpenSide): void {
     const { mesh } = this.deps;
     this.sides.add(page, side, () => mesh.isPresent(page) && !mesh.connectedPages().includes(page));
   }
 
-  /** This tab's announcer has met that of another cluster, in the room of a common predecessor. */
+  /** Records a twin: another cluster whose announcer has met this tab's in the signaling room of a common predecessor. */
   onTwin(page: string, { secret, generation }: MessageOf<'successor'>, isOpen: () => boolean): void {
     const { lineage } = this.deps.run;
     this.sides.add(page, { secret, generation, base: NO_BASE, isSuccessor: false }, isOpen);
     if (!lineage.predecessors.some((each) => each.secret === secret)) lineage.setTwin(secret);
   }
 
-  /** A page has entered or left a room in which this tab's announcer is. */
+  /** A page has entered or left a signaling room that this tab's announcer visits, so a twin may have opened or closed. */
   onVisitChange(): void {
     this.deps.onChange();
   }
 
-  /** A cluster of another origin accepts the same guests' links, and has a quorum. */
+  /**
+   * Call it on contact with a cluster of another origin that accepts the same guests' links and has a quorum. It counts
+   * as open for a while.
+   */
   onOtherOrigin(): void {
     const { clock, run, onChange } = this.deps;
     const openMs =
@@ -135,7 +158,10 @@ export class Forks {
     this.deps.onChange();
   }
 
-  /** A fork may outlast the week for which a successor calls its predecessor, so each meeting renews that. */
+  /**
+   * Reports the fork. A successor announces itself to a predecessor for only a week, so this renews that week for each
+   * open one.
+   */
   #report(kind: ForkKind): void {
     const { lineage } = this.deps.run;
     lineage.reportFork(kind);
@@ -143,7 +169,10 @@ export class Forks {
       if (this.sides.all.some((side) => side.secret === secret)) lineage.renewPredecessor(secret, base);
   }
 
-  /** Two copies are a fork once each has writes of its own. Two clusters are one only while both have a quorum. */
+  /**
+   * The kind of fork to report, or null. Conflicting logs always count. Another cluster counts only while this one has a
+   * quorum too.
+   */
   get #seenFork(): ForkKind | null {
     const kind = this.seen?.kind ?? null;
     return kind === 'copied-browser' || this.deps.run.status?.hasQuorum === true ? kind : null;

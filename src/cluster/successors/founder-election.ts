@@ -9,10 +9,13 @@ import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-ru
 
 /** The majority must have been missing for this long, because this tab or a voter may only be reloading. */
 const MISSING_MS = 5000;
-/** How long to wait, at most, for connections that are being set up and for stand-ins. */
+/**
+ * How long to wait, at most, for connections that are being set up, and for the workers that run this browser's closed
+ * members.
+ */
 const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
-/** A join must not miss a copy of its browser, so it waits longer for them. */
+/** How long `ownCopyAfter` waits for this browser's closed members. It is long, because missing one could lose its writes. */
 const OWN_COPIES_MS = 120_000;
 /** A tab that does not respond to a survey within this time and so many round trips is left out. */
 const SURVEY_MS = 3000;
@@ -24,10 +27,12 @@ const FOUNDER_ROUND_TRIPS = 20;
 type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
 /**
- * Lets the remaining tabs of a cluster agree on one successor, which starts with the newest copy (docs/decisions/0030).
+ * When a cluster has lost its majority for good, several of its remaining tabs may call `startAnew()`. This lets them
+ * agree on one founder of the new cluster, the successor. A tab surveys the others for the ends of their logs. Unless one
+ * of them goes first, it fetches the newest copy of the data, and founds the successor from that (docs/decisions/0030).
  */
 export class FounderElection {
-  /** When this tab last reached a majority, or else when it started. */
+  /** When this tab lost the majority, or else when it started. Infinity: it reaches one, or has been removed. */
   #majorityMissingSince: number;
   #stage: 'idle' | 'asking' | 'founding' = 'idle';
   /** Another tab may be founding the successor until this time. */
@@ -45,15 +50,20 @@ export class FounderElection {
     return this.deps.clock.now();
   }
 
-  /** The slowest link's. The election timeout follows only the voters, and they may all be gone. */
+  /**
+   * The round trip of the slowest peer link. The election timeout is no guide: it follows only the voters, which may all
+   * be gone.
+   */
   get #roundTripMs(): number {
     return Math.max(0, ...(this.deps.run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
   }
 
+  /** Holds this tab back from founding for as long as another tab may need to found and announce the successor. */
   #deferToOtherFounder(): void {
     this.#foundingElsewhereUntil = this.#now + FOUNDER_MS + FOUNDER_ROUND_TRIPS * this.#roundTripMs;
   }
 
+  /** Runs when the tab's status changes, and tracks since when the majority has been missing. */
   onChange(): void {
     const { status } = this.deps.run;
     if (status !== null && whyNotStartAnew(status) !== null)
@@ -68,8 +78,9 @@ export class FounderElection {
 
   /**
    * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one.
-   * Null: there is no copy. Throws if the cluster turns out to be alive. `isSearching`: a closed copy has not been
-   * heard yet.
+   * Null: there is no copy. Throws if the cluster turns out to be alive. It first waits for tabs that may still appear.
+   *
+   * `isSearching`: a closed member of this browser has not been heard yet. Without `mayJoin`, it ignores other founders.
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -95,12 +106,15 @@ export class FounderElection {
     }
   }
 
-  /** This tab does not found the successor, or no longer does. */
+  /** Call it when the attempt that began with `agree` is over, whatever its result. Later surveys no longer wait for this tab. */
   giveUp(): void {
     this.#stage = 'idle';
   }
 
-  /** The newest copy of this browser. Null: no log of this browser is newer than `end`. */
+  /**
+   * The newest copy among this browser's members. A tab checks it for writes that it would lose by joining a successor
+   * which began at `end`. Null: no log of this browser is newer than `end`.
+   */
   async ownCopyAfter(end: ReportedLogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
     const { run, mesh } = this.deps;
     const deadline = this.#now + OWN_COPIES_MS;
@@ -127,7 +141,10 @@ export class FounderElection {
     if (rejection !== null) throw invalid(rejection);
   }
 
-  /** `later`: another tab goes first, or the tab with the newest copy has left. */
+  /**
+   * Surveys the connected tabs once, and resolves with the copy to found from. Throws if one of them has a quorum.
+   * `later`: another tab goes first, or the tab with the newest copy has left.
+   */
   async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
     const responses = await this.#survey(this.deps.mesh.connectedPages());
@@ -138,6 +155,7 @@ export class FounderElection {
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
   }
 
+  /** Asks the pages that share this node's history for the ends of their logs. Returns the responses that arrive in time. */
   async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
     const { run, mesh } = this.deps;
     this.#responses.clear();
@@ -150,7 +168,7 @@ export class FounderElection {
     return [...this.#responses];
   }
 
-  /** `later`: the tab with the newest copy has left. */
+  /** The state with the most up-to-date log: this tab's own, or one fetched from a respondent. `later`: that tab has left. */
   async #newestCopy(responses: readonly SurvivorResponse[]): Promise<BootstrapState | null | 'later'> {
     const { run } = this.deps;
     const [newest] = responses.toSorted(([, one], [, other]) => compareLogs(other, one));
@@ -159,7 +177,10 @@ export class FounderElection {
     return (await this.transfer.fetch(newest[0])) ?? 'later';
   }
 
-  /** Of two tabs that ask at the same time, the one with the lower page id goes first. */
+  /**
+   * Answers a survey, and defers to its sender unless this tab goes first. Of two that ask at once, the lower page id
+   * goes first.
+   */
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;
     const isAhead = this.#stage === 'founding' || (this.#stage === 'asking' && mesh.self < page);

@@ -8,11 +8,15 @@ import type { SurvivorDeps } from './surviving-run.ts';
 const ECHO_MS = 10_000;
 const ECHO_TIMEOUTS = 5;
 
-/** Shares a cluster's `Lineage` among its tabs, also with those that open later (docs/decisions/0087). */
+/**
+ * Shares a cluster's `Lineage` among its tabs, also with those that open later: its successor (the cluster that
+ * `startAnew()` founded from it), its predecessors, and the report of a fork (two sides that write separately). This is
+ * gossip and not a log entry, because it must work without a quorum (docs/decisions/0087).
+ */
 export class LineageGossip {
-  /** What this tab has last told, without the times that are left. Null: it has had nothing to tell. */
+  /** The last broadcast as JSON, without its countdowns, to detect changes. Null: this tab has had nothing to tell. */
   #told: string | null = null;
-  /** When this tab forwarded each recent message. */
+  /** When this tab forwarded the news of each successor, by its secret. */
   readonly #passedOn = new Map<string, number>();
 
   constructor(
@@ -20,6 +24,7 @@ export class LineageGossip {
     private readonly forks: Forks,
   ) {}
 
+  /** Brings a page that has just connected up to date. */
   onGreeted(page: string): void {
     const { mesh, run } = this.deps;
     const { successor } = run.lineage;
@@ -27,6 +32,7 @@ export class LineageGossip {
     if (successor !== null) tell(mesh, page, { type: 'successor', ...successor, isLive: false });
   }
 
+  /** Runs when the tab's status changes. Sends the lineage to all connected pages if it differs from the last broadcast. */
   onChange(): void {
     const { record, predecessors, otherSide, weight } = this.#message;
     if (this.#told === null && record.stamp === 0 && predecessors.length === 0 && otherSide === null) return;
@@ -36,6 +42,7 @@ export class LineageGossip {
     for (const page of this.deps.mesh.connectedPages()) this.#tell(page);
   }
 
+  /** Merges what another page tells into this browser's lineage, and into this tab's view of the forks. */
   onMessage(page: string, message: MessageOf<'lineage' | 'successor' | 'fork'>): void {
     const { run, secret } = this.deps;
     if (message.type === 'successor') this.#onSuccessor(page, message);
@@ -52,7 +59,10 @@ export class LineageGossip {
     return { type: 'lineage', record, predecessors, otherSide: this.forks.seen, weight: this.forks.weight };
   }
 
-  /** A tab of 0.5.0 or older takes each report for a new one. So it is told only of a fork that is open, or has ended. */
+  /**
+   * Sends the lineage to a page. A tab of 0.5.0 or older reads only `fork` messages, and takes each report for a new one.
+   * So it is told only of a fork whose other side is open now, or whose report has ended.
+   */
   #tell(page: string): void {
     const { mesh, run } = this.deps;
     const { isForked, hasEndedFork, fork } = run.lineage;
@@ -66,17 +76,25 @@ export class LineageGossip {
       });
   }
 
+  /**
+   * Handles a `fork` message. Another cluster sends it to say that it has a quorum, and names itself in `from`. `twin` is
+   * the secret of a second successor of this cluster's predecessor.
+   */
   #onFork(page: string, { isOver, twin, from }: MessageOf<'fork'>): void {
     const { lineage } = this.deps.run;
     if (!isOver) this.forks.onAnnouncer(page, { secret: null, ...from, base: NO_BASE, isSuccessor: false });
     if (twin !== null) lineage.setTwin(twin);
-    // Without `from`, a tab of 0.5.0 or older tells its own report.
+    // Without `from`, a tab of 0.5.0 or older tells its own report. Adopt it if it differs from this browser's.
     if (from !== undefined || isOver !== lineage.isForked) return;
     if (isOver) lineage.endFork();
     else lineage.reportFork('unknown');
   }
 
-  /** A successor that has a quorum now replaces one that other tabs have only reported. */
+  /**
+   * Stores and forwards the news of a successor. `isLive`: it comes from that cluster itself, which has a quorum, so it
+   * replaces a known successor. Hearsay counts only if none is known, and this browser has not already failed to find a
+   * leader there.
+   */
   #onSuccessor(page: string, { secret, base, isLive, generation }: MessageOf<'successor'>): void {
     const { lineage } = this.deps.run;
     const { successor, fork } = lineage;
@@ -87,7 +105,10 @@ export class LineageGossip {
     this.#passOn({ type: 'successor', secret, base, isLive: false });
   }
 
-  /** Two messages that replace each other would circle among the tabs for ever, so a tab forwards no echo. */
+  /**
+   * Forwards the message to all pages, unless it is an echo. Two messages that replace each other would otherwise circle
+   * for ever.
+   */
   #passOn(message: MessageOf<'successor'>): void {
     const now = this.deps.clock.now();
     const echoMs = Math.max(ECHO_MS, ECHO_TIMEOUTS * electionTimeoutOf(this.deps.run.status));

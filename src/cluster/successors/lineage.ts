@@ -25,13 +25,13 @@ export interface Successor {
 
 /** A cluster from which a tab has moved to this one. `base` is the copy of it with which this one began. */
 export interface Predecessor extends Successor {
-  /** For how much longer this cluster calls its tabs. */
+  /** For how much longer this cluster announces itself to the predecessor's tabs. */
   readonly leftMs: number;
 }
 
 /** The last change of a cluster's report of a fork. */
 export interface ForkRecord {
-  /** The date of the change. It is higher than any that its tab knew, and the highest one wins. 0: there was no change. */
+  /** The date of the change, raised above any stamp that its tab knew. The highest one wins. 0: there was no change. */
   readonly stamp: number;
   readonly kind: ForkKind;
   /** For how much longer the fork is reported. 0: the report has ended. */
@@ -43,7 +43,12 @@ const LIFETIME_MS = 7 * 24 * 3_600_000;
 /** Each predecessor costs each voter a socket. */
 const MAX_PREDECESSORS = 6;
 
-/** What a browser knows of the predecessors, the successor and the forks of one cluster. All of it is a hint. */
+/**
+ * What a browser remembers, in its local storage, of the relatives of one cluster. `startAnew()` founds a successor from
+ * the data of a cluster that has lost its majority, the predecessor. If two sides go on writing, that is a fork, and the
+ * status reports it for a week or until a member ends the report. Clusters are named by their secrets. All of this is a
+ * hint.
+ */
 export class Lineage {
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
@@ -57,11 +62,12 @@ export class Lineage {
     return this.#successorOf(this.#get('successor'));
   }
 
-  /** A successor after which this cluster continued, or another successor of its predecessor. */
+  /** The other side of a fork: a successor beside which this cluster continued, or another successor of its predecessor. */
   get fork(): Successor | null {
     return this.#successorOf(this.#get('outdated'));
   }
 
+  /** The copy with which the cluster of `secret` began. Null: it is not known. */
   baseOf(secret: string): Base | null {
     const [, term, index, checksum] = /^(\d+) (\d+) (\d+)$/.exec(this.#get(`base/${secret}`) ?? '') ?? [];
     if (checksum === undefined) return null;
@@ -73,19 +79,25 @@ export class Lineage {
     if (successor?.base) this.#setBase(successor.secret, successor.base);
   }
 
-  /** Another successor of the same predecessor has a quorum. The logs of the two cannot be compared. */
+  /**
+   * Records another successor of the same predecessor as the `fork`. The two logs cannot be compared, so its base
+   * defaults to `NO_BASE`.
+   */
   setTwin(secret: string): void {
     this.#set('outdated', secret);
     if (this.baseOf(secret) === null) this.#setBase(secret, NO_BASE);
   }
 
-  /** This cluster has a quorum, so its successor is a fork. */
+  /**
+   * Call it while this cluster has a quorum. It has then outlived any known successor, which becomes the `fork` and is
+   * reported.
+   */
   onQuorum(): void {
     const secret = this.#get('successor');
     if (secret === null) return;
     this.#set('outdated', secret);
     this.setSuccessor(null);
-    // A tab that was away may bring old news. A successor that is still open is reported anyway.
+    // A returning tab's old news must not reopen an ended report. `Forks` reports a successor that is still open.
     if (!this.hasEndedFork) this.reportFork('started-anew');
   }
 
@@ -116,22 +128,22 @@ export class Lineage {
     return own === null || stored.some(({ secret }) => secret === own.secret) ? stored : [own, ...stored];
   }
 
-  /** Keeps those that are known already. A full list takes no more. */
+  /** Appends the predecessors that another member has told of, as far as the list has space. Known ones stay unchanged. */
   addPredecessors(added: readonly Predecessor[]): void {
     const known = this.predecessors;
     const news = added.filter(({ secret }) => !known.some((each) => each.secret === secret));
     if (news.length > 0) this.#setPredecessors([...known, ...news]);
   }
 
-  /** This cluster calls the tabs of that one for a week from now. */
+  /** Puts a predecessor first in the list, so that this cluster announces itself to its tabs for a week from now. */
   renewPredecessor(secret: string, base: Base | null): void {
     const others = this.predecessors.filter((each) => each.secret !== secret);
-    // The first cluster stays, because all its descendants meet in its room.
+    // A full list drops its last but one. The last is the original cluster, in whose signaling room all descendants meet.
     const kept = others.length < MAX_PREDECESSORS ? others : others.toSpliced(-2, 1);
     this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...kept]);
   }
 
-  /** This browser has moved here from the cluster of `secret`. */
+  /** Records that this browser has moved here from the cluster of `secret`. */
   setPredecessor(secret: string, base: Base | null): void {
     this.renewPredecessor(secret, base);
     this.#set('predecessor', `${secret} ${this.#now + LIFETIME_MS}`);
@@ -139,6 +151,7 @@ export class Lineage {
 
   // ── The report of a fork ──────────────────────────────────────────────────────────────────────
 
+  /** Whether a fork is being reported. Its other side may have closed since. */
   get isForked(): boolean {
     return Number(this.#get('forked')) > this.#now;
   }
@@ -149,7 +162,7 @@ export class Lineage {
     return leftMs === 0 && stamp > 0 && stamp > this.#now - LIFETIME_MS;
   }
 
-  /** Release 0.5.0 stores only the end of the report. */
+  /** The report's state, as members exchange it. Release 0.5.0 stores only the expiry, from which the stamp is then derived. */
   get record(): ForkRecord {
     const until = Number(this.#get('forked')) || 0;
     const [, stamp, kind = ''] = /^(\d{1,15}) ([a-z-]+)$/.exec(this.#get('fork-record') ?? '') ?? [];
@@ -175,13 +188,17 @@ export class Lineage {
     this.#changeRecord(this.record.kind, 0);
   }
 
-  /** Each closed copy with writes of its own causes one report. It stays stored after that report has ended. */
+  /**
+   * Reports a fork for a member that this browser stores, that no tab runs, and that has writes which the cluster lacks.
+   * It does so only once, because the member stays stored after the report has ended.
+   */
   reportClosedCopy(member: string): void {
     if (this.#get(`${member}/reported`) !== null) return;
     this.#set(`${member}/reported`, '1');
     this.reportFork('copied-browser');
   }
 
+  /** Changes the report, with a stamp that wins over the known one even if this device's date is behind. */
   #changeRecord(kind: ForkKind, leftMs: number): void {
     this.mergeRecord({ stamp: Math.max(this.#now, this.record.stamp + 1), kind, leftMs });
   }

@@ -1,6 +1,6 @@
 import type { Base } from './lineage.ts';
 
-/** An announcer that wakes up does not repeat its message. So those that have gone are kept, up to this number. */
+/** An announcer that wakes up does not repeat its message. So absent ones are forgotten only once the map has this size. */
 const MAX_KEPT = 100;
 
 /** Another cluster that has this one's data and a quorum. */
@@ -10,18 +10,19 @@ export interface OpenSide {
   readonly base: Base | null;
   /** How often its data was started anew. Undefined: its tabs run release 0.5.0 or older. */
   readonly generation?: number | undefined;
-  /** It calls this cluster's tabs, because some of them have moved there. */
+  /** It announces itself as this cluster's successor: some of this cluster's tabs have moved there. */
   readonly isSuccessor: boolean;
 }
 
 /**
- * The other clusters that have a quorum now. A `SuccessorAnnouncer` sends its message once, and stays in the signaling
- * room for as long as its tab has a quorum.
+ * The clusters that are related to this one through `startAnew()`, and have a quorum now. Each makes itself known through
+ * announcers: pages that enter a signaling room, send one message, and stay for as long as their tab has a quorum.
  */
 export class OpenSides {
   /** By the announcer's page. */
   readonly #sides = new Map<string, { readonly side: OpenSide; readonly isOpen: () => boolean }>();
 
+  /** Records the cluster that `page` has announced. `isOpen` tells whether that announcer is still there. */
   add(page: string, side: OpenSide, isOpen: () => boolean): void {
     if (this.#sides.size >= MAX_KEPT)
       for (const [known, each] of this.#sides) if (!each.isOpen()) this.#sides.delete(known);
@@ -32,7 +33,7 @@ export class OpenSides {
     return [...this.#sides.values()].flatMap(({ side, isOpen }) => (isOpen() ? side : []));
   }
 
-  /** Whether a successor began with a copy that had this revision. */
+  /** Whether an open successor began with a copy (its `base`) that had this revision. An unknown base counts as having it. */
   hasRevision(revision: number): boolean {
     return this.all.some(({ isSuccessor, base }) => isSuccessor && revision <= (base?.lastIndex ?? Infinity));
   }
@@ -40,7 +41,7 @@ export class OpenSides {
 
 /**
  * Positive if the tabs of `other` should move to `one`. Every tab finds the same order, so exactly one side of a fork
- * stays: the latest successor, and of two such the one with the higher secret.
+ * stays: the higher generation, and then the higher secret. If a generation is unknown, the successor stays.
  */
 export function compareSides(one: OpenSide, other: OpenSide): number {
   if (one.generation === undefined || other.generation === undefined || one.secret === other.secret)

@@ -5,8 +5,8 @@ import { parseDeparture, tell, type DepartureMessage } from '../supervisor/depar
 import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
 
 /**
- * A member that gets a goodbye disconnects by itself. Other visitors and earlier releases do not. The greetings of both
- * pages must fit into this time on the slowest network.
+ * How long after its greeting a visit disconnects from a page. A member that gets the goodbye does so by itself, but
+ * other visitors and earlier releases do not. The greetings of both pages must fit into this time on the slowest network.
  */
 const HANG_UP_MS = 20_000;
 
@@ -26,7 +26,11 @@ interface RoomVisitor {
   onChange?(): void;
 }
 
-/** Stays in the signaling room of another cluster, without a node. */
+/**
+ * Enters the signaling room of another cluster and connects to its pages, without running a node there. Clusters that are
+ * related through `startAnew()` find each other this way: a visit either announces its own cluster, or listens for one
+ * with a quorum.
+ */
 export class RoomVisit {
   #mesh: PageMesh | null = null;
   readonly #heard = new Set<string>();
@@ -41,17 +45,21 @@ export class RoomVisit {
     void deps.platform.deriveKeys(secret, deps.app).then((keys) => this.#open(keys));
   }
 
-  /** One of the room's pages is still being connected. `hasServer`: the server can be reached, so its list is awaited too. */
+  /**
+   * Whether more pages may yet connect. With `hasServer` (the signaling server is reachable), that includes waiting for
+   * its list of pages.
+   */
   isConnecting(hasServer: boolean): boolean {
     if (this.#mesh === null || (hasServer && !this.#hasPageList)) return true;
     return this.#mesh.peers().some(({ state }) => state === 'connecting');
   }
 
-  /** A connected page has not spoken yet. Only a visit that listens notes that. */
+  /** Whether a connected page has sent nothing yet. Valid only for a visit without a `greeting`. */
   get awaitsMessage(): boolean {
     return this.#mesh?.connectedPages().some((page) => !this.#heard.has(page)) === true;
   }
 
+  /** Whether the page is in the signaling room now, even if the visit has hung up on it. */
   isPresent(page: string): boolean {
     return !this.#isClosed && this.#mesh?.isPresent(page) === true;
   }
@@ -61,13 +69,14 @@ export class RoomVisit {
     this.#mesh?.close();
   }
 
+  /** Enters the signaling room under a throwaway member id, once the keys are derived. */
   #open(keys: ClusterKeys): void {
     if (this.#isClosed) return;
     const { visitor } = this;
     const { platform, network } = this.deps;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
-    // The page's greeting may come before or after this side of the connection is open.
+    // This runs on two events, because the page's own greeting may come before or after this side is connected.
     const greet = (page: string): void => {
       if (visitor.greeting === undefined) return;
       tell(mesh, page, visitor.greeting(keys));

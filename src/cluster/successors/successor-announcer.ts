@@ -4,13 +4,17 @@ import type { Forks } from './forks.ts';
 import { Lineage } from './lineage.ts';
 import { RoomVisit, type VisitDeps } from './room-visit.ts';
 
-/** A voter of a cluster that has a quorum. */
+/** What a tab knows of its cluster's relatives. A tab speaks for its cluster while it votes and has a quorum. */
 export interface Speaker {
   readonly lineage: Lineage;
   readonly forks: Forks;
 }
 
-/** Tells the tabs of a cluster's predecessors and of its fork that this cluster has a quorum (docs/decisions/0030). */
+/**
+ * Tells the tabs of related clusters that this one has a quorum, by staying in their signaling rooms. Tabs that return to
+ * a predecessor (a cluster from which `startAnew()` led here) can then follow. The other side of a fork learns that both
+ * sides are running (docs/decisions/0030).
+ */
 export class SuccessorAnnouncer {
   /** By the room's secret. */
   readonly #visits = new Map<string, RoomVisit>();
@@ -18,7 +22,7 @@ export class SuccessorAnnouncer {
 
   constructor(private readonly deps: VisitDeps) {}
 
-  /** Null: this tab tells no page. */
+  /** Opens and closes visits to match the speaker's lineage. Call it after each change. Null: this tab stops announcing. */
   update(speaker: Speaker | null): void {
     const rooms = speaker === null ? [] : roomsOf(speaker.lineage);
     for (const [room, visit] of this.#visits) {
@@ -31,6 +35,7 @@ export class SuccessorAnnouncer {
     for (const room of rooms) if (!this.#visits.has(room)) this.#visits.set(room, this.#visit(room, speaker));
   }
 
+  /** Enters the signaling room with the secret `room`. Another successor that announces itself there is a twin, and so a fork. */
   #visit(room: string, speaker: Speaker): RoomVisit {
     const { forks } = speaker;
     const visit: RoomVisit = new RoomVisit(this.deps, room, {
@@ -44,17 +49,19 @@ export class SuccessorAnnouncer {
     return visit;
   }
 
+  /** The message for each page in that signaling room: `successor` in a predecessor's, and `fork` otherwise. */
   #greeting(room: ClusterKeys, { lineage, forks }: Speaker): DepartureMessage {
     const { secret, generation } = forks.self;
     const predecessor = lineage.predecessors.find((each) => each.secret === room.secret);
     if (predecessor === undefined)
       return { type: 'fork', isOver: false, twin: null, from: { secret, generation } };
-    // Release 0.5.0 has stored the base with the predecessor.
+    // The base is the copy with which this cluster began. Release 0.5.0 stored it in the predecessor's lineage.
     const base = predecessor.base ?? new Lineage(this.deps.platform, room.clusterId).baseOf(secret);
     return { type: 'successor', secret, base, generation, isLive: true };
   }
 }
 
+/** The secrets of the clusters to visit: all predecessors, and the other side of a fork while that is reported. */
 function roomsOf({ predecessors, isForked, fork }: Lineage): string[] {
   return [...predecessors, ...(isForked && fork ? [fork] : [])].map(({ secret }) => secret);
 }

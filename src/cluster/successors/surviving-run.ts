@@ -6,7 +6,10 @@ import type { Lineage, Successor } from './lineage.ts';
 
 export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
 
-/** One run of a member, as the code that starts its cluster anew sees it. */
+/**
+ * One run of a member's node, from its start to its end, as the code of this folder sees it. That code replaces a cluster
+ * that has lost its majority with a successor: a new cluster that the surviving tabs found from their data.
+ */
 export interface SurvivingRun extends Pick<
   NodeHandle,
   'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'logCopy' | 'isApart'
@@ -30,7 +33,7 @@ export interface SurvivorDeps {
   readonly onChange: () => void;
 }
 
-/** Waits for the condition. Throws as soon as the node ends. */
+/** Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node ends. */
 export async function waitWhileRunning(
   run: SurvivingRun,
   timeoutMs: number,

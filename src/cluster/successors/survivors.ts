@@ -5,7 +5,11 @@ import { FounderElection } from './founder-election.ts';
 import { LineageGossip } from './lineage-gossip.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
-/** What the remaining tabs of a cluster do together to start it anew. It hands each message to its part. */
+/**
+ * Bundles the parts with which tabs recover from a lost majority: they elect the founder of a new cluster, transfer the
+ * newest data to it, spread the news, and detect a fork if the old cluster goes on too. It hands each message to its
+ * part.
+ */
 export class Survivors {
   readonly election: FounderElection;
   readonly gossip: LineageGossip;
@@ -19,6 +23,7 @@ export class Survivors {
     this.gossip = new LineageGossip(deps, this.forks);
   }
 
+  /** Call it when the tab's status or connections change. `forks` goes first, because `gossip` sends what it finds. */
   onChange(): void {
     this.forks.onChange();
     this.gossip.onChange();

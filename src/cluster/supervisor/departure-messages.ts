@@ -27,7 +27,7 @@ const MAX_LISTED = 16;
 const StoredPredecessors = v.array(v.object({ secret: Secret, base: Base, until: Count }));
 /**
  * How a fork arose. `started-anew`: a tab has founded a successor, and another cluster has continued too. `copied-browser`:
- * a browser's storage was restored or copied. `restored-backup`: a backup was restored beside its original. `unknown`: a
+ * a browser's storage was copied or reverted. `restored-backup`: a backup was restored beside its original. `unknown`: a
  * tab of another release has reported it.
  */
 export type ForkKind = 'started-anew' | 'copied-browser' | 'restored-backup' | 'unknown';
@@ -40,7 +40,8 @@ const MemberLog = v.object({ ...LOG_END, ballot: Ballot, member: Id });
 const DepartureSchema = v.variant('type', [
   /**
    * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log` while it
-   * has no quorum, and `lastVoters` if it knows of a member that has left with a newer log.
+   * has no quorum, and `lastVoters` if it knows of a member that has left with a newer log. This is the
+   * tab's announcement. Despite its name on the wire, it is unrelated to the public feature `presence`.
    */
   v.object({
     type: v.literal('presence'),

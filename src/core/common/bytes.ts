@@ -311,7 +311,7 @@ const codesOf: number[][] = [];
 const SHARED_BYTES = 32 * 1024;
 /** Larger results get a buffer of their own. */
 const MAX_SHARE_BYTES = 1024;
-// The mark lets a bundle that writes no bytes, such as a guest's, leave out the class.
+// The annotation lets a bundle that writes no bytes, such as a guest's, leave out the class.
 let shared = /* @__PURE__ */ new Writer(SHARED_BYTES);
 
 /**

@@ -13,7 +13,7 @@ const SPREAD = 0x9e3779b1;
  * A map whose keys are integers from 0 on, for many short-lived entries, such as pending requests.
  *
  * A `Map` creates a new table every few hundred deletions. Once the garbage collector treats one old table as
- * long-lived, that table keeps its successor alive, and everything that was in either. So short-lived entries are
+ * long-lived, that table keeps its replacement alive, and everything that was in either. So short-lived entries are
  * copied to the old generation and marked there.
  *
  * This map closes the gap in place after a deletion (linear probing; Knuth, vol. 3, §6.4, algorithm R). Its table keeps

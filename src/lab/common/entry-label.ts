@@ -103,7 +103,7 @@ export function startOf(value: string, room: number): string {
   return value.length <= room ? value : `${value.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-/** Whether a sentence names the write with this label. A lesson names its keys without their mark. */
+/** Whether a sentence names the write with this label. A lesson names its keys without their prefix. */
 export function isAmong(writes: readonly string[], label: string): boolean {
   return writes.some((write) => label === write || label === LESSON_MARK + write);
 }

@@ -16,6 +16,6 @@ export function rememberLesson(name: string): void {
   try {
     localStorage.setItem(KEY, JSON.stringify([...seen, name]));
   } catch {
-    // Without storage, the mark lasts until the page is closed.
+    // Without storage, the flag lasts until the page is closed.
   }
 }

@@ -1,4 +1,4 @@
-/** A run over time, for its picture. Times are milliseconds by the clock of its history. */
+/** The requests and faults of a consistency test over time. Times are milliseconds by the clock of its history. */
 export interface RunChart extends Period {
   readonly lanes: readonly ChartLane[];
   readonly faults: readonly FaultPeriod[];

@@ -42,7 +42,7 @@ function isMissing({ ok, status }: Response, text: string): boolean {
 async function parseAnswer({ ok, status, statusText }: Response, text: string): Promise<unknown> {
   let json: unknown;
   try {
-    // JSON.parse accepts the mark of invalid bytes within a text.
+    // JSON.parse accepts the placeholder for invalid bytes within a text.
     if (indexOfInvalid(text) !== -1) throw new SyntaxError(INVALID_REASON);
     json = JSON.parse(text);
   } catch (error) {

@@ -7,12 +7,17 @@ import type { LogCopy } from './log-copy.ts';
 import { shortId } from './marks.ts';
 import { historyOf, type StoredCopies } from './stored-copies.ts';
 
-/** Replaces the copy that a node has given up by that of another node (docs/decisions/0073). */
+/**
+ * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
+ * fetched copy is stored as a new member, because the old member may have forgotten a vote or an entry. Two copies have
+ * "parted" if Raft could not have produced both, as after a browser's profile was copied (docs/decisions/0073).
+ */
 export class Adoption {
+  /** The history of the fetched copy. */
   readonly #history: CopyHistory;
   readonly #peers: ReturnType<CopyGuard['peers']>;
 
-  /** The node must still have its links. */
+  /** Call it before the node closes, because it reads the summaries of the node's peer links. */
   constructor(
     private readonly guard: CopyGuard,
     private readonly stored: StoredCopies,
@@ -22,13 +27,17 @@ export class Adoption {
     this.#peers = guard.peers();
   }
 
-  /** The node must have released its storage, but not its lock. `newMember` gets the copy before anything is deleted. */
+  /**
+   * Stores the fetched copy as `newMember`, if given, and only then deletes the old member `self`. An old member whose
+   * vote is still needed is stored again, with the fetched copy. The node must have released its storage, but not its
+   * lock.
+   */
   async replace(self: MemberId, newMember: MemberId | null): Promise<void> {
     const { guard, stored, copy } = this;
     const needed = this.neededVoters(await stored.list());
     const replace = async (member: MemberId, { term }: CopyHistory): Promise<void> => {
       await stored.delete(member);
-      // It may have voted in this term.
+      // The member may have voted in this term. A vote for itself keeps it from granting another one.
       const hardState = { ...copy.hardState, term: Math.max(term, copy.hardState.term), votedFor: member };
       if (needed.includes(member)) await stored.create(member, { ...copy, hardState });
     };
@@ -39,9 +48,11 @@ export class Adoption {
   }
 
   /**
-   * The lost voters without which the adopted history could never elect a leader. They get the copy too, so that stand-ins
-   * can hand their votes over. All `members` of this browser count as lost, and so do those that have elected a leader of
-   * the history that is given up.
+   * The lost voters without which the adopted history could never elect a leader. They get the copy too, so that
+   * stand-ins (extra workers that run closed members) can hand their votes over.
+   *
+   * A linked voter is lost if its copy is abandoned or has parted from the adopted one. Any other voter is lost if it is
+   * among the `members` of this browser, or has elected a leader that only the abandoned history has.
    */
   neededVoters(members: readonly MemberId[]): MemberId[] {
     const { own } = this.guard;

@@ -4,7 +4,10 @@ import type { LeaderMark } from './marks.ts';
 import type { OwnHistory } from './own-history.ts';
 import { encodeSummary } from './summary-codec.ts';
 
-/** What the two ends of one link know of each other's copy. */
+/**
+ * The exchange of summaries on one peer link. A summary describes a node's log by its end and its marks: the first entry
+ * of each leader, which identifies that leader's run. `CopyGuard` compares the summaries, and sets `verdict`.
+ */
 export class ComparedLink {
   /** Whether the other node compares copies. Null: its page has not said so yet. */
   compares: boolean | null = null;
@@ -23,11 +26,12 @@ export class ComparedLink {
     private readonly send: (summary: Uint8Array) => boolean,
   ) {}
 
+  /** The other node's first summary may still come, so its messages cannot be judged yet. */
   get awaitsSummary(): boolean {
     return this.summary === null && this.compares !== false;
   }
 
-  /** Each message needs the difference, so it is kept until the marks of either side change. */
+  /** Where this node's marks differ from the summary's. Each message needs that, so it is cached until either changes. */
   differenceFrom(summary: CopySummary): MarkDifference {
     const marks: readonly LeaderMark[] = this.own.marks;
     if (this.#difference?.of[0] !== marks || this.#difference.of[1] !== summary)
@@ -35,7 +39,7 @@ export class ComparedLink {
     return this.#difference.value;
   }
 
-  /** Sends a summary unless the other node has this one's marks. False: it still lacks them. */
+  /** Sends a summary unless the last one had the current marks. False: the link has refused it. */
   sendIfMarksChanged(isAbandoned: boolean): boolean {
     return this.#lastSent?.marks === this.own.marks || this.#sendSummary(isAbandoned);
   }
@@ -48,6 +52,7 @@ export class ComparedLink {
       this.#sendSummary(isAbandoned);
   }
 
+  /** False: the link has refused the summary. A node that is not known to compare copies gets none, which counts as success. */
   #sendSummary(isAbandoned: boolean): boolean {
     if (this.compares !== true) return true;
     const summary = this.own.summaryFor(this.member, isAbandoned);

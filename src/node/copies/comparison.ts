@@ -1,6 +1,10 @@
 import { MARKED_TERMS, type LeaderMark } from './marks.ts';
 
-/** The rules by which two copies of one cluster are compared (docs/decisions/0073). */
+/**
+ * The rules for comparing two copies (the logs and states of two nodes) of one cluster. A browser profile that was copied
+ * or reverted can lead a term twice, which Raft's own checks miss. So each leader's first entry is a "mark" with a random
+ * number of its run, and logs that share a mark are equal up to it (docs/decisions/0073).
+ */
 
 /** The history of one copy, at one moment. */
 export interface CopyHistory {
@@ -8,7 +12,7 @@ export interface CopyHistory {
   readonly commitIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** No later entry changes the users' data. */
+  /** The index of the last entry that may change the users' data. */
   readonly lastWrite: number;
   /** Oldest first. Those of uncommitted entries are included. */
   readonly marks: readonly LeaderMark[];
@@ -16,7 +20,7 @@ export interface CopyHistory {
 
 /** Where two lists of marks first differ. */
 export interface MarkDifference {
-  /** The first mark that only one of the copies has. Infinity: there is none. */
+  /** The log index of the first mark that only one of the copies has. Infinity: there is none. */
   readonly index: number;
   /** The copies may differ from this entry on. Only a common mark proves that earlier entries are equal. */
   readonly doubtedFrom: number;
@@ -24,6 +28,7 @@ export interface MarkDifference {
   readonly hasTwoLeaders: boolean;
 }
 
+/** Finds where the marks of two copies first differ. It skips the old terms whose marks either copy may have dropped. */
 export function differenceOf(one: CopyHistory, other: CopyHistory): MarkDifference {
   const forgotten = Math.max(one.lastTerm, other.lastTerm) - MARKED_TERMS;
   const ones = one.marks.filter(({ term }) => term > forgotten);
@@ -49,7 +54,11 @@ export function haveParted(one: CopyHistory, other: CopyHistory, difference: Mar
   return hasTwoLeaders || contradictsCommit(one, other, index) || contradictsCommit(other, one, index);
 }
 
-/** `other` has committed another entry at this index, or has it from a leader that should have known better. */
+/**
+ * Whether `one` has committed the entry at `index`, where the logs differ, and `other` contradicts that. If `other` has
+ * committed its own entry there, that violates State Machine Safety. If its log comes from a leader of `one`'s term or a
+ * later one, that violates Leader Completeness.
+ */
 function contradictsCommit(one: CopyHistory, other: CopyHistory, index: number): boolean {
   return index <= one.commitIndex && (index <= other.commitIndex || other.lastTerm >= one.term);
 }
@@ -68,7 +77,7 @@ export function compareEnds(one: CopyHistory, other: CopyHistory): number {
 export interface CopySummary extends CopyHistory {
   /** The random number of the sender's run. */
   readonly run: number;
-  /** The sender has given its copy up. */
+  /** The sender has abandoned its copy, and waits for its page to fetch another one. */
   readonly isAbandoned: boolean;
   /** The last term in which the receiver is known to have voted. */
   readonly votedTerm: number;
@@ -77,18 +86,20 @@ export interface CopySummary extends CopyHistory {
 }
 
 /**
- * What a node concludes from another's summary. Only `shared` copies exchange messages.
+ * What a node concludes from another's summary.
  *
- * - `parted`: the histories have parted, and this copy loses no write if it takes the other one.
- * - `behind`: there is one history, but this disk has gone back, or the other node is the same member.
- * - `prevails`: the other node must give its copy up.
- * - `forked`: each copy has writes of its own.
+ * - `shared`: both have one history. Only such nodes exchange Raft messages.
+ * - `parted`: the histories contradict each other. This node abandons its copy, and loses no write by that.
+ * - `behind`: this node abandons its copy, because it has forgotten a vote or an entry, or another node runs the same
+ *   member with a log that is at least as new.
+ * - `prevails`: the other node must abandon its copy.
+ * - `forked`: each copy has writes that the other lacks, so the user must choose.
  */
 export type CopyVerdict = 'shared' | 'parted' | 'behind' | 'prevails' | 'forked';
 
 /**
- * A node compares its present log with an earlier one of the other node, and its log stands still once it gives up. So two
- * nodes never both give up for each other.
+ * Decides which of two linked nodes, if any, must abandon its copy. They never both do so for each other: a node compares
+ * its present log with an earlier one of the other node, and an abandoned log no longer grows.
  */
 export function judgeCopy(
   own: CopyHistory & Pick<CopySummary, 'run'>,
@@ -104,7 +115,7 @@ export function judgeCopy(
     return hasOwnWrites(other, difference) || isShorter ? 'parted' : 'prevails';
   }
   if (isSameMember) return (compareEnds(own, other) || own.run - other.run) < 0 ? 'behind' : 'prevails';
-  return own.term < other.votedTerm || Math.min(own.lastIndex, difference.index - 1) < other.storedIndex
-    ? 'behind'
-    : 'shared';
+  const hasForgottenVote = own.term < other.votedTerm;
+  const hasForgottenEntry = Math.min(own.lastIndex, difference.index - 1) < other.storedIndex;
+  return hasForgottenVote || hasForgottenEntry ? 'behind' : 'shared';
 }

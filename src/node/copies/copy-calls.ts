@@ -9,7 +9,12 @@ import type { StoredCopies } from './stored-copies.ts';
 
 export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'dropOtherSide' | 'adoptCopy'>;
 
-/** The calls with which pages move a copy from one node to another. */
+/**
+ * The worker's calls for replacing a copy (a node's stored log and state) whose history conflicts with another node's.
+ * One page exports its node's copy with `logCopy`, and the other passes that to `adoptCopy`. In a fork, both copies have
+ * writes of their own, and the user chooses: `leaveFork` abandons this copy, and `dropOtherSide` deletes the conflicting
+ * copies that this browser stores and no tab runs.
+ */
 export function createCopyCalls(
   node: { readonly core: Replica; close(): Promise<void> },
   guard: CopyGuard,

@@ -13,7 +13,11 @@ const REVIEW_MS = 250;
 /** How many messages may wait for a link's first summary. More are dropped. */
 const MAX_EARLY = 1000;
 
-/** Why a node gives its copy up: by a verdict, or because its user has chosen the other side of a fork. */
+/**
+ * Why a node abandons its copy. `parted`: its history contradicts another node's, and has no writes of its own. `behind`:
+ * it has forgotten a vote or an entry, or another node runs the same member. `rejected`: the user chose the other side of
+ * a fork.
+ */
 type AbandonReason = 'parted' | 'behind' | 'rejected';
 
 interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
@@ -25,8 +29,13 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
 }
 
 /**
- * Lets a node hear only nodes that share its history (docs/decisions/0073). A summary precedes the first message on a link,
- * and the first one after each new mark. Links keep their order, so each message is judged by the history that it is from.
+ * Lets a node hear only nodes that share its history. A copied or reverted browser profile can put different entries at
+ * one index and term, and Raft would mix such logs. On a conflict, one node abandons its copy (its stored log and state).
+ * If both have writes of their own, that is a fork, and the user chooses (docs/decisions/0073).
+ *
+ * Nodes compare summaries, which list their marks: the first entry of each leader. A summary precedes the first message
+ * on a peer link, and the first one after each new mark. Links keep their order, so each message is judged by the history
+ * that it is from. Each `id` below names a peer link.
  */
 export class CopyGuard {
   readonly own: OwnHistory;
@@ -34,6 +43,7 @@ export class CopyGuard {
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
   #reason: AbandonReason | null = null;
+  /** Another history has had writes that this one will never get. */
   #lacksWrites = false;
   #cancelReview: (() => void) | null = null;
 
@@ -41,16 +51,17 @@ export class CopyGuard {
     this.own = new OwnHistory(deps, deps.run);
   }
 
-  /** This node has given its copy up. It stays only until its page has fetched another one. */
+  /** This node no longer takes part in Raft. It runs only until its page has fetched another copy. */
   get isAbandoned(): boolean {
     return this.#reason !== null;
   }
 
+  /** The copy is abandoned because the user chose the other side of a fork. */
   get wasRejectedByUser(): boolean {
     return this.#reason === 'rejected';
   }
 
-  /** The link carries only summaries. */
+  /** Whether the link is barred from carrying Raft messages. It still carries summaries. */
   isApart(id: string): boolean {
     const link = this.#links.get(id);
     return this.isAbandoned || link?.verdict !== 'shared' || link.member === this.deps.raft.id;
@@ -72,6 +83,10 @@ export class CopyGuard {
     this.#updateStatus();
   }
 
+  /**
+   * Records whether the other node compares copies, which earlier releases do not. If so, it gets this node's summary.
+   * The messages that were held back are handled once no summary is awaited.
+   */
   setCompares(id: string, compares: boolean): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
@@ -81,7 +96,7 @@ export class CopyGuard {
     if (!link.awaitsSummary) for (const deliver of link.early.splice(0)) deliver();
   }
 
-  /** Throws `DecodeError`. */
+  /** Judges the other node's copy by its new summary. Throws `DecodeError`. */
   onSummary(id: string, bytes: Uint8Array): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
@@ -90,9 +105,9 @@ export class CopyGuard {
     this.setCompares(id, true);
   }
 
-  /** Call it before each message. False: the message must be dropped. */
+  /** Call it before each message: it first sends a summary if the marks have changed. False: the message must be dropped. */
   maySend(id: string): boolean {
-    // The log may be ahead of a state that is being replaced. Only replies to observers are sent at that moment.
+    // While a snapshot replaces the state, the marks cannot be read. Only replies to observers are sent then.
     return this.deps.driver.isRestoring || this.#links.get(id)?.sendIfMarksChanged(this.isAbandoned) === true;
   }
 
@@ -112,7 +127,10 @@ export class CopyGuard {
     else this.abandon('behind');
   }
 
-  /** A heartbeat commits only entries that its receiver has acknowledged. */
+  /**
+   * Whether the message proves that this node has lost entries. A heartbeat commits only entries that its receiver has
+   * acknowledged, so this log must have them.
+   */
   hasForgotten(link: ComparedLink, message: Message): boolean {
     if (message.type !== 'heartbeat' || message.term < this.own.term) return false;
     const differsAt = link.summary === null ? Infinity : link.differenceFrom(link.summary).index;
@@ -132,6 +150,7 @@ export class CopyGuard {
     this.#links.clear();
   }
 
+  /** Renews the link's verdict, and abandons this copy if the verdict demands it. Schedules a review while it is in doubt. */
   #judge(link: ComparedLink): void {
     const { summary, member, verdict: before } = link;
     if (summary === null) return;
@@ -148,7 +167,7 @@ export class CopyGuard {
     if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(REVIEW_MS, () => this.#review());
   }
 
-  /** The verdict may change without a new mark. */
+  /** Whether the verdict may change without a new mark, as when a commit index advances. Summaries must then be repeated. */
   #isInDoubt(link: ComparedLink): boolean {
     const { summary, verdict } = link;
     if (summary === null) return false;
@@ -156,6 +175,7 @@ export class CopyGuard {
     return differs || verdict !== 'shared' || this.isAbandoned;
   }
 
+  /** Judges all links again, and sends a current summary on those in doubt. */
   #review(): void {
     this.#cancelReview?.();
     this.#cancelReview = null;
@@ -187,6 +207,7 @@ export class CopyGuard {
     this.deps.onChange();
   }
 
+  /** The links from which the page can fetch a copy to replace this one, with the most up-to-date log first. */
   #sources(): string[] {
     return [...this.#links]
       .flatMap(([id, link]) =>
@@ -196,6 +217,10 @@ export class CopyGuard {
       .map(({ id }) => id);
   }
 
+  /**
+   * Whether the other node's copy can replace this one. In a fork, it must be of the other side. Otherwise it must have
+   * prevailed over this history, or, if this copy is `behind`, share the history and be at least as up to date.
+   */
   #isSource(link: ComparedLink, summary: CopySummary): boolean {
     if (summary.isAbandoned) return false;
     if (this.#reason === null || this.wasRejectedByUser) return link.verdict === 'forked';

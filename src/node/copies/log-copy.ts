@@ -10,7 +10,7 @@ import type { HardState, LogEntry, RaftSnapshot } from '../../core/raft/log-entr
 import { configurationUpTo } from '../../core/raft/state.ts';
 import type { Replica } from '../replica/replica.ts';
 
-/** All that one node stores, for another member of the same cluster. */
+/** A node's state and log. Another node of the cluster adopts them when it has had to abandon its own. */
 export interface LogCopy {
   readonly hardState: HardState;
   readonly snapshot: RaftSnapshot;
@@ -18,7 +18,7 @@ export interface LogCopy {
   readonly entries: readonly LogEntry[];
 }
 
-/** Null: the node has applied nothing yet. */
+/** Encodes a fresh snapshot of the applied state, and the entries after it. Null: the node has applied nothing yet. */
 export function encodeLogCopy({ raft, machine }: Pick<Replica, 'raft' | 'machine'>): Uint8Array | null {
   const { log } = raft;
   const { index, timeMs } = raft.delivered;

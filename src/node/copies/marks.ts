@@ -9,14 +9,14 @@ import type { Raft } from '../../core/raft/state.ts';
 import { decodeEnvelope, encodeEnvelope } from '../../core/session/envelope.ts';
 
 /**
- * A disk that was restored or copied can lead a term for a second time, so a term does not identify a history. Each
- * leader therefore starts its term with a mark. A mark is a write of a reserved key, so snapshots keep it, and so do
- * nodes of earlier releases (docs/decisions/0073).
+ * A browser profile that was copied or reverted can lead a term for a second time, so a term does not identify a history.
+ * Each leader therefore starts its term with a mark, which nodes compare. A mark is a write of a reserved key, so
+ * snapshots keep it, and so do nodes of earlier releases (docs/decisions/0073).
  */
 export interface LeaderMark {
   readonly index: number;
   readonly term: number;
-  /** The random number of the leader's run. */
+  /** A random number that the leader's node drew when it started. */
   readonly run: number;
 }
 
@@ -30,9 +30,10 @@ export const MARKED_TERMS = 512;
 
 export const shortId = (member: string): string => member.slice(0, 8);
 
+/** The keys form a ring: a term's mark overwrites the one from `MARKED_TERMS` terms before. */
 const keyOf = (term: number): string => `${MARKS}${term % MARKED_TERMS}`;
 
-/** The first entry of a leader that has just been elected. Earlier cluster versions would show the key to apps. */
+/** The first entry of a new leader: its mark. It is a no-op under cluster versions that would show the reserved key to apps. */
 export function firstEntryOf(raft: Raft, run: number): Payload {
   if (versionInForce(raft) < RANGE_VERSION) return { kind: 'noop' };
   const voters = raft.election.votes.flatMap(({ voter, granted }) => (granted ? shortId(voter) : []));
@@ -51,7 +52,7 @@ export function marksInState(values: Pick<KeyValueMachine, 'item'>, lastTerm: nu
   return marks;
 }
 
-/** Adds the marks of the entries that follow a state. The state may have applied some of them. */
+/** Returns a state's marks (`applied`), followed by the later ones in `entries`. Only a term's first entry can be a mark. */
 export function withMarksOf(entries: readonly LogEntry[], applied: readonly StoredMark[]): StoredMark[] {
   const marks = [...applied];
   let lastTerm = applied.at(-1)?.term ?? 0;
@@ -72,12 +73,13 @@ export function lastWriteIn(entries: readonly LogEntry[]): number {
   return entries.findLast(({ payload }) => instructionsOf(payload).some(isWrite))?.index ?? 0;
 }
 
-/** Empty: the key still has the mark of a much earlier term. */
+/** Parses the value of a mark's key into a list of one mark. Empty: the key holds the mark of another term. */
 function parseMark(text: string, index: number, term: number): StoredMark[] {
   const [marked, run, ...voters] = text.split(' ');
   return Number(marked) === term ? [{ index, term, run: Number(run) >>> 0, voters }] : [];
 }
 
+/** The key-value instructions of an entry. Empty: it is no transaction. */
 function instructionsOf(payload: Payload): Instruction[] {
   if (payload.kind !== 'command') return [];
   try {

@@ -6,7 +6,13 @@ import type { Replica } from '../replica/replica.ts';
 import type { CopyHistory, CopySummary } from './comparison.ts';
 import { lastWriteIn, marksInState, shortId, withMarksOf, type StoredMark } from './marks.ts';
 
-/** The history of a running node, as it is now. */
+/**
+ * A live view of this node's log, for the comparison that detects copied or reverted browser profiles. Logs are compared
+ * by their marks: each leader's first entry, which has its voters and a random number of its `run`.
+ *
+ * The disk records the commit index late. So the page also notes the last applied write (the "seen" write), and passes it
+ * to the member's next run (docs/decisions/0073).
+ */
 export class OwnHistory implements CopyHistory {
   #marks: readonly StoredMark[] = [];
   /** The last term of the log that `#marks` describes. Only an entry of another term changes the marks. */
@@ -39,6 +45,7 @@ export class OwnHistory implements CopyHistory {
     return this.node.raft.log.lastTerm;
   }
 
+  /** The index of the last entry that may change the users' data. A seen write counts even if it never reached the disk. */
   get lastWrite(): number {
     const { index } = this.#seen;
     return index > this.lastIndex ? index : lastWriteIn(this.#unapplied()) || this.node.values.lastWrite;
@@ -50,13 +57,14 @@ export class OwnHistory implements CopyHistory {
     return this.marks.some((mark) => mark.term > term && mark.index <= Math.min(index, this.commitIndex));
   }
 
+  /** Takes the write that the page noted in an earlier run, and tells Raft that it is committed. */
   setSeen(write: SeenWrite): void {
     this.#seen = write;
     this.#notedIndex = Math.max(this.#notedIndex, write.index);
     this.node.driver.noteCommitted(write.index, write.term);
   }
 
-  /** The last applied write, once. Null: the page has it already, or a snapshot covers it. */
+  /** The last applied write, for the page to note. Null: the page has it already, or a snapshot covers it. */
   takeNewWrite(): SeenWrite | null {
     const index = this.node.values.lastWrite;
     if (index <= this.#notedIndex) return null;
@@ -65,7 +73,10 @@ export class OwnHistory implements CopyHistory {
     return term === null ? null : { index, term };
   }
 
-  /** The same array until the marks change. */
+  /**
+   * The marks in the state and the log, oldest first. The array keeps its identity until they change, so callers can
+   * cache by it.
+   */
   get marks(): readonly StoredMark[] {
     const { lastTerm } = this;
     if (lastTerm !== this.#markedTerm && !this.node.driver.isRestoring) {
@@ -80,10 +91,14 @@ export class OwnHistory implements CopyHistory {
     return this.marks.findLast((mark) => mark.index <= index)?.run;
   }
 
+  /**
+   * Describes this log to `member`. `votedTerm` and `storedIndex` are what the log proves that member to have voted in
+   * and stored. If it has less, its disk was reverted.
+   */
   summaryFor(member: string, isAbandoned: boolean): CopySummary {
     const { term, commitIndex, lastIndex, lastTerm, lastWrite, marks, run } = this;
     const votedTerm = marks.findLast(({ voters }) => voters.includes(shortId(member)))?.term ?? 0;
-    // A configuration is committed by its own voters.
+    // If the committed configuration has no quorum without the member, the member must have stored its entry.
     const { index, configuration } = configurationUpTo(this.node.raft, commitIndex);
     const storedIndex = isQuorum(electorates(configuration), (id) => id !== member) ? 0 : index;
     return {

@@ -10,9 +10,13 @@ import { lastWriteIn, marksInState, withMarksOf, type StoredMark } from './marks
 
 const NOTHING = (): void => undefined;
 
-/** The copies of one cluster in this browser. A caller must hold the lock of each member that it reads or changes. */
+/**
+ * Reads, creates and deletes the copies of one cluster in this browser. A copy is one member's stored log and state, and
+ * is "closed" while no worker runs it. Copies are compared by their marks: the first entry of each leader. A caller must
+ * hold the lock of each member that it reads or changes.
+ */
 export class StoredCopies {
-  /** The last write that each closed copy has seen. */
+  /** The last write that each closed copy has applied, as its page noted it. The stored commit index may be lower. */
   readonly seen = new Map<MemberId, SeenWrite>();
 
   constructor(
@@ -31,7 +35,10 @@ export class StoredCopies {
     if (release !== null) await work().finally(release);
   }
 
-  /** `assumed`: as for `historyOf`. Throws if the copy cannot be read. */
+  /**
+   * Reads a closed copy's history. Its `seen` write counts as committed if the log has reached that write's term there.
+   * `assumed`: the marks to assume if the snapshot is too large to read. Throws if the copy cannot be read.
+   */
   async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory> {
     const stored = await this.#use(member, false, (storage) => storage.load());
     const history = historyOf(stored, assumed);
@@ -42,7 +49,10 @@ export class StoredCopies {
     return { ...history, commitIndex: index, lastIndex: Math.max(index, history.lastIndex), lastWrite };
   }
 
-  /** Runs `work` for each closed copy that is read and has parted from `history`, under its lock. `assumed`: as for `historyOf`. */
+  /**
+   * Runs `work` for each closed copy that contradicts `history`, under its lock. It skips copies that are unreadable for
+   * good. `assumed`: the marks to assume if a snapshot is too large to read.
+   */
   async forEachParted(
     history: CopyHistory,
     assumed: readonly StoredMark[],
@@ -57,7 +67,7 @@ export class StoredCopies {
     }
   }
 
-  /** One batch has the whole copy, so a crash leaves all of it or an empty member. */
+  /** Stores `copy` as a new member. It writes one batch, so a crash leaves all of it or an empty member. */
   async create(member: MemberId, copy: LogCopy): Promise<void> {
     try {
       await this.#use(member, true, async (storage) => {
@@ -74,6 +84,7 @@ export class StoredCopies {
     await this.platform.deleteMember({ clusterId: this.clusterId, memberId });
   }
 
+  /** Opens the member's storage for the duration of `use`. */
   async #use<T>(memberId: MemberId, isNew: boolean, use: (storage: Storage) => Promise<T>): Promise<T> {
     const handlers = { onLost: NOTHING, onNotice: NOTHING, freeSpace: () => Promise.resolve() };
     const storage = await this.platform.openMember(
@@ -92,7 +103,10 @@ function rethrowIfTransient(error: unknown): null {
   return null;
 }
 
-/** A snapshot in chunks is too large to be read for its marks. It is taken to have those of `assumed`. */
+/**
+ * Derives a history from what a member has stored. A snapshot in chunks (`data` is null) is too large to read. It is
+ * taken to have the marks of `assumed` up to its index, and to end with a write.
+ */
 export function historyOf(
   { hardState, snapshot, entries }: StoredState,
   assumed: readonly StoredMark[],

@@ -2,7 +2,11 @@ import { encoded, Reader } from '../../core/common/bytes.ts';
 import type { CopySummary } from './comparison.ts';
 import { MARKED_TERMS, type LeaderMark } from './marks.ts';
 
-/** Each mark is written as its distance from the one before. */
+/**
+ * Encodes the summary of its log that a node sends on a peer link, so that the other node can detect a conflicting
+ * history. The index and term of each mark (a leader's first entry) are written as differences from the one before, to
+ * save bytes.
+ */
 export function encodeSummary(summary: CopySummary): Uint8Array {
   return encoded((writer) => {
     const { term, commitIndex, lastIndex, lastTerm, lastWrite, votedTerm, storedIndex } = summary;

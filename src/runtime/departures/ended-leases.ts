@@ -9,7 +9,7 @@ import type { Request } from '../session/session.ts';
 
 /** The maximum number of leases to release early. Further leases expire by themselves. */
 const MAX_LEASES = 256;
-/** A follower needs a moment to apply what it has requested. */
+/** The pause after a release. A follower needs a moment to apply it, and would otherwise request it again. */
 const PAUSE_MS = 500;
 /** A lease that keeps getting new keys is alive: its tab runs in the browser from which this profile was copied. */
 const MAX_RELEASES = 2;
@@ -29,21 +29,23 @@ interface EndedLeasesDeps {
 }
 
 /**
- * Releases the locks and ephemeral keys of closed tabs. A lease's id is a log index, so a late goodbye cannot hit a later
- * lease. A lease is watched until it has expired, because a write of its tab may still be in flight.
+ * Releases the locks and ephemeral keys of closed tabs, so that other tabs need not wait for the lease that owns them to
+ * expire. A lease's id is a log index, so late news of a closed tab cannot hit a later lease. A lease is watched until it
+ * has expired, because a write of its tab may still be in flight.
  */
 export class EndedLeases {
   readonly #leases = new Map<number, WatchedLease>();
 
   constructor(private readonly deps: EndedLeasesDeps) {}
 
-  /** The page of this lease has aborted its locks, or is gone. */
+  /** Starts to watch a lease. Call it when its page has aborted its locks, or is gone. */
   add(lease: number): void {
     if (this.#leases.size < MAX_LEASES && !this.#leases.has(lease))
       this.#leases.set(lease, { isInFlight: false, releases: 0 });
     this.onTurn();
   }
 
+  /** Runs with each turn of the node. Releases what the watched leases still own, and forgets those that have expired. */
   onTurn(): void {
     const { raft, values, machine } = this.deps;
     for (const [lease, watched] of this.#leases) {

@@ -16,7 +16,10 @@ const RETRY_MS = 100;
  */
 export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
 
-/** Keeps a departing tab open until the leader has moved its vote. */
+/**
+ * Keeps a departing tab's node running until the leader has moved its vote, so that the others keep their quorum. The tab
+ * has already announced its intent: to `yield` (it closes, and stays a member) or to `leave` (it ends its membership).
+ */
 export class HandOver {
   constructor(
     private readonly deps: PlacerDeps,
@@ -34,6 +37,7 @@ export class HandOver {
     while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
   }
 
+  /** Waits until the leader has moved this member's vote, and then requests its removal until that succeeds or times out. */
   async leave(timeoutMs: number): Promise<LeaveResult> {
     const { raft, clock, keepers } = this.deps;
     const deadline = clock.now() + timeoutMs;
@@ -46,7 +50,7 @@ export class HandOver {
       }
       if (raft.observers.parent !== null) return 'removed'; // An observer is not a member.
       const hasVote = isVoter(configuration, raft.id);
-      // Once this member is removed, no tab knows that its browser has left.
+      // Take this browser's closed members off the list of keepers first. Afterwards, no tab knows that it has left.
       const { listsStaleCopy } = keepers;
       if (listsStaleCopy) keepers.store();
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
@@ -63,7 +67,10 @@ export class HandOver {
     return raft.membership.isRemoved ? 'removed' : result;
   }
 
-  /** A goodbye could overtake the notice of a removal, because it takes another channel. A pong shows that it has arrived. */
+  /**
+   * Waits until each reachable peer has answered a ping, has disconnected or has timed out. The pong proves that a notice
+   * of its removal has arrived. This page's goodbye takes another channel, and could otherwise overtake that notice.
+   */
   async #awaitPongs(): Promise<void> {
     const { raft, clock, pinger } = this.deps;
     const timeoutMs = raft.election.timeoutRange[0] * raft.options.tickMs;
@@ -72,7 +79,11 @@ export class HandOver {
     while (raft.membership.linked.some((id) => awaited.has(id))) await sleep(clock, POLL_MS);
   }
 
-  /** The leader may be gone, and a lost change is not repeated. The notice of the removal may also come first. */
+  /**
+   * Asks the leader once to remove this member, and resolves with the outcome. It waits at most an election timeout,
+   * because the leader may be gone and only the caller retries. A notice of the removal that precedes the response counts
+   * as `ok`.
+   */
   async #requestRemoval(deadline: number): Promise<string> {
     const { raft, clock, request } = this.deps;
     const timeoutMs = Math.min(deadline - clock.now(), raft.election.timeoutRange[0] * raft.options.tickMs);
@@ -85,8 +96,9 @@ export class HandOver {
   }
 
   /**
-   * Whether no other browser waits for this member. After the others have left together with it, absent members do not
-   * count. A tab that leaves stays linked until it has heard of its removal.
+   * Whether this is the last member, which must keep the cluster's data. Unreachable learners do not count if they are of
+   * this browser, or if other tabs have just left too. It is false while another leaving tab is linked, because that tab
+   * has yet to hear of its removal.
    */
   #isLast(): boolean {
     const { raft, roster, pinger } = this.deps;
@@ -102,6 +114,10 @@ export class HandOver {
     );
   }
 
+  /**
+   * Whether a change is in progress, or the leader is expected to move this member's vote or leadership. False if waiting
+   * is useless: no quorum is reachable, or the leader's release does not place votes.
+   */
   #hasSomethingToHandOver(): boolean {
     const { raft, pinger } = this.deps;
     const { index, configuration } = configurationInForce(raft);
@@ -110,7 +126,7 @@ export class HandOver {
     if (raft.leader !== null && !placesVotes(raft, raft.leader)) return false;
     if (raft.transfer !== null || configuration.outgoing !== null || index > raft.commitIndex) return true;
     if (!isVoter(configuration, raft.id)) return false;
-    // A leader that was just elected does not know yet who has caught up.
+    // Count each reachable member as caught up, because a follower or a new leader does not know who is.
     const members = this.placer.members(null);
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;

@@ -27,7 +27,11 @@ interface KeepersDeps {
   readonly request: Request;
 }
 
-/** Knows which members are in the browsers of keepers, and stores that in a reserved key (docs/decisions/0078). */
+/**
+ * Tracks which members are in the browsers of keepers. A keeper is a browser that stays open to keep a room available,
+ * and while a room has keepers, only they vote. A tab asks for that role with the option `keeper`. The list is stored in
+ * a reserved key, so a keeper keeps its role while it is away (docs/decisions/0078).
+ */
 export class Keepers {
   #isStoring = false;
   /** Since when this keeper has followed a leader that lets other browsers vote. Null: it does not. */
@@ -35,14 +39,15 @@ export class Keepers {
 
   constructor(private readonly deps: KeepersDeps) {}
 
-  /** The ids of the listed members, with spaces between them. Null: there are none. */
+  /** The stored list: member ids with spaces between them. Null: there are none. */
   get #stored(): string | null {
     return this.deps.values.get(KEEPERS_KEY);
   }
 
   /**
-   * A browser is a keeper if one of its members is listed, or asks for that. When the browser leaves, its closed copies lose
-   * their marks at once. The leaving tabs keep theirs until they are removed, because `leave` may fail.
+   * The members that should be on the list now: all members of each browser in which one is listed or asks to be. When a
+   * browser's last open tabs leave, its closed members drop out at once. The leaving tabs stay listed until they are
+   * removed, because `leave` may fail.
    */
   list(): MemberId[] {
     const { raft, roster } = this.deps;
@@ -61,7 +66,7 @@ export class Keepers {
     });
   }
 
-  /** A closed copy of this browser still has its mark, although the browser leaves. */
+  /** Whether the stored list has a member of this browser that should be off it, such as a closed one when the browser leaves. */
   get listsStaleCopy(): boolean {
     const { raft, roster } = this.deps;
     const keepers: readonly string[] = this.list();
@@ -70,18 +75,24 @@ export class Keepers {
     return this.#stored?.split(' ').some(isStale) === true;
   }
 
-  /** People have no vote beside a keeper. If they were removed as early as other learners, each visit would download everything. */
+  /**
+   * How long a learner may be away before the leader removes it. While a keeper exists, all other members are learners.
+   * If they were removed after the usual time, most visits would download the whole state.
+   */
   allowedAbsenceTicks(usualTicks: number): number {
     return this.#stored === null ? usualTicks : ABSENCE_FACTOR * usualTicks;
   }
 
-  /** The leader calls this before it moves a vote, and a keeper before it leaves. Earlier cluster versions would show the key to apps. */
+  /**
+   * Writes `list()` to the reserved key if it has changed. The leader calls this before it moves a vote, and a keeper
+   * before it leaves. It does nothing under cluster versions that would show the key to apps.
+   */
   store(): void {
     const { raft, clock, request } = this.deps;
     const val = this.list().join(' ') || null;
     if (this.#isStoring || val === this.#stored || versionInForce(raft) < RANGE_VERSION) return;
     this.#isStoring = true;
-    // The request may reach a later leader, whose marks it must not overwrite.
+    // The request may reach a later leader, whose list it must not overwrite.
     const transaction = encodeTransaction([
       { op: 'ASSERT', key: KEEPERS_KEY, val: this.#stored },
       { op: 'SET', key: KEEPERS_KEY, val },
@@ -93,8 +104,9 @@ export class Keepers {
   }
 
   /**
-   * A leader of 0.4.0 knows no keepers, and would undo a mere promotion. So a keeper asks it for the only vote. The keeper
-   * then leads, and places the votes itself.
+   * Runs with each turn of the node. A keeper that the leader has ignored for too long requests to become the only voter.
+   * It then leads, and places the votes itself. This is for leaders of 0.4.0, which know no keepers and would undo a mere
+   * promotion.
    */
   claimVotes(): void {
     const { raft, clock, request } = this.deps;
@@ -112,6 +124,7 @@ export class Keepers {
     request({ kind: 'change', changes }, REQUEST_TIMEOUT_MS, () => undefined);
   }
 
+  /** Whether this tab is a keeper, and follows a leader that still lets members vote which are not keepers. */
   #isIgnored(): boolean {
     const { raft, roster } = this.deps;
     if (!roster.asksToKeep(raft.id) || raft.leader === null || raft.leader === raft.id) return false;

@@ -3,8 +3,12 @@ import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { ConfigurationChange, LeaderOperation } from '../../core/raft/message.ts';
 
 /**
- * Decides which tabs should vote, and the next step towards that (docs/decisions/0049). The inputs are hints. A step is an
- * ordinary change of the configuration or a transfer of leadership, so wrong hints cost availability, never safety.
+ * Decides which tabs should vote, and the next step towards that (docs/decisions/0049). The tabs of one browser often
+ * close together, so the votes are spread over browsers. With the policy's `fixed` quorum, an absent browser keeps its
+ * vote until another takes it. Otherwise the number of voters falls as browsers go.
+ *
+ * The inputs are hints. A step is an ordinary change of the configuration or a transfer of leadership, so wrong hints
+ * cost availability, never safety.
  */
 
 /** `yield`: the tab closes, or stands in for a closed one. `leave`: it gives up its membership. */
@@ -18,8 +22,8 @@ export interface PlacedMember {
   /** An id that all members of one browser share. */
   readonly browser: string;
   /**
-   * `quiet`: it has not responded for a moment. `silent`: a learner may take its vote. `gone`: the number of voters may
-   * also fall.
+   * `here`: it responds. `quiet`: it has not responded for a moment. `silent`: for so long that a learner may take its
+   * vote. `gone`: it is closed, or silent for so long that the number of voters may also fall.
    */
   readonly attendance: 'here' | 'quiet' | 'silent' | 'gone';
   readonly wish: DepartureIntent;
@@ -28,11 +32,14 @@ export interface PlacedMember {
   readonly placesVotes: boolean;
   /** False: it has disconnected and returned several times recently. It gets a vote only in place of another voter. */
   readonly isSteady: boolean;
-  /** Its browser is a keeper (docs/decisions/0078). */
+  /** Its browser is a keeper: one that stays open to keep the room available (docs/decisions/0078). */
   readonly isKeeper: boolean;
 }
 
-/** The voters that the cluster should have. `members` are in the order of preference. */
+/**
+ * The voters that the cluster should have: only keepers, if an eligible one remains. `members` are in the order of
+ * preference.
+ */
 export function wantedVoters(
   members: readonly PlacedMember[],
   policy: VotingPolicy,
@@ -41,13 +48,14 @@ export function wantedVoters(
   return keepers.some(({ wish }) => wish !== 'leave') ? keepers : votersAmong(members, policy);
 }
 
-/** A keeper keeps its vote while it is away. But it takes the votes of other browsers only while it is open. */
+/** The keepers that may vote. Once keepers have all votes, absent ones count too. Until then, only open ones that stay do. */
 function eligibleKeepers(members: readonly PlacedMember[]): PlacedMember[] {
   const keepers = members.filter(({ isKeeper }) => isKeeper);
   const haveAllVotes = members.every(({ isVoter, isKeeper }) => isKeeper || !isVoter);
   return haveAllVotes ? keepers : keepers.filter(isStaying);
 }
 
+/** Picks one voter per browser, up to the policy's number. If that gives a single vote, one browser gets the majority instead. */
 function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   const candidates = candidatesOf(members);
@@ -76,8 +84,11 @@ function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
 }
 
 /**
- * Fewer than three browsers cannot survive the loss of any one. So one of them has the majority, and the other may
- * leave. Several tabs of that browser vote, so that one of them may hang.
+ * Picks the voters when one browser must have the majority. Fewer than three browsers cannot survive the loss of any one,
+ * but this way the other browser may go. Several tabs of the deciding browser vote, so that one of them may hang.
+ *
+ * The browser that has the majority (`holder`) keeps it while it has a candidate, or while the quorum is fixed and no
+ * voter leaves. Otherwise the best candidate's browser gets it.
  */
 function votersWithMajorityInOneBrowser(
   members: readonly PlacedMember[],
@@ -99,8 +110,9 @@ function votersWithMajorityInOneBrowser(
 }
 
 /**
- * Handles the case that no staying tab responds, and some leave for good. One voter keeps the cluster, so that the
- * others can go. A closing tab must not get it while a staying one may only be late.
+ * Picks the voters when one leaves for good, and no staying tab responds to take over. One responding voter gets the only
+ * vote, so that the others can go: one that remains a member, or else the leader. The voters stay as they are if there is
+ * none, or if it is closing while a staying tab may only be late.
  */
 function lastVoter(
   members: readonly PlacedMember[],
@@ -112,7 +124,10 @@ function lastVoter(
   return last === undefined || (last.wish === 'yield' && isAnyStaying) ? voters : [last];
 }
 
-/** An even number of voters survives no more losses than the odd number below it (docs/decisions/0029). */
+/**
+ * The policy's number of voters, or with fewer `available`, the largest odd number that fits (at least 1). An even number
+ * survives no more losses than the odd number below it (docs/decisions/0029).
+ */
 function voterCount(available: number, { voters }: VotingPolicy): number {
   return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));
 }
@@ -134,11 +149,11 @@ function isStaying({ wish, attendance }: PlacedMember): boolean {
   return wish === 'stay' && (attendance === 'here' || attendance === 'quiet');
 }
 
+/** Whether the member is fit to receive a vote or the leadership now. */
 function canTakeOver(member: PlacedMember): boolean {
   return isResponding(member) && member.isCaughtUp && member.wish === 'stay';
 }
 
-/** Whether more than half of these voters respond. */
 function hasRespondingMajority(voters: readonly PlacedMember[]): boolean {
   return 2 * voters.filter(isResponding).length > voters.length;
 }

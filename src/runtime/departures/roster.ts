@@ -16,9 +16,9 @@ export interface TabAnnouncement {
 }
 
 interface MemberRecord {
-  /** Null: the member's current tab has announced no announcement, or that tab is gone. */
+  /** Null: the member's current tab has announced nothing, or that tab is gone. */
   announcement: TabAnnouncement | null;
-  /** The page that announced the announcement, and when. A announcement may arrive before the link of its page opens. */
+  /** The page that sent the last announcement. That may arrive before the page's peer link opens. */
   page: string | null;
   announcedAt: number;
   /** The members that its browser stores. This outlives the tab, because a member stays in its browser. */
@@ -26,6 +26,7 @@ interface MemberRecord {
   openedAt: number;
   /** When this node learned that its tab is closed. Null: it has a link, or has only fallen silent. */
   closedAt: number | null;
+  /** The member's tab is closed, or has fallen silent. */
   isAway: boolean;
   /** The page that last fell silent. */
   awayPage: string | null;
@@ -34,7 +35,7 @@ interface MemberRecord {
   returns: number;
 }
 
-/** A member waits this long for a vote, unless a voter needs a successor. The index is the number of its recent returns. */
+/** A member waits this long for a vote, unless a voter needs a replacement. The index is the number of its recent returns. */
 export const PROBATION_MS = [0, 0, 10_000, 30_000];
 /** After a member has stayed this long, its earlier returns no longer count. */
 export const PROBATION_RESET_MS = 120_000;
@@ -43,7 +44,11 @@ const KEPT_MS = 60_000;
 /** Tabs that call `leave` within this time leave together. */
 const JOINT_LEAVE_MS = 30_000;
 
-/** What this node knows about the tabs that run the members. All of it is a hint, and none of it is stored. */
+/**
+ * What this node knows about the tabs that run the members: which are open, want to leave, or share a browser. The leader
+ * places the votes by it. A member outlives its tab, so several pages (loads of a tab) may run it in turn. Each page
+ * sends announcements, and a goodbye when it closes. All of this is a hint, and none of it is stored.
+ */
 export class Roster {
   readonly #known = new Map<string, MemberRecord>();
   #linked: ReadonlySet<string>;
@@ -57,7 +62,10 @@ export class Roster {
     this.#linked = new Set([self]);
   }
 
-  /** Returns whether this is the page's first announcement. */
+  /**
+   * Records an announcement, and takes the members that it lists as closed for closed. Returns whether it is the page's
+   * first.
+   */
   onAnnouncement(member: string, page: string, announcement: TabAnnouncement): boolean {
     const known = this.#recordOf(member);
     const isFirst = known.page !== page;
@@ -73,19 +81,19 @@ export class Roster {
     if (announcement.wish === 'leave' && member !== this.self) this.#leaveSeenAt = announcedAt;
     for (const closed of announcement.closed) {
       this.onGoodbye(closed, null);
-      // The connection of a crashed tab may outlast its browser's membership.
+      // A crashed tab may still seem connected. Its announcement must not count after its browser has left.
       if (announcement.wish === 'leave') this.#recordOf(closed).announcement = null;
     }
     return isFirst;
   }
 
-  /** A announcement counts only while its page is connected. A page that connects again repeats it. */
+  /** Forgets the page's announcement, which counts only while it is connected. A page that connects again repeats it. */
   onDisconnected(member: string, page: string | null): void {
     const known = this.#recordOf(member);
     if (page === known.page) known.announcement = null;
   }
 
-  /** False: the member has a link, so the goodbye is that of an earlier page. */
+  /** Records that the member's tab has closed. Returns false and ignores it if the member has a link: a later page runs it. */
   onGoodbye(member: string, page: string | null): boolean {
     if (this.#linked.has(member)) return false;
     const known = this.#recordOf(member);
@@ -95,6 +103,7 @@ export class Roster {
     return true;
   }
 
+  /** Call it when the peer links change. Linked members count as open again. Old records of unlinked non-members are dropped. */
   onLinks(linked: readonly MemberId[], isMember: (id: MemberId) => boolean): void {
     this.#linked = new Set([this.self, ...linked]);
     for (const id of linked) {
@@ -110,7 +119,10 @@ export class Roster {
     }
   }
 
-  /** Returns whether the same page has just come back, which shows a flaky link. */
+  /**
+   * Records whether the member is away, and counts its returns for `isSteady`. Returns true if the very page that fell
+   * silent has just come back, which shows a flaky link and not a reload.
+   */
   setAway(member: string, isAway: boolean): boolean {
     const known = this.#recordOf(member);
     const isBack = known.isAway && !isAway;
@@ -157,19 +169,22 @@ export class Roster {
     });
   }
 
+  /** Whether the member has stayed for its probation since it last came back. This keeps votes from tabs that come and go. */
   isSteady(member: string): boolean {
     const { returns, backAt } = this.#recordOf(member);
     return this.clock.now() - backAt >= (PROBATION_MS[Math.min(returns, PROBATION_MS.length - 1)] ?? 0);
   }
 
   /**
-   * Members are in one browser if a tab lists them together. A member that no tab lists counts as a browser of its own.
+   * An id for the member's browser: that of one of its members. Members are in one browser if a tab lists them together.
+   * A member that no tab lists counts as a browser of its own.
    */
   browserOf(member: string): string {
     this.#browsers ??= this.#findBrowsers();
     return rootOf(this.#browsers, member);
   }
 
+  /** Groups the members by browser with union-find. Returns each member's parent; the root stands for the browser. */
   #findBrowsers(): Map<string, string> {
     const parents = new Map<string, string>();
     for (const [id, { stored }] of this.#known) {

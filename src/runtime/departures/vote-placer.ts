@@ -21,6 +21,7 @@ const SILENT_MS = 2000;
  * replaces `SILENT_MS`.
  */
 const GONE_MS = 8000;
+/** For how long the network counts as flaky after a silent page has responded again. */
 const FLAKY_MS = 60_000;
 /** A member with a longer round trip gets a vote only after the others. */
 const SLOW_MS = 300;
@@ -43,7 +44,11 @@ export interface PlacerDeps {
   policy(): VotingPolicy;
 }
 
-/** Moves the votes to the tabs that should have them, while this node leads. It requests one step at a time. */
+/**
+ * While this node leads, moves the votes to the tabs that should have them, so that the quorum survives as tabs come and
+ * go. It describes each member from Raft's progress and the roster (what the tabs have announced), lets `placement.ts`
+ * choose the voters, and requests one step at a time.
+ */
 export class VotePlacer {
   #reviewAt = 0;
   #isStepInFlight = false;
@@ -56,12 +61,13 @@ export class VotePlacer {
     return this.deps.clock.now() < this.#flakyUntil;
   }
 
-  /** Call this when a hint has arrived. */
+  /** Checks the placement without the usual pause. Call it when a tab has announced something, disconnected or closed. */
   review(): void {
     this.#reviewAt = 0;
     this.onTurn();
   }
 
+  /** Runs with each turn of the node. A leader requests the next step if a check is due and no change is in progress. */
   onTurn(): void {
     const { raft, clock, request } = this.deps;
     const { leadership, log, commitIndex } = raft;
@@ -80,6 +86,10 @@ export class VotePlacer {
     });
   }
 
+  /**
+   * The next step, or null. Votes and the leadership move first. After that, it removes the learners that have been
+   * closed for a while, and whose browser has another open tab.
+   */
   plan(leadership: Leadership): LeaderOperation | null {
     const { raft, roster } = this.deps;
     if (roster.intentOf(raft.id) === null) return null; // This node does not know its own browser yet.
@@ -97,7 +107,10 @@ export class VotePlacer {
       : { kind: 'change', changes: spare.map(({ id }) => ({ kind: 'remove', id })) };
   }
 
-  /** The members in the order of preference. Without `leadership`, each reachable member counts as caught up. */
+  /**
+   * The members in the order of preference for a vote: steady, then fast, then open for longest. Without `leadership`,
+   * each reachable member counts as caught up.
+   */
   members(leadership: Leadership | null): PlacedMember[] {
     const { raft, roster, pinger } = this.deps;
     const keepers = this.deps.keepers.list();
@@ -112,12 +125,13 @@ export class VotePlacer {
       );
   }
 
+  /** Collects what the placement needs to know about one member. */
   #placed({ id, kind }: Member, leadership: Leadership | null, keepers: readonly MemberId[]): PlacedMember {
     const { raft, roster } = this.deps;
     const attendance = this.#attendanceOf(id, leadership);
     const canPlaceVotes = placesVotes(raft, id);
     const intent = canPlaceVotes ? roster.intentOf(id) : null;
-    // Without its attendance, a second tab of some browser would be mistaken for another browser.
+    // A tab gets no vote before its announcement, because a browser's second tab would be mistaken for another browser.
     const isKnown = intent !== null || !canPlaceVotes;
     const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
     return {
@@ -134,6 +148,10 @@ export class VotePlacer {
     };
   }
 
+  /**
+   * Grades a member by how long it has not responded: `here`, `quiet` (it keeps its vote), `silent` (a learner may take
+   * it) or `gone` (the number of voters may fall). A leader also records in the roster that the member is away or back.
+   */
   #attendanceOf(id: MemberId, leadership: Leadership | null): PlacedMember['attendance'] {
     const { raft, roster, pinger, clock } = this.deps;
     if (id === raft.id) return 'here';
@@ -142,7 +160,7 @@ export class VotePlacer {
     const silent = silentTicks(leadership, id, raft.ticks);
     const silentMs = silent * raft.options.tickMs;
     const hasResponded = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
-    // A new leader counts from its election. Its predecessor has been silent for longer, or has no link.
+    // A new leader counts silence only from its election. So it also asks the pinger about members that have not responded.
     const extraWaitMs = this.#extraWaitMs;
     if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + extraWaitMs) {
       roster.setAway(id, true);
@@ -153,12 +171,13 @@ export class VotePlacer {
     return 'here';
   }
 
-  /** The waits for other members grow with the election timeout, which follows the round trips. */
+  /** How far slow round trips have raised the election timeout above its setting. The waits for other members grow by as much. */
   get #extraWaitMs(): number {
     const { election, options } = this.deps.raft;
     return (election.timeoutRange[1] - options.electionTimeoutTicks[1]) * options.tickMs;
   }
 
+  /** Whether this is a new, reachable learner that is still catching up, and so may soon be able to take a vote. */
   #isArriving({ progress }: Leadership, { id, isVoter, isCaughtUp: isReady }: PlacedMember): boolean {
     const { raft, pinger } = this.deps;
     const knownForMs = (raft.ticks - (progress.get(id)?.sinceTick ?? raft.ticks)) * raft.options.tickMs;
@@ -166,7 +185,7 @@ export class VotePlacer {
   }
 }
 
-/** Whether a member runs a release that announces its attendance, and places votes when it leads. */
+/** Whether a member runs a release that sends announcements, and places votes when it leads. */
 export function placesVotes(raft: Raft, id: MemberId): boolean {
   return id === raft.id || versionOf(raft, id) >= VOTING_VERSION;
 }

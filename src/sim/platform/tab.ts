@@ -252,7 +252,7 @@ export class SimTab {
     };
   }
 
-  /** The page ends without notice. The new page has no cluster open. */
+  /** Ends the page without a goodbye, and gives the tab a new page that has no cluster open. */
   crash(): void {
     this.close();
     this.world.links.unload(this.page);

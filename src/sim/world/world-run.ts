@@ -206,7 +206,7 @@ async function checkRegisters(world: World, nodes: readonly SimNode[]): Promise<
 async function checkCoordination(world: World, healthy: () => readonly SimNode[]): Promise<void> {
   const { coordination, scheduler, invariants } = world;
   if (coordination === null || invariants.violation !== null) return;
-  // The faulty node may have been replaced since the cluster converged. Its successor first needs the state.
+  // The faulty node may have been replaced since the cluster converged. Its replacement first needs the state.
   // On a slow network, lock requests may also still wait for their turn.
   const isBusy = ({ values, replica }: SimNode): boolean => !values.hasRevisions || replica.locks.isUsed;
   const deadline = scheduler.now + RECOVERY_MS;

@@ -126,7 +126,7 @@ export class SimulatedTab implements TestTab {
     await this.#session.publish();
     return async () => {
       if (!this.#isOpen || !this.#isAway) return;
-      this.#sim.crash();
+      this.#sim.crash(); // The old page has ended already. This gives the tab a new one.
       await this.#load();
     };
   }

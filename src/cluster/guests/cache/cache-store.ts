@@ -104,7 +104,7 @@ export class CacheStore {
     return text.startsWith(this.#checksumOf(json)) ? (JSON.parse(json) as CacheRecord) : null;
   }
 
-  /** It also covers the format and the owner. So a record of another one reads like a damaged one. */
+  /** Also covers the format, app, invitation and guest. So a record of another guest or format fails the checksum. */
   #checksumOf(json: string): string {
     const { app, grant } = this.deps;
     const bytes = new TextEncoder().encode([FORMAT, app, grant.invitation, grant.guest, json].join());
