@@ -31,13 +31,15 @@ export class CopyTransfer {
   }
 
   /**
-   * Fetches the state of that page's node. With `isLog`, `data` is an encoded `LogCopy` instead, and the other fields
-   * mean nothing. Null: the page has left. Throws if it times out, has no copy, or sends a chunk that does not fit.
+   * Fetches the state of that page's node, to found a successor. `isLog` is for replacing an abandoned copy: `data` is
+   * then an encoded `LogCopy`, and the other fields mean nothing. Null: the page has left. Throws if it times out, has no
+   * copy, or sends a chunk that does not fit. The sender's quorum registers are not transferred.
    */
   async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
     let part = await this.#requestChunk(page, 0, isLog);
     if (part === null) return null;
     const { index, term, timeMs, bytes } = part;
+    // An oversized copy gets no buffer, and fails below like an empty one. So does a chunk of another copy (`index`).
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
     for (let offset = 0; part !== null; part = await this.#requestChunk(page, offset)) {
       const chunk = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;
@@ -50,7 +52,10 @@ export class CopyTransfer {
     return null;
   }
 
-  /** Asks for the chunk at `offset`, and waits for it. Null: the page has left. Throws after `PART_MS`. */
+  /**
+   * Asks for the chunk at `offset`, and waits for it. Null: the page has left. Throws after `PART_MS`. Only offset 0
+   * needs `isLog`, because the sender takes its copy then.
+   */
   async #requestChunk(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
     const { mesh } = this.deps;
     const arrived = (): MessageOf<'copy-part'> | null =>
@@ -63,7 +68,10 @@ export class CopyTransfer {
     return arrived() ?? Promise.reject(new Error(NO_RESPONSE));
   }
 
-  /** Answers a request. Offset 0 takes a copy, which is held until its last chunk is sent. Without a copy, it sends 0 bytes. */
+  /**
+   * Answers a request. Offset 0 takes a copy, which is held until its last chunk is sent, so that all chunks are of one
+   * moment. Without a copy, it sends 0 bytes, which makes the fetch fail at once.
+   */
   async #sendChunk(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
     if (offset === 0) this.#offered.set(page, await this.#takeCopy(isLog === true));
     const state = this.#offered.get(page);
@@ -73,6 +81,7 @@ export class CopyTransfer {
     if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered.delete(page);
   }
 
+  /** Asks this tab's node for its state, or with `isLog` for an encoded `LogCopy`. Null: it has none to give. */
   async #takeCopy(isLog: boolean): Promise<Partial<BootstrapState> | null> {
     if (!isLog) return this.deps.run.bootstrapState();
     const data = await this.deps.run.logCopy();

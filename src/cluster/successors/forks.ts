@@ -31,7 +31,10 @@ export class Forks {
   readonly sides = new OpenSides();
   /** What the connected pages have last told. */
   readonly #pages = new Map<string, Pick<MessageOf<'lineage'>, 'otherSide' | 'weight'>>();
-  /** Null: no cluster of another origin has been heard lately. */
+  /**
+   * Cancels the timer during which another origin counts as open. It is also the flag for that: null means that none
+   * does.
+   */
   #cancelOtherOrigin: (() => void) | null = null;
   /** This tab saw a fork at the last `onChange`. */
   #sawFork = false;
@@ -44,7 +47,10 @@ export class Forks {
     return { secret: this.deps.secret, base: null, generation, isSuccessor: false };
   }
 
-  /** The other side as this tab or a connected tab of its own side sees it, preferably one that prevails. Null: none sees any. */
+  /**
+   * The other side as this tab or a connected tab of its own side sees it, preferably one that prevails. Null: none sees
+   * any. The status advises the user by it, and a tab that moves takes its destination from it.
+   */
   get otherSide(): OtherSide | null {
     const told = [...this.#pages].flatMap(([page, { otherSide }]) =>
       otherSide === null || this.deps.run.isApart(page) ? [] : otherSide,
@@ -59,7 +65,8 @@ export class Forks {
 
   /**
    * The other side that this tab sees itself: a conflicting peer, else the highest-ranking announced cluster, else
-   * another origin.
+   * another origin. `cluster` is the one to join. It is null for a conflicting peer, which is in this same cluster, and
+   * if the secret is unknown.
    */
   get seen(): OtherSide | null {
     const { run } = this.deps;
@@ -68,11 +75,13 @@ export class Forks {
       return { kind: 'copied-browser', cluster: null, prevails };
     }
     const [best] = this.sides.all.sort((one, other) => compareSides(other, one));
+    // Another origin is open while its timer runs. It never prevails: neither side knows the other's secret, so no tab
+    // can move.
     if (best === undefined)
       return this.#cancelOtherOrigin && { kind: 'restored-backup', cluster: null, prevails: false };
     const { secret, base } = best;
     const cluster = secret === null ? null : { secret, base };
-    // An empty copy does not know its generation.
+    // An empty copy does not know its generation, so it yields only to a cluster that announces itself as its successor.
     const prevails = run.status?.lastIndex === 0 ? best.isSuccessor : compareSides(best, this.self) > 0;
     return { kind: 'started-anew', cluster, prevails };
   }
@@ -86,6 +95,7 @@ export class Forks {
     const { run, mesh } = this.deps;
     if (run.status?.copies?.isForked !== true) return '';
     const own = [mesh.self, ...mesh.connectedPages().filter((page) => !run.isApart(page))].sort();
+    // The padding makes the strings compare like the numbers.
     const count = String(own.length).padStart(4, '0');
     return [Number(run.status.hasQuorum), count, own.at(-1), mesh.self].join('.');
   }
@@ -100,7 +110,9 @@ export class Forks {
     const connected = mesh.connectedPages();
     for (const page of this.#pages.keys()) if (!connected.includes(page)) this.#pages.delete(page);
     if (!run.isRunning || status === null) return;
+    // With a quorum, this cluster has outlived any known successor, which is then a fork.
     if (status.hasQuorum) lineage.onQuorum();
+    // These are closed members of this browser with writes that this history lacks.
     for (const member of status.forkedSiblings ?? []) lineage.reportClosedCopy(member);
     const kind = this.#seenFork;
     if (kind !== null && !(this.#sawFork && lineage.isForked)) this.#report(kind);
@@ -120,7 +132,11 @@ export class Forks {
     this.sides.add(page, side, () => mesh.isPresent(page) && !mesh.connectedPages().includes(page));
   }
 
-  /** Records a twin: another cluster whose announcer has met this tab's in the signaling room of a common predecessor. */
+  /**
+   * Records a twin: another cluster whose announcer has met this tab's in the signaling room of a common predecessor.
+   * `isOpen` tells whether that announcer is still there. A twin was not founded from this cluster, so it has no base.
+   * The lineage stores it so that this tab's announcer visits it, which it does for a predecessor anyway.
+   */
   onTwin(page: string, { secret, generation }: MessageOf<'successor'>, isOpen: () => boolean): void {
     const { lineage } = this.deps.run;
     this.sides.add(page, { secret, generation, base: NO_BASE, isSuccessor: false }, isOpen);
@@ -150,7 +166,10 @@ export class Forks {
     onChange();
   }
 
-  /** Ends the report for all members. A tab that still sees the other side reports it again. */
+  /**
+   * Ends the report for all members, when the user dismisses it or the other side's last tab has moved here. A tab that
+   * still sees the other side reports it again.
+   */
   end(): void {
     this.#cancelOtherOrigin?.();
     this.#cancelOtherOrigin = null;
@@ -160,7 +179,7 @@ export class Forks {
 
   /**
    * Reports the fork. A successor announces itself to a predecessor for only a week, so this renews that week for each
-   * open one.
+   * open one. Each renewal moves one to the front of the list, so going backwards keeps their order.
    */
   #report(kind: ForkKind): void {
     const { lineage } = this.deps.run;
@@ -171,7 +190,7 @@ export class Forks {
 
   /**
    * The kind of fork to report, or null. Conflicting logs always count. Another cluster counts only while this one has a
-   * quorum too.
+   * quorum too, because otherwise only one side can write.
    */
   get #seenFork(): ForkKind | null {
     const kind = this.seen?.kind ?? null;

@@ -63,7 +63,7 @@ export class FounderElection {
     this.#foundingElsewhereUntil = this.#now + FOUNDER_MS + FOUNDER_ROUND_TRIPS * this.#roundTripMs;
   }
 
-  /** Runs when the tab's status changes, and tracks since when the majority has been missing. */
+  /** Runs when the tab's status or connections change. Tracks since when the majority has been missing, for `agree`. */
   onChange(): void {
     const { status } = this.deps.run;
     if (status !== null && whyNotStartAnew(status) !== null)
@@ -80,7 +80,8 @@ export class FounderElection {
    * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one.
    * Null: there is no copy. Throws if the cluster turns out to be alive. It first waits for tabs that may still appear.
    *
-   * `isSearching`: a closed member of this browser has not been heard yet. Without `mayJoin`, it ignores other founders.
+   * `isSearching`: a closed member of this browser has not been heard yet. It may have the newest copy.
+   * `mayJoin` is false if the user wants a cluster of their own. Other founders are then ignored.
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -92,6 +93,7 @@ export class FounderElection {
       run.signaling.state === 'connecting' ||
       // A page that has never greeted may be between two attempts.
       mesh.peers().some(({ state, memberId }) => state === 'connecting' || memberId === null) ||
+      // A connected page has sent nothing yet, and may announce a successor.
       run.awaitsPresence ||
       isSearching();
     const searchEndsAt = this.#now + SEARCH_MS;
@@ -99,8 +101,10 @@ export class FounderElection {
     for (;;) {
       await wait(mayJoin ? this.#foundingElsewhereUntil - this.#now : 0);
       if (found() !== null) return found();
+      // Another tab's survey has extended the wait meanwhile.
       if (mayJoin && this.#now < this.#foundingElsewhereUntil) continue;
       const state = await this.#tryToFound(mayJoin);
+      // This does not wait. It throws if the majority has returned during the attempt.
       await wait(0);
       if (state !== 'later' && found() === null) return state;
     }
@@ -113,7 +117,8 @@ export class FounderElection {
 
   /**
    * The newest copy among this browser's members. A tab checks it for writes that it would lose by joining a successor
-   * which began at `end`. Null: no log of this browser is newer than `end`.
+   * which began at `end`. Null: no log of this browser is newer than `end`. It first waits while `isSearching`: extra
+   * workers are starting the browser's closed members, so that they answer the survey too.
    */
   async ownCopyAfter(end: ReportedLogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -155,7 +160,10 @@ export class FounderElection {
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
   }
 
-  /** Asks the pages that share this node's history for the ends of their logs. Returns the responses that arrive in time. */
+  /**
+   * Asks the pages that share this node's history for the ends of their logs. Returns the responses that arrive in time.
+   * `refresh` renews this tab's own status, with which the callers compare them.
+   */
   async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
     const { run, mesh } = this.deps;
     this.#responses.clear();
@@ -179,7 +187,7 @@ export class FounderElection {
 
   /**
    * Answers a survey, and defers to its sender unless this tab goes first. Of two that ask at once, the lower page id
-   * goes first.
+   * goes first. `refresh` asks the node for its status, because the last report may have an older end of the log.
    */
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;

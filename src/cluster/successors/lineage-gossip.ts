@@ -24,7 +24,10 @@ export class LineageGossip {
     private readonly forks: Forks,
   ) {}
 
-  /** Brings a page that has just connected up to date. */
+  /**
+   * Brings a page that has just connected up to date. The successor goes as hearsay (`isLive: false`), because only that
+   * cluster itself can say that it has a quorum.
+   */
   onGreeted(page: string): void {
     const { mesh, run } = this.deps;
     const { successor } = run.lineage;
@@ -32,7 +35,10 @@ export class LineageGossip {
     if (successor !== null) tell(mesh, page, { type: 'successor', ...successor, isLive: false });
   }
 
-  /** Runs when the tab's status changes. Sends the lineage to all connected pages if it differs from the last broadcast. */
+  /**
+   * Runs when the tab's status or connections change. Sends the lineage to all connected pages if it differs from the
+   * last broadcast. A cluster that has never had a fork (`stamp` 0) or a predecessor sends nothing.
+   */
   onChange(): void {
     const { record, predecessors, otherSide, weight } = this.#message;
     if (this.#told === null && record.stamp === 0 && predecessors.length === 0 && otherSide === null) return;
@@ -49,6 +55,7 @@ export class LineageGossip {
     else if (message.type === 'fork') this.#onFork(page, message);
     else {
       run.lineage.mergeRecord(message.record);
+      // A cluster must not become its own predecessor, or it would announce itself to its own tabs.
       run.lineage.addPredecessors(message.predecessors.filter((each) => each.secret !== secret));
       this.forks.onLineageMessage(page, message);
     }
@@ -61,7 +68,8 @@ export class LineageGossip {
 
   /**
    * Sends the lineage to a page. A tab of 0.5.0 or older reads only `fork` messages, and takes each report for a new one.
-   * So it is told only of a fork whose other side is open now, or whose report has ended.
+   * So it is told only of a fork whose other side is open now, or whose report has ended. `twin` names the other side
+   * only if that is a second successor of the same predecessor, which has an empty base.
    */
   #tell(page: string): void {
     const { mesh, run } = this.deps;
@@ -78,7 +86,8 @@ export class LineageGossip {
 
   /**
    * Handles a `fork` message. Another cluster sends it to say that it has a quorum, and names itself in `from`. `twin` is
-   * the secret of a second successor of this cluster's predecessor.
+   * the secret of a second successor of this cluster's predecessor. `isOver`: a tab has ended the report. The sender is
+   * not known to be founded from this cluster's data, so it gets `NO_BASE`.
    */
   #onFork(page: string, { isOver, twin, from }: MessageOf<'fork'>): void {
     const { lineage } = this.deps.run;
@@ -99,6 +108,7 @@ export class LineageGossip {
     const { lineage } = this.deps.run;
     const { successor, fork } = lineage;
     if (isLive) this.forks.onAnnouncer(page, { secret, base, generation, isSuccessor: true });
+    // This is no news. A successor that this cluster has outlived stays recorded as its fork.
     if (secret === fork?.secret || secret === successor?.secret) return;
     if (!isLive && (successor !== null || lineage.hasFailed(secret, 'no-leader'))) return;
     lineage.setSuccessor({ secret, base });

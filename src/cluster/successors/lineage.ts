@@ -42,6 +42,8 @@ export interface ForkRecord {
 const LIFETIME_MS = 7 * 24 * 3_600_000;
 /** Each predecessor costs each voter a socket. */
 const MAX_PREDECESSORS = 6;
+/** The stored key with the secret of a fork's other side. Its name is unrelated to a node's `isOutdated`. */
+const FORK_KEY = 'outdated';
 
 /**
  * What a browser remembers, in its local storage, of the relatives of one cluster. `startAnew()` founds a successor from
@@ -64,10 +66,13 @@ export class Lineage {
 
   /** The other side of a fork: a successor beside which this cluster continued, or another successor of its predecessor. */
   get fork(): Successor | null {
-    return this.#successorOf(this.#get('outdated'));
+    return this.#successorOf(this.#get(FORK_KEY));
   }
 
-  /** The copy with which the cluster of `secret` began. Null: it is not known. */
+  /**
+   * The copy with which the cluster of `secret` began. Null: it is not known. A tab compares its own copy with it, to see
+   * whether joining would lose writes.
+   */
   baseOf(secret: string): Base | null {
     const [, term, index, checksum] = /^(\d+) (\d+) (\d+)$/.exec(this.#get(`base/${secret}`) ?? '') ?? [];
     if (checksum === undefined) return null;
@@ -84,7 +89,7 @@ export class Lineage {
    * defaults to `NO_BASE`.
    */
   setTwin(secret: string): void {
-    this.#set('outdated', secret);
+    this.#set(FORK_KEY, secret);
     if (this.baseOf(secret) === null) this.#setBase(secret, NO_BASE);
   }
 
@@ -95,13 +100,16 @@ export class Lineage {
   onQuorum(): void {
     const secret = this.#get('successor');
     if (secret === null) return;
-    this.#set('outdated', secret);
+    this.#set(FORK_KEY, secret);
     this.setSuccessor(null);
     // A returning tab's old news must not reopen an ended report. `Forks` reports a successor that is still open.
     if (!this.hasEndedFork) this.reportFork('started-anew');
   }
 
-  /** Whether this browser's last attempt to join that cluster has failed with this code. */
+  /**
+   * Whether this browser's last attempt to join that cluster has failed with this code. After `newer-copy`, the status
+   * advises dropping writes. After `no-leader`, hearsay of that cluster is ignored.
+   */
   hasFailed(secret: string, code: 'newer-copy' | 'no-leader'): boolean {
     return this.#get(code) === secret;
   }
@@ -119,7 +127,10 @@ export class Lineage {
     return secret !== undefined && leftMs > 0 ? { secret, base: null, leftMs } : null;
   }
 
-  /** The clusters from which any member has recently moved here, and their own predecessors. */
+  /**
+   * The clusters from which any member has recently moved here, and their own predecessors. This cluster announces itself
+   * to their tabs. `predecessor` is added if the list lacks it, as when release 0.5.0 stored it.
+   */
   get predecessors(): Predecessor[] {
     const stored = parsePredecessors(this.#get('predecessors'))
       .map(({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }))
@@ -156,7 +167,7 @@ export class Lineage {
     return Number(this.#get('forked')) > this.#now;
   }
 
-  /** A member has ended a report within the last week. */
+  /** A member has ended a report within the last week. Old news of the fork must then not reopen it. */
   get hasEndedFork(): boolean {
     const { stamp, leftMs } = this.record;
     return leftMs === 0 && stamp > 0 && stamp > this.#now - LIFETIME_MS;
@@ -173,7 +184,10 @@ export class Lineage {
     };
   }
 
-  /** Takes another member's record if it is the later one. */
+  /**
+   * Takes another member's record if it is the later one. A record carries the time left and not the expiry, because the
+   * devices' dates may differ.
+   */
   mergeRecord({ stamp, kind, leftMs }: ForkRecord): void {
     if (stamp <= this.record.stamp) return;
     this.#set('fork-record', `${stamp} ${kind}`);
@@ -203,6 +217,7 @@ export class Lineage {
     this.mergeRecord({ stamp: Math.max(this.#now, this.record.stamp + 1), kind, leftMs });
   }
 
+  /** Stores the first `MAX_PREDECESSORS`. Each countdown becomes a date, so that it also runs while the browser is closed. */
   #setPredecessors(all: readonly Predecessor[]): void {
     const kept = all.slice(0, MAX_PREDECESSORS);
     const stored = kept.map(({ secret, base, leftMs }) => ({ secret, base, until: this.#now + leftMs }));

@@ -22,7 +22,10 @@ export class OpenSides {
   /** By the announcer's page. */
   readonly #sides = new Map<string, { readonly side: OpenSide; readonly isOpen: () => boolean }>();
 
-  /** Records the cluster that `page` has announced. `isOpen` tells whether that announcer is still there. */
+  /**
+   * Records the cluster that `page` has announced. `isOpen` tells whether that announcer is still there. It is a callback
+   * because an announcer may drop out of the signaling room and return without a new message.
+   */
   add(page: string, side: OpenSide, isOpen: () => boolean): void {
     if (this.#sides.size >= MAX_KEPT)
       for (const [known, each] of this.#sides) if (!each.isOpen()) this.#sides.delete(known);
@@ -33,7 +36,10 @@ export class OpenSides {
     return [...this.#sides.values()].flatMap(({ side, isOpen }) => (isOpen() ? side : []));
   }
 
-  /** Whether an open successor began with a copy (its `base`) that had this revision. An unknown base counts as having it. */
+  /**
+   * Whether an open successor began with a copy (its `base`) that had this revision. An unknown base counts as having it.
+   * Guests are sent on to a successor only if it has the revision of their invitation.
+   */
   hasRevision(revision: number): boolean {
     return this.all.some(({ isSuccessor, base }) => isSuccessor && revision <= (base?.lastIndex ?? Infinity));
   }
@@ -41,7 +47,8 @@ export class OpenSides {
 
 /**
  * Positive if the tabs of `other` should move to `one`. Every tab finds the same order, so exactly one side of a fork
- * stays: the higher generation, and then the higher secret. If a generation is unknown, the successor stays.
+ * stays: the higher generation, and then the higher secret. If a generation is unknown, the successor stays. Of two
+ * announcements of one cluster, that as a successor ranks higher.
  */
 export function compareSides(one: OpenSide, other: OpenSide): number {
   if (one.generation === undefined || other.generation === undefined || one.secret === other.secret)

@@ -47,7 +47,7 @@ export class RoomVisit {
 
   /**
    * Whether more pages may yet connect. With `hasServer` (the signaling server is reachable), that includes waiting for
-   * its list of pages.
+   * its list of pages. A tab that looks for a related cluster keeps listening while this is true.
    */
   isConnecting(hasServer: boolean): boolean {
     if (this.#mesh === null || (hasServer && !this.#hasPageList)) return true;
@@ -80,6 +80,8 @@ export class RoomVisit {
     const greet = (page: string): void => {
       if (visitor.greeting === undefined) return;
       tell(mesh, page, visitor.greeting(keys));
+      // The goodbye makes a member disconnect. The visit stays in the signaling room, which shows that its cluster is
+      // open.
       tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
       platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
     };
@@ -96,6 +98,7 @@ export class RoomVisit {
           if (visitor.greeting === undefined) this.#heard.add(page);
           const message = parseDeparture(value);
           if (typeof message === 'object') visitor.onMessage(page, message, mesh);
+          // False would report a message of unknown type. A visit just ignores what is meant for members.
           return true;
         },
       },

@@ -18,6 +18,7 @@ export interface Speaker {
 export class SuccessorAnnouncer {
   /** By the room's secret. */
   readonly #visits = new Map<string, RoomVisit>();
+  /** The `Forks` to which the open visits report. Each run of the node has its own, so a restart replaces the visits. */
   #forks: Forks | null = null;
 
   constructor(private readonly deps: VisitDeps) {}
@@ -35,7 +36,10 @@ export class SuccessorAnnouncer {
     for (const room of rooms) if (!this.#visits.has(room)) this.#visits.set(room, this.#visit(room, speaker));
   }
 
-  /** Enters the signaling room with the secret `room`. Another successor that announces itself there is a twin, and so a fork. */
+  /**
+   * Enters the signaling room with the secret `room`. Another successor that announces itself there is a twin, and so a
+   * fork. Other voters of this cluster announce there too, and are ignored. So is hearsay, which lacks `isLive`.
+   */
   #visit(room: string, speaker: Speaker): RoomVisit {
     const { forks } = speaker;
     const visit: RoomVisit = new RoomVisit(this.deps, room, {
@@ -49,7 +53,11 @@ export class SuccessorAnnouncer {
     return visit;
   }
 
-  /** The message for each page in that signaling room: `successor` in a predecessor's, and `fork` otherwise. */
+  /**
+   * The message for each page in that signaling room. A predecessor's tabs get `successor`, so that they can follow.
+   * `isLive` says that it comes from the cluster itself. The other side of a fork gets `fork`, which only says that this
+   * cluster runs too. `generation` counts the starts anew, and decides which side moves.
+   */
   #greeting(room: ClusterKeys, { lineage, forks }: Speaker): DepartureMessage {
     const { secret, generation } = forks.self;
     const predecessor = lineage.predecessors.find((each) => each.secret === room.secret);

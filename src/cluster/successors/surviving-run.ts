@@ -33,7 +33,10 @@ export interface SurvivorDeps {
   readonly onChange: () => void;
 }
 
-/** Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node ends. */
+/**
+ * Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node ends. Without `holds`,
+ * it is a sleep. With no time left, it only checks that the node runs.
+ */
 export async function waitWhileRunning(
   run: SurvivingRun,
   timeoutMs: number,

@@ -31,6 +31,10 @@ export class Survivors {
     this.election.onChange();
   }
 
+  /**
+   * Routes a message from another page. The caller handles `presence` and `goodbye`, which are about tabs that come and
+   * go.
+   */
   onMessage(page: string, message: Exclude<DepartureMessage, { type: 'presence' | 'goodbye' }>): void {
     switch (message.type) {
       case 'survey':

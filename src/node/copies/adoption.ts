@@ -30,7 +30,8 @@ export class Adoption {
   /**
    * Stores the fetched copy as `newMember`, if given, and only then deletes the old member `self`. An old member whose
    * vote is still needed is stored again, with the fetched copy. The node must have released its storage, but not its
-   * lock.
+   * lock. `newMember` is null for a stand-in (an extra worker that runs a closed member), which has no tab to continue
+   * in.
    */
   async replace(self: MemberId, newMember: MemberId | null): Promise<void> {
     const { guard, stored, copy } = this;
@@ -65,6 +66,7 @@ export class Adoption {
       if (runs.length === 0) return members.includes(id) || electors.includes(shortId(id));
       return runs.every(({ summary }) => summary.isAbandoned || this.#isOtherSide(summary));
     };
+    // The last configuration may be uncommitted, so the one before counts too. A joint one has two sets of voters.
     return storedConfigurations(this.copy)
       .slice(-2)
       .flatMap(({ configuration }) => electorates(configuration))

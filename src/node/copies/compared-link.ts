@@ -44,7 +44,10 @@ export class ComparedLink {
     return this.#lastSent?.marks === this.own.marks || this.#sendSummary(isAbandoned);
   }
 
-  /** Sends a summary if anything in it has changed. */
+  /**
+   * Sends a summary if its term, commit index, log or `isAbandoned` has changed. The guard calls this when the verdict
+   * changes or is in doubt, because the other node then needs more than the marks to reach its own.
+   */
   sendIfChanged(isAbandoned: boolean): void {
     const lastSent = this.#lastSent;
     const fields = ['term', 'commitIndex', 'lastIndex', 'marks'] as const;
@@ -52,7 +55,10 @@ export class ComparedLink {
       this.#sendSummary(isAbandoned);
   }
 
-  /** False: the link has refused the summary. A node that is not known to compare copies gets none, which counts as success. */
+  /**
+   * False: the link has refused the summary. A node that is not known to compare copies may run an earlier release, and
+   * gets none. That counts as success, so that Raft's messages still go to it.
+   */
   #sendSummary(isAbandoned: boolean): boolean {
     if (this.compares !== true) return true;
     const summary = this.own.summaryFor(this.member, isAbandoned);

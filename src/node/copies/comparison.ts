@@ -50,6 +50,7 @@ export function differenceOf(one: CopyHistory, other: CopyHistory): MarkDifferen
  */
 export function haveParted(one: CopyHistory, other: CopyHistory, difference: MarkDifference): boolean {
   const { index, hasTwoLeaders } = difference;
+  // One log ends before the difference, so it may only be lagging.
   if (index > Math.min(one.lastIndex, other.lastIndex)) return false;
   return hasTwoLeaders || contradictsCommit(one, other, index) || contradictsCommit(other, one, index);
 }
@@ -110,11 +111,13 @@ export function judgeCopy(
   if (other.isAbandoned) return 'prevails';
   if (haveParted(own, other, difference)) {
     if (hasOwnWrites(own, difference)) return hasOwnWrites(other, difference) ? 'forked' : 'prevails';
-    // Without writes, the longer log prevails, so that lock tokens keep rising.
+    // If neither has writes, the longer log prevails: lock tokens are log indexes, and must keep rising. `run` breaks a tie.
     const isShorter = (own.lastIndex - other.lastIndex || own.run - other.run) < 0;
     return hasOwnWrites(other, difference) || isShorter ? 'parted' : 'prevails';
   }
+  // A copied profile runs one member twice, which could vote twice. Only the node with the newer log goes on.
   if (isSameMember) return (compareEnds(own, other) || own.run - other.run) < 0 ? 'behind' : 'prevails';
+  // This disk was reverted if it lacks a vote or an entry that the other log proves it to have had.
   const hasForgottenVote = own.term < other.votedTerm;
   const hasForgottenEntry = Math.min(own.lastIndex, difference.index - 1) < other.storedIndex;
   return hasForgottenVote || hasForgottenEntry ? 'behind' : 'shared';

@@ -21,11 +21,13 @@ export function createCopyCalls(
   stored: StoredCopies,
 ): CopyCalls {
   return {
+    // An abandoned copy is about to be replaced itself, so no other node may adopt it.
     logCopy: () => (guard.isAbandoned ? null : encodeLogCopy(node.core)),
     leaveFork: () => guard.abandon('rejected'),
     dropOtherSide: () => stored.forEachParted(guard.own, guard.own.marks, (member) => stored.delete(member)),
     adoptCopy: async (bytes, newMember) => {
       assert(guard.isAbandoned, 'only a copy that was given up is replaced');
+      // `Adoption` reads the peer links, so it is created first. Closing then frees the storage that it replaces.
       const adoption = new Adoption(guard, stored, decodeLogCopy(bytes));
       await node.close();
       await adoption.replace(node.core.raft.id, newMember as MemberId | null);

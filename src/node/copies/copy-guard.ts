@@ -39,11 +39,11 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
  */
 export class CopyGuard {
   readonly own: OwnHistory;
-  /** Null: all links are shared, and this node keeps its copy. */
+  /** What the page is told. Null: all links are shared, and this node keeps its copy. */
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
   #reason: AbandonReason | null = null;
-  /** Another history has had writes that this one will never get. */
+  /** Another history has had writes that this one will never get. The page reports a fork if it then cannot fetch a copy. */
   #lacksWrites = false;
   #cancelReview: (() => void) | null = null;
 
@@ -67,7 +67,7 @@ export class CopyGuard {
     return this.isAbandoned || link?.verdict !== 'shared' || link.member === this.deps.raft.id;
   }
 
-  /** The other nodes that have sent a summary. */
+  /** The other nodes that have sent a summary. `Adoption` finds out from them which voters are lost. */
   peers(): { readonly member: MemberId; readonly summary: CopySummary }[] {
     return [...this.#links.values()].flatMap(({ member, summary }) =>
       summary === null ? [] : { member, summary },
@@ -84,8 +84,9 @@ export class CopyGuard {
   }
 
   /**
-   * Records whether the other node compares copies, which earlier releases do not. If so, it gets this node's summary.
-   * The messages that were held back are handled once no summary is awaited.
+   * Records whether the other node compares copies, which earlier releases do not. Its page's capabilities or its first
+   * summary tell that, whichever comes first. If so, it gets this node's summary. The messages that were held back are
+   * handled once no summary is awaited.
    */
   setCompares(id: string, compares: boolean): void {
     const link = this.#links.get(id);
@@ -111,7 +112,10 @@ export class CopyGuard {
     return this.deps.driver.isRestoring || this.#links.get(id)?.sendIfMarksChanged(this.isAbandoned) === true;
   }
 
-  /** Calls `deliver` now or later, if the message is from this node's history. */
+  /**
+   * Call it for each incoming Raft message. It calls `deliver` only if the sender shares this node's history. `deliver`
+   * is a callback because a message that precedes the link's first summary must wait for it.
+   */
   receive(id: string, message: Message, deliver: () => void): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
@@ -129,7 +133,8 @@ export class CopyGuard {
 
   /**
    * Whether the message proves that this node has lost entries. A heartbeat commits only entries that its receiver has
-   * acknowledged, so this log must have them.
+   * acknowledged, so this log must have them. It lacks them if it ends earlier, or differs from the leader's by then. A
+   * heartbeat of an old term is ignored, as in Raft.
    */
   hasForgotten(link: ComparedLink, message: Message): boolean {
     if (message.type !== 'heartbeat' || message.term < this.own.term) return false;
@@ -137,7 +142,7 @@ export class CopyGuard {
     return message.commitIndex > this.own.lastIndex || message.commitIndex >= differsAt;
   }
 
-  /** The node stops voting, leading and writing, for good. */
+  /** The node stops voting, leading and writing, for good. The review tells the other nodes and the page. */
   abandon(reason: AbandonReason): void {
     if (this.isAbandoned) return;
     this.#reason = reason;
@@ -160,6 +165,7 @@ export class CopyGuard {
     link.verdict = verdict;
     this.#lacksWrites ||= verdict === 'forked' || (verdict === 'parted' && hasOwnWrites(summary, difference));
     if (verdict === 'parted' || verdict === 'behind') this.abandon(verdict);
+    // The other node needs a current summary to reach the matching verdict.
     if (verdict !== before) {
       link.sendIfChanged(this.isAbandoned);
       this.#updateStatus();
@@ -186,6 +192,10 @@ export class CopyGuard {
     this.#updateStatus();
   }
 
+  /**
+   * Recomputes `status`, and calls `onChange` only if it differs. The page reads it to report a fork or fetch a copy. A
+   * link that awaits its first summary has not been judged, so it is not listed as apart.
+   */
   #updateStatus(): void {
     const apart = [...this.#links].flatMap(([id, { awaitsSummary }]) =>
       !awaitsSummary && this.isApart(id) ? id : [],
@@ -223,6 +233,7 @@ export class CopyGuard {
    */
   #isSource(link: ComparedLink, summary: CopySummary): boolean {
     if (summary.isAbandoned) return false;
+    // A copy that is not abandoned has sources too: the user may yet choose the other side.
     if (this.#reason === null || this.wasRejectedByUser) return link.verdict === 'forked';
     if (haveParted(this.own, summary, link.differenceFrom(summary))) return link.verdict === 'parted';
     return this.#reason === 'behind' && compareEnds(summary, this.own) >= 0;

@@ -35,7 +35,10 @@ export function encodeLogCopy({ raft, machine }: Pick<Replica, 'raft' | 'machine
   return concatenate([head, data]);
 }
 
-/** Throws if the bytes are damaged. */
+/**
+ * Decodes a fetched copy, for this node to store. The sender's vote is not copied, because another member will own the
+ * copy. Only the snapshot is known to be committed. Throws if the bytes are damaged.
+ */
 export function decodeLogCopy(bytes: Uint8Array): LogCopy {
   const reader = new Reader(bytes);
   const term = reader.integer();

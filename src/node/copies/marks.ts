@@ -21,7 +21,7 @@ export interface LeaderMark {
 }
 
 export interface StoredMark extends LeaderMark {
-  /** The `shortId` of each member that has voted for this leader. */
+  /** The `shortId` of each member that has voted for this leader. A voter whose term is lower has forgotten that vote. */
   readonly voters: readonly string[];
 }
 
@@ -42,7 +42,10 @@ export function firstEntryOf(raft: Raft, run: number): Payload {
   return { kind: 'command', command: encodeEnvelope({ kind: 'plain', command }), timeMs: raft.logTimeMs };
 }
 
-/** The marks that a state has of the terms up to `lastTerm`, oldest first. */
+/**
+ * Reads the applied marks from the key-value state, oldest first, because the log may have dropped their entries.
+ * `lastTerm` is the log's last term. A key's `modified` is the index of the entry that wrote it.
+ */
 export function marksInState(values: Pick<KeyValueMachine, 'item'>, lastTerm: number): StoredMark[] {
   const marks: StoredMark[] = [];
   for (let term = Math.max(1, lastTerm + 1 - MARKED_TERMS); term <= lastTerm; term += 1) {
@@ -52,7 +55,10 @@ export function marksInState(values: Pick<KeyValueMachine, 'item'>, lastTerm: nu
   return marks;
 }
 
-/** Returns a state's marks (`applied`), followed by the later ones in `entries`. Only a term's first entry can be a mark. */
+/**
+ * All marks of a copy: those in its state (`applied`), followed by the later ones in its unapplied `entries`. Only a
+ * term's first entry can be a mark. The list is cut to as many as a state keeps.
+ */
 export function withMarksOf(entries: readonly LogEntry[], applied: readonly StoredMark[]): StoredMark[] {
   const marks = [...applied];
   let lastTerm = applied.at(-1)?.term ?? 0;
@@ -66,7 +72,12 @@ export function withMarksOf(entries: readonly LogEntry[], applied: readonly Stor
   return marks.slice(-MARKED_TERMS);
 }
 
-/** The index of the last entry that may change the users' data. 0: there is none. */
+/**
+ * The index of the last entry that may change the users' data, or 0. When two histories have diverged, it shows whether a
+ * copy has writes of its own, which replacing it would lose. The entries are not applied, so a write counts even if its
+ * condition will fail. A `SET` of null deletes a key. Ephemeral keys (`OWN`) and locks are left out, because they end
+ * with their tab anyway.
+ */
 export function lastWriteIn(entries: readonly LogEntry[]): number {
   const isWrite = ({ op, key }: Instruction): boolean =>
     (op === 'SET' || op === 'DELETE_PREFIX') && isUserData(key);
@@ -79,7 +90,10 @@ function parseMark(text: string, index: number, term: number): StoredMark[] {
   return Number(marked) === term ? [{ index, term, run: Number(run) >>> 0, voters }] : [];
 }
 
-/** The key-value instructions of an entry. Empty: it is no transaction. */
+/**
+ * The key-value instructions of an entry. Empty: it is no transaction. An envelope wraps a command with its session's
+ * data. One of kind `epochs` holds a command for the quorum registers instead.
+ */
 function instructionsOf(payload: Payload): Instruction[] {
   if (payload.kind !== 'command') return [];
   try {

@@ -51,20 +51,29 @@ export class OwnHistory implements CopyHistory {
     return index > this.lastIndex ? index : lastWriteIn(this.#unapplied()) || this.node.values.lastWrite;
   }
 
-  /** A later leader has committed another entry in the place of the write that this member has seen. */
+  /**
+   * A later leader has committed another entry in the place of the write that this member has seen. The page then reports
+   * a fork.
+   */
   get hasLostWrite(): boolean {
     const { index, term } = this.#seen;
     return this.marks.some((mark) => mark.term > term && mark.index <= Math.min(index, this.commitIndex));
   }
 
-  /** Takes the write that the page noted in an earlier run, and tells Raft that it is committed. */
+  /**
+   * Takes the write that the page noted in an earlier run, and tells Raft that it is committed. Call it before the first
+   * peer link opens, so that no leader overwrites the entry as uncommitted.
+   */
   setSeen(write: SeenWrite): void {
     this.#seen = write;
     this.#notedIndex = Math.max(this.#notedIndex, write.index);
     this.node.driver.noteCommitted(write.index, write.term);
   }
 
-  /** The last applied write, for the page to note. Null: the page has it already, or a snapshot covers it. */
+  /**
+   * The last applied write, for the page to note. Null: the page has it already, or a snapshot covers it. The node calls
+   * this after each batch of inputs, and gets each write only once.
+   */
   takeNewWrite(): SeenWrite | null {
     const index = this.node.values.lastWrite;
     if (index <= this.#notedIndex) return null;
@@ -79,6 +88,7 @@ export class OwnHistory implements CopyHistory {
    */
   get marks(): readonly StoredMark[] {
     const { lastTerm } = this;
+    // While a snapshot is being installed, the log has it and the state does not. The old marks stay until both do.
     if (lastTerm !== this.#markedTerm && !this.node.driver.isRestoring) {
       this.#markedTerm = lastTerm;
       this.#marks = withMarksOf(this.#unapplied(), marksInState(this.node.values, lastTerm));
@@ -86,7 +96,10 @@ export class OwnHistory implements CopyHistory {
     return this.#marks;
   }
 
-  /** The run of the leader that has made an entry. Undefined: it has left no mark, or that is forgotten. */
+  /**
+   * The run of the leader that has made an entry. Undefined: it has left no mark, or that is forgotten. Watches use it to
+   * notice that they continue on another history.
+   */
   runAt(index: number): number | undefined {
     return this.marks.findLast((mark) => mark.index <= index)?.run;
   }

@@ -36,12 +36,15 @@ export class StoredCopies {
   }
 
   /**
-   * Reads a closed copy's history. Its `seen` write counts as committed if the log has reached that write's term there.
-   * `assumed`: the marks to assume if the snapshot is too large to read. Throws if the copy cannot be read.
+   * Reads a closed copy's history, so that the caller can compare it before it deletes the copy. `assumed`: the marks to
+   * assume if the snapshot is too large to read. Throws if the copy cannot be read.
    */
   async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory> {
     const stored = await this.#use(member, false, (storage) => storage.load());
     const history = historyOf(stored, assumed);
+    // The disk records commits late, so the `seen` write counts as committed, even if its entry never reached the disk.
+    // That holds only if the log has the write's term there. Otherwise its entries may not be those that led to the
+    // write.
     const { index = 0, term } = this.seen.get(member) ?? {};
     const reached = stored.entries.findLast((entry) => entry.index <= index)?.term ?? history.lastTerm;
     if (index <= history.commitIndex || reached !== term) return history;
@@ -50,8 +53,9 @@ export class StoredCopies {
   }
 
   /**
-   * Runs `work` for each closed copy that contradicts `history`, under its lock. It skips copies that are unreadable for
-   * good. `assumed`: the marks to assume if a snapshot is too large to read.
+   * Runs `work` for each closed copy that contradicts `history`, under its lock. Callers delete or replace those copies
+   * once the user has chosen a side of a fork. It skips copies that are unreadable for good. `assumed`: the marks to
+   * assume if a snapshot is too large to read.
    */
   async forEachParted(
     history: CopyHistory,
@@ -67,7 +71,10 @@ export class StoredCopies {
     }
   }
 
-  /** Stores `copy` as a new member. It writes one batch, so a crash leaves all of it or an empty member. */
+  /**
+   * Stores a copy that was fetched from another node as `member`, which must not be stored yet. It writes one batch, so a
+   * crash leaves all of it or an empty member. After an error, it deletes that empty member.
+   */
   async create(member: MemberId, copy: LogCopy): Promise<void> {
     try {
       await this.#use(member, true, async (storage) => {
@@ -84,7 +91,10 @@ export class StoredCopies {
     await this.platform.deleteMember({ clusterId: this.clusterId, memberId });
   }
 
-  /** Opens the member's storage for the duration of `use`. */
+  /**
+   * Opens the member's storage for the duration of `use`. `isNew` creates it. The handlers do nothing, because no node
+   * runs on this storage.
+   */
   async #use<T>(memberId: MemberId, isNew: boolean, use: (storage: Storage) => Promise<T>): Promise<T> {
     const handlers = { onLost: NOTHING, onNotice: NOTHING, freeSpace: () => Promise.resolve() };
     const storage = await this.platform.openMember(
@@ -104,8 +114,9 @@ function rethrowIfTransient(error: unknown): null {
 }
 
 /**
- * Derives a history from what a member has stored. A snapshot in chunks (`data` is null) is too large to read. It is
- * taken to have the marks of `assumed` up to its index, and to end with a write.
+ * Derives a history, for comparing, from what a member has stored. Applied marks are keys, so it loads the snapshot into
+ * a throwaway state. A snapshot in chunks (`data` is null) is too large for that. It is taken to have the marks of
+ * `assumed` (the running node's) up to its index, and to end with a write, so that no write is overlooked.
  */
 export function historyOf(
   { hardState, snapshot, entries }: StoredState,

@@ -25,7 +25,10 @@ export function encodeSummary(summary: CopySummary): Uint8Array {
   });
 }
 
-/** Throws `DecodeError`. A later release may add fields at the end. */
+/**
+ * Reads what `encodeSummary` wrote. Throws `DecodeError`. It ignores further bytes, so that a later release may add
+ * fields.
+ */
 export function decodeSummary(bytes: Uint8Array): CopySummary {
   const reader = new Reader(bytes);
   return {
@@ -42,6 +45,10 @@ export function decodeSummary(bytes: Uint8Array): CopySummary {
   };
 }
 
+/**
+ * Adds up the differences that `encodeSummary` wrote. `count` rejects more marks than a node keeps. `>>> 0` makes `run`
+ * unsigned.
+ */
 function readMarks(reader: Reader): LeaderMark[] {
   const marks: LeaderMark[] = [];
   for (let left = reader.count(MARKED_TERMS); left > 0; left -= 1) {

@@ -45,18 +45,23 @@ export class EndedLeases {
     this.onTurn();
   }
 
-  /** Runs with each turn of the node. Releases what the watched leases still own, and forgets those that have expired. */
+  /** Runs after each batch of inputs. Releases what the watched leases still own, and forgets those that have expired. */
   onTurn(): void {
     const { raft, values, machine } = this.deps;
     for (const [lease, watched] of this.#leases) {
       if (watched.isInFlight || raft.leader === null) continue;
       if (watched.releases >= MAX_RELEASES) this.#leases.delete(lease);
       else if (values.isOwner(lease)) this.#release(lease, watched);
+      // A lease is a session. If the entry that opened it is applied and the session is missing, it has expired.
       else if (raft.appliedIndex >= lease && machine.lastAppliedOf(lease) === null)
         this.#leases.delete(lease);
     }
   }
 
+  /**
+   * Asks the leader to delete the lease's ephemeral keys and release its locks. Doing that twice is harmless, so the
+   * command needs no session (`plain`) and may be resent. After a failure, `onTurn` tries again.
+   */
   #release(owner: number, watched: WatchedLease): void {
     const { clock, request } = this.deps;
     watched.isInFlight = true;

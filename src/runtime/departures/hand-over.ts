@@ -26,12 +26,15 @@ export class HandOver {
     private readonly placer: Pick<VotePlacer, 'members'>,
   ) {}
 
-  /** Resolves once staying longer would not move this member's vote or leadership. */
+  /**
+   * Call it before the tab closes. Resolves once staying longer would not move this member's vote or leadership, or after
+   * `timeoutMs`, even if nothing has moved.
+   */
   async yield(timeoutMs: number): Promise<void> {
     const { raft, clock, request } = this.deps;
     const deadline = clock.now() + timeoutMs;
     // The leader may be promoting this member while its departure intent is in flight. A round trip later, the log
-    // shows that.
+    // shows that. The read serves only as that round trip, and leaves most of the time for the hand-over.
     if (raft.leader !== null && raft.leadership === null)
       await new Promise((resolve) => request({ kind: 'read' }, timeoutMs / 4, resolve));
     while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
@@ -48,9 +51,10 @@ export class HandOver {
         await this.#awaitPongs();
         return 'alone';
       }
-      if (raft.observers.parent !== null) return 'removed'; // An observer is not a member.
+      if (raft.observers.parent !== null) return 'removed'; // This tab only observes, and is no member.
       const hasVote = isVoter(configuration, raft.id);
-      // Take this browser's closed members off the list of keepers first. Afterwards, no tab knows that it has left.
+      // Take this browser's closed members off the list of keepers first. Keepers are browsers that stay open and hold
+      // all votes. Once this member is removed, no tab knows that its browser has left.
       const { listsStaleCopy } = keepers;
       if (listsStaleCopy) keepers.store();
       // A leader of an earlier release moves a vote only if it is asked to remove the voter.
@@ -68,8 +72,9 @@ export class HandOver {
   }
 
   /**
-   * Waits until each reachable peer has answered a ping, has disconnected or has timed out. The pong proves that a notice
-   * of its removal has arrived. This page's goodbye takes another channel, and could otherwise overtake that notice.
+   * The last member calls this before it closes. As leader, it may just have removed other leaving tabs, and sent each a
+   * notice of that. Its page's goodbye takes another channel, and could overtake the notice. A ping follows the notice on
+   * the same peer link, so this waits until each reachable peer has answered one, has disconnected or has timed out.
    */
   async #awaitPongs(): Promise<void> {
     const { raft, clock, pinger } = this.deps;
@@ -96,9 +101,10 @@ export class HandOver {
   }
 
   /**
-   * Whether this is the last member, which must keep the cluster's data. Unreachable learners do not count if they are of
-   * this browser, or if other tabs have just left too. It is false while another leaving tab is linked, because that tab
-   * has yet to hear of its removal.
+   * Whether this is the last member, which must keep the cluster's data instead of being removed. An unreachable learner
+   * cannot take over. It is not waited for if it is of this browser, or if the other open tabs have just left too. The
+   * result is false during a joint configuration, and while another leaving tab is linked: that tab has yet to hear of
+   * its removal.
    */
   #isLast(): boolean {
     const { raft, roster, pinger } = this.deps;
@@ -130,6 +136,7 @@ export class HandOver {
     const members = this.placer.members(null);
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;
+    // This member keeps its vote. As leader, it still stays for its next step, such as the transfer of its leadership.
     return raft.leadership !== null && nextStep(members, wanted) !== null;
   }
 }

@@ -45,9 +45,9 @@ export class Keepers {
   }
 
   /**
-   * The members that should be on the list now: all members of each browser in which one is listed or asks to be. When a
-   * browser's last open tabs leave, its closed members drop out at once. The leaving tabs stay listed until they are
-   * removed, because `leave` may fail.
+   * The members that should be on the list now: all members of each browser in which one is listed or asks to be, because
+   * a tab may run any member of its browser. When a browser's last open tabs leave for good, its closed members drop out
+   * at once, so that they keep no vote. The leaving tabs stay listed until they are removed, because `leave` may fail.
    */
   list(): MemberId[] {
     const { raft, roster } = this.deps;
@@ -66,7 +66,11 @@ export class Keepers {
     });
   }
 
-  /** Whether the stored list has a member of this browser that should be off it, such as a closed one when the browser leaves. */
+  /**
+   * Whether the stored list has a member of this browser that should be off it, such as a closed one when the browser
+   * leaves. A leaving tab delays its own removal until this is false, because afterwards no tab knows that its browser
+   * has left.
+   */
   get listsStaleCopy(): boolean {
     const { raft, roster } = this.deps;
     const keepers: readonly string[] = this.list();
@@ -104,7 +108,7 @@ export class Keepers {
   }
 
   /**
-   * Runs with each turn of the node. A keeper that the leader has ignored for too long requests to become the only voter.
+   * Runs after each batch of inputs. A keeper that the leader has ignored for too long requests to become the only voter.
    * It then leads, and places the votes itself. This is for leaders of 0.4.0, which know no keepers and would undo a mere
    * promotion.
    */
@@ -118,6 +122,7 @@ export class Keepers {
     const patienceMs = PATIENCE_TIMEOUTS * raft.election.timeoutRange[0] * raft.options.tickMs;
     if (clock.now() - this.#ignoredSince < patienceMs) return;
     this.#ignoredSince = null;
+    // Promote this member if it is a learner, and demote all other voters. If that fails, the wait starts again.
     const changes = configurationInForce(raft)
       .configuration.members.filter(({ id, kind }) => (kind === 'voter') !== (id === raft.id))
       .map(({ id }): ConfigurationChange => ({ kind: id === raft.id ? 'promote' : 'demote', id }));

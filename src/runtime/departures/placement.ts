@@ -38,7 +38,7 @@ export interface PlacedMember {
 
 /**
  * The voters that the cluster should have: only keepers, if an eligible one remains. `members` are in the order of
- * preference.
+ * preference. Keepers always have a fixed quorum, so that the votes do not go back to visitors while a keeper restarts.
  */
 export function wantedVoters(
   members: readonly PlacedMember[],
@@ -48,7 +48,10 @@ export function wantedVoters(
   return keepers.some(({ wish }) => wish !== 'leave') ? keepers : votersAmong(members, policy);
 }
 
-/** The keepers that may vote. Once keepers have all votes, absent ones count too. Until then, only open ones that stay do. */
+/**
+ * The keepers that may vote. Once keepers have all votes, absent ones count too, so that they keep theirs. Until then,
+ * only open ones that stay do, because moving the votes to an absent keeper would stop the room.
+ */
 function eligibleKeepers(members: readonly PlacedMember[]): PlacedMember[] {
   const keepers = members.filter(({ isKeeper }) => isKeeper);
   const haveAllVotes = members.every(({ isVoter, isKeeper }) => isKeeper || !isVoter);
@@ -64,11 +67,15 @@ function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): re
   const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
   const count = voterCount(Math.max(spread.length, kept.length), policy);
   if (count === 1) return votersWithMajorityInOneBrowser(members, candidates, policy);
+  // Those voters fill the places that the candidates leave. Responding ones go first, because they help to form a quorum.
   const keptInOrder = [...kept.filter(isResponding), ...kept.filter((member) => !isResponding(member))];
   return onePerBrowser([...spread, ...keptInOrder]).slice(0, count);
 }
 
-/** The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason. */
+/**
+ * The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason.
+ * Only a silent voter ranks after the learners, so that one of them replaces it.
+ */
 function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
   const needsReplacement = members.some(
     ({ isVoter, attendance, wish }) =>
@@ -103,7 +110,9 @@ function votersWithMajorityInOneBrowser(
   const deciding = holderHasCandidate || staysWithHolder ? holder : candidates[0]?.browser;
   const own = inBrowser(candidates, deciding);
   if (isVoterLeaving && !own.some(isResponding)) return lastVoter(members, voters);
+  // No tab of the deciding browser can take a vote, so nothing moves.
   if (own.length === 0) return voters;
+  // One tab of another browser votes too, as a minority. With two tabs of the deciding browser, that makes three voters.
   const outsideVoter = candidates.filter(({ browser }) => browser !== deciding).slice(0, 1);
   const count = voterCount(own.length + outsideVoter.length, policy);
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - outsideVoter.length), ...outsideVoter];

@@ -64,7 +64,7 @@ export class Roster {
 
   /**
    * Records an announcement, and takes the members that it lists as closed for closed. Returns whether it is the page's
-   * first.
+   * first. A node without a leader then hurries its election if the new page runs a voter.
    */
   onAnnouncement(member: string, page: string, announcement: TabAnnouncement): boolean {
     const known = this.#recordOf(member);
@@ -87,13 +87,19 @@ export class Roster {
     return isFirst;
   }
 
-  /** Forgets the page's announcement, which counts only while it is connected. A page that connects again repeats it. */
+  /**
+   * Forgets the page's announcement, which counts only while it is connected. A page that connects again repeats it. A
+   * late event of an earlier page must not erase the current page's announcement.
+   */
   onDisconnected(member: string, page: string | null): void {
     const known = this.#recordOf(member);
     if (page === known.page) known.announcement = null;
   }
 
-  /** Records that the member's tab has closed. Returns false and ignores it if the member has a link: a later page runs it. */
+  /**
+   * Records that the member's tab has closed. Returns false and ignores it if the member has a link: a later page runs
+   * it. `page` is null if the page is unknown, as when another tab reports the member as closed.
+   */
   onGoodbye(member: string, page: string | null): boolean {
     if (this.#linked.has(member)) return false;
     const known = this.#recordOf(member);
@@ -110,6 +116,7 @@ export class Roster {
       const known = this.#recordOf(id);
       if (known.closedAt === null) continue;
       known.closedAt = null;
+      // A new page runs the member. It counts as just opened until it announces its age.
       if (known.announcement === null) known.openedAt = this.clock.now();
       this.setAway(id, false);
     }
@@ -121,7 +128,8 @@ export class Roster {
 
   /**
    * Records whether the member is away, and counts its returns for `isSteady`. Returns true if the very page that fell
-   * silent has just come back, which shows a flaky link and not a reload.
+   * silent has just come back, which shows a flaky link and not a reload. The leader then waits longer before it moves a
+   * silent voter's vote.
    */
   setAway(member: string, isAway: boolean): boolean {
     const known = this.#recordOf(member);
@@ -161,7 +169,10 @@ export class Roster {
     return closedAt === null ? null : this.clock.now() - closedAt;
   }
 
-  /** Whether an open tab of the member's browser reports that no tab runs the member. */
+  /**
+   * Whether an open tab of the member's browser reports that no tab runs the member. The leader may remove such a member,
+   * because the browser keeps the data in the tab that stays.
+   */
   isSpareCopy(member: string): boolean {
     return [...this.#linked].some((id) => {
       const announcement = this.#known.get(id)?.announcement;
@@ -197,6 +208,7 @@ export class Roster {
     return parents;
   }
 
+  /** The member's record. An unknown member gets one as if its tab had just opened, and had never been away. */
   #recordOf(member: string): MemberRecord {
     const now = this.clock.now();
     const known = this.#known.get(member) ?? {

@@ -67,7 +67,7 @@ export class VotePlacer {
     this.onTurn();
   }
 
-  /** Runs with each turn of the node. A leader requests the next step if a check is due and no change is in progress. */
+  /** Runs after each batch of inputs. A leader requests the next step if a check is due and no change is in progress. */
   onTurn(): void {
     const { raft, clock, request } = this.deps;
     const { leadership, log, commitIndex } = raft;
@@ -75,6 +75,8 @@ export class VotePlacer {
     // Before its first commit, a leader may not have applied the policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
     if (!hasCommitted || settledVoters(raft) === null || raft.transfer !== null) return;
+    // Keepers are browsers that stay open and get all votes. Their list is stored first, so that a later leader knows
+    // them.
     this.deps.keepers.store();
     const step = this.plan(leadership);
     this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
@@ -88,13 +90,14 @@ export class VotePlacer {
 
   /**
    * The next step, or null. Votes and the leadership move first. After that, it removes the learners that have been
-   * closed for a while, and whose browser has another open tab.
+   * closed for a while, and whose browser has another open tab. That tab keeps the browser's data, so they are spare.
    */
   plan(leadership: Leadership): LeaderOperation | null {
     const { raft, roster } = this.deps;
     if (roster.intentOf(raft.id) === null) return null; // This node does not know its own browser yet.
     const members = this.members(leadership);
     const wanted = wantedVoters(members, this.deps.policy());
+    // Do not lower the number of voters while a new learner may be about to fill the place.
     const isFewer = wanted.length < members.filter(({ isVoter }) => isVoter).length;
     if (isFewer && members.some((member) => this.#isArriving(leadership, member))) return null;
     const step = nextStep(members, wanted);
@@ -108,8 +111,8 @@ export class VotePlacer {
   }
 
   /**
-   * The members in the order of preference for a vote: steady, then fast, then open for longest. Without `leadership`,
-   * each reachable member counts as caught up.
+   * The members in the order of preference for a vote: steady (not coming and going), then fast, then open for longest. A
+   * departing tab passes no `leadership` to predict the leader's choice. Each reachable member then counts as caught up.
    */
   members(leadership: Leadership | null): PlacedMember[] {
     const { raft, roster, pinger } = this.deps;
@@ -130,6 +133,7 @@ export class VotePlacer {
     const { raft, roster } = this.deps;
     const attendance = this.#attendanceOf(id, leadership);
     const canPlaceVotes = placesVotes(raft, id);
+    // A tab of an earlier release announces nothing. It counts as staying, and is not waited for.
     const intent = canPlaceVotes ? roster.intentOf(id) : null;
     // A tab gets no vote before its announcement, because a browser's second tab would be mistaken for another browser.
     const isKnown = intent !== null || !canPlaceVotes;
@@ -156,6 +160,7 @@ export class VotePlacer {
     const { raft, roster, pinger, clock } = this.deps;
     if (id === raft.id) return 'here';
     if (roster.closedForMs(id) !== null) return 'gone';
+    // Without a leader's record of responses, only the pings tell.
     if (leadership === null) return pinger.isReachable(id) ? 'here' : 'gone';
     const silent = silentTicks(leadership, id, raft.ticks);
     const silentMs = silent * raft.options.tickMs;
@@ -167,6 +172,7 @@ export class VotePlacer {
       return silentMs >= GONE_MS + extraWaitMs ? 'gone' : this.isFlaky ? 'quiet' : 'silent';
     }
     if (!hasResponded || silent > raft.election.timeoutRange[0] || !pinger.isReachable(id)) return 'quiet';
+    // True: the same page is back, so the network caused its silence, and not a reload.
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
     return 'here';
   }
