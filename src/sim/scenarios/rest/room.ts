@@ -1,15 +1,13 @@
 import { withActions, type ActionScope } from '../../../actions/index.ts';
 import type { Guest } from '../../../cluster/guest.ts';
 import type { Cluster } from '../../../cluster/index.ts';
-import { assert } from '../../../core/common/assert.ts';
-import { createRandom, drawOne, nextInteger, type Random } from '../../../core/common/random.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
-import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { Referee } from '../../workload/referee.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
+import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const OPTIONS = { app: 'rest', signaling: '/signaling' } as const;
@@ -33,7 +31,7 @@ export interface RestVisit {
 }
 
 /** The tabs of a run. Delays vary little, so that a wait for a timer shows in the time of a call. */
-export class RestRoom {
+export class RestRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
   readonly replicas: Replica[] = [];
@@ -44,15 +42,13 @@ export class RestRoom {
   guest: Guest | null = null;
   onReplica: (replica: Replica) => void = () => undefined;
   onVisit: (visit: RestVisit) => void = () => undefined;
-  readonly #random: Random;
-
   readonly #extraMs: number;
   readonly #hasActions: boolean;
   #invitation = '';
   #openings = 0;
 
   constructor(seed: number, nodes: number | null, narrate?: (line: string) => void) {
-    this.#random = createRandom(seed ^ 0x4e57);
+    super(seed ^ 0x4e57);
     const voters = (nodes ?? (seed % 7 === 0 ? 5 : 3)) === 5 ? 5 : 3;
     const { config } = drawNetwork(seed, voters, false, []);
     this.shape = this.pick(SHAPES[voters]);
@@ -95,20 +91,6 @@ export class RestRoom {
 
   get isResting(): boolean {
     return this.visits.every(({ tab }) => nodesOf(tab).every(({ driver }) => driver.isResting));
-  }
-
-  draw([min, max]: DurationRange): number {
-    return nextInteger(this.#random, min, max);
-  }
-
-  pick<T>(items: readonly T[]): T {
-    const item = drawOne(this.#random, items);
-    assert(item !== undefined, 'there is something to pick');
-    return item;
-  }
-
-  sleep(forMs: number): Promise<void> {
-    return this.network.time.sleep(forMs);
   }
 
   /** Returns whether the condition has come true in time. */

@@ -1,10 +1,8 @@
-import { assert } from '../../../core/common/assert.ts';
-import { createRandom, drawOne, nextInteger, type Random } from '../../../core/common/random.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
+import { SeededRoom } from '../tabs/seeded-room.ts';
 import { Referee } from '../../workload/referee.ts';
 import type { CallerRole } from './limits.ts';
 import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
@@ -22,18 +20,17 @@ export interface WaitingPerson {
 }
 
 /** Members and guests, each in a browser of its own. */
-export class WaitRoom {
+export class WaitRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
   readonly people: WaitingPerson[];
   readonly replicas: Replica[] = [];
   readonly #links: Partial<Record<CallerRole, string>> = {};
-  readonly #random: Random;
   #openings = 0;
 
   constructor(seed: number, nodes: number | null, narrate?: (line: string) => void) {
+    super(seed ^ 0x3a17);
     const voters = nodes ?? 3;
-    this.#random = createRandom(seed ^ 0x3a17);
     this.network = new TabNetwork({
       ...drawNetwork(seed, voters, false, LIMITS),
       onReplica: (replica) => {
@@ -66,20 +63,6 @@ export class WaitRoom {
 
   get term(): number {
     return Math.max(...this.replicas.map(({ raft }) => raft.term));
-  }
-
-  draw([min, max]: DurationRange): number {
-    return nextInteger(this.#random, min, max);
-  }
-
-  pick<T>(items: readonly T[]): T {
-    const item = drawOne(this.#random, items);
-    assert(item !== undefined, 'there is something to pick');
-    return item;
-  }
-
-  sleep(forMs: number): Promise<void> {
-    return this.network.time.sleep(forMs);
   }
 
   /** The first member founds the cluster, and invites the guests. */

@@ -1,0 +1,28 @@
+import { assert } from '../../../core/common/assert.ts';
+import { createRandom, drawOne, nextInteger, type Random } from '../../../core/common/random.ts';
+import type { DurationRange } from '../../platform/device/virtual-time.ts';
+import type { TabNetwork } from '../../platform/network.ts';
+
+/** Chance and time for a scenario's script. The script has its own random numbers, so the network's draws do not shift them. */
+export abstract class SeededRoom {
+  abstract readonly network: TabNetwork;
+  readonly #random: Random;
+
+  constructor(seed: number) {
+    this.#random = createRandom(seed);
+  }
+
+  draw([min, max]: DurationRange): number {
+    return nextInteger(this.#random, min, max);
+  }
+
+  pick<T>(items: readonly T[]): T {
+    const item = drawOne(this.#random, items);
+    assert(item !== undefined, 'there is something to pick');
+    return item;
+  }
+
+  sleep(forMs: number): Promise<void> {
+    return this.network.time.sleep(forMs);
+  }
+}
