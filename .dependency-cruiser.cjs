@@ -246,9 +246,10 @@ module.exports = {
     },
     {
       name: 'scripts-are-not-shipped',
-      comment: 'The package replaces checkout.ts, which alone may build the page or install a browser.',
+      comment:
+        'The package has no scripts. A tool that needs a build gets it from its entry in scripts/tools.',
       severity: 'error',
-      from: { path: '^(src|signaling)/', pathNot: '^src/tools/cli/home/checkout\\.ts$' },
+      from: { path: '^(src|signaling)/' },
       to: { path: '^scripts/' },
     },
     {

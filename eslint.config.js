@@ -94,7 +94,7 @@ export default tseslint.config(
   {
     files: [
       'signaling/**/*.ts',
-      'src/tools/cli/**/*.ts',
+      '{src/tools/cli,scripts/tools}/**/*.ts',
       '{bench,mutate,mutate/coverage}/main.ts',
       'scripts/screenshots/main.ts',
       '{scripts,src/tools/common}/**/*.mjs',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { buildTimeline } from './build-timeline.mjs';
 import { ROOT } from '../setup/setup.mjs';
 
-/** Makes the tools use the package's built files and commands instead of a checkout's. */
+/** Makes the tools name the package's commands and manual instead of a checkout's. */
 export function packageHome() {
   return {
     name: 'package-home',

@@ -37,7 +37,7 @@ test('the monitor’s page has the space-time diagram and the report, and needs 
     [
       '--import',
       'tsx',
-      'src/tools/cli/monitor.ts',
+      'scripts/tools/monitor.ts',
       '--log-dir',
       profile,
       '--format',

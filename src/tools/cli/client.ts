@@ -12,6 +12,7 @@ import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import { readConfig } from '../../../signaling/site/services.ts';
 import { HOME } from './home/checkout.ts';
+import type { ToolAssets } from './home/home.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
 import { durationOf, exitStatusOf, integerOf, shellWord, UsageError, usageOf } from './usage.ts';
 
@@ -20,7 +21,7 @@ const FAULTS = FAULT_KINDS.map(({ name }) => name);
 const USAGE = `[--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME]... [--seed N]
 [--duration TIME] [--fault KIND]... [--config FILE] [--log-dir DIR] [--json]`;
 
-const HELP = `${usageOf('client', USAGE)}
+const helpOf = (assets: ToolAssets): string => `${usageOf('client', USAGE)}
 
 Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster
 that they form. Without --url, it also serves the page. It needs Playwright and a Chromium: the one that
@@ -36,7 +37,7 @@ ${TESTS.map(({ name, about }) => `                     ${name}:\n               
   --fault KIND       a kind of fault for the nemesis; may be repeated (default: all):
                      ${FAULTS.slice(0, 9).join(', ')},
                      ${FAULTS.slice(9).join(', ')}
-  --config FILE      the configuration of the server that it starts (default: ${basename(HOME.configFile ?? 'the built-in one')})
+  --config FILE      the configuration of the server that it starts (default: ${basename(assets.configFile ?? 'the built-in one')})
   --log-dir DIR      the directory for histories and logs (default: logs)
   --json             print one JSON object per test${HOME.aboutJson}; the steps then go to
                      standard error
@@ -65,17 +66,20 @@ const ENDS = {
 const RESPONSE_TIMEOUT_MS = 10_000;
 
 const interrupt = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM'] as const)
-  process.on(signal, () => {
-    // A second signal ends the process without healing the faults.
-    if (interrupt.signal.aborted) process.exit(130);
-    console.error('Interrupted: healing the faults …');
-    interrupt.abort();
-  });
-// The terminal has closed. Without a handler, this process would end without killing its browser.
-process.on('SIGHUP', () => process.exit(129));
 
-process.exitCode = await exitStatusOf('client', main);
+/** Runs the command with the arguments of this process, and sets its exit code. */
+export async function runClient(assets: ToolAssets): Promise<void> {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+    process.on(signal, () => {
+      // A second signal ends the process without healing the faults.
+      if (interrupt.signal.aborted) process.exit(130);
+      console.error('Interrupted: healing the faults …');
+      interrupt.abort();
+    });
+  // The terminal has closed. Without a handler, this process would end without killing its browser.
+  process.on('SIGHUP', () => process.exit(129));
+  process.exitCode = await exitStatusOf('client', () => main(assets));
+}
 
 interface Options {
   readonly url: string | undefined;
@@ -97,7 +101,7 @@ interface Planned {
   readonly algorithm: Algorithm;
 }
 
-async function main(): Promise<number> {
+async function main(assets: ToolAssets): Promise<number> {
   const { values } = parseArgs({
     options: {
       url: { type: 'string' },
@@ -114,7 +118,7 @@ async function main(): Promise<number> {
     },
   });
   if (values.help) {
-    console.log(HELP);
+    console.log(helpOf(assets));
     return 0;
   }
   const { url, config, json } = values;
@@ -127,7 +131,7 @@ async function main(): Promise<number> {
   if (unknown !== undefined)
     throw new UsageError(`--fault: expected one of ${FAULTS.join(', ')}, received "${unknown}"`);
   const algorithms = algorithmsOf(values.algorithm);
-  return run({
+  return run(assets, {
     url,
     json,
     algorithms,
@@ -174,14 +178,14 @@ function plansOf(name: string, algorithms: readonly Algorithm[]): Planned[] {
   });
 }
 
-async function run(options: Options): Promise<number> {
+async function run(assets: ToolAssets, options: Options): Promise<number> {
   const plan = planOf(options);
-  const executablePath = await HOME.browser();
+  const executablePath = await assets.browser();
   const log = new NodeLogs(options.logDir);
   let server: RunningServer | null = null;
   let cluster: DrivenCluster | null = null;
   try {
-    if (options.url === undefined) server = await serve(options.config);
+    if (options.url === undefined) server = await serve(assets, options.config);
     else await expectServer(options.url);
     const url = options.url ?? `http://localhost:${server?.port ?? 0}/`;
     log.clear();
@@ -225,8 +229,8 @@ function reasonOf(error: unknown): string {
   return error.cause instanceof Error ? error.cause.message : error.message;
 }
 
-async function serve(configFile = HOME.configFile): Promise<RunningServer> {
-  return startServer({ port: 0, host: null, distDir: await HOME.page(), configFile });
+async function serve(assets: ToolAssets, configFile = assets.configFile): Promise<RunningServer> {
+  return startServer({ port: 0, host: null, distDir: await assets.page(), configFile });
 }
 
 async function runOne(

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '../../core/common/error-text.ts';
 import { TRACE_FORMATS, traceFormat } from '../../trace/merging/formats.ts';
 import { HOME } from './home/checkout.ts';
+import type { ToolAssets } from './home/home.ts';
 import { mergeFiles, type MergeOutput, type MonitorReport } from './merge-files.ts';
 import { describeReport } from './monitor-report.ts';
 import { AtomicFile, ProgressLine } from './output.ts';
@@ -48,13 +49,16 @@ interface Options {
 const HOW_TO_SEE_EVENTS = 'To see the events, add --format text, or --format html --output trace.html.';
 
 let isInterrupted = false;
-process.once('SIGINT', () => {
-  isInterrupted = true;
-});
 
-process.exitCode = await exitStatusOf('monitor', main);
+/** Runs the command with the arguments of this process, and sets its exit code. */
+export async function runMonitor(assets: ToolAssets): Promise<void> {
+  process.once('SIGINT', () => {
+    isInterrupted = true;
+  });
+  process.exitCode = await exitStatusOf('monitor', () => main(assets));
+}
 
-async function main(): Promise<number> {
+async function main(assets: ToolAssets): Promise<number> {
   const { values } = parseArgs({
     options: {
       'log-dir': { type: 'string', default: 'logs' },
@@ -75,10 +79,10 @@ async function main(): Promise<number> {
   const output = values.output ?? null;
   // Thousands of events would bury the report.
   const isReportOnly = output === null && values.format === undefined && process.stdout.isTTY;
-  return monitor({ directory: values['log-dir'], output, format, json: values.json, isReportOnly });
+  return monitor({ directory: values['log-dir'], output, format, json: values.json, isReportOnly }, assets);
 }
 
-async function monitor(options: Options): Promise<number> {
+async function monitor(options: Options, assets: ToolAssets): Promise<number> {
   const { directory, output, format, isReportOnly } = options;
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`--log-dir: there is no directory ${directory}`);
@@ -108,7 +112,7 @@ async function monitor(options: Options): Promise<number> {
     target?.discard();
     return 130;
   }
-  if (page !== null) write(await page.finish(describeReport(report)));
+  if (page !== null) write(page.finish(describeReport(report), await assets.timeline()));
   progress.clear();
   target?.finish();
   tell(report, options);

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
 import { changedCommandLine, commandLine, installedCommand, runCommand } from '../common/start-options.mjs';
 import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
-import { PAGE_DIR } from './home/package.ts';
+import { PACKAGE_ASSETS, PAGE_DIR } from './home/package.ts';
 
 // The `tabraft` command of the installed package: it runs a tool, or else the server. scripts/build-package.mjs builds
 // lib/command.js from it.
@@ -11,7 +11,7 @@ import { PAGE_DIR } from './home/package.ts';
 interface Tool {
   readonly name: string;
   readonly about: string;
-  /** Loads the tool's module, which reads `process.argv`, runs, and sets the exit code. */
+  /** Loads and runs the tool, which reads `process.argv` and sets the exit code. */
   readonly run: () => Promise<unknown>;
 }
 
@@ -29,12 +29,12 @@ const TOOLS: readonly Tool[] = [
   {
     name: 'client',
     about: 'run consistency tests on a cluster of real tabs; needs Playwright and a Chromium',
-    run: () => import('./client.ts'),
+    run: async () => (await import('./client.ts')).runClient(PACKAGE_ASSETS),
   },
   {
     name: 'monitor',
     about: "merge the traces of a cluster's nodes, and check Raft's invariants",
-    run: () => import('./monitor.ts'),
+    run: async () => (await import('./monitor.ts')).runMonitor(PACKAGE_ASSETS),
   },
   {
     name: 'replay',

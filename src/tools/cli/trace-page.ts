@@ -1,6 +1,6 @@
 import { formatEvent } from '../../trace/events/event.ts';
 import type { TraceFormat } from '../../trace/merging/formats.ts';
-import { HOME } from './home/checkout.ts';
+import type { TimelineFiles } from './home/home.ts';
 
 /** A browser can hold and draw this many events without trouble. */
 const MAX_EVENTS = 100_000;
@@ -25,13 +25,12 @@ export class TraceHtmlPage {
     this.#shorten();
   }
 
-  async finish(report: string): Promise<string> {
+  finish(report: string, { script, style }: TimelineFiles): string {
     this.#shorten();
     const leftOut =
       this.#leftOut === 0
         ? ''
         : `\nThis page has the last ${this.#lines.length} of these events, and leaves out the ${this.#leftOut} before.`;
-    const { script, style } = await HOME.timeline();
     return `<!doctype html>
 <html lang="en">
 <head>

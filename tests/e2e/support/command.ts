@@ -18,8 +18,10 @@ export interface CommandResult {
 }
 
 /** The source file of `npm run NAME`. */
-const entryOf = (name: string): string =>
-  ['bench', 'mutate'].includes(name) ? `${name}/main.ts` : `src/tools/cli/${name}.ts`;
+function entryOf(name: string): string {
+  if (['bench', 'mutate'].includes(name)) return `${name}/main.ts`;
+  return ['client', 'monitor'].includes(name) ? `scripts/tools/${name}.ts` : `src/tools/cli/${name}.ts`;
+}
 
 /** The arguments with which Node runs what `npm run NAME` does. */
 export const commandLine = (name: string, args: readonly string[]): string[] => [
@@ -64,7 +66,7 @@ async function bundle(name: string): Promise<string> {
     target: 'node20',
     logLevel: 'error',
     // They find the project by their own place.
-    external: [join(ROOT, 'scripts/*')],
+    external: [join(ROOT, 'scripts/*.mjs')],
   });
   // Other test runners may write the same file now.
   await rename(own, file);

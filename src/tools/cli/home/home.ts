@@ -11,6 +11,13 @@ export interface Home {
   readonly aboutJson: string;
   /** Where a reader finds a page of docs/. */
   doc(page: string): string;
+}
+
+/**
+ * The files and the browser that some tools need. A tool gets them from its entry: tabraft.ts passes the built files of the
+ * package, and the entries in scripts/tools build them on demand.
+ */
+export interface ToolAssets {
   /** The configuration of a server that gets no `--config`. Null: the built-in one. */
   readonly configFile: string | null;
   /** Returns the directory of the built page. */

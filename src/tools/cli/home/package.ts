@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { findChromium } from '../../common/system-browsers.mjs';
 import { commandLine, installedCommand } from '../../common/start-options.mjs';
 import { loadPlaywright } from '../../drive/playwright.ts';
-import type { Home, TimelineFiles } from './home.ts';
+import type { Home, TimelineFiles, ToolAssets } from './home.ts';
 
 /** The package finds itself by its name, because the build decides which file this code is in. */
 const ROOT = dirname(createRequire(import.meta.url).resolve('tabraft/package.json'));
@@ -13,12 +13,16 @@ export const PAGE_DIR = join(ROOT, 'dist');
 
 const typed = (args = ''): string => commandLine(installedCommand(process.env), args).trimEnd();
 
-/** The installed package has everything built. It never downloads or installs anything. */
+/** In the installed package, each tool is a subcommand of `tabraft`. */
 export const HOME: Home = {
   command: (tool, args = '') => typed(`${tool} ${args}`),
   serverCommand: typed(),
   aboutJson: '',
   doc: (page) => `docs/${page} in the package`,
+};
+
+/** The installed package has everything built. It never downloads or installs anything. */
+export const PACKAGE_ASSETS: ToolAssets = {
   configFile: null,
   page: () => Promise.resolve(PAGE_DIR),
   browser: () => Promise.resolve().then(findBrowserOrThrow),
