@@ -9,7 +9,7 @@ import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
-import { appMarkOf, LOST_COPY, markCopy, roomMarkOf } from './copy-marks.ts';
+import { appMarkOf, LOST_COPY, markCopy, roomMarkOf } from './copy-flags.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';

@@ -5,7 +5,7 @@ import { selfKeyOf } from '../member/identity.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import { versionKeyOf } from '../status/remedy.ts';
 import type { Platform } from '../supervisor/platform.ts';
-import { markCopy } from './copy-marks.ts';
+import { markCopy } from './copy-flags.ts';
 
 const UNKNOWN_ROOM =
   'This browser does not have this room. Ask somebody who has it for its link, and open that.';
