@@ -117,7 +117,7 @@ export class FakeMachine {
         if (purpose === 'keep' && !life.isOver) this.pages.push(secret);
         return Promise.resolve();
       },
-      look: () => {
+      poll: () => {
         if (life.isOver) return new Promise(() => undefined);
         if (purpose === '') return Promise.reject(new Error('The page is closed.'));
         return Promise.resolve(purpose === 'restore' ? { kind: 'opening' } : this.#stateOf(secret));

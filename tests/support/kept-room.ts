@@ -63,7 +63,7 @@ export function fakePage() {
     fetch: vi.fn<RoomPage['fetch']>(),
     endTrial: vi.fn<RoomPage['endTrial']>().mockResolvedValue(),
     load: vi.fn<RoomPage['load']>().mockResolvedValue(),
-    look: vi.fn<RoomPage['look']>().mockResolvedValue(openRoom()),
+    poll: vi.fn<RoomPage['poll']>().mockResolvedValue(openRoom()),
     export: vi.fn<RoomPage['export']>().mockResolvedValue('the backup'),
     restore: vi.fn<RoomPage['restore']>().mockResolvedValue(`#c=${OTHER_SECRET}`),
     erase: vi.fn<RoomPage['erase']>().mockResolvedValue(),

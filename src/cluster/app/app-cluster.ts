@@ -9,7 +9,7 @@ import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
-import { appMarkOf, LOST_COPY, markCopy, roomMarkOf } from './copy-flags.ts';
+import { appFlagKeyOf, LOST_COPY, setCopyFlags, roomFlagKeyOf } from './copy-flags.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
@@ -67,12 +67,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
   /** Checks the status again once the tab has had time to settle. */
-  #settling: (() => void) | null = null;
+  #cancelSettling: (() => void) | null = null;
   readonly #tab: MemberTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
   /** The run that fetches the data of the cluster to which the tab moves. */
-  #fetching: AppHandle | null = null;
+  #fetchingRun: AppHandle | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #catalogRepair: CatalogRepair<V>;
   readonly #renewal: CopyRenewal<V>;
@@ -85,7 +85,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
-  #wasLost = false;
+  #wasCopyLost = false;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
   static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
@@ -115,7 +115,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       supervisor: tab.supervisor,
       waits: tab.data.waits,
       depart: () => this.#depart(),
-      onError: this.#report,
+      onError: this.#reportError,
     });
     this.#catalogRepair = new CatalogRepair(tab);
     this.#renewal = new CopyRenewal(tab);
@@ -131,7 +131,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
     this.#stopListening = setup.platform.onDeletion((clusterId) => {
       if (clusterId !== tab.supervisor.keys.clusterId) return;
-      this.#onDeleted().catch(this.#report);
+      this.#onDeleted().catch(this.#reportError);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
@@ -142,8 +142,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { platform, app, secret, network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
     // A browser that has lost its catalog too founds a new room in place of its last one.
-    const markKey = secret === null && this.#tab.bootstrap ? appMarkOf(app) : roomMarkOf(supervisor.keys);
-    const mark = platform.browserStorage.getItem(markKey);
+    const flagKey =
+      secret === null && this.#tab.bootstrap ? appFlagKeyOf(app) : roomFlagKeyOf(supervisor.keys);
+    const flag = platform.browserStorage.getItem(flagKey);
     this.#setup.onCreated?.(this, this.#tab);
     try {
       await this.#tab.start({
@@ -157,9 +158,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
       // A member that was removed earlier is being replaced.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
-      this.#wasLost = mark === 'lost' || (mark !== null && supervisor.run?.isFirstStored === true);
-      if (this.#wasLost) {
-        if (this.#status.phase !== 'ready') platform.browserStorage.setItem(markKey, 'lost');
+      this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
+      if (this.#wasCopyLost) {
+        if (this.#status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
         onNotice({ level: 'warning', text: LOST_COPY });
       }
       // The node's first report may still be in flight. Without it, the status would name no members.
@@ -186,7 +187,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   async diagnose(): Promise<Diagnosis> {
-    return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasLost, () => ({
+    return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasCopyLost, () => ({
       ...this.#status,
       actions: this.actionsReport.diagnose(),
       guests: this.guestServer.diagnose(),
@@ -222,19 +223,19 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
-    return this.#recovery.run(name, this.#status.advice === name, () => this.#attempt(operation));
+    return this.#recovery.run(name, this.#status.advice === name, () => this.#runRecovery(operation));
   }
 
-  async #attempt(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
+  async #runRecovery(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     const { supervisor } = this.#tab;
     const createRun = (options: RunOptions): AppHandle => {
-      this.#fetching = this.#createRun(options, () => undefined);
+      this.#fetchingRun = this.#createExtraRun(options, () => undefined);
       this.#onChange();
-      return this.#fetching;
+      return this.#fetchingRun;
     };
     const deps = {
       tab: this.#tab,
-      run: this.#run(),
+      run: this.#requireRun(),
       standIns: this.#standIns,
       renewal: this.#renewal,
       visits: this.#setup,
@@ -242,13 +243,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     };
     try {
       await operation(deps);
-      this.#run(); // throws if the cluster was closed meanwhile
+      this.#requireRun(); // throws if the cluster was closed meanwhile
     } catch (error) {
       if (supervisor.isClosed) throw closed();
       if (error instanceof ClusterError) throw error;
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {
-      this.#fetching = null;
+      this.#fetchingRun = null;
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
     }
   }
@@ -296,7 +297,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await Promise.all([this.#standIns.close(), this.#recovery.close()]);
     this.#electionTimer.update(null);
     this.#outageTimer.update(null);
-    this.#settling?.();
+    this.#cancelSettling?.();
     this.#stopListening();
     this.#failedConnections.update([]);
     this.#setStatus(this.#isDeleted ? DELETED : CLOSED);
@@ -306,20 +307,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { supervisor } = this.#tab;
     return new StandIns({
       clock: this.#setup.platform.clock,
-      createRun: (options, onChange) => this.#createRun({ ...options, keys: supervisor.keys }, onChange),
+      createRun: (options, onChange) => this.#createExtraRun({ ...options, keys: supervisor.keys }, onChange),
       onFailure: () => this.#onChange(),
     });
   }
 
   /** Creates a run beside the tab's own. */
-  #createRun(options: RunOptions, onChange: () => void): AppHandle {
+  #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
     const { platform, config, network } = this.#setup;
     return new AppHandle({ ...options, platform, config, network, onChange, onNotice: () => undefined });
   }
 
   #depart(): void {
     this.#tab.supervisor.run?.depart();
-    this.#fetching?.depart();
+    this.#fetchingRun?.depart();
     this.#standIns.depart();
   }
 
@@ -329,11 +330,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
     this.#pageLife.onChange();
-    if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#report);
-    this.#standIns.setHost(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
+    if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#reportError);
+    this.#standIns.setOwnStatus(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
-    const speaks = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
-    const forks = speaks && this.#fetching === null ? run?.survivors?.forks : undefined;
+    const isWorkingVoter = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
+    const forks = isWorkingVoter && this.#fetchingRun === null ? run?.survivors?.forks : undefined;
     this.#successorAnnouncer.update(run && forks ? { lineage: run.lineage, forks } : null);
     // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
     const next = isClosed
@@ -343,7 +344,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
     const lacksMajority = status?.hasQuorum === false && !awaitsLeader && run?.hearsOfLeader === false;
     this.#outageTimer.update(lacksMajority ? LONG_OUTAGE_MS : null);
-    if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#report);
+    if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#reportError);
     this.guestServer.setProblems(this.#problemsForGuests(next));
     this.#setStatus(next);
   }
@@ -362,7 +363,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return newestLog?.lastIndex === 0 && this.#isSettled() && !isLooking && !this.#standIns.isSearching;
   }
 
-  readonly #report = (error: unknown): void =>
+  readonly #reportError = (error: unknown): void =>
     this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
   /** False for some seconds after a start. The status is checked again then. */
@@ -370,8 +371,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { clock } = this.#tab.setup.platform;
     const settledInMs = this.#tab.supervisor.startedAt + SETTLING_MS - clock.now();
     if (settledInMs <= 0) return true;
-    this.#settling ??= clock.after(settledInMs, () => {
-      this.#settling = null;
+    this.#cancelSettling ??= clock.after(settledInMs, () => {
+      this.#cancelSettling = null;
       this.#onChange();
     });
     return false;
@@ -392,7 +393,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       standIns: this.#standIns.members,
       failedConnections: this.#failedConnections.count,
       broken: this.#standIns.broken,
-      newestLog: run?.lastVoters.after(newestLog) ?? newestLog,
+      newestLog: run?.lastVoters.ifNewerThan(newestLog) ?? newestLog,
       hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
       isOutageLong: this.#outageTimer.isOverdue,
@@ -418,7 +419,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
       const { platform, app } = this.#setup;
       const { keys, isClosed } = this.#tab.supervisor;
-      if (status.phase === 'ready' && !isClosed) markCopy(platform.browserStorage, app, keys, true);
+      if (status.phase === 'ready' && !isClosed) setCopyFlags(platform.browserStorage, app, keys, true);
       this.#status = status;
       this.dispatchEvent(Object.assign(new Event('change'), { status }));
     }
@@ -426,7 +427,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /** Throws if no node runs. */
-  #run(): AppHandle {
+  #requireRun(): AppHandle {
     const { run } = this.#tab.supervisor;
     if (this.#tab.supervisor.isClosed) throw closed();
     if (run === null) throw notRunning('This tab’s node is starting.');

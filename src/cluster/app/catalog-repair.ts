@@ -6,7 +6,7 @@ import { Lineage } from '../successors/lineage.ts';
 /** Undoes a redirect of the catalog that would hide this browser's only copy of a write. */
 export class CatalogRepair<V> {
   #hadQuorum = false;
-  #checked: AppHandle | null = null;
+  #checkedRun: AppHandle | null = null;
 
   constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
 
@@ -18,8 +18,8 @@ export class CatalogRepair<V> {
     // Another tab of this browser may have moved to the successor, and this one is about to write to the old cluster.
     if (this.#hadQuorum && !hadQuorum && run.lineage.fork !== null)
       await catalog.undoRedirect(supervisor.keys.secret);
-    if (!findsNoCopy || run === this.#checked) return;
-    this.#checked = run;
+    if (!findsNoCopy || run === this.#checkedRun) return;
+    this.#checkedRun = run;
     await this.#returnToPredecessor(run);
   }
 

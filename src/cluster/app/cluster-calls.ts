@@ -51,7 +51,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#presences = new Presences({
       data: deps.data,
       memberOf: () => deps.supervisor.run?.memberId ?? null,
-      quorumOf: () => quorumOf(this.status),
+      quorumOf: () => quorumStateOf(this.status),
       isReached: (member) => isReached(deps.supervisor.run, member),
     });
     deps.listeners.add(() => this.#presences.onChange());
@@ -170,7 +170,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 }
 
-function quorumOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
+function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
   if (hasQuorum) return 'present';
   return outage === null || outage.cause === 'election' ? 'unknown' : 'lost';
 }

@@ -25,9 +25,9 @@ export class PageLife {
   pausedRun: AppHandle | null = null;
   /** `pausing`: the page may be suspended at any moment, and finishes its calls. `paused`: it runs no node until it is visible. */
   #state: 'active' | 'pausing' | 'paused' = 'active';
-  #cancelLimit: (() => void) | null = null;
+  #cancelDeadline: (() => void) | null = null;
   /** The node restarts after the page was frozen or cached. One return brings several events. */
-  #isComingBack = false;
+  #isRestarting = false;
 
   constructor(private readonly deps: PageLifeDeps) {}
 
@@ -35,13 +35,13 @@ export class PageLife {
     const { clock, supervisor, onError } = this.deps;
     if (event === 'visible' || event === 'restored') this.#state = 'active';
     if (event === 'suspending') {
-      this.#finishCalls().catch(onError);
+      this.#finishCallsAndPause().catch(onError);
     } else if (event === 'departing') {
       this.deps.depart();
       // A page whose timers still run has not gone after all.
       clock.after(DEPARTURE_MS, () => this.onEvent('resumed'));
     } else if (event === 'restored' || supervisor.run?.hasDeparted === true) {
-      this.#comeBack();
+      this.#restartNode();
     }
   }
 
@@ -50,11 +50,11 @@ export class PageLife {
     if (this.#state === 'paused') this.deps.clock.soon(() => this.#departIfPaused());
   }
 
-  async #finishCalls(): Promise<void> {
+  async #finishCallsAndPause(): Promise<void> {
     const { clock, supervisor, waits } = this.deps;
     if (this.#state === 'active') this.#state = 'pausing';
-    this.#cancelLimit?.();
-    this.#cancelLimit = clock.after(LAST_CALLS_MS, () => this.#pause());
+    this.#cancelDeadline?.();
+    this.#cancelDeadline = clock.after(LAST_CALLS_MS, () => this.#pause());
     // The app's own listeners may still write. A hidden page's timers are late, so this waits for the worker instead.
     await supervisor.run?.refresh();
     while (this.#state === 'pausing' && !waits.isIdle) await sleep(clock, POLL_MS);
@@ -69,18 +69,18 @@ export class PageLife {
   /** A hand-over, a wipe or a move to a successor ends first. */
   #departIfPaused(): void {
     const { run, isChanging } = this.deps.supervisor;
-    const mayInterrupt = !isChanging || this.#isComingBack;
+    const mayInterrupt = !isChanging || this.#isRestarting;
     if (this.#state !== 'paused' || run?.hasDeparted !== false || !mayInterrupt) return;
     this.pausedRun = run;
     this.deps.depart();
   }
 
-  #comeBack(): void {
-    if (this.#isComingBack || this.#state !== 'active') return;
-    this.#isComingBack = true;
+  #restartNode(): void {
+    if (this.#isRestarting || this.#state !== 'active') return;
+    this.#isRestarting = true;
     this.deps.supervisor
       .restart(false)
       .catch(this.deps.onError)
-      .finally(() => (this.#isComingBack = false));
+      .finally(() => (this.#isRestarting = false));
   }
 }

@@ -5,12 +5,12 @@ import { selfKeyOf } from '../member/identity.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import { versionKeyOf } from '../status/remedy.ts';
 import type { Platform } from '../supervisor/platform.ts';
-import { markCopy } from './copy-flags.ts';
+import { setCopyFlags } from './copy-flags.ts';
 
 const UNKNOWN_ROOM =
   'This browser does not have this room. Ask somebody who has it for its link, and open that.';
 
-type Wish = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
+type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
 
 /** Which room of an app a tab opens. The tab remembers only the room's id, so a deleted room leaves no secret here. */
 export class TabRoom {
@@ -24,7 +24,7 @@ export class TabRoom {
   }
 
   /** Returns the room's secret. Null: the browser's last room, or else a new one. Throws for an unknown `roomId`. */
-  async choose({ secret, roomId }: Wish): Promise<string | null> {
+  async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
     const { tabStorage } = this.platform;
     if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
     if (secret !== null) {
@@ -47,7 +47,7 @@ export class TabRoom {
   /** The browser has left or deleted the room. */
   forget(keys: ClusterKeys): void {
     const { tabStorage, browserStorage } = this.platform;
-    markCopy(browserStorage, this.app, keys, false);
+    setCopyFlags(browserStorage, this.app, keys, false);
     forgetTakenLink(tabStorage, keys.secret);
     tabStorage.removeItem(versionKeyOf(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);

@@ -36,18 +36,18 @@ export class Announcements {
   /** The members of the other connected pages. */
   readonly #withQuorum = new Map<string, string>();
   /** The members of the pages whose presence the node has. */
-  readonly #present = new Map<string, string>();
+  readonly #announcedMembers = new Map<string, string>();
   /** The node's links to other histories and to copies of this member. */
-  #apart = '';
+  #apartLinks = '';
   /** The pages at those links, also after they have closed. A lease of theirs may have the number of one in this history. */
-  readonly #strangers = new Set<string>();
+  readonly #pagesEverApart = new Set<string>();
   #lease: number | null = null;
   /** The pages of this browser whose end this one waits for, and whether it has been connected to each. */
   readonly #watched = new Map<string, boolean>();
 
   constructor(
     private readonly deps: AnnouncementsDeps,
-    private wish: DepartureIntent,
+    private intent: DepartureIntent,
   ) {
     this.#openedAt = deps.platform.clock.now();
     this.#watchStoredLease(deps.member);
@@ -55,7 +55,7 @@ export class Announcements {
   }
 
   setIntent(intent: DepartureIntent): void {
-    this.wish = intent;
+    this.intent = intent;
     this.#announce();
   }
 
@@ -74,14 +74,14 @@ export class Announcements {
   }
 
   /** A page is connected, but its first message has not arrived. */
-  get awaitsPresence(): boolean {
+  get awaitsAnnouncement(): boolean {
     const isHeard = (page: string): boolean =>
-      this.#present.has(page) || this.#logs.has(page) || this.deps.isApart(page);
+      this.#announcedMembers.has(page) || this.#logs.has(page) || this.deps.isApart(page);
     return !this.deps.mesh.connectedPages().every(isHeard);
   }
 
   setStatus(status: NodeStatus): void {
-    this.#setApart(status.copies?.apart.join() ?? '');
+    this.#setApartLinks(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
     // These leases must not be ended in the history that replaces this one.
     if (status.copies?.isOutdated === true) {
@@ -100,11 +100,11 @@ export class Announcements {
   }
 
   /** Other tabs may have ignored this one meanwhile, or have taken the presence of its copy for its own. */
-  #setApart(apart: string): void {
-    if (apart === this.#apart) return;
-    this.#apart = apart;
+  #setApartLinks(apart: string): void {
+    if (apart === this.#apartLinks) return;
+    this.#apartLinks = apart;
     for (const page of this.deps.mesh.connectedPages())
-      if (this.deps.isApart(page)) this.#strangers.add(page);
+      if (this.deps.isApart(page)) this.#pagesEverApart.add(page);
     this.onPeers();
     this.#announce();
   }
@@ -128,18 +128,18 @@ export class Announcements {
   }
 
   onGreeted(page: string): void {
-    const message = this.#presence();
+    const message = this.#announcement();
     if (message !== null) tell(this.deps.mesh, page, message);
   }
 
   onPeers(): void {
     const connected = new Set(this.deps.mesh.connectedPages().filter((page) => !this.deps.isApart(page)));
-    for (const [page, member] of this.#present)
+    for (const [page, member] of this.#announcedMembers)
       if (!connected.has(page)) this.deps.hint({ type: 'disconnected', member, page });
-    for (const pages of [this.#present, this.#logs, this.#withQuorum])
+    for (const pages of [this.#announcedMembers, this.#logs, this.#withQuorum])
       for (const page of pages.keys()) if (!connected.has(page)) pages.delete(page);
     for (const { page, memberId, isLocal } of this.deps.mesh.knownPeers())
-      if (isLocal && memberId !== null) this.#watch(page, memberId);
+      if (isLocal && memberId !== null) this.#watchForEnd(page, memberId);
   }
 
   onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
@@ -151,21 +151,21 @@ export class Announcements {
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
     if (member === this.deps.member) return;
-    this.#present.set(page, member);
+    this.#announcedMembers.set(page, member);
     this.deps.hint({ type: 'presence', member, page, presence });
   }
 
   /** The node ignores a goodbye for a member to which it still has a link. So the link of that page is removed first. */
-  onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasSeen = true): void {
+  onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasPeer = true): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
     const isLocal = this.#watched.has(page);
-    if (wasSeen) mesh.dismiss(page);
+    if (wasPeer) mesh.dismiss(page);
     this.deps.hint({
       type: 'goodbye',
       member,
       page,
-      lease: this.#strangers.has(page) ? null : lease,
+      lease: this.#pagesEverApart.has(page) ? null : lease,
       isLocal,
     });
   }
@@ -180,19 +180,19 @@ export class Announcements {
     return { type: 'goodbye', page: mesh.self, member, lease: this.#lease };
   }
 
-  #presence(): MessageOf<'presence'> | null {
+  #announcement(): MessageOf<'presence'> | null {
     if (this.#siblings === null) return null;
     const { platform, member, isKeeper } = this.deps;
     const ageMs = Math.round(platform.clock.now() - this.#openedAt);
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
-    const presence = { wish: this.wish, ageMs, stored, closed, ...(isKeeper && { isKeeper }) };
-    const lastVoters = this.deps.lastVoters.after(this.#log);
+    const presence = { wish: this.intent, ageMs, stored, closed, ...(isKeeper && { isKeeper }) };
+    const lastVoters = this.deps.lastVoters.ifNewerThan(this.#log);
     return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }
 
   #announce(): void {
-    const message = this.#presence();
+    const message = this.#announcement();
     if (message === null) return;
     this.deps.hint({ ...message, page: this.deps.mesh.self });
     tellAll(this.deps.mesh, message);
@@ -201,11 +201,11 @@ export class Announcements {
   #watchStoredLease(member: string): void {
     const stored = this.#storedLease(member);
     if (stored !== null && stored.page !== this.deps.mesh.self)
-      this.#watch(stored.page, member, stored.lease);
+      this.#watchForEnd(stored.page, member, stored.lease);
   }
 
   /** The page's own lock counts, not its worker's: a page whose worker has died may still be using its locks. */
-  #watch(page: string, member: string, knownLease: number | null = null): void {
+  #watchForEnd(page: string, member: string, knownLease: number | null = null): void {
     const { mesh } = this.deps;
     const before = this.#watched.get(page);
     this.#watched.set(page, before === true || knownLease === null);
@@ -219,9 +219,9 @@ export class Announcements {
         lease: stored?.page === page ? stored.lease : knownLease,
       } as const;
       // A page that only the storage names may still be open in the browser from which this profile was copied.
-      const wasSeen = this.#watched.get(page) === true;
-      this.onGoodbye(goodbye, wasSeen);
-      if (wasSeen) tellAll(mesh, goodbye);
+      const wasPeer = this.#watched.get(page) === true;
+      this.onGoodbye(goodbye, wasPeer);
+      if (wasPeer) tellAll(mesh, goodbye);
       this.#watched.delete(page);
     });
   }

@@ -45,8 +45,8 @@ export class AppHandle extends NodeHandle {
   readonly lineage: Lineage;
   readonly lastVoters: LastVoters;
   /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
-  readonly #shownKey: string | null;
-  readonly #seen: SeenWrites;
+  readonly #shownIndexKey: string | null;
+  readonly #seenWrites: SeenWrites;
   #announcements: Announcements | null = null;
   /** Resolves once the worker has written all backups that were requested so far. */
   #backups: Promise<void> = Promise.resolve();
@@ -60,19 +60,19 @@ export class AppHandle extends NodeHandle {
     super(options);
     this.lineage = new Lineage(options.platform, options.keys.clusterId);
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
-    this.#seen = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
+    this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
       this.command(hint),
     );
-    this.#shownKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
-    if (this.#shownKey !== null)
-      this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownKey)) || 0;
+    this.#shownIndexKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
+    if (this.#shownIndexKey !== null)
+      this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownIndexKey)) || 0;
     // An empty copy must not be mistaken for the data that this browser has of this cluster or of its predecessor.
     const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
     if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
     this.operations.isReplaceable = true;
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
-    this.operations.onSeen = (write) => this.#seen.note(write);
+    this.operations.onSeen = (write) => this.#seenWrites.note(write);
   }
 
   /** The newest log that this tab knows of. Null: it has a quorum, or has not started. */
@@ -86,14 +86,14 @@ export class AppHandle extends NodeHandle {
     return this.status?.members.some(({ id, reachable }) => reachable && withQuorum.includes(id)) === true;
   }
 
-  get awaitsPresence(): boolean {
-    return this.#announcements?.awaitsPresence === true;
+  get awaitsAnnouncement(): boolean {
+    return this.#announcements?.awaitsAnnouncement === true;
   }
 
   /** A page in the room has not been heard yet, or has announced a quorum. */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
-    return isDialling || this.awaitsPresence || (this.#announcements?.membersWithQuorum.length ?? 0) > 0;
+    return isDialling || this.awaitsAnnouncement || (this.#announcements?.membersWithQuorum.length ?? 0) > 0;
   }
 
   /** Does everything within the page's last task. A worker that ends frees its member for a stand-in, unlike a frozen one. */
@@ -126,7 +126,7 @@ export class AppHandle extends NodeHandle {
   }
 
   /** The page with the best copy to replace this one. Null: there is none. */
-  get source(): string | null {
+  get sourcePage(): string | null {
     return this.forkedPages[0] ?? null;
   }
 
@@ -146,12 +146,12 @@ export class AppHandle extends NodeHandle {
    */
   async fetchCopy(): Promise<Uint8Array | null> {
     const hasMetAll = (): boolean =>
-      this.source !== null && this.peers().every(({ page }) => this.isApart(page));
+      this.sourcePage !== null && this.peers().every(({ page }) => this.isApart(page));
     await this.until(() => !this.isRunning, SETTLING_MS);
     await this.until(() => !this.isRunning || hasMetAll(), SEARCH_MS);
-    const { source, survivors } = this;
-    if (source === null || survivors === null) return null;
-    const state = await survivors.transfer.fetch(source, true).catch((error: unknown) => {
+    const { sourcePage, survivors } = this;
+    if (sourcePage === null || survivors === null) return null;
+    const state = await survivors.transfer.fetch(sourcePage, true).catch((error: unknown) => {
       // The source may have given its own copy up meanwhile. The next run compares again.
       const text = `This tab could not fetch the copy of another tab: ${messageOf(error)}`;
       if (this.isRunning) this.options.onNotice({ level: 'warning', text });
@@ -168,10 +168,10 @@ export class AppHandle extends NodeHandle {
     await this.node.adoptCopy(copy, newMember);
     const { isForked, record } = this.lineage;
     // The closed copies of the side that the user has left may have been replaced too.
-    if (isForked) this.#seen.forgetClosed();
+    if (isForked) this.#seenWrites.forgetClosed();
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.lineage.endFork();
     if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
-    if (this.#shownKey !== null) platform.tabStorage.removeItem(this.#shownKey);
+    if (this.#shownIndexKey !== null) platform.tabStorage.removeItem(this.#shownIndexKey);
   }
 
   /** Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. */
@@ -198,7 +198,7 @@ export class AppHandle extends NodeHandle {
   /** The next node takes over the calls that this one has refused. */
   async #retire(): Promise<void> {
     if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
-    this.#seen.close();
+    this.#seenWrites.close();
     await this.operations.retire();
     await this.within(STOP_MS, this.#backups);
   }
@@ -208,8 +208,8 @@ export class AppHandle extends NodeHandle {
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
     await this.end(result === 'removed');
-    if (result === 'removed' && this.#shownKey !== null)
-      this.options.platform.tabStorage.removeItem(this.#shownKey);
+    if (result === 'removed' && this.#shownIndexKey !== null)
+      this.options.platform.tabStorage.removeItem(this.#shownIndexKey);
     return result;
   }
 
@@ -232,8 +232,9 @@ export class AppHandle extends NodeHandle {
 
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
-    if (this.status !== null && !this.isOutdated) this.#noteCopy(this.status);
-    if (this.status !== null && this.#seen.onStatus(this.status)) this.lineage.reportFork('copied-browser');
+    if (this.status !== null && !this.isOutdated) this.#rememberProgress(this.status);
+    if (this.status !== null && this.#seenWrites.onStatus(this.status))
+      this.lineage.reportFork('copied-browser');
     this.survivors?.onChange();
     for (const check of this.#waiting) check();
     super.onChange();
@@ -242,11 +243,11 @@ export class AppHandle extends NodeHandle {
   /**
    * Remembers the index that this copy has reached, for the next run of this tab and for the next tab of this browser.
    */
-  #noteCopy({ memberId, voting }: NodeStatus): void {
+  #rememberProgress({ memberId, voting }: NodeStatus): void {
     const { platform, keys } = this.options;
-    if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.shownIndex) return;
+    if (this.#shownIndexKey === null || voting === undefined || voting.idleIndex <= this.shownIndex) return;
     this.shownIndex = voting.idleIndex;
-    platform.tabStorage.setItem(this.#shownKey, String(this.shownIndex));
+    platform.tabStorage.setItem(this.#shownIndexKey, String(this.shownIndex));
     const preferred = platform.browserStorage.getItem(leaderKey(keys)) ?? '';
     const { stored = [], closed = [] } = voting.siblings ?? {};
     if (!stored.includes(preferred) || closed.includes(preferred))
@@ -320,7 +321,7 @@ export class AppHandle extends NodeHandle {
 
   #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
-    this.#seen.open(member);
+    this.#seenWrites.open(member);
     this.#announcements = new Announcements(
       {
         platform,

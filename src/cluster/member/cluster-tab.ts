@@ -166,7 +166,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   #memoryKey(): string {
     const { platform, memoryKey } = this.setup;
     const { keys } = this.supervisor;
-    const key = memoryKey ?? this.#memoryKeys.get(keys.clusterId) ?? freeKey(platform.usedKeys, keys);
+    const key = memoryKey ?? this.#memoryKeys.get(keys.clusterId) ?? unusedMemoryKey(platform.usedKeys, keys);
     this.#memoryKeys.set(keys.clusterId, key);
     if (!this.supervisor.isClosed) platform.usedKeys.add(key);
     return key;
@@ -174,7 +174,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
 
   #onChange(): void {
     const { run } = this.supervisor;
-    const stop = this.#stop();
+    const stop = this.#stopFailure();
     // A node that has given its copy up holds no lock, and serves no call.
     const serves = stop === null && run?.isRunning === true && run.status?.copies?.isOutdated !== true;
     this.data.setNode(serves ? run.operations : null, stop);
@@ -184,7 +184,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   }
 
   /** Why no node will run. Null: a node is running or starting. */
-  #stop(): Failure | null {
+  #stopFailure(): Failure | null {
     const { run, isClosed, isChanging } = this.supervisor;
     if (isClosed) return CLOSED;
     const reason = run?.isRestarting === false && !isChanging ? run.stoppedReason : null;
@@ -203,7 +203,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
  * A tab that opens one cluster several times runs one member for each opening. Each finds its own member again after a
  * reload.
  */
-function freeKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
+function unusedMemoryKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
   for (let number = 1; ; number += 1) {
     const key = `tabraft/${clusterId}/${number}`;
     if (!used.has(key)) return key;

@@ -23,7 +23,7 @@ export class Identity {
   #stepBack: StepBack | null;
   #clusterId = '';
   /** The pages for which the clock has last asked. */
-  #asked = '';
+  #askedPages = '';
   /** The leader's page, in the term in which this tab has last found one. */
   #followed: { readonly term: number | undefined; readonly page: string } | null = null;
   #cancelWait: (() => void) | null = null;
@@ -71,25 +71,26 @@ export class Identity {
     }
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
-    if (!clock.isSet) this.#reviewUnset(run, leaderPage);
+    if (!clock.isSet) this.#fallBackToDeviceDate(run, leaderPage);
     // A page gets no question before it has greeted. A third page may name its member earlier than that.
     const asked =
       clock.isSet && (leaderPage !== null || !clock.isGuess)
         ? (leaderPage ?? '')
         : topics.peers.map(({ page }) => `${page}${run?.mesh?.reads(page, 'topic')}`).join();
-    if (asked !== this.#asked) clock.ask();
-    this.#asked = asked;
+    if (asked !== this.#askedPages) clock.ask();
+    this.#askedPages = asked;
   }
 
   /** Nobody can tell the time if this tab leads, or if the leader runs an earlier release. The tab then takes its date. */
-  #reviewUnset(run: Tab['supervisor']['run'], leaderPage: string | null): void {
+  #fallBackToDeviceDate(run: Tab['supervisor']['run'], leaderPage: string | null): void {
     const { clock } = this.tab.setup.platform;
     const greetedLeader = run?.peers().find(({ page, memberId }) => page === leaderPage && memberId !== null);
-    const isOld = greetedLeader !== undefined && run?.mesh?.reads(greetedLeader.page, 'topic') === false;
+    const isLeaderTooOld =
+      greetedLeader !== undefined && run?.mesh?.reads(greetedLeader.page, 'topic') === false;
     if (run?.status?.hasQuorum !== true) {
       this.#cancelWait?.();
       this.#cancelWait = null;
-    } else if (run.status.role === 'leader' || isOld) {
+    } else if (run.status.role === 'leader' || isLeaderTooOld) {
       this.clock.set(0);
     } else {
       const waitMs = Math.max(MIN_WAIT_MS, WAIT_TIMEOUTS * electionTimeoutOf(run.status));
@@ -129,7 +130,7 @@ export class Identity {
       browserStorage.setItem(selfKeyOf(keys.clusterId), this.id);
     if (this.#aheadMs !== null) browserStorage.setItem(this.#keyOf('clock'), this.#aheadMs);
     if (this.#stepBack === null) browserStorage.removeItem(this.#keyOf('step-back'));
-    else browserStorage.setItem(this.#keyOf('step-back'), textOf(this.#stepBack));
+    else browserStorage.setItem(this.#keyOf('step-back'), formatStepBack(this.#stepBack));
   }
 
   #keyOf(name: string): string {
@@ -151,7 +152,7 @@ export function selfKeyOf(clusterId: string): string {
   return `tabraft/${clusterId}/self`;
 }
 
-function textOf({ byMs, toDate, seenDate }: StepBack): string {
+function formatStepBack({ byMs, toDate, seenDate }: StepBack): string {
   return [byMs, toDate, seenDate].join(' ');
 }
 

@@ -36,7 +36,7 @@ export class LastVoters {
   }
 
   /** The hint, unless `known` outdates it. */
-  after(known: LogView | null): LogView | null {
+  ifNewerThan(known: LogView | null): LogView | null {
     return known !== null && this.#log !== null && compareLogs(this.#log, known) > 0 ? this.#log : null;
   }
 }

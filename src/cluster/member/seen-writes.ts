@@ -21,7 +21,7 @@ export class SeenWrites {
   /** Call it before the node gets a link. */
   open(member: string): void {
     this.#member = member;
-    this.#tell(member);
+    this.#sendNoteToNode(member);
   }
 
   note({ index, term }: SeenWrite): void {
@@ -32,7 +32,7 @@ export class SeenWrites {
   onStatus({ memberId, voting, hasLostWrite }: NodeStatus): boolean {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
     for (const member of this.#stored) if (!stored.includes(member)) this.#forget(member);
-    for (const member of closed) if (!this.#closed.includes(member)) this.#tell(member);
+    for (const member of closed) if (!this.#closed.includes(member)) this.#sendNoteToNode(member);
     this.#stored = stored;
     this.#closed = closed;
     if (hasLostWrite !== true || this.#hasReportedLoss) return false;
@@ -51,7 +51,7 @@ export class SeenWrites {
     this.#member = null;
   }
 
-  #tell(member: string): void {
+  #sendNoteToNode(member: string): void {
     const [, index, term] =
       /^(\d{1,15}) (\d{1,15})$/.exec(this.storage.getItem(this.#keyOf(member)) ?? '') ?? [];
     if (term !== undefined) this.tellNode({ type: 'seen', member, index: Number(index), term: Number(term) });

@@ -37,7 +37,7 @@ interface StandIn {
   /** When its node began to run. Until then, the time of the last review. */
   runsSince: number;
   isEnding: boolean;
-  isRenewing: boolean;
+  isReplacingCopy: boolean;
 }
 
 interface Failures {
@@ -56,10 +56,10 @@ export class StandIns {
   readonly #failures = new Map<string, Failures>();
   /** When each copy last began a turn during this outage. */
   readonly #turns = new Map<string, number>();
-  #host: NodeStatus | null = null;
+  #ownStatus: NodeStatus | null = null;
   #newestLog: LogView | null = null;
   #leaderlessSince: number | null = null;
-  #cancel: (() => void) | null = null;
+  #cancelReview: (() => void) | null = null;
   isClosed = false;
 
   constructor(private readonly deps: StandInsDeps) {}
@@ -78,86 +78,86 @@ export class StandIns {
 
   /** Whether this browser has a copy that the tab's own node has not heard from during this outage. */
   get isSearching(): boolean {
-    const host = this.#host;
-    if (host === null || host.hasQuorum) return false;
+    const status = this.#ownStatus;
+    if (status === null || status.hasQuorum) return false;
     const { broken } = this;
     const isUnheard = (member: string): boolean =>
       this.#running.has(member)
-        ? !host.links.some(({ memberId }) => memberId === member)
+        ? !status.links.some(({ memberId }) => memberId === member)
         : !this.#turns.has(member) || this.#failures.has(member);
-    const copies = [...this.members, ...(host.voting?.siblings?.closed ?? [])];
+    const copies = [...this.members, ...(status.voting?.siblings?.closed ?? [])];
     return (
-      host.voting?.siblings === null || copies.some((member) => !broken.has(member) && isUnheard(member))
+      status.voting?.siblings === null || copies.some((member) => !broken.has(member) && isUnheard(member))
     );
   }
 
-  /** `host` is the status of this tab's own node. Null: it does not run now. */
-  setHost(host: NodeStatus | null, newestLog: LogView | null): void {
-    this.#host = host;
+  /** `status` is the status of this tab's own node. Null: it does not run now. */
+  setOwnStatus(status: NodeStatus | null, newestLog: LogView | null): void {
+    this.#ownStatus = status;
     this.#newestLog = newestLog;
-    this.#plan(0);
+    this.#scheduleReview(0);
   }
 
   /** The page is unloaded or frozen. */
   depart(): void {
-    this.#host = null;
+    this.#ownStatus = null;
     for (const { run } of this.#running.values()) run.depart();
     this.#running.clear();
   }
 
   async close(): Promise<void> {
     this.isClosed = true;
-    this.#cancel?.();
+    this.#cancelReview?.();
     await Promise.all(this.members.map((member) => this.#end(member)));
   }
 
   /** A review starts and ends runs, which report changes. So it never runs within such a report. */
-  #plan(delayMs: number): void {
+  #scheduleReview(delayMs: number): void {
     const { clock } = this.deps;
-    this.#cancel?.();
-    this.#cancel = null;
+    this.#cancelReview?.();
+    this.#cancelReview = null;
     if (this.isClosed) return;
     if (delayMs === 0) clock.soon(() => this.#review());
-    else this.#cancel = clock.after(delayMs, () => this.#review());
+    else this.#cancelReview = clock.after(delayMs, () => this.#review());
   }
 
   #review(): void {
     for (const [member, standIn] of this.#running)
-      if (standIn.run.isOutdated) void this.#renew(member, standIn);
+      if (standIn.run.isOutdated) void this.#replaceCopy(member, standIn);
     // While the tab's own node does not run, a stand-in's view decides when the stand-ins end.
-    const host = this.#host ?? [...this.#running.values()][0]?.run.status ?? null;
-    if (host === null || this.isClosed) return;
+    const status = this.#ownStatus ?? [...this.#running.values()][0]?.run.status ?? null;
+    if (status === null || this.isClosed) return;
     for (const standIn of this.#running.values())
       if (standIn.run.status === null) standIn.runsSince = this.deps.clock.now();
-    const hasMajority = missingVotes(host, reachableOf(host)) === 0;
-    const isWorking = host.hasQuorum && hasMajority;
-    if (isWorking) this.#endUnneeded(host);
-    else if (host === this.#host) this.#runCopies(host, hasMajority);
-    const hasCopies = (host.voting?.siblings?.closed.length ?? 0) > 0;
-    if (this.#running.size > 0 || (hasCopies && !isWorking)) this.#plan(REVIEW_MS);
+    const hasMajority = missingVotes(status, reachableOf(status)) === 0;
+    const isWorking = status.hasQuorum && hasMajority;
+    if (isWorking) this.#endUnneeded(status);
+    else if (status === this.#ownStatus) this.#runClosedMembers(status, hasMajority);
+    const hasCopies = (status.voting?.siblings?.closed.length ?? 0) > 0;
+    if (this.#running.size > 0 || (hasCopies && !isWorking)) this.#scheduleReview(REVIEW_MS);
   }
 
   /**
    * Any closed copy may have the newest log, or a vote that no open tab knows about. So all of them run once a leader
    * has been missing for an election timeout. Voters start at once if the majority needs them.
    */
-  #runCopies(host: NodeStatus, hasMajority: boolean): void {
+  #runClosedMembers(status: NodeStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
-    const timeoutMs = electionTimeoutOf(host);
+    const timeoutMs = electionTimeoutOf(status);
     this.#leaderlessSince ??= now;
-    const isLasting = now - this.#leaderlessSince >= timeoutMs;
-    if (hasMajority && !isLasting) return;
-    const { member: newest, ballot } = this.#newestLog ?? logViewOf(host);
+    const hasOutageLasted = now - this.#leaderlessSince >= timeoutMs;
+    if (hasMajority && !hasOutageLasted) return;
+    const { member: newest, ballot } = this.#newestLog ?? logViewOf(status);
     const needed = [newest, ...ballot.flat().map(({ id }) => id)];
     const others = [...this.#running].filter(([member]) => !needed.includes(member));
     // A newer log has other voters. They start once the surplus has freed its memory.
     for (const [member] of others.slice(0, -MAX_OTHERS)) void this.#end(member);
     if (others.length > MAX_OTHERS) return;
-    const closed = (host.voting?.siblings?.closed ?? []).filter(
+    const closed = (status.voting?.siblings?.closed ?? []).filter(
       (member) => !this.#running.has(member) && (this.#failures.get(member)?.retryAt ?? 0) <= now,
     );
     for (const member of closed) if (needed.includes(member)) this.#start(member);
-    if (!isLasting) return;
+    if (!hasOutageLasted) return;
     const waiting = closed
       .filter((member) => !needed.includes(member))
       .sort((a, b) => (this.#turns.get(a) ?? 0) - (this.#turns.get(b) ?? 0));
@@ -168,17 +168,18 @@ export class StandIns {
     }
   }
 
-  #endUnneeded(host: NodeStatus): void {
+  #endUnneeded(status: NodeStatus): void {
     this.#leaderlessSince = null;
     this.#turns.clear();
     this.#failures.clear();
-    if (host.voting?.isSettled !== true) return;
-    const others = reachableOf(host).filter((member) => !this.#running.has(member));
-    const statuses = [host, ...[...this.#running.values()].flatMap(({ run }) => run.status ?? [])];
+    if (status.voting?.isSettled !== true) return;
+    const others = reachableOf(status).filter((member) => !this.#running.has(member));
+    const statuses = [status, ...[...this.#running.values()].flatMap(({ run }) => run.status ?? [])];
     for (const [member, { runsSince }] of this.#running) {
-      const hasLingered = this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(host, others) === 0;
-      // A host that is behind does not know yet that the stand-in votes.
-      const hasNoVote = (status: NodeStatus): boolean => !votersOf(status).includes(member);
+      const hasLingered =
+        this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(status, others) === 0;
+      // A status that is behind does not know yet that the stand-in votes.
+      const hasNoVote = (each: NodeStatus): boolean => !votersOf(each).includes(member);
       if (hasLingered || statuses.every(hasNoVote)) void this.#end(member);
     }
   }
@@ -202,21 +203,21 @@ export class StandIns {
     let run: AppHandle;
     this.#turns.set(member, clock.now());
     try {
-      run = this.deps.createRun(options, () => this.#plan(0));
+      run = this.deps.createRun(options, () => this.#scheduleReview(0));
     } catch {
       this.#noteFailure(member, true); // The browser refuses to start another worker.
       return;
     }
-    this.#running.set(member, { run, runsSince: clock.now(), isEnding: false, isRenewing: false });
+    this.#running.set(member, { run, runsSince: clock.now(), isEnding: false, isReplacingCopy: false });
     void run.start();
     void run.node.untilWanted().then(() => this.#giveBack(member, run), nullIfGone);
   }
 
   /** The stand-in has given its copy up. Its member is deleted, or gets another copy if the cluster needs its vote. */
-  async #renew(member: string, standIn: StandIn): Promise<void> {
-    const { run, isRenewing } = standIn;
-    if (isRenewing) return;
-    standIn.isRenewing = true;
+  async #replaceCopy(member: string, standIn: StandIn): Promise<void> {
+    const { run, isReplacingCopy } = standIn;
+    if (isReplacingCopy) return;
+    standIn.isReplacingCopy = true;
     const copy = await run.fetchCopy();
     if (copy !== null && run.isRunning)
       await run.adoptCopy(copy, null).catch(() => this.#noteFailure(member, true));
@@ -248,6 +249,6 @@ export class StandIns {
     standIn.isEnding = true;
     await run.end(wipe);
     if (this.#running.get(member) === standIn) this.#running.delete(member);
-    this.#plan(0);
+    this.#scheduleReview(0);
   }
 }

@@ -94,7 +94,7 @@ export class FounderElection {
       // A page that has never greeted may be between two attempts.
       mesh.peers().some(({ state, memberId }) => state === 'connecting' || memberId === null) ||
       // A connected page has sent nothing yet, and may announce a successor.
-      run.awaitsPresence ||
+      run.awaitsAnnouncement ||
       isSearching();
     const searchEndsAt = this.#now + SEARCH_MS;
     while (found() === null && this.#now < searchEndsAt && shouldKeepWaiting()) await wait(SEARCH_POLL_MS);

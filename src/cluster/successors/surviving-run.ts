@@ -20,7 +20,7 @@ export interface SurvivingRun extends Pick<
   /** The connected pages whose copies have forked from this one. */
   readonly forkedPages: readonly string[];
   /** A page is connected, but its first message has not arrived. It may announce a successor. */
-  readonly awaitsPresence: boolean;
+  readonly awaitsAnnouncement: boolean;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
 }
 

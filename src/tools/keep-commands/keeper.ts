@@ -64,7 +64,7 @@ export class Keeper {
   /** The room's next backup is its last, because a restore replaces it. */
   markReplaced(id: string): void {
     const open = this.#rooms.get(id);
-    if (open !== undefined) open.backups.isReplaced = true;
+    if (open !== undefined) open.backups.isRoomReplaced = true;
   }
 
   async health(): Promise<HealthReport[]> {

@@ -23,7 +23,7 @@ export class RoomBackups {
   /** The keeper is stopping. Its last backup replaces only that of its previous stop, so restarts push no others out. */
   isStopping = false;
   /** A restore replaces the room. Its last backup pushes no other one out, because the owner may try an older one next. */
-  isReplaced = false;
+  isRoomReplaced = false;
 
   constructor(
     private readonly policy: BackupPolicy,
@@ -53,7 +53,7 @@ export class RoomBackups {
     const file = join(folder, this.#stemAt(this.now()) + ending);
     // The next backup removes what a killed command has left of this one.
     await writePrivateFile(file, text, this.#partFile);
-    for (const surplus of this.isReplaced ? [] : older.slice(ending === LAST ? 0 : count - 1))
+    for (const surplus of this.isRoomReplaced ? [] : older.slice(ending === LAST ? 0 : count - 1))
       if (join(folder, surplus) !== file) await rm(join(folder, surplus), { force: true });
     return file;
   }

@@ -8,7 +8,7 @@ export interface DeployPlanDeps extends PageTiming {
 
 /** A failure may be transient, as when a deploy was only half uploaded. */
 const FIRST_RETRY_MS = 60_000;
-const LAST_RETRY_MS = 900_000;
+const MAX_RETRY_MS = 900_000;
 /** A new page may not cure missing or outdated actions. */
 const RELOAD_MS = 300_000;
 const REPORTED_FAILURES = 3;
@@ -64,7 +64,7 @@ export class DeployPlan {
   onTrialEnd(cause: string | null): void {
     const now = this.deps.clock.now();
     const lastMs = this.#hasUntriedCode ? undefined : this.#failure?.retryMs;
-    const retryMs = lastMs === undefined ? FIRST_RETRY_MS : Math.min(2 * lastMs, LAST_RETRY_MS);
+    const retryMs = lastMs === undefined ? FIRST_RETRY_MS : Math.min(2 * lastMs, MAX_RETRY_MS);
     const isDeploy = this.#newCode.length > 0;
     this.#failure = cause !== null && isDeploy ? { cause, retryMs, retryAt: now + retryMs } : null;
     this.#triedCode = this.#newCode;
@@ -72,7 +72,7 @@ export class DeployPlan {
   }
 
   /** Adds what is known of deploys to the state of the serving page. */
-  amend(own: KeptState): KeptState {
+  withDeployState(own: KeptState): KeptState {
     if (this.#failure !== null) {
       const failed = `The new deploy has failed, so the old page stays. ${this.#failure.cause}`;
       if (own.state === 'ready') return { state: 'bad-deploy', message: failed };

@@ -47,7 +47,7 @@ export class KeptBrowser {
     this.#running ??= this.#launch().catch((error: unknown) => {
       this.#running = null;
       const lacksSandbox = SANDBOX_FAILURE.test(String(error)) || String(error).includes('sandboxing failed');
-      throw new Error(lacksSandbox ? NO_SANDBOX : `The browser did not start: ${lastWordsIn(error)}`);
+      throw new Error(lacksSandbox ? NO_SANDBOX : `The browser did not start: ${launchFailureOf(error)}`);
     });
     const { context, session, kill } = await this.#running;
     try {
@@ -143,6 +143,6 @@ async function pidOf(session: CDPSession): Promise<number> {
 }
 
 /** Playwright's error has the browser's output, whose last line says more than the error's first. */
-function lastWordsIn(error: unknown): string {
+function launchFailureOf(error: unknown): string {
   return [...String(error).matchAll(/\[err\] (?:\[.*?\] )?(\P{Cc}+)/gu)].at(-1)?.[1] ?? causeOf(error);
 }

@@ -10,7 +10,7 @@ import { withLostCopy } from './lost-copy.ts';
 import { lastErrorOf, pollPage } from './poll-page.ts';
 import type { RoomPage } from './room-page.ts';
 import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
-import { provePage, TrialSlots } from './trial.ts';
+import { verifyTrialPage, TrialSlots } from './trial.ts';
 
 export interface KeptRoomDeps extends DeployPlanDeps {
   readonly link: RoomLink;
@@ -25,7 +25,7 @@ export interface KeptRoomDeps extends DeployPlanDeps {
 type BackupPath = Awaited<ReturnType<RoomBackups['add']>>;
 
 const FIRST_RETRY_MS = 500;
-const LAST_RETRY_MS = 30_000;
+const MAX_RETRY_MS = 30_000;
 const BACKUP_RETRY_MS = 60_000;
 const STARTING: KeptState = { state: 'starting', message: null };
 /** All rooms of the process share one browser. */
@@ -77,7 +77,7 @@ export class KeptRoom {
       await this.#closePages();
       await this.#trial;
       await sleep(this.deps.clock, this.#retryMs);
-      this.#retryMs = Math.min(2 * this.#retryMs, LAST_RETRY_MS);
+      this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS);
     }
   }
 
@@ -157,12 +157,12 @@ export class KeptRoom {
       const state = await withLostCopy(seen, pageState.diagnosis, this.deps.backups);
       if (state.state === 'failed') throw new Error(state.message ?? 'The room has stopped.');
       this.#hasFailed = false;
-      if (clock.now() - since >= LAST_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
+      if (clock.now() - since >= MAX_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
       if (pageState.diagnosis.phase === 'ready') await this.#backUpIfDue(page);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
-      this.#report(plan.amend(failed ? { state: 'no-backup', message: failed.message } : state));
+      this.#report(plan.withDeployState(failed ? { state: 'no-backup', message: failed.message } : state));
       if (this.#trial !== null || page !== this.#page) continue;
-      if (plan.isTrialDue(state) && this.slots.take()) this.#trial = this.#tryBeside(page, plan);
+      if (plan.isTrialDue(state) && this.slots.take()) this.#trial = this.#runTrial(page, plan);
       else await plan.check(page);
     }
   }
@@ -175,12 +175,12 @@ export class KeptRoom {
     return { ...state, message: `${state.message}${lastErrorOf(page)}` };
   }
 
-  async #tryBeside(old: RoomPage, plan: DeployPlan): Promise<void> {
+  async #runTrial(old: RoomPage, plan: DeployPlan): Promise<void> {
     let page: RoomPage | null = null;
     try {
       page = await this.#newPage();
       await page.load(this.deps.link, 'trial');
-      const diagnosis = await provePage(page, () => this.diagnosis, this.deps);
+      const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps);
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');
       this.#page = page;
@@ -205,7 +205,7 @@ export class KeptRoom {
       this.#failedBackup = null;
     } catch (error) {
       // This throws if the page itself has failed. The next page then makes the backup at once.
-      await page.look(0);
+      await page.poll(0);
       this.#failedBackup = { at: clock.now(), message: `The backup has failed: ${causeOf(error)}` };
     }
   }

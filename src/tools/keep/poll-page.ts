@@ -11,9 +11,9 @@ export interface PageTiming {
 }
 
 /** A look at an idle page takes at most this long. These looks are much of what a resting room costs its keeper. */
-const IDLE_LOOK_MS = 10_000;
+const IDLE_POLL_MS = 10_000;
 /** No event tells that a page has got its actions. */
-const ACTIONS_LOOK_MS = 500;
+const ACTIONS_POLL_MS = 500;
 /** A busy room changes all the time, and each look costs CPU time. */
 const PAUSE_MS = 250;
 
@@ -30,14 +30,14 @@ const OVERDUE = {
 export async function* pollPage(
   page: RoomPage,
   { clock, timeoutMs, deployEveryMs }: PageTiming,
-  idleMs = Math.min(IDLE_LOOK_MS, deployEveryMs),
+  idleMs = Math.min(IDLE_POLL_MS, deployEveryMs),
 ): AsyncGenerator<PageState, never> {
   let troubleSince: number | null = clock.now();
   let waitMs = idleMs;
   for (;;) {
-    const pageState = await page.look(waitMs);
+    const pageState = await page.poll(waitMs);
     const awaitsActions = pageState.kind === 'open' && isAwaitingActions(pageState);
-    waitMs = awaitsActions ? Math.min(idleMs, ACTIONS_LOOK_MS) : idleMs;
+    waitMs = awaitsActions ? Math.min(idleMs, ACTIONS_POLL_MS) : idleMs;
     if (pageState.kind === 'failed') throw new Error(pageState.reason);
     if (pageState.kind === 'open' && isAlive(pageState.diagnosis)) troubleSince = null;
     else {

@@ -5,9 +5,9 @@ import { withTimeout } from './deadline.ts';
 import type { CodeFile, LoadedPage, ServedFile } from './page/deploys.ts';
 import type { RoomLink } from './links.ts';
 import { installActionsAgent } from './page/page-actions.ts';
-import { installAgent, stopOlderLibrary, type AgentOrders, type PageState } from './page/page-agent.ts';
+import { installAgent, stopOlderLibrary, type AgentOptions, type PageState } from './page/page-agent.ts';
 import { PageCode } from './page/page-code.ts';
-import { collectDownloads, countDownloads, freeDebugData } from './page/page-memory.ts';
+import { collectGarbageIfDue, countDownloads, freeDebugData } from './page/page-memory.ts';
 import { fakeServiceWorker, muteConsole } from './page/page-shims.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './page/stored-rooms.ts';
@@ -18,10 +18,10 @@ export interface RoomPage extends LoadedPage {
   readonly lastError: string | null;
   /** Gets each such error, each one in the page's console, and the library's warnings. */
   onError: (message: string) => void;
-  load(link: RoomLink, purpose: AgentOrders['purpose']): Promise<void>;
+  load(link: RoomLink, purpose: AgentOptions['purpose']): Promise<void>;
   /** The actions of a page with the purpose `trial` may execute from now on. */
   endTrial(): Promise<void>;
-  look(waitMs: number): Promise<PageState>;
+  poll(waitMs: number): Promise<PageState>;
   /** `local` needs no quorum. */
   export(consistency?: Consistency): Promise<string>;
   /** Returns the new room's invitation. */
@@ -79,9 +79,11 @@ export class ChromiumPage implements RoomPage {
     if (isError || text.startsWith('tabraft: ')) this.onError(text.replaceAll(STACK_FRAME, ''));
   }
 
-  async load({ url, secret }: RoomLink, purpose: AgentOrders['purpose']): Promise<void> {
+  async load({ url, secret }: RoomLink, purpose: AgentOptions['purpose']): Promise<void> {
     this.#isOnTrial = purpose === 'trial';
-    await this.#ask(this.#prepare({ hook: KEEPER_HOOK, origin: new URL(url).origin, secret, purpose }));
+    await this.#withDeadline(
+      this.#prepare({ hook: KEEPER_HOOK, origin: new URL(url).origin, secret, purpose }),
+    );
     const response = await this.page
       .goto(url, { waitUntil: 'commit', timeout: this.timeoutMs })
       .catch((error: unknown) => {
@@ -91,34 +93,34 @@ export class ChromiumPage implements RoomPage {
       throw new Error(`The app’s server answers with status ${response.status()}.`);
   }
 
-  async #prepare(orders: AgentOrders): Promise<void> {
+  async #prepare(options: AgentOptions): Promise<void> {
     const { page } = this;
-    await page.addInitScript(installAgent, orders);
+    await page.addInitScript(installAgent, options);
     await page.addInitScript(installActionsAgent, { seam: SEAM.description ?? '', versionKey: VERSION_KEY });
     for (const script of [stopOlderLibrary, muteConsole, fakeServiceWorker, countDownloads])
       await page.addInitScript<undefined>(script);
     const session = await page.context().newCDPSession(page);
-    const code = new PageCode(session, orders.origin, (message) => this.#onFailure(message));
+    const code = new PageCode(session, options.origin, (message) => this.#onFailure(message));
     this.#loaded = { session, code };
     await code.start();
   }
 
-  async look(waitMs: number): Promise<PageState> {
+  async poll(waitMs: number): Promise<PageState> {
     if (this.#loaded !== null && performance.now() - this.#freedAt >= FREE_EVERY_MS) {
       this.#freedAt = performance.now();
       freeDebugData(this.page, this.#loaded.session);
-      collectDownloads(this.#loaded.session).catch(() => undefined);
+      collectGarbageIfDue(this.#loaded.session).catch(() => undefined);
     }
-    const looking = this.page.evaluate(
+    const polling = this.page.evaluate(
       ({ ms, isOnTrial }) => {
         // A page that reloads itself after its trial holds its actions again.
         if (!isOnTrial) tabraftActions.release();
-        return tabraftKeeper.look(ms);
+        return tabraftKeeper.poll(ms);
       },
       { ms: waitMs, isOnTrial: this.#isOnTrial },
     );
     try {
-      return await this.#ask(looking, waitMs + this.timeoutMs);
+      return await this.#withDeadline(polling, waitMs + this.timeoutMs);
     } catch (error) {
       // The app may reload or redirect its page.
       if (causeOf(error).includes('context was destroyed')) return { kind: 'no-room' };
@@ -128,16 +130,16 @@ export class ChromiumPage implements RoomPage {
 
   async endTrial(): Promise<void> {
     this.#isOnTrial = false;
-    await this.look(0);
+    await this.poll(0);
   }
 
   async fetch(url: string, headers: Record<string, string>): Promise<ServedFile> {
     if (this.#loaded === null) throw new Error('The page is not loaded.');
-    return this.#ask(this.#loaded.code.fetch(url, headers, this.timeoutMs), 2 * this.timeoutMs);
+    return this.#withDeadline(this.#loaded.code.fetch(url, headers, this.timeoutMs), 2 * this.timeoutMs);
   }
 
   export(consistency: Consistency = 'linearizable'): Promise<string> {
-    return this.#ask(this.#export(consistency), BULK_FACTOR * this.timeoutMs);
+    return this.#withDeadline(this.#export(consistency), BULK_FACTOR * this.timeoutMs);
   }
 
   /** A backup travels in chunks, because the size of a message to or from the browser is limited. */
@@ -160,7 +162,7 @@ export class ChromiumPage implements RoomPage {
   }
 
   restore(backup: Buffer): Promise<string> {
-    return this.#ask(this.#restore(backup), BULK_FACTOR * this.timeoutMs);
+    return this.#withDeadline(this.#restore(backup), BULK_FACTOR * this.timeoutMs);
   }
 
   async #restore(backup: Buffer): Promise<string> {
@@ -171,7 +173,7 @@ export class ChromiumPage implements RoomPage {
         backup.toString('base64', at, at + CHUNK_BYTES),
       );
     return chunks.evaluate(async (all) => {
-      const room = await tabraftKeeper.lent().restore(new Blob(all));
+      const room = await tabraftKeeper.pendingOpening().restore(new Blob(all));
       await room.ready();
       await room.close();
       return room.invitation;
@@ -179,15 +181,15 @@ export class ChromiumPage implements RoomPage {
   }
 
   erase(secret: string): Promise<void> {
-    return this.#ask(eraseRoom(this.page, secret), BULK_FACTOR * this.timeoutMs);
+    return this.#withDeadline(eraseRoom(this.page, secret), BULK_FACTOR * this.timeoutMs);
   }
 
   storedRooms(): Promise<string[]> {
-    return this.#ask(listRooms(this.page));
+    return this.#withDeadline(listRooms(this.page));
   }
 
   leave(): Promise<void> {
-    return this.#ask(
+    return this.#withDeadline(
       this.page.evaluate(() => tabraftKeeper.room().leave()),
       BULK_FACTOR * this.timeoutMs,
     );
@@ -199,14 +201,14 @@ export class ChromiumPage implements RoomPage {
 
   async #close(): Promise<void> {
     // A goodbye hands the vote to another page of this browser, and frees the tab's locks at once. A broken page cannot say it.
-    await this.#ask(
+    await this.#withDeadline(
       this.page.evaluate(() => tabraftKeeper.room().close()),
       GOODBYE_MS,
     ).catch(() => undefined);
-    await this.#ask(this.page.close()).catch(this.onStuck);
+    await this.#withDeadline(this.page.close()).catch(this.onStuck);
   }
 
-  async #ask<T>(work: Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
+  async #withDeadline<T>(work: Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
     try {
       return await withTimeout('page', timeoutMs, work);
     } catch (error) {

@@ -5,10 +5,10 @@ import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
 
 /** A new page must work for this long. An app may hang or close its room just after it has opened it. */
-const PROOF_MS = 2000;
+const MUST_WORK_MS = 2000;
 /** A page that has thrown an error and does not work will hardly recover. */
 const AFTER_ERROR_MS = 10_000;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 /** Each trial takes the memory of a room, and much CPU time. So the rooms of a site take turns after a deploy. */
 export class TrialSlots {
@@ -30,7 +30,7 @@ export class TrialSlots {
  * Resolves once a loaded page has shown that it can replace the serving one. Throws why it cannot. `serving` returns the last
  * diagnosis of that page.
  */
-export async function provePage(
+export async function verifyTrialPage(
   page: RoomPage,
   serving: () => Diagnosis | null,
   timing: PageTiming,
@@ -39,7 +39,7 @@ export async function provePage(
   const loadedAt = clock.now();
   let joinedAt = loadedAt;
   let worksSince: number | null = null;
-  const states = pollPage(page, timing, LOOK_MS);
+  const states = pollPage(page, timing, POLL_MS);
   for (;;) {
     const { value: state } = await states.next();
     const now = clock.now();
@@ -50,7 +50,7 @@ export async function provePage(
     const obstacle = state.kind === 'open' ? obstacleOf(state, serving()) : 'The page has no room open.';
     if (state.kind === 'open' && obstacle === null) {
       worksSince ??= now;
-      if (now - worksSince >= PROOF_MS) return state.diagnosis;
+      if (now - worksSince >= MUST_WORK_MS) return state.diagnosis;
     } else {
       worksSince = null;
       const limitMs = page.lastError === null ? timeoutMs : Math.min(timeoutMs, AFTER_ERROR_MS);

@@ -18,11 +18,11 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'stands-in-for-known',
     bug: 'a tab stands in only for the voters that its own log names',
-    patchTabs: patch(StandIns.prototype, 'setHost', (setHost) => (host) => {
-      const { stored = [], closed = [] } = host?.voting?.siblings ?? {};
-      const known = closed.filter((id) => host !== null && votersOf(host).includes(id));
-      setHost(
-        host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed: known } } } : host,
+    patchTabs: patch(StandIns.prototype, 'setOwnStatus', (setOwnStatus) => (own) => {
+      const { stored = [], closed = [] } = own?.voting?.siblings ?? {};
+      const known = closed.filter((id) => own !== null && votersOf(own).includes(id));
+      setOwnStatus(
+        own?.voting ? { ...own, voting: { ...own.voting, siblings: { stored, closed: known } } } : own,
         null,
       );
     }),

@@ -145,11 +145,11 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
     name: 'stand-in-beside-original',
     bug: 'a tab stands in for a member that is only silent, without taking its lock',
     patchTabs: both(
-      patch(StandIns.prototype, 'setHost', (setHost) => (host, newestLog) => {
-        const stored = host?.voting?.siblings?.stored ?? [];
-        const closed = stored.filter((id) => id !== host?.memberId);
-        setHost(
-          host?.voting ? { ...host, voting: { ...host.voting, siblings: { stored, closed } } } : host,
+      patch(StandIns.prototype, 'setOwnStatus', (setOwnStatus) => (own, newestLog) => {
+        const stored = own?.voting?.siblings?.stored ?? [];
+        const closed = stored.filter((id) => id !== own?.memberId);
+        setOwnStatus(
+          own?.voting ? { ...own, voting: { ...own.voting, siblings: { stored, closed } } } : own,
           newestLog,
         );
       }),
@@ -163,7 +163,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'no-stand-in',
     bug: 'no tab runs the members of closed tabs, so one browser can lose its quorum',
-    patchTabs: patch(StandIns.prototype, 'setHost', () => NOTHING),
+    patchTabs: patch(StandIns.prototype, 'setOwnStatus', () => NOTHING),
   },
   {
     name: 'goodbye-is-a-vote',

@@ -63,7 +63,7 @@ export class DeployWatch {
   async findNewCode(page: LoadedPage): Promise<readonly string[] | null> {
     const { code } = page;
     const known = new Set(code.flatMap(({ digests }) => digests));
-    const results = await Promise.allSettled(code.map((file) => this.#fetch(page, file)));
+    const results = await Promise.allSettled(code.map((file) => this.#fetchDigests(page, file)));
     const served = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
     const fresh = served.filter((digest) => !known.has(digest));
     const stable = fresh.filter((digest) => this.#seen.includes(digest));
@@ -76,7 +76,7 @@ export class DeployWatch {
     return this.#wasUnsure && !wasUnsure ? null : stable;
   }
 
-  async #fetch(page: LoadedPage, file: CodeFile): Promise<readonly string[]> {
+  async #fetchDigests(page: LoadedPage, file: CodeFile): Promise<readonly string[]> {
     const cached = this.#cache.get(file);
     const { status, etag, text } = await page.fetch(file.url, {
       accept: file.kind === 'document' ? 'text/html' : '*/*',

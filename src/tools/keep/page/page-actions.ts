@@ -4,7 +4,7 @@ import type { MemberSeam } from '../../../cluster/keep.ts';
 /** Whether any tab has ever given the room actions. */
 export type RoomActions = 'unknown' | 'none' | 'some';
 
-export interface ActionsOrders {
+export interface ActionsAgentOptions {
   /** The name of the symbol under which a room has its seam. */
   readonly seam: string;
   /** The key that a room has once it has had actions. */
@@ -24,7 +24,10 @@ declare global {
 }
 
 /** Runs like `installAgent`. It uses only parts of the seam that release 0.5.0 has too. */
-export function installActionsAgent({ seam: name, versionKey }: ActionsOrders, scope = globalThis): void {
+export function installActionsAgent(
+  { seam: name, versionKey }: ActionsAgentOptions,
+  scope = globalThis,
+): void {
   let known: RoomActions = 'unknown';
   let release: (() => void) | null = null;
   const released = new Promise<void>((resolve) => (release = resolve));

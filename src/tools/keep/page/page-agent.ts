@@ -2,7 +2,7 @@ import type { Cluster, Diagnosis } from '../../../cluster/index.ts';
 import type { KeeperHook, RoomOpening } from '../../../cluster/keep.ts';
 import type { RoomActions } from './page-actions.ts';
 
-export interface AgentOrders {
+export interface AgentOptions {
   /** The name of the hook's symbol. */
   readonly hook: string;
   readonly origin: string;
@@ -28,11 +28,11 @@ export interface KeeperAgent {
   /** Returns the error for the app. The page must not join as an ordinary member, which might take a vote and then close. */
   refuse(reason: string): Error;
   /** Waits until the room has changed since the last look, but at most `waitMs`. */
-  look(waitMs: number): Promise<PageState>;
+  poll(waitMs: number): Promise<PageState>;
   /** Throws if the page has not opened the room. */
   room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
   /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
-  lent(): RoomOpening<unknown>;
+  pendingOpening(): RoomOpening<unknown>;
 }
 
 declare global {
@@ -43,10 +43,10 @@ declare global {
  * Runs in each frame before the app's scripts. Playwright sends its source text, so it uses nothing from outside. Its inner
  * functions are methods, because a compiler may wrap other named functions in a helper.
  */
-export function installAgent({ hook, origin, secret, purpose }: AgentOrders, scope = globalThis): void {
+export function installAgent({ hook, origin, secret, purpose }: AgentOptions, scope = globalThis): void {
   let pageState: PageState = { kind: 'no-room' };
   let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
-  let lent: RoomOpening<unknown> | null = null;
+  let pendingOpening: RoomOpening<unknown> | null = null;
   let hasChanged = false;
   let wake: (() => void) | null = null;
 
@@ -78,7 +78,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       if (scope.top !== scope.self) throw agent.refuse('A keeper does not open its room in a frame.');
       page.set({ kind: 'opening' });
       if (purpose === 'restore') {
-        lent = opening as RoomOpening<unknown>;
+        pendingOpening = opening as RoomOpening<unknown>;
         return new Promise(() => undefined);
       }
       try {
@@ -102,7 +102,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       page.set({ kind: 'failed', reason });
       return new Error(reason);
     },
-    async look(waitMs) {
+    async poll(waitMs) {
       if (!hasChanged)
         await new Promise<void>((resolve) => {
           wake = resolve;
@@ -120,9 +120,9 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOrders, sco
       if (room === undefined) throw new Error('The page has closed the room.');
       return room;
     },
-    lent() {
-      if (lent === null) throw new Error('The page has not asked for the room.');
-      return lent;
+    pendingOpening() {
+      if (pendingOpening === null) throw new Error('The page has not asked for the room.');
+      return pendingOpening;
     },
   };
   scope.tabraftKeeper = agent;

@@ -44,7 +44,7 @@ export function countDownloads(): void {
 }
 
 /** V8 does not count the bodies of responses, so it lets hundreds of megabytes of them wait for a collection. */
-export async function collectDownloads(own: CDPSession): Promise<void> {
+export async function collectGarbageIfDue(own: CDPSession): Promise<void> {
   const expression = `tabraftDownloadedBytes >= ${COLLECT_AFTER_BYTES} && (tabraftDownloadedBytes = 0)`;
   const { result } = await own.send('Runtime.evaluate', { expression });
   if (result.value === 0) await own.send('HeapProfiler.collectGarbage');

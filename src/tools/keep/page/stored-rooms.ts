@@ -10,7 +10,7 @@ interface Catalog {
 
 /** A page of 0.5.0 does not name its app, so it lists the rooms of all apps of its site. */
 export async function listRooms(page: Page): Promise<string[]> {
-  const rooms = await page.evaluate(() => tabraftKeeper.lent().list?.());
+  const rooms = await page.evaluate(() => tabraftKeeper.pendingOpening().list?.());
   if (rooms !== undefined) return rooms.map(({ invitation }) => invitation.slice('#c='.length));
   const entries = (await page.evaluate(readCatalogs)).flatMap((catalog) => catalog.entries);
   return entries.filter(({ successor }) => successor === undefined).map(({ secret }) => secret);
@@ -18,8 +18,8 @@ export async function listRooms(page: Page): Promise<string[]> {
 
 /** Deletes a room together with its predecessors and successors, as `deleteCluster` does. */
 export async function eraseRoom(page: Page, secret: string): Promise<void> {
-  if (await page.evaluate(() => 'erase' in tabraftKeeper.lent()))
-    return page.evaluate((room) => tabraftKeeper.lent().erase?.(room), secret);
+  if (await page.evaluate(() => 'erase' in tabraftKeeper.pendingOpening()))
+    return page.evaluate((room) => tabraftKeeper.pendingOpening().erase?.(room), secret);
   for (const { app, entries } of await page.evaluate(readCatalogs)) {
     const last = lastSuccessor(entries, secret);
     const related = entries

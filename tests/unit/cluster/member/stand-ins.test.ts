@@ -173,7 +173,7 @@ describe('a stand-in whose worker does not start', () => {
       ending: [],
       siblings: { stored: ['closed', 'member'], closed: ['closed'] },
     };
-    standIns.setHost(nodeStatus({ hasQuorum: false, voting }), null);
+    standIns.setOwnStatus(nodeStatus({ hasQuorum: false, voting }), null);
     clock.advance(300);
     expect(reports).toEqual([[], [['closed', 'reload']]]);
   });

@@ -41,7 +41,7 @@ test.each<[object, RegExp]>([
   [{ phase: 'no-quorum', message: 'C is away.' }, /^no-quorum: C is away.$/],
 ])('a room with %j is %s, and keeps its page', async (changes, line) => {
   const { page, lines, pass } = start();
-  page.look.mockResolvedValue(openRoom(changes));
+  page.poll.mockResolvedValue(openRoom(changes));
   await pass(60_000);
   expect(lines.at(-1)).toMatch(line);
   expect(page.load.mock.calls).toEqual([[LINK, 'keep']]);
@@ -57,19 +57,19 @@ test.each<[string, number, PageState]>([
 ])('a page fails with "%s" after %d ms, and a new one replaces it', async (cause, afterMs, pageState) => {
   const { page, lines, pass } = start();
   await pass(10_000);
-  page.look.mockResolvedValue(pageState);
+  page.poll.mockResolvedValue(pageState);
   await pass(afterMs);
   expect(page.close).not.toHaveBeenCalled();
   await pass(250);
   expect(page.close).toHaveBeenCalledOnce();
-  page.look.mockResolvedValue(openRoom());
+  page.poll.mockResolvedValue(openRoom());
   await pass(500);
   expect(lines.slice(-2)).toEqual([expect.stringMatching(`^failed: .*${cause}`), 'ready']);
 });
 
 test('a lasting failure is printed once, with the app’s error and without links', async () => {
   const { page, lines, pass } = start();
-  page.look.mockResolvedValue({ kind: 'no-room' });
+  page.poll.mockResolvedValue({ kind: 'no-room' });
   page.lastError = `${LINK.url} ${SECRET}\u001b#g=${OTHER_SECRET}`;
   await pass(60_000);
   expect(lines).toEqual(['starting', expect.stringMatching(/last error: https:\/\/app.test … #g=…$/)]);
@@ -79,7 +79,7 @@ test('a page that loses its room is not ready, also after an earlier failure', a
   const { page, lines, pass } = start();
   page.load.mockRejectedValueOnce(new Error(`page.goto: refused at ${LINK.url}\nCall log`));
   await pass(1000);
-  page.look.mockResolvedValue({ kind: 'no-room' });
+  page.poll.mockResolvedValue({ kind: 'no-room' });
   await pass(250);
   expect(lines).toEqual(['starting', 'failed: refused at https://app.test', 'ready', 'starting']);
 });
@@ -91,14 +91,14 @@ test('retries slow down to one in 30 s, and are quick again once a page has last
   expect(page.load).toHaveBeenCalledTimes(9);
   page.load.mockResolvedValue();
   await pass(60_000);
-  page.look.mockRejectedValueOnce(new Error('crashed'));
+  page.poll.mockRejectedValueOnce(new Error('crashed'));
   await pass(750);
   expect(page.load).toHaveBeenCalledTimes(11);
 });
 
 test('no new page opens while the old one still holds the member', async () => {
   const { page, pass } = start();
-  page.look.mockRejectedValueOnce(new Error('hangs'));
+  page.poll.mockRejectedValueOnce(new Error('hangs'));
   page.close.mockReturnValue(new Promise(() => undefined));
   await pass(5000);
   expect(page.load).toHaveBeenCalledOnce();
@@ -107,10 +107,10 @@ test('no new page opens while the old one still holds the member', async () => {
 test('a backup waits until the room is ready', async () => {
   const { deps, page, pass } = start();
   deps.backups.isDue.mockResolvedValueOnce(true);
-  page.look.mockResolvedValue(openRoom({ phase: 'joining' }));
+  page.poll.mockResolvedValue(openRoom({ phase: 'joining' }));
   await pass(1000);
   expect(page.export).not.toHaveBeenCalled();
-  page.look.mockResolvedValue(openRoom());
+  page.poll.mockResolvedValue(openRoom());
   await pass(1000);
   expect(deps.backups.add.mock.calls).toEqual([['the backup']]);
 });
@@ -130,7 +130,7 @@ test('a crash during a backup is a failure of the page', async () => {
   const { deps, page, lines, pass } = start();
   deps.backups.isDue.mockResolvedValue(true);
   page.export.mockRejectedValueOnce(new Error('crashed')).mockRejectedValueOnce(new Error('crashed'));
-  page.look.mockResolvedValueOnce(openRoom()).mockRejectedValueOnce(new Error('crashed'));
+  page.poll.mockResolvedValueOnce(openRoom()).mockRejectedValueOnce(new Error('crashed'));
   await pass(500);
   expect(lines).toEqual(['starting', 'failed: crashed', 'ready']);
 });
@@ -138,7 +138,7 @@ test('a crash during a backup is a failure of the page', async () => {
 test('a full disk is named in place of the failure that it causes', async () => {
   const { deps, page, lines, pass } = start();
   deps.diskSpace.mockReturnValueOnce('full');
-  page.look.mockRejectedValueOnce(new Error('crashed'));
+  page.poll.mockRejectedValueOnce(new Error('crashed'));
   await pass(500);
   expect(lines).toEqual(['starting', expect.stringMatching(/^disk-full/), 'ready']);
 });
@@ -148,7 +148,7 @@ test('a stopped room closes its page, and reports no failure', async () => {
   await pass(0);
   await room.stop();
   expect(page.close).toHaveBeenCalledOnce();
-  page.look.mockRejectedValue(new Error('closed'));
+  page.poll.mockRejectedValue(new Error('closed'));
   await Promise.all([running, pass(1000)]);
   expect(lines).toEqual(['starting', 'ready']);
 });
@@ -172,14 +172,14 @@ test('a backup on demand needs a page with data, but no quorum', async () => {
   const { room, deps, page, pass } = start();
   deps.backups.add.mockResolvedValue('the path');
   await expect(room.backUp()).rejects.toThrow('No page has the room');
-  page.look.mockResolvedValue(openRoom({ phase: 'joining', node: { appliedIndex: 0 } }));
+  page.poll.mockResolvedValue(openRoom({ phase: 'joining', node: { appliedIndex: 0 } }));
   await pass(250);
   await expect(room.backUp()).rejects.toThrow('no data');
-  page.look.mockResolvedValue(openRoom({ phase: 'no-quorum', node: { appliedIndex: 5 } }));
+  page.poll.mockResolvedValue(openRoom({ phase: 'no-quorum', node: { appliedIndex: 5 } }));
   await pass(250);
   expect(room.diagnosis?.phase).toBe('no-quorum');
   await expect(room.backUp()).resolves.toBe('the path');
-  page.look.mockResolvedValue(openRoom());
+  page.poll.mockResolvedValue(openRoom());
   await pass(250);
   page.export.mockRejectedValueOnce(new Error('The quorum has just gone.'));
   await expect(room.backUp()).resolves.toBe('the path');
@@ -193,11 +193,11 @@ test('a room is ready only once its page has loaded the room’s actions', async
     openRoom({}, 'some'),
     openRoom({ actions: { version: 1, highestVersion: null } }, 'some'),
   ]) {
-    page.look.mockResolvedValue(state);
+    page.poll.mockResolvedValue(state);
     await pass(1000);
   }
   expect(lines).toEqual(['starting']);
-  page.look.mockResolvedValue(openRoom({ actions: { version: 1, highestVersion: 1 } }, 'some'));
+  page.poll.mockResolvedValue(openRoom({ actions: { version: 1, highestVersion: 1 } }, 'some'));
   await pass(250);
   expect(lines).toEqual(['starting', 'ready']);
 });

@@ -14,7 +14,7 @@ async function lineFor(
   backup: string | null | Error = 'b.jsonl',
 ): Promise<string | undefined> {
   const { deps, page, lines, pass } = keptRoomRig();
-  page.look.mockResolvedValue(openRoom(diagnosis));
+  page.poll.mockResolvedValue(openRoom(diagnosis));
   if (backup instanceof Error) deps.backups.newest.mockRejectedValue(backup);
   else deps.backups.newest.mockResolvedValue(backup);
   const room = new KeptRoom(deps);

@@ -32,13 +32,13 @@ function pageWith(changes: object = {}) {
 
 test('a page becomes the keeper of its link’s room only', async () => {
   const { agent, room, open } = pageWith();
-  expect(await agent.look(0)).toEqual({ kind: 'no-room' });
+  expect(await agent.poll(0)).toEqual({ kind: 'no-room' });
   expect([await open(null), await open(OTHER_SECRET)]).toEqual(['ordinary', 'ordinary']);
-  expect(await agent.look(0)).toEqual({ kind: 'other-room' });
+  expect(await agent.poll(0)).toEqual({ kind: 'other-room' });
   expect(await open(SECRET)).toBe(room);
-  expect(await agent.look(0)).toEqual({ kind: 'open', diagnosis: 'healthy', roomActions: 'none' });
+  expect(await agent.poll(0)).toEqual({ kind: 'open', diagnosis: 'healthy', roomActions: 'none' });
   room.status.phase = 'closed';
-  expect(await agent.look(0)).toEqual({ kind: 'no-room' });
+  expect(await agent.poll(0)).toEqual({ kind: 'no-room' });
 });
 
 test.each([
@@ -47,7 +47,7 @@ test.each([
 ])('the room does not open in %s', async (cause, changes) => {
   const { agent, ways, open } = pageWith(changes);
   await expect(open(SECRET)).rejects.toThrow(cause);
-  expect(await agent.look(0)).toEqual({ kind: 'failed', reason: expect.stringContaining(cause) as string });
+  expect(await agent.poll(0)).toEqual({ kind: 'failed', reason: expect.stringContaining(cause) as string });
   expect(ways.asKeeper).not.toHaveBeenCalled();
 });
 

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import type { CDPSession } from 'playwright';
 import { expect, test } from 'vitest';
-import { collectDownloads } from '../../../../src/tools/keep/page/page-memory.ts';
+import { collectGarbageIfDue } from '../../../../src/tools/keep/page/page-memory.ts';
 
 test.each([
   [0, 0],
@@ -14,7 +14,7 @@ test.each([
     if (method === 'HeapProfiler.collectGarbage') collections += 1;
     return Promise.resolve({ result: { value: runInNewContext(expression, scope) as unknown } });
   };
-  await collectDownloads({ send } as unknown as CDPSession);
-  await collectDownloads({ send } as unknown as CDPSession);
+  await collectGarbageIfDue({ send } as unknown as CDPSession);
+  await collectGarbageIfDue({ send } as unknown as CDPSession);
   expect(collections).toBe(times);
 });

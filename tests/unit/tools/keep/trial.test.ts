@@ -12,13 +12,13 @@ const NO_ACTIONS = openRoom({}, 'some');
 async function start(serving = withActions(1), slots = new TrialSlots()) {
   const rig = keptRoomRig();
   const room = new KeptRoom(rig.deps, slots);
-  rig.page.look.mockResolvedValue(serving);
+  rig.page.poll.mockResolvedValue(serving);
   void room.run();
   await rig.pass(0);
   /** The server has this code from now on. Returns the page that each further load gives. */
   const deploy = (code: string[], shown = withActions(1)) => {
     const page = fakePage();
-    page.look.mockResolvedValue(shown);
+    page.poll.mockResolvedValue(shown);
     rig.deps.deploys.findNewCode.mockImplementation((asking) => Promise.resolve(asking === page ? [] : code));
     rig.deps.newPage.mockResolvedValue(page);
     return page;
@@ -71,7 +71,7 @@ test('a deploy that hangs just after it has its actions fails, and its errors ar
   const next = deploy(['new'], withActions(2));
   await pass(11_500);
   next.onError('Boom');
-  next.look.mockRejectedValue(new Error('The page does not answer.'));
+  next.poll.mockRejectedValue(new Error('The page does not answer.'));
   await pass(1000);
   expect(lines.at(-1)).toMatch(/^bad-deploy: .*does not answer/);
   expect(errors).toEqual(['In the second page: Boom']);
@@ -82,9 +82,9 @@ test('a new page has ten timeouts to get its copy, and one more for its actions'
   const { page, pass, deploy } = await start();
   const next = deploy(['new'], openRoom({ phase: 'joining' }));
   await pass(55_000);
-  next.look.mockResolvedValue(NO_ACTIONS);
+  next.poll.mockResolvedValue(NO_ACTIONS);
   await pass(4000);
-  next.look.mockResolvedValue(withActions(1));
+  next.poll.mockResolvedValue(withActions(1));
   await pass(2500);
   expect(page.close).toHaveBeenCalledOnce();
 });
@@ -149,11 +149,11 @@ test('a first page without the room’s actions stays, is not ready, and gives w
 test('an outdated page tries a new one at once, and then every five minutes', async () => {
   const { page, lines, pass, deploy } = await start();
   const next = deploy([], withActions(1, 2));
-  page.look.mockResolvedValue(withActions(1, 2));
+  page.poll.mockResolvedValue(withActions(1, 2));
   await pass(300_000);
   expect(next.load).toHaveBeenCalledOnce();
   expect(lines.slice(2)).toEqual([expect.stringMatching(/^outdated: The page has version 1 .* needs 2/)]);
-  next.look.mockResolvedValue(withActions(2, 2));
+  next.poll.mockResolvedValue(withActions(2, 2));
   await pass(3000);
   expect(lines.slice(3)).toEqual(['ready']);
 });
@@ -162,7 +162,7 @@ test('a page that a bad deploy has made outdated names both', async () => {
   const { page, lines, pass, deploy } = await start();
   deploy(['bad'], { kind: 'failed', reason: 'Broken.' });
   await pass(11_000);
-  page.look.mockResolvedValue(withActions(1, 2));
+  page.poll.mockResolvedValue(withActions(1, 2));
   await pass(250);
   expect(lines.at(-1)).toMatch(/^outdated: .*needs 2.*deploy has failed.*Broken.$/);
 });
@@ -197,7 +197,7 @@ test('a serving page that fails during a trial is replaced by one new page', asy
   const next = deploy(['new']);
   await pass(11_000);
   const third = deploy([]);
-  page.look.mockRejectedValue(new Error('crashed'));
+  page.poll.mockRejectedValue(new Error('crashed'));
   await pass(5000);
   expect(next.close).toHaveBeenCalled();
   expect(third.load.mock.calls).toEqual([[LINK, 'keep']]);
