@@ -61,17 +61,25 @@ const HELD = 'A write waits for the transaction of another tab.';
 const NOT_HANDED_OVER =
   'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
 
-/** `Cluster` on top of this tab's member. */
+/**
+ * The object that `openCluster` gives an app. It adds the status, the recovery calls and closing to the data calls of
+ * `ClusterCalls`. It runs in the page.
+ *
+ * A *run* is one life of a Raft node in a worker, and the tab's supervisor starts and replaces its runs. A *copy* is the
+ * stored data of one member. *Stand-ins* are extra runs for the members of this browser's closed tabs. A *successor* is
+ * the cluster that `startAnew` founds when the majority is gone for good. In a *fork*, two versions of a room both have
+ * writes of their own. The *catalog* is the browser's list of its rooms.
+ */
 export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #status: ClusterStatus;
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
-  /** Checks the status again once the tab has had time to settle. */
+  /** Cancels the timer that updates the status after `SETTLING_MS`. Null: no such timer runs. */
   #cancelSettling: (() => void) | null = null;
   readonly #tab: MemberTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
-  /** The run that fetches the data of the cluster to which the tab moves. */
+  /** During a recovery call, the extra run that fetches the data of the cluster to which the tab moves. */
   #fetchingRun: AppHandle | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #catalogRepair: CatalogRepair<V>;
@@ -85,6 +93,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
+  /** The start has found that the browser has lost the data that it once had of this room. */
   #wasCopyLost = false;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
@@ -138,10 +147,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#status = this.#buildStatus(false);
   }
 
+  /** Starts the tab's node, and warns if the browser has lost its copy. If the start fails, it closes the tab and throws. */
   async #start(): Promise<this> {
     const { platform, app, secret, network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
-    // A browser that has lost its catalog too founds a new room in place of its last one.
+    // A flag in `localStorage` shows that the browser has had a copy. If the catalog is lost too, the tab is founding a
+    // new room in place of its last one, so only the flag of the whole app can show the loss.
     const flagKey =
       secret === null && this.#tab.bootstrap ? appFlagKeyOf(app) : roomFlagKeyOf(supervisor.keys);
     const flag = platform.browserStorage.getItem(flagKey);
@@ -156,7 +167,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       });
       const reason = supervisor.run?.stoppedReason ?? null;
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
-      // A member that was removed earlier is being replaced.
+      // A stop is no failure while the supervisor replaces the run, as it does for a member that the cluster has removed.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
       this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
       if (this.#wasCopyLost) {
@@ -168,7 +179,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       new TabRoom(platform, app).onOpened(supervisor.keys, secret);
       return this;
     } catch (error) {
-      // Nobody knows the secret of a cluster whose creation has failed.
+      // If the tab was asked to create the cluster, its data is wiped: the app never got the secret.
       await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
@@ -205,11 +216,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
+  /** Recovers from a lost majority: the tab founds a successor from a surviving copy, or joins one. */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
     await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
   }
 
+  /** Moves this tab to the other side of a fork. */
   async joinOtherSide(options?: JoinOptions): Promise<void> {
     const dropsWrites = dropsWritesOf(options);
     const name = dropsWrites ? 'drop-writes' : 'join-other-side';
@@ -218,14 +231,17 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       await this.#recover(name, (deps) => joinOtherSide(deps, dropsWrites));
   }
 
+  /** Stops reporting a fork whose other side is closed. */
   async dismissFork(): Promise<void> {
     await this.#recover('dismiss-fork', dismissFork);
   }
 
+  /** Runs recovery calls one at a time. If the status has advised this call and it fails, that advice pauses for a while. */
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     return this.#recovery.run(name, this.#status.advice === name, () => this.#runRecovery(operation));
   }
 
+  /** Gives a recovery operation the parts of this tab, and turns each of its failures into a `ClusterError`. */
   async #runRecovery(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     const { supervisor } = this.#tab;
     const createRun = (options: RunOptions): AppHandle => {
@@ -250,6 +266,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {
       this.#fetchingRun = null;
+      // An operation closes the stand-ins when it moves the tab to another cluster or copy.
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
     }
   }
@@ -258,6 +275,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await this.#close();
   }
 
+  /** Asks the cluster to remove this tab's member, and closes. The room stays listed if the browser stores other members. */
   async leave(): Promise<void> {
     const { supervisor, catalog } = this.#tab;
     if (supervisor.isClosed) throw closed();
@@ -271,7 +289,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
   }
 
-  /** Other browsers get this tab's vote first. A tab that was starting may have stored something, so each tab erases. */
+  /**
+   * Called when any tab of this browser deletes the room. If the cluster works and has other browsers, the member leaves
+   * first, so that they get its vote. Each tab erases the data, because one that was starting may have stored more.
+   */
   async #onDeleted(): Promise<void> {
     const { supervisor, catalog } = this.#tab;
     const status = supervisor.run?.status ?? null;
@@ -283,14 +304,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await catalog.forget(supervisor.keys.secret);
   }
 
-  /** The link that the tab has taken may be that of a predecessor. */
+  /**
+   * Keeps a reload from opening the room again. The tab forgets any link that `takeLink` has stored, because a link with
+   * a predecessor's secret leads here too.
+   */
   #forgetInTab(): void {
     const { platform, app } = this.#setup;
     forgetTakenLink(platform.tabStorage);
     new TabRoom(platform, app).forget(this.#tab.supervisor.keys);
   }
 
-  /** The stand-ins end last, because the hand-over may need their votes. */
+  /**
+   * Closes the tab. `end` replaces the usual end of its run. The stand-ins end last, because the hand-over may need their
+   * votes.
+   */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#successorAnnouncer.update(null);
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
@@ -312,19 +339,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
   }
 
-  /** Creates a run beside the tab's own. */
+  /** Creates a run beside the tab's own, for a stand-in or a recovery call. The app gets none of its notices. */
   #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
     const { platform, config, network } = this.#setup;
     return new AppHandle({ ...options, platform, config, network, onChange, onNotice: () => undefined });
   }
 
+  /** Ends all runs of this page at once, because the browser is about to unload, freeze or suspend it. */
   #depart(): void {
     this.#tab.supervisor.run?.depart();
     this.#fetchingRun?.depart();
     this.#standIns.depart();
   }
 
-  /** Called when the member's state has changed. */
+  /** Called whenever the status may have changed. Passes the node's state to each helper, and publishes the new status. */
   #onChange(): void {
     if (this.#status.phase === 'closed') return;
     const { run, isClosed } = this.#tab.supervisor;
@@ -349,6 +377,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setStatus(next);
   }
 
+  /** The problems of the room that this member reports to its guests, which run no node and cannot see them. */
   #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {
     const problems: RoomProblem[] = [];
     if (isForked) problems.push('forked');
@@ -357,6 +386,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return problems;
   }
 
+  /** Whether the search for the room's data has ended without a result: this tab's log and all that it reaches are empty. */
   #findsNoCopy({ newestLog, signaling, mesh }: AppHandle): boolean {
     const isLooking =
       signaling.state === 'connecting' || mesh?.peers().some(({ state }) => state === 'connecting') === true;
@@ -366,7 +396,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #reportError = (error: unknown): void =>
     this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
-  /** False for some seconds after a start. The status is checked again then. */
+  /**
+   * Whether the node has had `SETTLING_MS` to find the others. If not, it schedules an update of the status for that
+   * moment.
+   */
   #isSettled(): boolean {
     const { clock } = this.#tab.setup.platform;
     const settledInMs = this.#tab.supervisor.startedAt + SETTLING_MS - clock.now();
@@ -378,6 +411,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return false;
   }
 
+  /** Computes the public status. `isSettled`: the start is over, so the message may explain why the tab is not ready. */
   #buildStatus(isSettled: boolean): ClusterStatus {
     const { run } = this.#tab.supervisor;
     const newestLog = run?.newestLog ?? null;
@@ -409,12 +443,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return { ...status, ...this.#recovery.filter(status) };
   }
 
+  /** Tells the user what a slow call is waiting for. Null: no call has waited long. */
   #waitMessage(): string | null {
     const { waits, calls } = this.#tab.data;
     if (waits.awaited === null) return null;
     return waits.awaited === 'cluster' && calls.isHolding ? HELD : WAIT_MESSAGES[waits.awaited];
   }
 
+  /** Fires `change` if the status differs. A ready tab also flags that the browser has a copy, so that a later loss shows. */
   #setStatus(status: ClusterStatus): void {
     if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
       const { platform, app } = this.#setup;
@@ -426,7 +462,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
   }
 
-  /** Throws if no node runs. */
+  /** Returns the tab's own run. Throws if the tab is closed, or if its node does not run. */
   #requireRun(): AppHandle {
     const { run } = this.#tab.supervisor;
     if (this.#tab.supervisor.isClosed) throw closed();

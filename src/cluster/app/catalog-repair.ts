@@ -3,14 +3,22 @@ import type { MemberTab } from '../member/cluster-tab.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { Lineage } from '../successors/lineage.ts';
 
-/** Undoes a redirect of the catalog that would hide this browser's only copy of a write. */
+/**
+ * The catalog is the browser's list of its rooms. When a tab moves to a successor (the room that `startAnew` founds), the
+ * catalog redirects the old room's secret there. This class undoes a redirect that would hide the browser's only copy of
+ * a write.
+ */
 export class CatalogRepair<V> {
   #hadQuorum = false;
+  /** The last run of the node for which a predecessor was looked up. Once for each run is enough. */
   #checkedRun: AppHandle | null = null;
 
   constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
 
-  /** `findsNoCopy`: the tab has had time to look, and neither it nor a tab that it reaches has any data. */
+  /**
+   * Called after each change of the running node. `findsNoCopy`: the tab has had time to search, and neither it nor a tab
+   * that it reaches has any data.
+   */
   async update(run: AppHandle, findsNoCopy: boolean): Promise<void> {
     const { catalog, supervisor } = this.tab;
     const hadQuorum = this.#hadQuorum;
@@ -23,7 +31,10 @@ export class CatalogRepair<V> {
     await this.#returnToPredecessor(run);
   }
 
-  /** Release 0.2.0 redirects before it has the successor's data, which may never arrive. */
+  /**
+   * Moves the tab from an empty successor back to the old room. Release 0.2.0 redirected before it had the successor's
+   * data, which may never arrive. Its entries lack `isWhole`.
+   */
   async #returnToPredecessor(run: AppHandle): Promise<void> {
     const { catalog, supervisor, setup, data } = this.tab;
     const { secret } = supervisor.keys;

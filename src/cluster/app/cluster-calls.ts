@@ -25,9 +25,13 @@ import type * as T from '../api/types.ts';
 
 type CallsDeps<V> = MemberTab<AppHandle, NodeConfig, V>;
 
-/** The calls of an app's cluster that read and write its data. `AppCluster` adds its status and its life cycle. */
+/**
+ * The calls of an app's cluster that read and write its data. Most only delegate to a part of the tab, and the interface
+ * `Cluster` documents them for apps. `AppCluster` adds the status and the life cycle.
+ */
 export abstract class ClusterCalls<V> extends EventTarget {
   readonly self: T.Cluster['self'];
+  /** The internal interface for add-ons, such as actions. */
   readonly [SEAM]: MemberSeam;
   readonly [TAB_PARTS]: MemberParts<V>;
   protected readonly identity: Identity;
@@ -133,6 +137,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.identity.clock.now();
   }
 
+  /** Creates a guest's link. `waits.begin` lets the status report a slow call, and returns the function that ends the wait. */
   async invite(options: T.InviteOptions): Promise<string> {
     return this.#invitations.invite(options).finally(this.#deps.data.waits.begin('cluster'));
   }
@@ -149,7 +154,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#invitations.revoke(invitation, options).finally(this.#deps.data.waits.begin('cluster'));
   }
 
-  /** The node captures its state in call order, as for a read. The worker then writes the file from that state. */
+  /**
+   * Returns a backup file. The node captures its state in the order of this tab's calls, and the worker writes the file
+   * from that state. An export changes nothing, so each error has the outcome `failed`, never `unknown`.
+   */
   async export(options: T.ExportOptions = {}): Promise<Blob> {
     const { data, supervisor } = this.#deps;
     const problem = checkNames(options, ['consistency', 'timeoutMs', 'invitations']);
@@ -170,11 +178,13 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 }
 
+/** Tells the presence feature whether the quorum is lost. During an election, that is not known yet. */
 function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
   if (hasQuorum) return 'present';
   return outage === null || outage.cause === 'election' ? 'unknown' : 'lost';
 }
 
+/** Whether the member is reachable in a tab that stays open. It is not if its tab is closing, or if another tab runs it. */
 function isReached(run: NodeHandle | null, member: string): boolean {
   const { members = [], voting } = run?.status ?? {};
   return (

@@ -14,15 +14,20 @@ import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
 import type { Topics } from '../topics/topics.ts';
 
-/** A page gets this many election timeouts to respond, at least `MIN_PATIENCE_MS`, and `PATIENCE_MARGIN_MS` more. */
+/** The executor's page gets this many election timeouts to respond, but at least `MIN_PATIENCE_MS`. The margin is added. */
 const PATIENCE_TIMEOUTS = 1.5;
 const MIN_PATIENCE_MS = 3000;
 const PATIENCE_MARGIN_MS = 1000;
-/** A room needs longer than this to rest again, so further actions need not wake it. */
+/** A woken room stays awake for longer than this, so further actions within this time need not wake it. */
 const AWAKE_MS = 1000;
 
 export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
 
+/**
+ * Builds the *seam* of a member's tab: the internal interface through which the add-on for actions uses the library.
+ * `MemberSeam` documents each function. Actions are functions of the app, which one tab, the *executor*, runs for all
+ * tabs.
+ */
 export function createMemberSeam<V>(
   tab: MemberTab<AppHandle, NodeConfig, V>,
   guests: GuestServer<V>,
@@ -88,8 +93,9 @@ export function createMemberSeam<V>(
 }
 
 /**
- * An action goes from page to page, so its caller's node would rest on. If the executor's tab hangs and leads, nobody would notice
- * that before the next round. This also holds for the actions that a member passes on for its guests.
+ * Wakes this tab's node when the page sends an action, its own or a guest's. An idle room *rests*: its nodes stop their
+ * heartbeats, and only ping every few seconds. Actions go from page to page, past the nodes. So if the tab that executes
+ * them leads and hangs, a resting node would not notice until the next ping is due.
  */
 export function wakeForActions<V>({ data, topics, setup }: MemberTab<AppHandle, NodeConfig, V>): void {
   const { clock } = setup.platform;

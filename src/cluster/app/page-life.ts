@@ -19,18 +19,27 @@ interface PageLifeDeps {
   readonly onError: (error: unknown) => void;
 }
 
-/** Frees a page's members before the browser stops the page, and restarts its node afterwards (docs/decisions/0075). */
+/**
+ * Ends a page's nodes before the browser unloads, freezes or suspends the page, and restarts its own node afterwards. A
+ * frozen worker would keep its member's Web Lock, so no other tab could run that member (docs/decisions/0075).
+ *
+ * A *run* is one life of a node. A run *departs* by telling the other tabs that it ends, and ending its worker at once.
+ */
 export class PageLife {
   /** The last run that has ended because the page was hidden. */
   pausedRun: AppHandle | null = null;
   /** `pausing`: the page may be suspended at any moment, and finishes its calls. `paused`: it runs no node until it is visible. */
   #state: 'active' | 'pausing' | 'paused' = 'active';
   #cancelDeadline: (() => void) | null = null;
-  /** The node restarts after the page was frozen or cached. One return brings several events. */
+  /** The node is restarting after the page's return. One return fires several events, which must cause only one restart. */
   #isRestarting = false;
 
   constructor(private readonly deps: PageLifeDeps) {}
 
+  /**
+   * `departing`: the page is about to be unloaded or frozen. `suspending`: it is hidden, and its browser (on iOS) will
+   * stop it without another event. The other events mean that it is back, `restored` from the back/forward cache.
+   */
   onEvent(event: PageEvent): void {
     const { clock, supervisor, onError } = this.deps;
     if (event === 'visible' || event === 'restored') this.#state = 'active';
@@ -50,6 +59,7 @@ export class PageLife {
     if (this.#state === 'paused') this.deps.clock.soon(() => this.#departIfPaused());
   }
 
+  /** Pauses once no call is in flight, or after `LAST_CALLS_MS`. Apps often save at the moment when they are hidden. */
   async #finishCallsAndPause(): Promise<void> {
     const { clock, supervisor, waits } = this.deps;
     if (this.#state === 'active') this.#state = 'pausing';
@@ -61,12 +71,16 @@ export class PageLife {
     this.#pause();
   }
 
+  /** Does nothing if the page has become visible again meanwhile. */
   #pause(): void {
     if (this.#state === 'pausing') this.#state = 'paused';
     this.#departIfPaused();
   }
 
-  /** A hand-over, a wipe or a move to a successor ends first. */
+  /**
+   * Ends the runs of a paused page. It does not interrupt a hand-over, a wipe or a move to another cluster: `onChange`
+   * tries again afterwards. It may interrupt the restart that this class has begun.
+   */
   #departIfPaused(): void {
     const { run, isChanging } = this.deps.supervisor;
     const mayInterrupt = !isChanging || this.#isRestarting;
@@ -75,6 +89,7 @@ export class PageLife {
     this.deps.depart();
   }
 
+  /** Starts a new run after the page's return, unless the page is pausing or paused. */
   #restartNode(): void {
     if (this.#isRestarting || this.#state !== 'active') return;
     this.#isRestarting = true;

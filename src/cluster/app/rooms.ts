@@ -4,6 +4,10 @@ import { Lineage } from '../successors/lineage.ts';
 import type { KnownCluster } from '../api/types.ts';
 import { TabRoom } from './tab-room.ts';
 
+// Lists and deletes an app's rooms in this browser, without opening them. The *catalog* is the browser's list of these
+// rooms. `startAnew` replaces a room by a *successor* with a new secret, and the old room's entry then points to that.
+
+/** Leaves out each room that a successor has replaced. */
 export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
   const known = await platform.openCatalog(app).list();
   const rooms = known.filter(({ successor }) => successor === undefined);
@@ -33,6 +37,7 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
     all.push(await platform.deriveKeys(each, app));
   for (const keys of all) new TabRoom(platform, app).forget(keys);
+  // The tabs that have the room open close it when they hear this.
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
   for (const { clusterId } of all) await platform.erase(clusterId);
   // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete

@@ -12,7 +12,10 @@ const UNKNOWN_ROOM =
 
 type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
 
-/** Which room of an app a tab opens. The tab remembers only the room's id, so a deleted room leaves no secret here. */
+/**
+ * Chooses which room of an app a tab opens, and remembers it across reloads. The tab stores only the room's id, so a
+ * deleted room leaves no secret here. The secrets are in the catalog, which is the browser's list of its rooms.
+ */
 export class TabRoom {
   readonly #key: string;
 
@@ -23,12 +26,15 @@ export class TabRoom {
     this.#key = `tabraft/room/${app}`;
   }
 
-  /** Returns the room's secret. Null: the browser's last room, or else a new one. Throws for an unknown `roomId`. */
+  /**
+   * Returns the secret of the room to open: that of the link, or else of `roomId`, or else of the tab's last room. Null:
+   * the caller opens the browser's last room, or a new one. Throws for an unknown `roomId`.
+   */
   async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
     const { tabStorage } = this.platform;
     if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
     if (secret !== null) {
-      // `takeLink` returns its link again and again, also after the tab has moved on to another room.
+      // `takeLink` keeps returning its link after the tab has moved to another room. So `roomId` overrides a used link.
       const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
       if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
     }
@@ -37,14 +43,17 @@ export class TabRoom {
     return known;
   }
 
-  /** `asked` is the secret with which the room was opened. It may be a predecessor's. */
+  /**
+   * Remembers the opened room, and records that its link is used. `asked` is the secret that the tab asked for. It
+   * differs from the room's own if the room was started anew since.
+   */
   onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
     if (asked !== null) onLinkOpened(tabStorage, asked, selfKeyOf(clusterId));
   }
 
-  /** The browser has left or deleted the room. */
+  /** Called when the browser has left or deleted the room. A reload must then neither open it nor report its data as lost. */
   forget(keys: ClusterKeys): void {
     const { tabStorage, browserStorage } = this.platform;
     setCopyFlags(browserStorage, this.app, keys, false);
@@ -53,7 +62,10 @@ export class TabRoom {
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }
 
-  /** An id is so short that a link can be made to match it. Then neither room counts. */
+  /**
+   * Looks up a room's secret in the catalog. Null: no room has the id, or several do. An id is so short that an attacker
+   * could make a room with the same one, so the tab must not guess.
+   */
   async #findSecret(roomId: string | null): Promise<string | null> {
     if (roomId === null) return null;
     const known = await this.platform.openCatalog(this.app).list();

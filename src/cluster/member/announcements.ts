@@ -25,21 +25,30 @@ interface StoredLease {
   readonly lease: number;
 }
 
-/** Tells other tabs that this one is present or has left. It also does so for tabs of this browser that no longer can. */
+/**
+ * Tells the other tabs that this one is open or has closed, and passes what they say to this tab's node. These hints let
+ * the cluster move votes and free locks without waiting for a timeout. A lost hint costs only time.
+ *
+ * An *announcement* says whether the tab wants to stay, and which members its browser stores. Its type on the wire is
+ * `presence`, which has nothing to do with the public feature. A *goodbye* says that a page has ended, and names its
+ * *lease*: the session that owns its locks and ephemeral keys. This class also says goodbye for crashed pages of its
+ * browser. A page is *apart* if its node has a conflicting history, or runs this same member in a copied browser.
+ */
 export class Announcements {
   readonly #openedAt: number;
+  /** The members that this browser stores, and which of them no tab runs. Null: the node has not reported them yet. */
   #siblings: VotingStatus['siblings'] = null;
-  /** Null: this tab has a quorum, so its log keeps changing and no other tab needs it. */
+  /** The end of this tab's log, and its voters. Null: the tab has a quorum, so no other tab needs them. */
   #log: LogView | null = null;
   /** The logs of the connected pages that have no quorum. */
   readonly #logs = new Map<string, LogView>();
-  /** The members of the other connected pages. */
+  /** The member of each connected page that has announced a quorum. */
   readonly #withQuorum = new Map<string, string>();
-  /** The members of the pages whose presence the node has. */
+  /** The member of each page whose announcement the node has got. */
   readonly #announcedMembers = new Map<string, string>();
-  /** The node's links to other histories and to copies of this member. */
+  /** The node's peer links to pages that are apart, joined into a string to detect a change. */
   #apartLinks = '';
-  /** The pages at those links, also after they have closed. A lease of theirs may have the number of one in this history. */
+  /** The leases in the goodbyes of these pages are ignored, because their numbers may mean other leases in this history. */
   readonly #pagesEverApart = new Set<string>();
   #lease: number | null = null;
   /** The pages of this browser whose end this one waits for, and whether it has been connected to each. */
@@ -54,6 +63,7 @@ export class Announcements {
     deps.mesh.setLastWords(this.#goodbye());
   }
 
+  /** Announces whether this tab wants to stay, to yield its vote, or to leave the cluster. */
   setIntent(intent: DepartureIntent): void {
     this.intent = intent;
     this.#announce();
@@ -73,17 +83,18 @@ export class Announcements {
     return [...this.#withQuorum.values()];
   }
 
-  /** A page is connected, but its first message has not arrived. */
+  /** Whether a page is connected whose first announcement has not arrived. */
   get awaitsAnnouncement(): boolean {
     const isHeard = (page: string): boolean =>
       this.#announcedMembers.has(page) || this.#logs.has(page) || this.deps.isApart(page);
     return !this.deps.mesh.connectedPages().every(isHeard);
   }
 
+  /** Called with each status of the node. Announces again if the browser's members or the announced log have changed. */
   setStatus(status: NodeStatus): void {
     this.#setApartLinks(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
-    // These leases must not be ended in the history that replaces this one.
+    // The node's data will be replaced by another history. No goodbye may end a lease with the same number there.
     if (status.copies?.isOutdated === true) {
       this.#setOwnLease(null);
       for (const member of before) this.forgetLease(member);
@@ -99,7 +110,10 @@ export class Announcements {
     this.#announce();
   }
 
-  /** Other tabs may have ignored this one meanwhile, or have taken the presence of its copy for its own. */
+  /**
+   * Announces again when other pages are apart than before. Tabs may have ignored this one meanwhile, or have mistaken
+   * the announcement of a copied browser for this tab's.
+   */
   #setApartLinks(apart: string): void {
     if (apart === this.#apartLinks) return;
     this.#apartLinks = apart;
@@ -109,6 +123,7 @@ export class Announcements {
     this.#announce();
   }
 
+  /** Called when the tab gets a lease. Stores it, so that another tab of this browser can end it if this page crashes. */
   setLease(lease: number): void {
     if (lease === this.#lease) return;
     this.#setOwnLease(lease);
@@ -116,7 +131,7 @@ export class Announcements {
     platform.browserStorage.setItem(this.#leaseKey(member), `${mesh.self} ${lease}`);
   }
 
-  /** The goodbye that the mesh has prepared names the lease too. */
+  /** Also renews the goodbye that the mesh keeps ready for the page's end, because that names the lease. */
   #setOwnLease(lease: number | null): void {
     if (lease === this.#lease) return;
     this.#lease = lease;
@@ -127,11 +142,13 @@ export class Announcements {
     this.deps.platform.browserStorage.removeItem(this.#leaseKey(member));
   }
 
+  /** Sends this tab's announcement to a newly connected page. */
   onGreeted(page: string): void {
     const message = this.#announcement();
     if (message !== null) tell(this.deps.mesh, page, message);
   }
 
+  /** Called when connections change. Forgets the pages that are gone or apart, and watches the pages of this browser. */
   onPeers(): void {
     const connected = new Set(this.deps.mesh.connectedPages().filter((page) => !this.deps.isApart(page)));
     for (const [page, member] of this.#announcedMembers)
@@ -142,12 +159,14 @@ export class Announcements {
       if (isLocal && memberId !== null) this.#watchForEnd(page, memberId);
   }
 
+  /** Handles another page's announcement: records its log or its quorum, and passes it to the node. */
   onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
     if (this.deps.isApart(page)) return;
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
-    // Release 0.2.0 never announces its log.
+    // No log means a quorum, except from release 0.2.0, which never sends one. That release reads no `fork` message
+    // either.
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
     if (member === this.deps.member) return;
@@ -155,7 +174,10 @@ export class Announcements {
     this.deps.hint({ type: 'presence', member, page, presence });
   }
 
-  /** The node ignores a goodbye for a member to which it still has a link. So the link of that page is removed first. */
+  /**
+   * Tells the node that a page has ended. It disconnects the page first, because the node ignores a goodbye for a member
+   * to which it still has a peer link. `wasPeer` is false for a page that this tab knows only from a stored lease.
+   */
   onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasPeer = true): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
@@ -170,7 +192,7 @@ export class Announcements {
     });
   }
 
-  /** Returns the pages that were told. */
+  /** Sends this page's goodbye, and returns the pages that were told. */
   sayGoodbye(): string[] {
     return tellAll(this.deps.mesh, this.#goodbye());
   }
@@ -191,6 +213,7 @@ export class Announcements {
     return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }
 
+  /** Sends this tab's announcement to its own node and to all connected pages, once the browser's members are known. */
   #announce(): void {
     const message = this.#announcement();
     if (message === null) return;
@@ -198,13 +221,17 @@ export class Announcements {
     tellAll(this.deps.mesh, message);
   }
 
+  /** Watches the page that last had a lease for this member. It may have crashed without a goodbye. */
   #watchStoredLease(member: string): void {
     const stored = this.#storedLease(member);
     if (stored !== null && stored.page !== this.deps.mesh.self)
       this.#watchForEnd(stored.page, member, stored.lease);
   }
 
-  /** The page's own lock counts, not its worker's: a page whose worker has died may still be using its locks. */
+  /**
+   * Says goodbye for another page of this browser once that page's Web Lock is free. The worker's lock would not do: a
+   * page whose worker has died may still use the app's locks. `knownLease` is given if a stored lease has named the page.
+   */
   #watchForEnd(page: string, member: string, knownLease: number | null = null): void {
     const { mesh } = this.deps;
     const before = this.#watched.get(page);

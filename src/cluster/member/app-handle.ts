@@ -22,29 +22,43 @@ import {
 
 /** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
 const HAND_OVER_TIMEOUTS = 2;
-/** It stays this many round trips if that is longer. */
+/** A hand-over gets at least this many round trips. */
 const HAND_OVER_ROUND_TRIPS = 12;
 /** `leave` also waits this long for a quorum. */
 const QUORUM_MS = 3000;
-/** The page gives up on a silent worker this much later. */
+/** The page gives up on a silent worker this long after the deadline of the hand-over. */
 const GRACE_MS = 500;
 const STOP_MS = 5000;
-/** How long a tab that has given its copy up waits, at most, for connections that are being set up. */
+/** `fetchCopy` waits at most this long for connections that are being set up. */
 const SEARCH_MS = 8000;
-/** It waits at least this long, because the signaling server may not have listed the other tabs yet. */
+/** `fetchCopy` first waits this long, because the signaling server may not have listed the other tabs yet. */
 const SETTLING_MS = 1000;
-/** A page that gets a goodbye disconnects. Closing the connection before that could lose the goodbye. */
+/**
+ * How many election timeouts a closing page waits for the others to disconnect. Disconnecting first could lose its
+ * goodbye.
+ */
 const HANG_UP_TIMEOUTS = 0.25;
 
-/** One run of an app's member. It hands its vote over when it ends, and says goodbye (docs/decisions/0049). */
+/**
+ * The page's handle on one *run* of an app's member: the life of its Raft node in a worker, from start to end. Tabs close
+ * often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the other
+ * tabs need not wait for a timeout (docs/decisions/0049).
+ *
+ * A *copy* is a member's stored data. A *successor* is the cluster that `startAnew` founds, and its *base* describes the
+ * copy with which it began. In a *fork*, two versions of a room both have writes of their own.
+ */
 export class AppHandle extends NodeHandle {
   /** The page has said goodbye and has ended its worker, because it is unloaded or frozen. */
   hasDeparted = false;
-  /** Null: there are no connections yet. */
+  /** Talks to the other tabs about successors and forks. Null: there are no connections yet. */
   survivors: Survivors | null = null;
+  /** What this browser knows of the cluster's predecessor, successor and forks. */
   readonly lineage: Lineage;
   readonly lastVoters: LastVoters;
-  /** The key of `tabStorage` with the `shownIndex` for this tab's later runs. */
+  /**
+   * Where the tab stores `shownIndex`, the log index up to which it has shown data. Local reads of a later run wait for
+   * that index. Null: this is an extra run beside the tab's own.
+   */
   readonly #shownIndexKey: string | null;
   readonly #seenWrites: SeenWrites;
   #announcements: Announcements | null = null;
@@ -80,23 +94,27 @@ export class AppHandle extends NodeHandle {
     return this.#announcements?.newestLog ?? null;
   }
 
-  /** Whether a member that this tab hears has a leader. */
+  /** Whether a reachable member has announced that it has a quorum, and so a leader. */
   get hearsOfLeader(): boolean {
     const withQuorum = this.#announcements?.membersWithQuorum ?? [];
     return this.status?.members.some(({ id, reachable }) => reachable && withQuorum.includes(id)) === true;
   }
 
+  /** Whether a connected page has not yet said which member it runs, and in what state. */
   get awaitsAnnouncement(): boolean {
     return this.#announcements?.awaitsAnnouncement === true;
   }
 
-  /** A page in the room has not been heard yet, or has announced a quorum. */
+  /** Whether waiting may still bring a leader: some page has not been heard yet, or has announced a quorum. */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
     return isDialling || this.awaitsAnnouncement || (this.#announcements?.membersWithQuorum.length ?? 0) > 0;
   }
 
-  /** Does everything within the page's last task. A worker that ends frees its member for a stand-in, unlike a frozen one. */
+  /**
+   * Says goodbye and ends the worker synchronously, in the last task before the page is unloaded or frozen. There is no
+   * time for a hand-over. A frozen worker would keep its member's Web Lock, so that no other tab could run the member.
+   */
   depart(): void {
     if (this.hasDeparted || this.messages === null) return;
     this.hasDeparted = true;
@@ -115,7 +133,7 @@ export class AppHandle extends NodeHandle {
     return logEndOf(report?.status ?? this.status);
   }
 
-  /** The node has given its copy up (docs/decisions/0073). */
+  /** Whether the node has abandoned its copy in favour of a conflicting history. It then neither votes nor writes. */
   get isOutdated(): boolean {
     return this.status?.copies?.isOutdated === true;
   }
@@ -135,7 +153,10 @@ export class AppHandle extends NodeHandle {
     return this.survivors?.forks.otherSide?.cluster ?? this.lineage.successor;
   }
 
-  /** A log that is longer than a successor's base may differ from it only in elections, members, locks and ephemeral keys. */
+  /**
+   * Whether `state` has the same keys as a successor's base. If so, the tab loses no write by joining, even with a longer
+   * log: the further entries concern only elections, members, locks and ephemeral keys.
+   */
   async hasKeysOf(base: Base, state: BootstrapState | null): Promise<boolean> {
     return state !== null && (await this.node.checksumOf(state)) === base.checksum;
   }
@@ -160,7 +181,10 @@ export class AppHandle extends NodeHandle {
     return state?.data ?? null;
   }
 
-  /** Stops the node, stores the copy for `newMember`, and deletes this member. */
+  /**
+   * Stops the node, stores the result of `fetchCopy` for `newMember`, and deletes this member. If the cluster needs this
+   * member's vote, it gets the fetched copy instead of being deleted. `newMember` is null for the member of a closed tab.
+   */
   async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
     const { platform, keys } = this.options;
     this.abortLocks();
@@ -188,6 +212,7 @@ export class AppHandle extends NodeHandle {
     return file;
   }
 
+  /** Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. */
   override async end(wipe: boolean): Promise<string | null> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
@@ -195,7 +220,10 @@ export class AppHandle extends NodeHandle {
     return super.end(wipe);
   }
 
-  /** The next node takes over the calls that this one has refused. */
+  /**
+   * Prepares for the deletion of this copy. Drops the browser's notes about it, stops the node, and lets backups finish.
+   * The tab's next node repeats the calls that have certainly had no effect.
+   */
   async #retire(): Promise<void> {
     if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
     this.#seenWrites.close();
@@ -203,7 +231,7 @@ export class AppHandle extends NodeHandle {
     await this.within(STOP_MS, this.#backups);
   }
 
-  /** Ends the run. The copy of a member that the cluster has removed is deleted. */
+  /** Asks the cluster to remove this member, and ends the run. Deletes the copy only if the removal is confirmed. */
   async leave(): Promise<LeaveResult> {
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
@@ -213,7 +241,10 @@ export class AppHandle extends NodeHandle {
     return result;
   }
 
-  /** Resolves with whether the condition holds. It is checked after each change of this run. */
+  /**
+   * Waits until the condition holds or the time is up, and resolves with whether it holds. Each change of the run checks
+   * it.
+   */
   until(holds: () => boolean, timeoutMs: number): Promise<boolean> {
     if (holds()) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -230,6 +261,7 @@ export class AppHandle extends NodeHandle {
     });
   }
 
+  /** Passes each change of the run to its helpers. If the history lacks a write that the member has seen, that is a fork. */
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#rememberProgress(this.status);
@@ -241,7 +273,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Remembers the index that this copy has reached, for the next run of this tab and for the next tab of this browser.
+   * Stores the commit index that this copy has reached, so that the tab's next run shows no older data. Also makes this
+   * member the one that a new tab of this browser prefers (`leaderKey`), if the preferred one is closed or deleted.
    */
   #rememberProgress({ memberId, voting }: NodeStatus): void {
     const { platform, keys } = this.options;
@@ -254,7 +287,10 @@ export class AppHandle extends NodeHandle {
       platform.browserStorage.setItem(leaderKey(keys), memberId);
   }
 
-  /** Null: there is no result, or no node that could hand anything over. */
+  /**
+   * Gives up the tab's locks, and waits for the cluster to move this member's vote (`yield`) or to remove the member
+   * (`leave`). Null: there is no result, or no node that could hand anything over.
+   */
   async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
     if (this.isOutdated) this.abortLocks();
     const { isRunning } = this;
@@ -278,8 +314,10 @@ export class AppHandle extends NodeHandle {
     return result;
   }
 
+  /** The time limit of a hand-over, from the round trips measured so far. */
   #handOverMs(intent: 'yield' | 'leave'): number {
-    // The last voter to leave waits for the learners, which its own writes do not depend on.
+    // The last voter to leave must wait for learners. `roundTripOf` covers only a majority, so each peer link counts
+    // here.
     const links = intent === 'leave' ? (this.status?.links ?? []) : [];
     const roundTripMs = Math.max(roundTripOf(this.status), ...links.map((link) => link.roundTripMs ?? 0));
     return (
@@ -288,6 +326,7 @@ export class AppHandle extends NodeHandle {
     );
   }
 
+  /** Sends the goodbye at once. Closes the connections when its receivers have disconnected, or after a short wait. */
   async #sayGoodbye(): Promise<void> {
     const told = this.mesh === null ? [] : (this.#announcements?.sayGoodbye() ?? []);
     await this.until(
@@ -297,6 +336,7 @@ export class AppHandle extends NodeHandle {
     this.closeMesh();
   }
 
+  /** The handlers through which `NodeHandle` reports connections and the messages of other pages. */
   #createMessages(): PageMessages {
     // The other page's greeting may come before this side of the connection is open. Only the later event can send.
     const greet = (page: string): void => {
@@ -319,6 +359,7 @@ export class AppHandle extends NodeHandle {
     };
   }
 
+  /** Creates the helpers that talk to other pages, once the run has its member and its mesh of connections. */
   #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
     this.#seenWrites.open(member);

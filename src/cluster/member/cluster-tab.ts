@@ -32,7 +32,7 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly bootstrap?: boolean;
   /** The backup with which that cluster starts. */
   readonly from?: Blob | undefined;
-  /** As in `ClusterOptions`. */
+  /** This browser stays open for the room. While a room has such keepers, only they vote. */
   readonly keeper?: boolean;
   /** Validates values by their keys. */
   readonly schemas?: Schemas;
@@ -62,7 +62,11 @@ export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
 
 const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This cluster was closed.' };
 
-/** One opening of a cluster in a page. Apps, the lab and the simulator all open clusters through this class. */
+/**
+ * One opening of a cluster in a page. Apps, the lab and the simulator all open clusters through this class. It connects
+ * three parts: `supervisor` starts and replaces the *runs* of the tab's Raft node, `data` sends reads and writes to the
+ * current run, and `topics` carries messages from page to page.
+ */
 export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
   readonly supervisor: Supervisor<H>;
   readonly data: SharedData<V>;
@@ -77,7 +81,10 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   #owner: TabOwner<H, C> | null = null;
   #stopListening: (() => void) | null = null;
 
-  /** Finds the cluster and calls `start`, which must start the tab. */
+  /**
+   * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the
+   * tab. The secret of a cluster that was started anew leads to its latest successor.
+   */
   static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
     setup: TabSetup<C, V>,
     start: (tab: MemberTab<H, C, V>) => Promise<T>,
@@ -151,7 +158,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     });
   }
 
-  /** `end` replaces the usual end of the run. */
+  /** Ends the run and the tab's use of the data, and frees its memory keys. `end` replaces the usual end of the run. */
   async close(end?: (run: H) => Promise<unknown>): Promise<void> {
     for (const key of this.#memoryKeys.values())
       if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(key);
@@ -163,6 +170,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     await closing.finally(() => this.#stopListening?.());
   }
 
+  /** Reserves and returns the key of `tabStorage` that names this opening's member, so that a reload runs the same member. */
   #memoryKey(): string {
     const { platform, memoryKey } = this.setup;
     const { keys } = this.supervisor;
@@ -172,10 +180,14 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     return key;
   }
 
+  /**
+   * Called after each change of the run. Tells `data` which node serves calls, if any, and then notifies owner and
+   * listeners.
+   */
   #onChange(): void {
     const { run } = this.supervisor;
     const stop = this.#stopFailure();
-    // A node that has given its copy up holds no lock, and serves no call.
+    // A node that has abandoned its data in favour of a conflicting history holds no lock, and serves no call.
     const serves = stop === null && run?.isRunning === true && run.status?.copies?.isOutdated !== true;
     this.data.setNode(serves ? run.operations : null, stop);
     if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
@@ -191,6 +203,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     return reason === null ? null : { outcome: 'failed', code: 'not-running', reason };
   }
 
+  /** Turns a failed call into the error for its caller. A timeout also names the cluster's current problem. */
   #errorOf({ code, outcome, reason }: Failure): ClusterError {
     if (this.supervisor.isClosed && code !== CLOSED.code)
       return new ClusterError('closed', outcome, 'The cluster was closed before it answered.');
@@ -200,8 +213,8 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
 }
 
 /**
- * A tab that opens one cluster several times runs one member for each opening. Each finds its own member again after a
- * reload.
+ * The first numbered key that no other opening in this page uses. A tab that opens one cluster several times runs one
+ * member for each opening, and each must find its own member again after a reload.
  */
 function unusedMemoryKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
   for (let number = 1; ; number += 1) {

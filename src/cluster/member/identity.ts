@@ -7,22 +7,32 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
   readonly supervisor: Pick<MemberTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
 };
 
-/** A tab with a quorum waits this long for the time, or so many election timeouts. Perhaps none of the tabs that it reaches knows it. */
+/**
+ * A tab with a quorum waits at least this long for another tab to tell it the time, and at least `WAIT_TIMEOUTS` election
+ * timeouts.
+ */
 const MIN_WAIT_MS = 10_000;
 const WAIT_TIMEOUTS = 2;
 
-/** A smaller correction of the time is not stored. Each question to the leader brings one, also in a resting room. */
+/** A smaller correction of the time is not stored. Each response of the leader brings one, even in an idle room. */
 const STORED_STEP_MS = 100;
 
-/** Who this browser is in a cluster, and what time it is there. Both outlive the page, and move to a successor. */
+/**
+ * Keeps this browser's id in a cluster (`self.id`) and the cluster's shared time (`now()`), which tabs get from the
+ * leader's page. Both are stored in the browser, so they outlive the page. They follow the tab to a cluster that
+ * `startAnew` founds.
+ */
 export class Identity {
   readonly clock: SharedClock;
   /** Resolves once the clock is set. */
   readonly hasTime: Promise<void>;
+  /** How far the cluster's time is ahead of the device's date, as it is stored. Null: not known yet. */
   #aheadMs: string | null;
+  /** The clock's record that the device's date was set back. Null: there is none. */
   #stepBack: StepBack | null;
+  /** The cluster for which the id was last stored. */
   #clusterId = '';
-  /** The pages for which the clock has last asked. */
+  /** The pages that the clock has last asked for the time, as a string to detect a change. */
   #askedPages = '';
   /** The leader's page, in the term in which this tab has last found one. */
   #followed: { readonly term: number | undefined; readonly page: string } | null = null;
@@ -60,6 +70,10 @@ export class Identity {
     tab.listeners.add(() => this.#onChange());
   }
 
+  /**
+   * Called after each change of the node. Asks for the time whenever the pages to ask have changed. A tab asks the
+   * leader's page. It asks all pages if it has no time, or only a guess and no leader.
+   */
   #onChange(): void {
     const { clock } = this;
     const { supervisor, topics } = this.tab;
@@ -72,7 +86,7 @@ export class Identity {
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
     if (!clock.isSet) this.#fallBackToDeviceDate(run, leaderPage);
-    // A page gets no question before it has greeted. A third page may name its member earlier than that.
+    // A page can be listed before it has said that it `reads` such requests. It must be asked again once it has.
     const asked =
       clock.isSet && (leaderPage !== null || !clock.isGuess)
         ? (leaderPage ?? '')
@@ -81,7 +95,10 @@ export class Identity {
     this.#askedPages = asked;
   }
 
-  /** Nobody can tell the time if this tab leads, or if the leader runs an earlier release. The tab then takes its date. */
+  /**
+   * Called while the clock is not set. A tab with a quorum takes its device's date (an offset of 0) if no tab tells it
+   * the time: at once if it leads or the leader's release has no shared clock, and otherwise after a wait.
+   */
   #fallBackToDeviceDate(run: Tab['supervisor']['run'], leaderPage: string | null): void {
     const { clock } = this.tab.setup.platform;
     const greetedLeader = run?.peers().find(({ page, memberId }) => page === leaderPage && memberId !== null);
@@ -101,9 +118,9 @@ export class Identity {
   }
 
   /**
-   * Null: this tab leads, or knows no leader. A copied profile runs the leader's member in a second page, which does not count.
-   * The node needs a moment to set that page apart. But a leader keeps its page for its whole term, so a tab that has the time
-   * follows no other.
+   * The page from which this tab takes the time. Null: this tab leads, or reaches no leader. A copied browser profile can
+   * run the leader's member in a second page, and the node needs a moment to detect that (`isApart`). A real leader keeps
+   * its page for its whole term, so a tab that has the time stays with the first page that it has found in a term.
    */
   #leaderPage(): string | null {
     const { run } = this.tab.supervisor;
@@ -118,6 +135,7 @@ export class Identity {
     return pages.find(({ page }) => page === this.#followed?.page)?.page ?? null;
   }
 
+  /** Stores the id and the clock's state for the tab's current cluster. It never overwrites an id that is stored there. */
   #store(): void {
     const { platform } = this.tab.setup;
     const { browserStorage } = platform;
@@ -138,7 +156,10 @@ export class Identity {
   }
 }
 
-/** The id that this browser has in the cluster, or else a new one. */
+/**
+ * The id that this browser has in the cluster, or else a new one. `claimSelfId` makes tabs that open together agree on
+ * one. A founding tab claims its id later, because a failed founding must leave nothing behind.
+ */
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;
   const { clusterId } = tab.supervisor.keys;

@@ -4,8 +4,10 @@ import type { HintStorage } from '../supervisor/platform.ts';
 import { compareLogs, logViewOf, type LogView } from '../supervisor/votes.ts';
 
 /**
- * The voters that a member has left behind. `leave` deletes its log, and a tab that was closed meanwhile still asks for that
- * member. So its browser keeps this hint, and tabs without a quorum pass it on. Only the status uses it.
+ * Remembers who the voters were after a member left, so that the status asks the user for the right tabs. A tab that was
+ * closed at that time still counts the member as a voter, and `leave` has deleted the log that says otherwise. So the
+ * leaver's browser stores a hint: the end of that log, and its voters. Tabs without a quorum pass the hint on. Elections
+ * never use it.
  */
 export class LastVoters {
   /** Null: this browser has heard of no member that has left. */
@@ -20,14 +22,17 @@ export class LastVoters {
     this.#log = parseLogView(storage.getItem(this.#key));
   }
 
-  /** The removal of this tab's member is committed, so each electorate with that member is past. */
+  /**
+   * Stores the hint once the removal of this tab's member is committed. `ballot` has two sets of voters during a joint
+   * configuration. A set that still has this member is obsolete.
+   */
   onLeft(status: NodeStatus): void {
     const log = logViewOf(status);
     const ballot = log.ballot.filter((voters) => voters.every(({ id }) => id !== status.memberId));
     if (ballot.length > 0) this.learn({ ...log, ballot });
   }
 
-  /** Returns whether the log is news. */
+  /** Stores `log` as the hint if it is newer than the present one. Returns whether it was. */
   learn(log: LogView): boolean {
     if (this.#log !== null && compareLogs(log, this.#log) <= 0) return false;
     this.#log = log;
@@ -35,7 +40,7 @@ export class LastVoters {
     return true;
   }
 
-  /** The hint, unless `known` outdates it. */
+  /** Returns the hint if its log is newer than `known`. Null: it is not, or either is missing. */
   ifNewerThan(known: LogView | null): LogView | null {
     return known !== null && this.#log !== null && compareLogs(this.#log, known) > 0 ? this.#log : null;
   }

@@ -2,13 +2,17 @@ import type { LinkCommand, NodeStatus, SeenWrite } from '../../node/contract/con
 import type { HintStorage } from '../supervisor/platform.ts';
 
 /**
- * Notes the last write that a member has applied, before its caller learns of it. The disk records that only a moment later, and
- * until then a restored leader could overwrite the write like an uncommitted one (docs/decisions/0073).
+ * Notes the index and term of the last write that a member has applied, in the synchronous `localStorage`. The node
+ * stores its commit index only a moment later. If the tab closes in between, the write looks uncommitted, and a leader in
+ * a copied browser (one with a duplicate or an earlier state of a profile) could overwrite it unnoticed. The note tells
+ * the member's next node that the write was committed (docs/decisions/0073).
  */
 export class SeenWrites {
   /** Null: there is no member yet, or its copy is being deleted. */
   #member: string | null = null;
+  /** The members that this browser stores, as of the last status. */
   #stored: readonly string[] = [];
+  /** The stored members that no tab runs. */
   #closed: readonly string[] = [];
   #hasReportedLoss = false;
 
@@ -18,17 +22,21 @@ export class SeenWrites {
     private readonly tellNode: (command: LinkCommand) => void,
   ) {}
 
-  /** Call it before the node gets a link. */
+  /** Gives a starting node its member's note. Call it before the node has a peer link, over which a leader could reach it. */
   open(member: string): void {
     this.#member = member;
     this.#sendNoteToNode(member);
   }
 
+  /** Called for an applied write, before the app learns of it. */
   note({ index, term }: SeenWrite): void {
     if (this.#member !== null) this.storage.setItem(this.#keyOf(this.#member), `${index} ${term}`);
   }
 
-  /** Returns true once, when the node has found that its history lacks the noted write. */
+  /**
+   * Drops the notes of deleted members. Gives the node the notes of newly closed ones, whose logs it compares with its
+   * own. Returns true only once: when the node first reports that its history lacks the noted write.
+   */
   onStatus({ memberId, voting, hasLostWrite }: NodeStatus): boolean {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
     for (const member of this.#stored) if (!stored.includes(member)) this.#forget(member);
@@ -41,11 +49,12 @@ export class SeenWrites {
     return true;
   }
 
+  /** Drops the notes of the closed members, when the tab joins the other side of a fork. Their data may be replaced too. */
   forgetClosed(): void {
     for (const member of this.#closed) this.#forget(member);
   }
 
-  /** The member's copy is deleted or replaced. */
+  /** Drops this member's note and takes no more, because its data is being deleted or replaced. */
   close(): void {
     if (this.#member !== null) this.#forget(this.#member);
     this.#member = null;

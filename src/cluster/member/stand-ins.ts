@@ -14,7 +14,7 @@ import {
 
 /** Each stand-in holds the whole state in memory. So only this many run besides the voters of the newest log. */
 const MAX_OTHERS = 4;
-/** Further copies take turns. A turn lasts this many election timeouts. */
+/** If more than `MAX_OTHERS` members wait, they take turns. A turn lasts this many election timeouts. */
 const TURN_TIMEOUTS = 3;
 /** A stand-in whose vote does not move ends after this time, if the others do not need it. */
 const LINGER_MS = 10_000;
@@ -48,8 +48,11 @@ interface Failures {
 }
 
 /**
- * Runs the members of this browser's closed tabs while the cluster needs their votes (docs/decisions/0049). To Raft, a
- * stand-in is a restart of that member. The member's Web Lock keeps it from running twice.
+ * Runs the members of this browser's closed tabs while the cluster needs their votes. Otherwise a user who had three tabs
+ * yesterday and has one today could not write (docs/decisions/0049).
+ *
+ * A *stand-in* is an extra worker that runs such a member from its stored data, its *copy*. To Raft, that is a restart of
+ * the member. The member's Web Lock keeps it from running twice. `siblings.closed` in a status lists the candidates.
  */
 export class StandIns {
   readonly #running = new Map<string, StandIn>();
@@ -68,7 +71,10 @@ export class StandIns {
     return [...this.#running.keys()];
   }
 
-  /** The closed members whose stand-ins keep failing. */
+  /**
+   * The closed members whose stand-ins keep failing, for the status. `reload`: the failure is transient. `corrupt`: it is
+   * not.
+   */
   get broken(): Map<string, 'reload' | 'corrupt'> {
     const failing = [...this.#failures].filter(
       ([member, { count }]) => count >= BROKEN_FAILURES && this.#running.get(member)?.run.isRunning !== true,
@@ -91,14 +97,17 @@ export class StandIns {
     );
   }
 
-  /** `status` is the status of this tab's own node. Null: it does not run now. */
+  /**
+   * Called after each change of this tab's own node. `status` is null while that node does not run. `newestLog` is the
+   * newest log among this tab and the connected ones during an outage.
+   */
   setOwnStatus(status: NodeStatus | null, newestLog: LogView | null): void {
     this.#ownStatus = status;
     this.#newestLog = newestLog;
     this.#scheduleReview(0);
   }
 
-  /** The page is unloaded or frozen. */
+  /** Ends all stand-ins at once, without moving their votes, because the page is being unloaded or frozen. */
   depart(): void {
     this.#ownStatus = null;
     for (const { run } of this.#running.values()) run.depart();
@@ -111,7 +120,7 @@ export class StandIns {
     await Promise.all(this.members.map((member) => this.#end(member)));
   }
 
-  /** A review starts and ends runs, which report changes. So it never runs within such a report. */
+  /** A review starts and ends runs, which report changes. So even without a delay, it never runs within such a report. */
   #scheduleReview(delayMs: number): void {
     const { clock } = this.deps;
     this.#cancelReview?.();
@@ -121,6 +130,7 @@ export class StandIns {
     else this.#cancelReview = clock.after(delayMs, () => this.#review());
   }
 
+  /** Starts stand-ins during an outage, and ends them once the cluster works. It repeats while any runs or may be needed. */
   #review(): void {
     for (const [member, standIn] of this.#running)
       if (standIn.run.isOutdated) void this.#replaceCopy(member, standIn);
@@ -138,8 +148,9 @@ export class StandIns {
   }
 
   /**
-   * Any closed copy may have the newest log, or a vote that no open tab knows about. So all of them run once a leader
-   * has been missing for an election timeout. Voters start at once if the majority needs them.
+   * Starts stand-ins during an outage. If no majority is reachable, the member with the newest log and that log's voters
+   * start at once. After an election timeout without a leader, all other closed members run too, in turns: any of them
+   * may have a newer log, or a vote that no open tab knows about.
    */
   #runClosedMembers(status: NodeStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
@@ -150,7 +161,7 @@ export class StandIns {
     const { member: newest, ballot } = this.#newestLog ?? logViewOf(status);
     const needed = [newest, ...ballot.flat().map(({ id }) => id)];
     const others = [...this.#running].filter(([member]) => !needed.includes(member));
-    // A newer log has other voters. They start once the surplus has freed its memory.
+    // A newer log can turn needed stand-ins into surplus ones. They must free their memory before any further one starts.
     for (const [member] of others.slice(0, -MAX_OTHERS)) void this.#end(member);
     if (others.length > MAX_OTHERS) return;
     const closed = (status.voting?.siblings?.closed ?? []).filter(
@@ -168,6 +179,10 @@ export class StandIns {
     }
   }
 
+  /**
+   * Called while the cluster works. Once the configuration is committed and not joint, it ends each stand-in that has no
+   * vote, or that has run for `LINGER_MS` and is not needed for a majority.
+   */
   #endUnneeded(status: NodeStatus): void {
     this.#leaderlessSince = null;
     this.#turns.clear();
@@ -178,12 +193,16 @@ export class StandIns {
     for (const [member, { runsSince }] of this.#running) {
       const hasLingered =
         this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(status, others) === 0;
-      // A status that is behind does not know yet that the stand-in votes.
+      // All nodes of this page must agree, because one that is behind may not know yet that the stand-in votes.
       const hasNoVote = (each: NodeStatus): boolean => !votersOf(each).includes(member);
       if (hasLingered || statuses.every(hasNoVote)) void this.#end(member);
     }
   }
 
+  /**
+   * Starts a stand-in. It ends early if it fails, if the cluster has removed its member, or if a tab asks for the
+   * member's lock.
+   */
   #start(member: string): void {
     const { clock } = this.deps;
     const options: Omit<RunOptions, 'keys'> = {
@@ -213,7 +232,10 @@ export class StandIns {
     void run.node.untilWanted().then(() => this.#giveBack(member, run), nullIfGone);
   }
 
-  /** The stand-in has given its copy up. Its member is deleted, or gets another copy if the cluster needs its vote. */
+  /**
+   * Ends a stand-in that has abandoned its copy in favour of a conflicting history. If that history can be fetched, the
+   * member is deleted, or gets the fetched copy if the cluster needs its vote.
+   */
   async #replaceCopy(member: string, standIn: StandIn): Promise<void> {
     const { run, isReplacingCopy } = standIn;
     if (isReplacingCopy) return;
@@ -224,7 +246,7 @@ export class StandIns {
     await this.#end(member, run);
   }
 
-  /** The member's own tab has come back, and waits for the lock. */
+  /** Frees the member at once for a tab that waits for its lock. The entry in `#failures` only delays the next stand-in. */
   #giveBack(member: string, run: AppHandle): void {
     run.depart();
     this.#failures.set(member, {
@@ -235,6 +257,7 @@ export class StandIns {
     if (this.#running.get(member)?.run === run) this.#running.delete(member);
   }
 
+  /** Counts a failure, and delays the member's next stand-in with exponential backoff. */
   #noteFailure(member: string, canRestart: boolean): void {
     const { clock } = this.deps;
     const count = (this.#failures.get(member)?.count ?? 0) + 1;
@@ -243,6 +266,7 @@ export class StandIns {
     clock.soon(() => this.deps.onFailure());
   }
 
+  /** Ends the member's stand-in, unless another run has replaced `run` meanwhile. `wipe` also deletes its copy. */
   async #end(member: string, run = this.#running.get(member)?.run, wipe = false): Promise<void> {
     const standIn = this.#running.get(member);
     if (standIn === undefined || standIn.run !== run || standIn.isEnding) return;
