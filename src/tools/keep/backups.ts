@@ -18,11 +18,15 @@ export function roomOfBackup(file: string): string | undefined {
   return NAME.exec(basename(file))?.[1];
 }
 
-/** The backups of one room. Other files in the folder are left alone. */
+/**
+ * The backup files that `tabraft keep` writes for one room, named by the room's id and the time. There are three kinds:
+ * regular ones, `-last` from a stop of the keeper, and `-empty` without any key of the app. A new file pushes out only
+ * older ones of its kind, so neither restarts nor an emptied room can displace good backups. Other files are left alone.
+ */
 export class RoomBackups {
-  /** The keeper is stopping. Its last backup replaces only that of its previous stop, so restarts push no others out. */
+  /** The keeper is stopping, so a backup with data is of the kind `-last`. Only one of those is kept. */
   isStopping = false;
-  /** A restore replaces the room. Its last backup pushes no other one out, because the owner may try an older one next. */
+  /** A restore is replacing the room. No backup is deleted then, because the owner may try an older one next. */
   isRoomReplaced = false;
 
   constructor(
@@ -31,7 +35,7 @@ export class RoomBackups {
     private readonly now: () => number = Date.now,
   ) {}
 
-  /** A backup is due if no file is newer than the interval. That of a stop does not count. */
+  /** A backup is due if no file is newer than the interval. A `-last` file does not count, nor one dated in the future. */
   async isDue(): Promise<boolean> {
     const from = this.#stemAt(this.now() - this.policy.everyMs + 1);
     const to = this.#stemAt(this.now() + 1);
@@ -45,7 +49,7 @@ export class RoomBackups {
     return name === undefined ? null : join(this.policy.folder, name);
   }
 
-  /** Returns the file's path. Deletes older backups only once this one is durable. An empty one replaces only empty ones. */
+  /** Writes a backup, and returns its path. Deletes the surplus of its kind only once the new file is durable. */
   async add(text: string): Promise<string> {
     const { folder, count } = this.policy;
     const ending = hasAppKeys(text) ? (this.isStopping ? LAST : '.jsonl') : EMPTY;
@@ -63,15 +67,17 @@ export class RoomBackups {
     await rm(this.#partFile, { force: true });
   }
 
+  /** The temporary file that a backup is written to before it gets its name. */
   get #partFile(): string {
     return join(this.policy.folder, `${this.room}.part`);
   }
 
+  /** A file's name without its ending. These names sort by time. */
   #stemAt(time: number): string {
     return `${this.room}-${new Date(time).toISOString().replaceAll(/[-:.]/g, '')}`;
   }
 
-  /** The newest comes first. */
+  /** The names of this room's backups, newest first. Creates the folder if it is missing. */
   async #names(): Promise<string[]> {
     await mkdir(this.policy.folder, { recursive: true, mode: 0o700 });
     const names = await readdir(this.policy.folder);
@@ -82,7 +88,7 @@ export class RoomBackups {
   }
 }
 
-/** Throws if the backup is not whole. */
+/** Whether a backup has any key besides the library's reserved ones. Throws if it is truncated. */
 function hasAppKeys(text: string): boolean {
   const lines = text.trimEnd().split('\n');
   if (!/^\{"end":true.*\}$/.test(lines.at(-1) ?? '')) throw new Error('The export is truncated.');

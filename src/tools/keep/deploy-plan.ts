@@ -6,18 +6,23 @@ export interface DeployPlanDeps extends PageTiming {
   readonly deploys: Pick<DeployWatch, 'findNewCode'>;
 }
 
-/** A failure may be transient, as when a deploy was only half uploaded. */
+/** A failed trial is repeated with a backoff, because the deploy may have been only half uploaded. */
 const FIRST_RETRY_MS = 60_000;
 const MAX_RETRY_MS = 900_000;
-/** A new page may not cure missing or outdated actions. */
+/** The pause between trials for missing or outdated actions, which a new page may not cure. */
 const RELOAD_MS = 300_000;
+/** The state mentions failed checks once this many have failed in a row. */
 const REPORTED_FAILURES = 3;
 
-/** Decides when a room tries a new page beside the one that serves it, and remembers how that has ended. */
+/**
+ * Decides when `tabraft keep` starts a *trial*: it opens a second page of the app, which replaces the page that serves
+ * the room if it works. The usual reason is a *deploy*, which shows as code that the app's server has and the serving
+ * page lacks.
+ */
 export class DeployPlan {
-  /** The code that the server has, and the serving page lacks. */
+  /** The digests of the code that the server has, and the serving page lacks. */
   #newCode: readonly string[] = [];
-  /** The new code at the last trial. After a success, another page would lack it too. */
+  /** `#newCode` at the end of the last trial. If a fresh page still lacks this code, a further trial would not help. */
   #triedCode: readonly string[] = [];
   #failure: { readonly cause: string; readonly retryMs: number; readonly retryAt: number } | null = null;
   #failedChecks = { count: 0, cause: '' };
@@ -28,7 +33,7 @@ export class DeployPlan {
     this.#checkedAt = deps.clock.now();
   }
 
-  /** Asks the server, if that is due. It never rejects. */
+  /** Asks the app's server for new code, at most once in `deployEveryMs`. It never rejects. */
   async check(page: LoadedPage): Promise<void> {
     const { clock, deploys, deployEveryMs } = this.deps;
     if (clock.now() - this.#checkedAt < deployEveryMs) return;
@@ -42,14 +47,18 @@ export class DeployPlan {
     this.#checkedAt = clock.now();
   }
 
+  /** Takes the result of a check. Without new code, a failed deploy has been rolled back, and is no longer reported. */
   #setNewCode(found: readonly string[]): void {
     if (found.length === 0) this.#failure = null;
-    // What is left after a rollback is another deploy, and the whole one may come again.
+    // Less new code than was tried means a rollback. The rest deserves a new trial, and so does the deploy if it returns.
     if (found.length < this.#triedCode.length) this.#triedCode = [];
     this.#newCode = found;
   }
 
-  /** `state` is that of the serving page. */
+  /**
+   * A trial is due for untried code, for the retry of a failed deploy, or if the serving page's actions are missing or
+   * outdated.
+   */
   isTrialDue({ state }: KeptState): boolean {
     const now = this.deps.clock.now();
     if (this.#hasUntriedCode || now >= (this.#failure?.retryAt ?? Infinity)) return true;
@@ -60,7 +69,10 @@ export class DeployPlan {
     return this.#newCode.some((digest) => !this.#triedCode.includes(digest));
   }
 
-  /** `cause`: why the new page has not replaced the old one. Null: it has. */
+  /**
+   * Records a trial's result. `cause` is why it has failed, or null. The backoff doubles while the same code keeps
+   * failing.
+   */
   onTrialEnd(cause: string | null): void {
     const now = this.deps.clock.now();
     const lastMs = this.#hasUntriedCode ? undefined : this.#failure?.retryMs;
@@ -80,7 +92,7 @@ export class DeployPlan {
     }
     if (own.state !== 'ready') return own;
     if (this.#hasUntriedCode) return { state: 'ready', message: 'The app has a new version.' };
-    // The room works. A restart would not, so the health check must not ask for one.
+    // The state stays `ready`. Otherwise a health check might restart the keeper, which then could not load the app.
     const { count, cause } = this.#failedChecks;
     if (count < REPORTED_FAILURES) return own;
     return { state: 'ready', message: `The check for deploys keeps failing: ${cause}` };

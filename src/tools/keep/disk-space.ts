@@ -1,10 +1,12 @@
 import { statfsSync } from 'node:fs';
 import type { KeptState } from './room-state.ts';
 
+// `tabraft keep` watches the free space on the disk of its browser profile, and reports a lack in the state of each room.
+
 export type DiskSpace = 'enough' | 'low' | 'full';
 
 const FULL_BYTES = 64e6;
-/** The warning comes this much earlier: a share of a small disk, or a fixed amount of a large one. */
+/** Space is `low` within this share of the disk above `FULL_BYTES`, but at most within `WARNING_BYTES`. */
 const WARNING_SHARE = 0.1;
 const WARNING_BYTES = 2e9;
 
@@ -24,7 +26,10 @@ export function diskSpaceAt(folder: string): DiskSpace {
   return diskSpaceOf(bavail * bsize, blocks * bsize);
 }
 
-/** A browser on a full disk fails in many ways, and few of them name the cause. A mere warning hides no other problem. */
+/**
+ * A full disk replaces any state, because a browser then fails in many ways that do not name the cause. Low space
+ * replaces only `ready`, so that the warning hides no other problem.
+ */
 export function withDiskSpace(seen: KeptState, space: DiskSpace): KeptState {
   if (space === 'full') return DISK_FULL;
   return space === 'low' && seen.state === 'ready' ? DISK_LOW : seen;

@@ -19,7 +19,7 @@ export class ErrorLog {
     if (this.#count <= LINES_PER_MINUTE) this.print(message);
   }
 
-  /** Says how many errors were left out. */
+  /** Prints how many errors were left out, and resets the count. Called when the minute ends, and when the room stops. */
   flush(): void {
     const omitted = this.#count - LINES_PER_MINUTE;
     this.#count = 0;

@@ -31,8 +31,9 @@ const START_TIMEOUT_MS = 60_000;
 const CLOSE_TIMEOUT_MS = 10_000;
 
 /**
- * The one Chromium of all rooms. It starts when a page is needed, and again after it has ended. Playwright talks to it
- * through a pipe, so it has no debugging port, and it ends by itself when this process is killed.
+ * The one Chromium in which `tabraft keep` holds all its rooms open. It starts when a page is needed, and again after it
+ * has ended. Playwright talks to it through a pipe, so it has no debugging port, and it ends by itself when this process
+ * is killed.
  */
 export class KeptBrowser {
   #running: Promise<Running> | null = null;
@@ -41,7 +42,10 @@ export class KeptBrowser {
 
   constructor(private readonly setup: KeptBrowserSetup) {}
 
-  /** `origin`: the site whose data the browser must keep. */
+  /**
+   * Opens an empty page, and grants `origin` durable storage. A browser that fails at this is killed, so the next call
+   * gets a new one.
+   */
   async newPage(origin: string): Promise<RoomPage> {
     if (this.#isClosed) throw new Error('The keeper is stopping.');
     this.#running ??= this.#launch().catch((error: unknown) => {
@@ -62,6 +66,7 @@ export class KeptBrowser {
     }
   }
 
+  /** Closes the browser for good, or kills it if it hangs. Deletes its history, whose addresses contain the rooms' secrets. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const running = await this.#running?.catch(() => null);
@@ -74,6 +79,10 @@ export class KeptBrowser {
     return join(this.setup.profile, 'browser');
   }
 
+  /**
+   * Starts Chromium once no earlier one uses the profile. Stores its process id, so that the next start can end it if it
+   * hangs.
+   */
   async #launch(): Promise<Running> {
     const folder = this.#folder;
     const pidFile = join(this.setup.profile, 'browser.pid');
@@ -127,6 +136,7 @@ export class KeptBrowser {
   }
 }
 
+/** Opens a DevTools session with a new browser, and closes its initial tab. */
 async function prepare(context: BrowserContext): Promise<CDPSession> {
   const session = await context.browser()?.newBrowserCDPSession();
   if (session === undefined) throw new Error('Playwright gives no access to it.');
@@ -142,7 +152,7 @@ async function pidOf(session: CDPSession): Promise<number> {
   return main.id;
 }
 
-/** Playwright's error has the browser's output, whose last line says more than the error's first. */
+/** Why the browser did not start. Playwright's error quotes the browser's stderr, whose last line says the most. */
 function launchFailureOf(error: unknown): string {
   return [...String(error).matchAll(/\[err\] (?:\[.*?\] )?(\P{Cc}+)/gu)].at(-1)?.[1] ?? causeOf(error);
 }

@@ -28,26 +28,28 @@ const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 30_000;
 const BACKUP_RETRY_MS = 60_000;
 const STARTING: KeptState = { state: 'starting', message: null };
-/** All rooms of the process share one browser. */
+/** The limit on simultaneous trials holds for all rooms of the process, because they share one browser. */
 const SHARED_SLOTS = new TrialSlots();
 
 /**
- * Keeps one room's page open. Each failure of that page has the same cure: it closes, and a new one opens. A deploy opens
- * beside it, as a trial (docs/decisions/0080).
+ * Keeps one room open for `tabraft keep`: it loads the app's page, reports the room's state, and writes backups. Whenever
+ * that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app, a second page
+ * opens as a *trial*, and replaces the serving page only if it works (docs/decisions/0080).
  */
 export class KeptRoom {
-  /** The last one of the page that serves the room. Null: no page has the room. */
+  /** The serving page's last diagnosis. Null: no page has the room open. */
   diagnosis: Diagnosis | null = null;
   #state: KeptState | null = null;
   /** The page that serves the room. */
   #page: RoomPage | null = null;
   /** Each page that is open or closing. */
   readonly #pages = new Set<RoomPage>();
-  /** Resolves once the last new page is among them. */
+  /** Resolves once the page that was last requested is in `#pages`, or has failed to open. */
   #opening: Promise<unknown> = Promise.resolve();
   /** The running trial. It never rejects. */
   #trial: Promise<void> | null = null;
   #lastBackup: Promise<unknown> = Promise.resolve();
+  /** A page has failed, and no later one has opened the room yet. */
   #hasFailed = false;
   #isStopped = false;
   #retryMs = FIRST_RETRY_MS;
@@ -96,6 +98,10 @@ export class KeptRoom {
     return backup;
   }
 
+  /**
+   * Returns the text of a backup: a linearizable one if possible, and otherwise this browser's own data, which may be
+   * stale.
+   */
   async #export(): Promise<string> {
     const page = this.#page;
     if (page === null || this.diagnosis === null) throw new Error('No page has the room open.');
@@ -104,6 +110,7 @@ export class KeptRoom {
     return page.export('local');
   }
 
+  /** Opens an empty page, and registers it so that `#closePages` closes it even if it is still opening. */
   async #newPage(): Promise<RoomPage> {
     const opening = this.deps.newPage().then((page) => {
       this.#pages.add(page);
@@ -141,7 +148,10 @@ export class KeptRoom {
     }
   }
 
-  /** Returns when the page no longer serves the room. */
+  /**
+   * Polls the serving page. After each poll, it reports the state, and starts any backup, trial or check for a deploy
+   * that is due. Returns when the page no longer serves the room. Throws if the page fails.
+   */
   async #watch(page: RoomPage, plan: DeployPlan): Promise<void> {
     const { clock } = this.deps;
     const since = clock.now();
@@ -167,6 +177,7 @@ export class KeptRoom {
     }
   }
 
+  /** The state of an open room. Missing actions count as `starting` until the page has an error or the timeout has passed. */
   #stateOf(page: RoomPage, { diagnosis, roomActions }: OpenRoom, servedMs: number): KeptState {
     const state = stateOf(diagnosis, roomActions);
     if (state.state !== 'no-actions') return state;
@@ -175,6 +186,7 @@ export class KeptRoom {
     return { ...state, message: `${state.message}${lastErrorOf(page)}` };
   }
 
+  /** Loads a second page, which replaces `old` if it works, and closes otherwise. Frees the slot that the caller has taken. */
   async #runTrial(old: RoomPage, plan: DeployPlan): Promise<void> {
     let page: RoomPage | null = null;
     try {
@@ -197,6 +209,7 @@ export class KeptRoom {
     this.#trial = null;
   }
 
+  /** A failed backup is noted for the room's state, and retried after `BACKUP_RETRY_MS`. */
   async #backUpIfDue(page: RoomPage): Promise<void> {
     const { clock, backups } = this.deps;
     if (this.#failedBackup && clock.now() - this.#failedBackup.at < BACKUP_RETRY_MS) return;
@@ -210,6 +223,7 @@ export class KeptRoom {
     }
   }
 
+  /** Passes a state to `onChange` if it is new. It first adds any lack of disk space, and removes secrets. */
   #report(seen: KeptState): void {
     const { state, message: text } = withDiskSpace(seen, this.deps.diskSpace());
     const message = text && withoutSecrets(text, this.deps.link.secret);

@@ -2,6 +2,9 @@ import { createHash } from 'node:crypto';
 import { DAMAGED_LINK, isGuestLink, parseFragment } from '../../cluster/keep.ts';
 import { parseUrl } from '../../config/parse-url.ts';
 
+// Parses the file that lists the rooms of `tabraft keep`. Each line has one member's link: the address of the app's page,
+// with the room's secret after `#c=`. Any other `#` at the start of a word begins a comment, except a guest's `#g=`.
+
 export interface RoomLink {
   /** Counts from 1. */
   readonly line: number;
@@ -13,7 +16,7 @@ export interface RoomLink {
 
 export interface BadLink {
   readonly line: number;
-  /** It never quotes the line. */
+  /** What is wrong. It never quotes the line, which may contain a secret. */
   readonly problem: string;
   /** The rooms that the line seems to name. One that is kept already stays open. */
   readonly ids: readonly string[];
@@ -38,16 +41,17 @@ const NO_ROOM = 'The address names no room. Append the room’s `invitation`, wh
 const NO_ADDRESS = 'The line is no whole link. It has to start with the address of the app’s page: https://…';
 const TWO_LINKS = 'The line has a further link. Put each link on a line of its own.';
 
-/** The room's `roomId`. The library computes it with WebCrypto, which only answers later. */
+/** Computes the same `roomId` as the library, but synchronously. The library uses WebCrypto, which is asynchronous. */
 export function roomIdOf(secret: string): string {
   return createHash('sha256').update(`tabraft keep ${secret}`).digest('hex').slice(0, 8);
 }
 
-/** The rooms whose secrets stand anywhere in the text. */
+/** The ids of the rooms whose secrets appear anywhere in the text. */
 export function roomsIn(text: string): string[] {
   return [...new Set(Array.from(text.matchAll(SECRETS), ([, secret = '']) => roomIdOf(secret)))];
 }
 
+/** Parses the whole file, and skips comments and empty lines. A second line for the same room is a `BadLink`. */
 export function parseLinks(text: string): (RoomLink | BadLink)[] {
   const links: (RoomLink | BadLink)[] = [];
   for (const [at, content] of text.split(LINE_END).entries()) {
@@ -106,7 +110,7 @@ export function applyLimits(
   });
 }
 
-/** The link of another room on the same page. */
+/** Returns the link with another room's secret in place of its own. */
 export function withSecret(link: RoomLink, secret: string): string {
   // A mail program may have escaped characters of the secret.
   return link.url.includes(link.secret)

@@ -9,8 +9,10 @@ const FETCHED = 'The browser had lost its copy of the room, and has got it again
 const PERHAPS_LOST = 'If this profile was that keeper, it has lost its copy.';
 
 /**
- * Adds to a room's state what is known of a lost copy. The library notices lost databases. If the browser's whole folder is
- * gone, or the app has release 0.5.0, only the backups show that the room was here. It may also have been released.
+ * Adds to the state that `tabraft keep` reports for a room whether the browser has lost the room's data, and names the
+ * newest backup. The library detects lost databases (`wasLost`). It cannot if the browser's whole folder is gone, or in
+ * release 0.5.0. An empty log beside existing backups then only suggests a loss, because the keeper may have left the
+ * room on purpose.
  */
 export async function withLostCopy(
   seen: KeptState,

@@ -4,19 +4,22 @@ import { sleep, type Clock } from '../../base/clock.ts';
 import type { OpenRoom, PageState } from './page/page-agent.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 
+// `tabraft keep` holds an app's page open in a browser. It learns the state of the page's room by long polling.
+
 export interface PageTiming {
   readonly clock: Pick<Clock, 'now' | 'after'>;
   readonly timeoutMs: number;
   readonly deployEveryMs: number;
 }
 
-/** A look at an idle page takes at most this long. These looks are much of what a resting room costs its keeper. */
+/** A poll of an idle page returns after this time. These polls are much of the CPU time that an idle room costs. */
 const IDLE_POLL_MS = 10_000;
-/** No event tells that a page has got its actions. */
+/** The shorter wait while a page loads its actions, because no event tells that it has got them. */
 const ACTIONS_POLL_MS = 500;
-/** A busy room changes all the time, and each look costs CPU time. */
+/** The pause between two polls. A busy room changes all the time, and each poll costs CPU time. */
 const PAUSE_MS = 250;
 
+/** The error for a page that is stuck, by its state. */
 const OVERDUE = {
   'no-room':
     'The page opens no room. It must call openCluster of tabraft 0.5.0 or newer by itself, without a click or a login, and not in a frame.',
@@ -26,7 +29,10 @@ const OVERDUE = {
   open: 'The room’s worker does not answer.',
 };
 
-/** Yields what a loaded page shows, after each change and every few seconds. Throws when the page is of no more use. */
+/**
+ * Yields the state of a loaded page after each change, or after `idleMs` without one. Throws if the page has failed, or
+ * has had no open room with a responding worker for too long.
+ */
 export async function* pollPage(
   page: RoomPage,
   { clock, timeoutMs, deployEveryMs }: PageTiming,
@@ -55,11 +61,15 @@ export function lastErrorOf({ lastError }: RoomPage): string {
   return lastError === null ? '' : ` The page’s last error: ${lastError}`;
 }
 
+/** Whether the room has actions (functions of the app that tabs call), and this page has not learnt their version yet. */
 function isAwaitingActions({ diagnosis, roomActions }: OpenRoom): boolean {
   return roomActions === 'some' && (diagnosis.actions?.highestVersion ?? null) === null;
 }
 
-/** The library itself restarts a node in the phase `starting`. */
+/**
+ * Whether the room's worker has responded to the diagnosis. A starting one counts too, because the library itself
+ * restarts it.
+ */
 function isAlive({ phase, gaps }: Diagnosis): boolean {
   return phase === 'starting' || !gaps.includes(SILENT_NODE);
 }

@@ -12,19 +12,24 @@ import { fakeServiceWorker, muteConsole } from './page/page-shims.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './page/stored-rooms.ts';
 
-/** The app's page with one room. Each call has a deadline. */
+/** A browser page in which `tabraft keep` runs an app with one room. Each call has a deadline. */
 export interface RoomPage extends LoadedPage {
   /** The last uncaught error of the app, or the last script that its server has refused. */
   readonly lastError: string | null;
-  /** Gets each such error, each one in the page's console, and the library's warnings. */
+  /** Gets each new `lastError`, each error in the page's console, and the library's warnings. */
   onError: (message: string) => void;
+  /**
+   * Navigates to the link. `keep`: the page serves the room. `trial`: it tries a new deploy, and its actions commit
+   * nothing yet. `restore`: it does not open the room, and only restores, lists or deletes rooms.
+   */
   load(link: RoomLink, purpose: AgentOptions['purpose']): Promise<void>;
   /** The actions of a page with the purpose `trial` may execute from now on. */
   endTrial(): Promise<void>;
+  /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
-  /** `local` needs no quorum. */
+  /** Returns the text of a backup. `local` needs no quorum. */
   export(consistency?: Consistency): Promise<string>;
-  /** Returns the new room's invitation. */
+  /** Founds a new room from a backup, and returns its invitation. It needs the purpose `restore`. */
   restore(backup: Buffer): Promise<string>;
   /** Deletes this browser's copies of a room of the app, and asks no member. It needs the purpose `restore`. */
   erase(secret: string): Promise<void>;
@@ -44,6 +49,10 @@ const FREE_EVERY_MS = 2000;
 const NETWORK_NOISE = /^(?:Failed to load resource|WebSocket connection to)/;
 const STACK_FRAME = /\n {4}at .*/g;
 
+/**
+ * A `RoomPage` on Playwright. It injects scripts into the app's page, and calls them as `tabraftKeeper` and
+ * `tabraftActions`.
+ */
 export class ChromiumPage implements RoomPage {
   lastError: string | null = null;
   onError: (message: string) => void = () => undefined;
@@ -52,7 +61,7 @@ export class ChromiumPage implements RoomPage {
   #freedAt = -Infinity;
   #closing: Promise<void> | null = null;
 
-  /** `onStuck`: the browser has not closed the page. */
+  /** `onStuck` is called if the browser fails to close the page. */
   constructor(
     private readonly page: Page,
     private readonly timeoutMs: number,
@@ -71,6 +80,7 @@ export class ChromiumPage implements RoomPage {
     this.onError(message);
   }
 
+  /** Passes the console's errors and the library's warnings to `onError`, without stack traces. */
   #onConsole(message: ConsoleMessage): void {
     // Each handle keeps its object alive, in the page or in a worker.
     for (const handle of message.args()) handle.dispose().catch(() => undefined);
@@ -93,6 +103,7 @@ export class ChromiumPage implements RoomPage {
       throw new Error(`The app’s server answers with status ${response.status()}.`);
   }
 
+  /** Before the navigation: injects the scripts, and begins to record the page's code, by which deploys are detected. */
   async #prepare(options: AgentOptions): Promise<void> {
     const { page } = this;
     await page.addInitScript(installAgent, options);
@@ -105,6 +116,7 @@ export class ChromiumPage implements RoomPage {
     await code.start();
   }
 
+  /** Polls come regularly, so they also free the memory that a long-lived page piles up. */
   async poll(waitMs: number): Promise<PageState> {
     if (this.#loaded !== null && performance.now() - this.#freedAt >= FREE_EVERY_MS) {
       this.#freedAt = performance.now();
@@ -113,7 +125,8 @@ export class ChromiumPage implements RoomPage {
     }
     const polling = this.page.evaluate(
       ({ ms, isOnTrial }) => {
-        // A page that reloads itself after its trial holds its actions again.
+        // Each poll releases the actions, because the injected script holds them again if the page reloads after its
+        // trial.
         if (!isOnTrial) tabraftActions.release();
         return tabraftKeeper.poll(ms);
       },
@@ -165,6 +178,7 @@ export class ChromiumPage implements RoomPage {
     return this.#withDeadline(this.#restore(backup), BULK_FACTOR * this.timeoutMs);
   }
 
+  /** Sends the backup to the page in chunks, founds the room there, and closes it once it is ready. */
   async #restore(backup: Buffer): Promise<string> {
     const chunks = await this.page.evaluateHandle((): BlobPart[] => []);
     for (let at = 0; at < backup.length; at += CHUNK_BYTES)
@@ -208,6 +222,7 @@ export class ChromiumPage implements RoomPage {
     await this.#withDeadline(this.page.close()).catch(this.onStuck);
   }
 
+  /** Awaits a call to the page with a timeout. Rewords Playwright's errors about a crashed page or browser for the log. */
   async #withDeadline<T>(work: Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
     try {
       return await withTimeout('page', timeoutMs, work);

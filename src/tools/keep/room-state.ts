@@ -3,6 +3,10 @@ import { redact } from '../../cluster/keep.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { RoomActions } from './page/page-actions.ts';
 
+// The states and messages that `tabraft keep` prints for its rooms. The command runs a *keeper*: a browser that stays
+// open, and that should have all votes of its rooms. *Actions* are versioned functions of the app, which the keeper's
+// page must run.
+
 /** docs/keepers.md explains each state. Only `ready` is healthy. */
 export interface KeptState {
   readonly state:
@@ -25,13 +29,14 @@ export interface KeptState {
 
 /** One line of the output. */
 export interface KeptReport {
-  /** `error` is no state. It marks an error of the app, which the health check ignores. */
+  /** `error` is no state. Such a line reports an error of the app, which the health check ignores. */
   readonly state: KeptState['state'] | 'error';
   readonly message: string | null;
   /** When the state began. */
   readonly time: string;
   /** Null: the line has no usable link. */
   readonly room: string | null;
+  /** The room's line in the file of links. */
   readonly line: number;
 }
 
@@ -56,6 +61,10 @@ const FORK_STEPS: Partial<Record<Advice, string>> = {
 export const NO_ACTIONS = 'The room has actions, but the page has not called withActions.';
 const MAX_MESSAGE_LENGTH = 500;
 
+/**
+ * Turns a page's diagnosis into the room's state. The first problem wins. `roomActions`: whether the room has ever had
+ * actions.
+ */
 export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none'): KeptState {
   const { phase, message, signaling, members, name, actions } = diagnosis;
   if (phase === 'stopped' || phase === 'closed') return { state: 'failed', message };
@@ -79,7 +88,7 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   return outdated === null ? { state: 'ready', message } : { state: 'outdated', message: outdated };
 }
 
-/** Null: the page has the room's version of the actions, or a higher one, or none. */
+/** The message for a page whose actions are older than the room's. Null: they are not, or the page has none. */
 export function outdatedMessage({ actions }: Diagnosis): string | null {
   if (actions === null || actions.version >= (actions.highestVersion ?? 0)) return null;
   const versions = `version ${actions.version} of the actions, and the room needs ${actions.highestVersion}`;

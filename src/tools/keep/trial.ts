@@ -4,17 +4,23 @@ import { lastErrorOf, pollPage, type PageTiming } from './poll-page.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
 
+// After a deploy of the app, `tabraft keep` opens a second page beside the one that serves a room. That is a *trial*. The
+// new page replaces the old one only once it has shown that it works, so a broken deploy does not take the room down.
+
 /** A new page must work for this long. An app may hang or close its room just after it has opened it. */
 const MUST_WORK_MS = 2000;
-/** A page that has thrown an error and does not work will hardly recover. */
+/** The shorter timeout for a page that has thrown an error and does not work. It will hardly recover. */
 const AFTER_ERROR_MS = 10_000;
 const POLL_MS = 250;
 
-/** Each trial takes the memory of a room, and much CPU time. So the rooms of a site take turns after a deploy. */
+/**
+ * Limits how many trials run at once. Each takes the memory of a room and much CPU time, so rooms take turns after a
+ * deploy.
+ */
 export class TrialSlots {
   constructor(private free = 2) {}
 
-  /** False: none is free. */
+  /** Takes a slot if one is free, and returns whether it has. */
   take(): boolean {
     if (this.free === 0) return false;
     this.free -= 1;
@@ -27,8 +33,8 @@ export class TrialSlots {
 }
 
 /**
- * Resolves once a loaded page has shown that it can replace the serving one. Throws why it cannot. `serving` returns the last
- * diagnosis of that page.
+ * Resolves with the new page's diagnosis once it has worked for `MUST_WORK_MS` without a break. Throws the reason if it
+ * does not work in time. `serving` returns the last diagnosis of the old page.
  */
 export async function verifyTrialPage(
   page: RoomPage,
@@ -43,7 +49,7 @@ export async function verifyTrialPage(
   for (;;) {
     const { value: state } = await states.next();
     const now = clock.now();
-    // The page's copy of the room takes time in proportion to the data.
+    // Joining takes time in proportion to the data. So the timeout starts after it, or after `BULK_FACTOR` timeouts.
     const isJoining =
       state.kind === 'open' ? /starting|joining/.test(state.diagnosis.phase) : state.kind === 'opening';
     if (isJoining && now - loadedAt < BULK_FACTOR * timeoutMs) joinedAt = now;
@@ -59,7 +65,10 @@ export async function verifyTrialPage(
   }
 }
 
-/** What the serving page can do, the new one must do too. Null: it does. Throws if waiting cannot help. */
+/**
+ * Why the new page cannot replace the serving one yet. It needs a quorum and the signaling server only if the serving
+ * page has them. Null: it can. Throws if waiting cannot help.
+ */
 function obstacleOf({ diagnosis, roomActions }: OpenRoom, serving: Diagnosis | null): string | null {
   const { phase, signaling, actions } = diagnosis;
   const { state, message } = stateOf(diagnosis, roomActions);

@@ -9,7 +9,10 @@ const NO_EVICTION = '--enable-features=StorageQuotaSettings:ShouldRemainAvailabl
 
 const FEATURE_FLAGS = ['--enable-features=', '--disable-features='];
 
-/** Chromium uses only the last of each list of features. So the keeper's lists include those that come before them. */
+/**
+ * The flags that `tabraft keep` adds to Chromium's command line, after the `earlier` ones. Chromium uses only the last
+ * `--enable-features` and `--disable-features`, so these two repeat the earlier features.
+ */
 export function keepersFlags(earlier: readonly string[]): string[] {
   const own = [...BROWSER_ARGS, NO_EVICTION];
   const lists = FEATURE_FLAGS.map((flag) => {

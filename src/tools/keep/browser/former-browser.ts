@@ -9,12 +9,13 @@ const KILL_AFTER_MS = 10_000;
 const GIVE_UP_AFTER_MS = 60_000;
 const POLL_MS = 100;
 
-/** The whole Chromium locks its folder with these links. The headless shell has no lock. */
+/** A full Chromium locks its folder with these symbolic links. The headless shell has no lock. */
 const LOCK_FILES = ['SingletonLock', 'SingletonSocket', 'SingletonCookie'];
 
 /**
- * Resolves once no browser uses the folder, and a new one can start. The caller holds the profile's lock, so no other command
- * starts one. But the browser of a killed command may still be closing, or hang.
+ * Called before `tabraft keep` starts its browser. The browser of a killed command may still be closing, or hang. This
+ * waits for it, kills it if necessary, and removes its stale lock. The caller holds the profile's lock, so no other
+ * command starts one.
  */
 export async function endFormerBrowser(pidFile: string, folder: string, clock: Clock): Promise<void> {
   const pid = Number(await textOf(pidFile));
@@ -28,12 +29,12 @@ export async function endFormerBrowser(pidFile: string, folder: string, clock: C
   for (const name of LOCK_FILES) await rm(join(folder, name), { force: true });
 }
 
-/** The command line shows that the id is still that browser's. Only Linux has it in a file. */
+/** Whether the process is a browser on this folder, and not another one that has reused the id. Always false outside Linux. */
 async function usesFolder(pid: number, folder: string): Promise<boolean> {
   return (await textOf(`/proc/${pid}/cmdline`)).includes(`--user-data-dir=${folder}`);
 }
 
-/** The holder listens on a socket for as long as it lives, whatever the host's name is. */
+/** Whether a live Chromium holds the folder's lock. It listens on the lock's socket. An unexpected error counts as held. */
 async function isLockHeld(folder: string): Promise<boolean> {
   const path = await readlink(join(folder, 'SingletonSocket')).catch(() => null);
   if (path === null) return false;

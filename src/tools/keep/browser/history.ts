@@ -8,7 +8,10 @@ const HISTORY = [
   'segmentation_platform',
 ];
 
-/** The addresses are members' links, also of rooms that are forgotten. No browser may run in this folder. */
+/**
+ * Deletes the browsing history of a profile, because its addresses contain the secrets of rooms, even of deleted ones.
+ * Call it only while no browser runs in the folder.
+ */
 export async function deleteHistory(folder: string): Promise<void> {
   for (const name of HISTORY) await rm(join(folder, name), { recursive: true, force: true });
 }

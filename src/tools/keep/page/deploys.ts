@@ -1,5 +1,8 @@
 import { createHash } from 'node:crypto';
 
+// `tabraft keep` holds an app's page open for weeks. This file detects a *deploy*: the app's server has code that the
+// page lacks.
+
 /** A page's HTML, or one of its scripts. */
 export interface CodeFile {
   readonly url: string;
@@ -28,7 +31,7 @@ const ATTRIBUTES = /([^\s=]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*))/g;
 /** A script element of any other type is a data block, which the browser does not run. */
 const CODE_TYPE = /^(?:|module|importmap|(?:text|application)\/(?:x-)?(?:java|ecma)script)$/i;
 const NONCE = /\snonce=["']?([^\s"'>]+)/i;
-/** A deploy may remove the scripts of the one before. */
+/** These statuses of a script are no error, because a deploy may remove the scripts of the one before. */
 const REMOVED = [403, 404, 410];
 
 /** One digest for each piece of code in a file. The text of a page, its data and its nonce do not count. */
@@ -37,12 +40,14 @@ export function digestsOf(kind: CodeFile['kind'], text: string): string[] {
   return pieces.map((piece) => createHash('sha256').update(piece).digest('base64'));
 }
 
+/** The text of each script element that the browser would run, and of each `modulepreload` link. */
 function codeIn(html: string): string[] {
   return [...html.matchAll(ELEMENTS)]
     .filter(([element, attributes = '']) => !element.startsWith('<!--') && CODE_TYPE.test(typeIn(attributes)))
     .map(([element]) => element);
 }
 
+/** The value of the `type` attribute, however it is quoted. Empty: there is none. */
 function typeIn(attributes: string): string {
   const type = [...attributes.matchAll(ATTRIBUTES)].find(([, name]) => name?.toLowerCase() === 'type');
   return (type?.slice(2).join('') ?? '').trim();
@@ -52,7 +57,7 @@ function typeIn(attributes: string): string {
 export class DeployWatch {
   /** The new code that the last check has found. */
   #seen: readonly string[] = [];
-  /** The last check could not tell. */
+  /** The last check has found new code, but none that the check before it had found too. */
   #wasUnsure = false;
   readonly #cache = new WeakMap<CodeFile, { readonly etag: string; readonly digests: readonly string[] }>();
 
@@ -76,6 +81,7 @@ export class DeployWatch {
     return this.#wasUnsure && !wasUnsure ? null : stable;
   }
 
+  /** The digests of the file as the server has it now. An ETag saves the download of an unchanged file. */
   async #fetchDigests(page: LoadedPage, file: CodeFile): Promise<readonly string[]> {
     const cached = this.#cache.get(file);
     const { status, etag, text } = await page.fetch(file.url, {

@@ -1,6 +1,9 @@
 import type { Diagnosis } from '../../../cluster/index.ts';
 import type { MemberSeam } from '../../../cluster/keep.ts';
 
+// The part of `tabraft keep` that watches a room's *actions* from inside the app's page. Actions are functions of the
+// app, which one tab, the *executor*, runs for all tabs. They reach the room through its *seam*, an internal interface.
+
 /** Whether any tab has ever given the room actions. */
 export type RoomActions = 'unknown' | 'none' | 'some';
 
@@ -12,10 +15,13 @@ export interface ActionsAgentOptions {
 }
 
 export interface ActionsAgent {
-  /** The room's actions commit nothing before `release`. So this page cannot become the executor, or raise their version. */
+  /**
+   * Delays all commits of this page's actions until `release`. A page that tries a new deploy must not become the
+   * executor or raise the actions' version before it has shown that it works.
+   */
   hold(room: object): void;
   release(): void;
-  /** It also works in a page that has not called `withActions`. */
+  /** Finds out whether the room has ever had actions. It also works in a page that has not called `withActions`. */
   find(room: object, diagnosis: Diagnosis): Promise<RoomActions>;
 }
 
@@ -23,7 +29,10 @@ declare global {
   var tabraftActions: ActionsAgent;
 }
 
-/** Runs like `installAgent`. It uses only parts of the seam that release 0.5.0 has too. */
+/**
+ * Runs in each frame before the app's scripts. Playwright sends its source text, so it can use nothing from outside. It
+ * uses only parts of the seam that release 0.5.0 has too, because the app may be built with that.
+ */
 export function installActionsAgent(
   { seam: name, versionKey }: ActionsAgentOptions,
   scope = globalThis,

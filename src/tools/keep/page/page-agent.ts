@@ -2,12 +2,19 @@ import type { Cluster, Diagnosis } from '../../../cluster/index.ts';
 import type { KeeperHook, RoomOpening } from '../../../cluster/keep.ts';
 import type { RoomActions } from './page-actions.ts';
 
+// The *agent* is the script that `tabraft keep` injects into an app's page. It sets a hook that the library calls for
+// each `openCluster`. The hook opens the wanted room as a *keeper*: a member that stays open and takes the votes. The
+// command then reaches the room through the global `tabraftKeeper`.
+
 export interface AgentOptions {
   /** The name of the hook's symbol. */
   readonly hook: string;
   readonly origin: string;
   readonly secret: string;
-  /** `trial`: the page opens beside the serving one. `restore`: the app's call stays pending, and only lends its options. */
+  /**
+   * `keep`: the page serves the room. `trial`: it tries a new deploy beside the serving page. `restore`: the app's call
+   * of `openCluster` stays pending, and the command uses its options to restore, list or delete rooms.
+   */
   readonly purpose: 'keep' | 'trial' | 'restore';
 }
 
@@ -25,9 +32,12 @@ export type PageState =
 
 export interface KeeperAgent {
   isHookCalled: boolean;
-  /** Returns the error for the app. The page must not join as an ordinary member, which might take a vote and then close. */
+  /**
+   * Sets the state `failed`, and returns the error to throw at the app. The page must not join as an ordinary member
+   * instead, which might take a vote and then close.
+   */
   refuse(reason: string): Error;
-  /** Waits until the room has changed since the last look, but at most `waitMs`. */
+  /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
   /** Throws if the page has not opened the room. */
   room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
@@ -59,7 +69,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       pageState = next;
       page.onChange();
     },
-    /** An app may open its room twice, and close either. */
+    /** The first opening of the room that is not closed. An app may open its room twice, and close either. */
     current(): (typeof rooms)[number] | undefined {
       rooms = rooms.filter(({ status }) => status.phase !== 'closed');
       return rooms[0];
@@ -86,7 +96,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
         rooms.push(room);
         if (purpose === 'trial') scope.tabraftActions.hold(room);
         room.addEventListener('change', () => page.onChange());
-        // This shows again if the app closes the room.
+        // `poll` ignores this state while the room is open, and reports it once the app has closed the room.
         page.set({ kind: 'no-room' });
         return room;
       } catch (error) {
@@ -128,7 +138,10 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
   scope.tabraftKeeper = agent;
 }
 
-/** Runs like `installAgent`. A member of each older release opens this channel before it joins, and calls no hook. */
+/**
+ * Keeps a library before 0.5.0, which calls no hook, from joining as an ordinary member. Such a library opens a certain
+ * `BroadcastChannel` before it joins, so that constructor throws. Playwright injects this function after `installAgent`.
+ */
 export function stopOlderLibrary(scope = globalThis): void {
   scope.BroadcastChannel = new Proxy(scope.BroadcastChannel, {
     construct(target, args: [string], newTarget) {

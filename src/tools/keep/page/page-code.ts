@@ -15,7 +15,10 @@ interface PausedResponse {
 const CODE_TYPES = ['Document', 'Script', 'Other'] as const;
 const MAX_CODE_FILES = 500;
 
-/** Records the code that a page loads, and asks its server for it again. It sees no other request of the page. */
+/**
+ * Records digests of the HTML and the scripts that a page loads, and can request those files again. `tabraft keep`
+ * compares the two to detect a new deploy of the app. It intercepts responses through the Chrome DevTools Protocol.
+ */
 export class PageCode {
   files: CodeFile[] = [];
   #frameId = '';
@@ -26,6 +29,7 @@ export class PageCode {
     private readonly onError: (message: string) => void,
   ) {}
 
+  /** Begins to intercept responses. Call it before the page navigates. */
   async start(): Promise<void> {
     const { session } = this;
     this.#frameId = (await session.send('Page.getFrameTree')).frameTree.frame.id;
@@ -42,6 +46,7 @@ export class PageCode {
     await session.send('Network.clearBrowserCache');
   }
 
+  /** Records a response if it is code of the main frame from the app's origin. A new document starts a new list. */
   async #record(response: PausedResponse): Promise<void> {
     const { requestId, request, frameId, resourceType, responseStatusCode: status = 0 } = response;
     const { url } = request;
@@ -60,8 +65,8 @@ export class PageCode {
   }
 
   /**
-   * The page itself asks, so its proxy, certificates and cookies apply. It does so in an isolated world, where neither the
-   * app's Content-Security-Policy nor its changes of `fetch` apply.
+   * Requests a file from within the page, so that the browser's proxy, certificates and cookies apply. The request runs
+   * in an isolated world, where neither the app's Content-Security-Policy nor its changes of `fetch` apply.
    */
   async fetch(url: string, headers: Record<string, string>, timeoutMs: number): Promise<ServedFile> {
     const world = await this.session.send('Page.createIsolatedWorld', {
@@ -82,7 +87,7 @@ export class PageCode {
   }
 }
 
-/** The page gets its source text. A string is the message of an error. */
+/** Runs in the page, which gets its source text. Returns the file, or the message of an error. */
 async function fetchInPage(
   url: string,
   headers: Record<string, string>,

@@ -1,5 +1,8 @@
 import type { CDPSession, Page } from 'playwright';
 
+// `tabraft keep` holds an app's page open for weeks. These functions keep the memory of the page and of Playwright
+// bounded.
+
 interface Session {
   send(method: 'Network.disable'): Promise<unknown>;
 }
@@ -14,7 +17,7 @@ interface Internals {
 }
 
 declare global {
-  /** Since the last forced garbage collection. */
+  /** The bytes that the page has downloaded since the last forced garbage collection. */
   var tabraftDownloadedBytes: number;
 }
 
@@ -34,7 +37,10 @@ export function freeDebugData(page: Page, own: CDPSession): void {
   }
 }
 
-/** Runs like `installAgent`. A response of another site hides its size, so each one counts with some kilobytes. */
+/**
+ * Counts downloads for `collectGarbageIfDue`. Playwright injects its source text before the app's scripts. A response of
+ * another site hides its size, so each response counts as at least 20 KB.
+ */
 export function countDownloads(): void {
   globalThis.tabraftDownloadedBytes = 0;
   new PerformanceObserver((list) => {
@@ -43,8 +49,12 @@ export function countDownloads(): void {
   }).observe({ type: 'resource' });
 }
 
-/** V8 does not count the bodies of responses, so it lets hundreds of megabytes of them wait for a collection. */
+/**
+ * Forces a garbage collection in the page after each `COLLECT_AFTER_BYTES` of downloads. V8 does not count the bodies of
+ * responses, so it would let hundreds of megabytes of them pile up.
+ */
 export async function collectGarbageIfDue(own: CDPSession): Promise<void> {
+  // If a collection is due, this resets the counter and gives 0. Otherwise it gives false.
   const expression = `tabraftDownloadedBytes >= ${COLLECT_AFTER_BYTES} && (tabraftDownloadedBytes = 0)`;
   const { result } = await own.send('Runtime.evaluate', { expression });
   if (result.value === 0) await own.send('HeapProfiler.collectGarbage');

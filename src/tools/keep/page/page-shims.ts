@@ -1,6 +1,8 @@
-// These run in each frame before the app's scripts, under the same rules as `installAgent`.
+// `tabraft keep` holds an app's page open for weeks, and runs these functions in each frame before the app's scripts.
+// Playwright sends their source text, so they can use nothing from outside. Their inner functions are methods or
+// anonymous, because a compiler may wrap other named functions in a helper.
 
-/** The browser would send each logged object to the command, and keep it alive. Warnings and errors still arrive. */
+/** Drops logs below warnings. The browser would send each logged object to the command, and keep it alive. */
 export function muteConsole(scope = globalThis): void {
   const methods = [
     'log',
@@ -17,7 +19,10 @@ export function muteConsole(scope = globalThis): void {
   for (const method of methods) Reflect.set(scope.console, method, () => undefined);
 }
 
-/** A service worker would serve the old app after a deploy. The app gets one that is active, and controls nothing. */
+/**
+ * Gives the app a registration that looks active and controls nothing, so that an app that awaits it still starts. Real
+ * service workers are blocked, because they would serve the old app after a deploy.
+ */
 export function fakeServiceWorker(scope = globalThis): void {
   if (!('serviceWorker' in scope.navigator)) return;
   const { origin } = scope.location;

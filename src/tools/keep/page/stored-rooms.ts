@@ -1,14 +1,17 @@
 import type { Page } from 'playwright';
 import { deriveKeys, lastSuccessor, type CatalogEntry } from '../../../cluster/keep.ts';
 
-// The hook of release 0.5.0 can neither list nor delete rooms. For such a page, the command uses that release's storage itself.
+// Lists and deletes the rooms in the browser of `tabraft keep`. The page's library does that, through the app's pending
+// call of `openCluster`. Release 0.5.0 cannot, so for such a page these functions use that release's storage directly. A
+// *catalog* is the database that lists an app's rooms. A *successor* is the room by which `startAnew` has replaced
+// another.
 
 interface Catalog {
   readonly app: string;
   readonly entries: CatalogEntry[];
 }
 
-/** A page of 0.5.0 does not name its app, so it lists the rooms of all apps of its site. */
+/** Returns the rooms' secrets. A page of 0.5.0 does not name its app, so it lists the rooms of all apps of its site. */
 export async function listRooms(page: Page): Promise<string[]> {
   const rooms = await page.evaluate(() => tabraftKeeper.pendingOpening().list?.());
   if (rooms !== undefined) return rooms.map(({ invitation }) => invitation.slice('#c='.length));
@@ -31,6 +34,7 @@ export async function eraseRoom(page: Page, secret: string): Promise<void> {
   }
 }
 
+/** Runs in the page. Reads the catalog of each app of the site. */
 async function readCatalogs(): Promise<Catalog[]> {
   const catalogs: Catalog[] = [];
   for (const { name = '' } of await indexedDB.databases()) {
@@ -50,7 +54,10 @@ async function readCatalogs(): Promise<Catalog[]> {
   return catalogs;
 }
 
-/** The catalog's entries are deleted last, so an interrupted call can be repeated. */
+/**
+ * Runs in the page. Deletes the rooms from `localStorage`, IndexedDB and OPFS. The catalog's entries are deleted last, so
+ * an interrupted call can be repeated.
+ */
 async function eraseInPage({
   app,
   secrets,
