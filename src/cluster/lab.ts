@@ -7,7 +7,7 @@
 export { browserMeshWeb } from './browser/mesh-web.ts';
 export { watchWorker } from './browser/node-worker.ts';
 export { browserPlatform } from './browser/platform.ts';
-export { MemberTab } from './member/cluster-tab.ts';
+export { MemberTab } from './member/member-tab.ts';
 export { findMissingNeed, hasWebRtc, type MissingNeed } from './net/needs.ts';
 export type { NodeWorker, PageMesh } from './supervisor/platform.ts';
 

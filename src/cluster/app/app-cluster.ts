@@ -36,7 +36,7 @@ import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../net/fragment.ts';
 import { missingPermission } from '../net/network-permission.ts';
 import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from '../status/status.ts';
-import { MemberTab, type TabSetup } from '../member/cluster-tab.ts';
+import { MemberTab, type TabSetup } from '../member/member-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   readonly app: string;

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import type { MemberTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/member-tab.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { Lineage } from '../successors/lineage.ts';
 

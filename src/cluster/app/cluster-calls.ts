@@ -4,7 +4,7 @@ import { ActionsReport } from '../seam/actions-report.ts';
 import { TAB_PARTS } from '../seam/common-seam.ts';
 import { SEAM, type MemberSeam } from '../seam/seam.ts';
 import { Channels } from '../topics/channels.ts';
-import type { MemberTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/member-tab.ts';
 import { invalid } from '../api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
 import { consistencyOf, timeoutOf } from '../data/calls/call-options.ts';

@@ -5,7 +5,7 @@ import type { SharedData } from '../data/writes/shared-data.ts';
 import type { Grant } from '../guests/protocol/grants.ts';
 import type { GuestServer } from '../guests/server/guest-server.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import type { MemberTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/member-tab.ts';
 import { GUESTS_WAIT_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';

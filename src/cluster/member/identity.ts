@@ -1,4 +1,4 @@
-import type { MemberTab } from './cluster-tab.ts';
+import type { MemberTab } from './member-tab.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
 import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
 

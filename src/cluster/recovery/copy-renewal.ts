@@ -1,7 +1,7 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import type { MemberTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/member-tab.ts';
 import { RELOAD } from '../supervisor/platform.ts';
 
 /** Replaces a member that has given its copy up by a new one, which starts with another tab's copy (docs/decisions/0073). */

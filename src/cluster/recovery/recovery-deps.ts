@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import type { MemberTab } from '../member/cluster-tab.ts';
+import type { MemberTab } from '../member/member-tab.ts';
 import type { StandIns } from '../member/stand-ins.ts';
 import type { VisitDeps } from '../successors/room-visit.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';

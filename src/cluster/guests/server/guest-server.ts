@@ -9,7 +9,7 @@ import { Mirror } from '../../data/reads/mirror.ts';
 import type { Source } from '../../data/transactions/layer.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
 import type { AppHandle } from '../../member/app-handle.ts';
-import type { MemberTab } from '../../member/cluster-tab.ts';
+import type { MemberTab } from '../../member/member-tab.ts';
 import type { PageLimits } from '../../supervisor/page-limits.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
 import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
