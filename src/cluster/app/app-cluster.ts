@@ -128,7 +128,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
     this.#catalogRepair = new CatalogRepair(tab);
     this.#renewal = new CopyRenewal(tab);
-    // A call ends in the middle of other work, and the app's listeners may make new calls.
+    // The update is deferred, because a call ends in the middle of other work, and the app's listeners may make new calls.
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
     this.actionsReport.onChange = tab.data.waits.onChange;
     if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
@@ -171,6 +171,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
       this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
       if (this.#wasCopyLost) {
+        // Until the data is back, the next tab must not take the new, empty member for the copy.
         if (this.#status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
         onNotice({ level: 'warning', text: LOST_COPY });
       }
@@ -197,6 +198,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return this.#status;
   }
 
+  /** Returns a report for troubleshooting. The status is a callback, so that it is read after the worker has responded. */
   async diagnose(): Promise<Diagnosis> {
     return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasCopyLost, () => ({
       ...this.#status,
@@ -205,6 +207,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }));
   }
 
+  /**
+   * Waits for the phase `ready`, without a timeout. Rejects if the tab closes, its node stops, or `signal` aborts.
+   */
   async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     for (;;) {
       signal?.throwIfAborted();
@@ -219,6 +224,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** Recovers from a lost majority: the tab founds a successor from a surviving copy, or joins one. */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
+    // A call is named after the advice that it follows. The status advises only the default choice, `join`.
     await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
   }
 
@@ -275,7 +281,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await this.#close();
   }
 
-  /** Asks the cluster to remove this tab's member, and closes. The room stays listed if the browser stores other members. */
+  /**
+   * Asks the cluster to remove this tab's member, and closes. The room stays in the catalog while the browser has a copy:
+   * that of another tab, or this one if it was not removed. The room's last member is never removed, which is no error.
+   */
   async leave(): Promise<void> {
     const { supervisor, catalog } = this.#tab;
     if (supervisor.isClosed) throw closed();
@@ -290,8 +299,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Called when any tab of this browser deletes the room. If the cluster works and has other browsers, the member leaves
-   * first, so that they get its vote. Each tab erases the data, because one that was starting may have stored more.
+   * Called when any tab of this browser deletes the room. If this tab has a quorum and reaches a member of another browser,
+   * it leaves first, so that the room does not lose a vote. Each tab erases the data, because one that was starting may
+   * have stored more.
    */
   async #onDeleted(): Promise<void> {
     const { supervisor, catalog } = this.#tab;
@@ -320,6 +330,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#successorAnnouncer.update(null);
+    // `begin` lets the status explain a slow hand-over of the vote, and returns the function that ends this wait.
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#recovery.close()]);
     this.#electionTimer.update(null);
@@ -330,6 +341,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setStatus(this.#isDeleted ? DELETED : CLOSED);
   }
 
+  /** Called at the start, and after a recovery call has closed the stand-ins. The status names those that keep failing. */
   #createStandIns(): StandIns {
     const { supervisor } = this.#tab;
     return new StandIns({
@@ -358,9 +370,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run, isClosed } = this.#tab.supervisor;
     const status = run?.isRunning === true && !isClosed ? run.status : null;
     this.#pageLife.onChange();
+    // An outdated node has abandoned its copy for a conflicting history. It fetches that, and starts no stand-ins.
     if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#reportError);
     this.#standIns.setOwnStatus(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
+    // A working voter tells the tabs of related clusters that this one runs, unless it is moving to another itself.
     const isWorkingVoter = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
     const forks = isWorkingVoter && this.#fetchingRun === null ? run?.survivors?.forks : undefined;
     this.#successorAnnouncer.update(run && forks ? { lineage: run.lineage, forks } : null);
@@ -368,6 +382,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const next = isClosed
       ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
       : this.#buildStatus(this.#isSettled());
+    // An outage lacks either only a leader, or voters (`needed`). Each kind has a timer, after which the advice changes.
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
     this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
     const lacksMajority = status?.hasQuorum === false && !awaitsLeader && run?.hearsOfLeader === false;
@@ -386,7 +401,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return problems;
   }
 
-  /** Whether the search for the room's data has ended without a result: this tab's log and all that it reaches are empty. */
+  /**
+   * Whether the search for the room's data has ended without a result: this tab's log and all that it reaches are empty.
+   * The status may then advise asking the room's owner, and a tab in an empty successor may return to the old room.
+   */
   #findsNoCopy({ newestLog, signaling, mesh }: AppHandle): boolean {
     const isLooking =
       signaling.state === 'connecting' || mesh?.peers().some(({ state }) => state === 'connecting') === true;
@@ -416,6 +434,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run } = this.#tab.supervisor;
     const newestLog = run?.newestLog ?? null;
     const peers = run?.peers() ?? [];
+    // A hidden tab on iOS ends its run on purpose, and starts another when it is visible. So it counts as restarting.
     const isPaused = run === this.#pageLife.pausedRun && run?.stoppedReason === null;
     const status = clusterStatus({
       isSettled,
@@ -427,6 +446,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       standIns: this.#standIns.members,
       failedConnections: this.#failedConnections.count,
       broken: this.#standIns.broken,
+      // A member that has left may have noted newer voters than any reachable log has.
       newestLog: run?.lastVoters.ifNewerThan(newestLog) ?? newestLog,
       hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
@@ -440,6 +460,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       outdated: this.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });
+    // The filter withholds the advice to make a recovery call while one runs, or if that call has just failed.
     return { ...status, ...this.#recovery.filter(status) };
   }
 

@@ -23,7 +23,8 @@ export class CatalogRepair<V> {
     const { catalog, supervisor } = this.tab;
     const hadQuorum = this.#hadQuorum;
     this.#hadQuorum = run.status?.hasQuorum === true;
-    // Another tab of this browser may have moved to the successor, and this one is about to write to the old cluster.
+    // The old cluster has regained its quorum beside a successor (a fork), so this tab may write to it. Another tab of this
+    // browser may have moved to the successor, and its redirect would hide those writes.
     if (this.#hadQuorum && !hadQuorum && run.lineage.fork !== null)
       await catalog.undoRedirect(supervisor.keys.secret);
     if (!findsNoCopy || run === this.#checkedRun) return;
@@ -46,6 +47,7 @@ export class CatalogRepair<V> {
       new Lineage(setup.platform, keys.clusterId).setSuccessor(null);
       await catalog.undoRedirect(former.secret);
       await catalog.remember(former.secret);
+      // The revisions that watches have seen in the successor mean nothing in the old room.
       data.forgetRevisions();
     });
   }

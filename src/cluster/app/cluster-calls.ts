@@ -119,6 +119,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
 
   live(options: T.LiveScope & { readonly predict: true }): T.PredictingView<V>;
   live(options: T.LiveOptions): T.LiveView<V>;
+  /** Creates a view of some keys that stays up to date. With `predict`, it also shows this tab's uncommitted writes. */
   live(options: T.LiveOptions): T.LiveView<V> {
     const { data } = this.#deps;
     const scope = liveScopeOf(data, options);
@@ -155,8 +156,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   /**
-   * Returns a backup file. The node captures its state in the order of this tab's calls, and the worker writes the file
-   * from that state. An export changes nothing, so each error has the outcome `failed`, never `unknown`.
+   * Returns a backup file. The node captures its state, and the worker writes the file from that. With `invitations`, the
+   * guests' links also work after a restore. An export changes nothing, so no error has the outcome `unknown`.
    */
   async export(options: T.ExportOptions = {}): Promise<Blob> {
     const { data, supervisor } = this.#deps;
@@ -168,6 +169,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     const captured = await data.calls.call(
       call,
       timeoutOf(options, data.defaultTimeoutMs),
+      // A local export skips ahead of the writes that this tab holds back for another tab's transaction.
       call.consistency === 'local' ? 'first' : 'last',
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
@@ -184,7 +186,10 @@ function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
   return outage === null || outage.cause === 'election' ? 'unknown' : 'lost';
 }
 
-/** Whether the member is reachable in a tab that stays open. It is not if its tab is closing, or if another tab runs it. */
+/**
+ * Whether the member is reachable in a tab that stays open. It is not if its tab is closing, or if another tab runs it.
+ * Without a quorum, the presence entries of absent tabs cannot be deleted, so the tab hides them by this test.
+ */
 function isReached(run: NodeHandle | null, member: string): boolean {
   const { members = [], voting } = run?.status ?? {};
   return (

@@ -48,6 +48,7 @@ export function createMemberSeam<V>(
       return () => void listeners.delete(listener);
     },
     onGreeted: (listener) => void topics.greetingListeners.add(listener),
+    /** Whether this tab is connected to the page, and hears its node. */
     isReachable(page) {
       const peer = peerAt(page);
       if (peer === undefined) return false;
@@ -59,6 +60,7 @@ export function createMemberSeam<V>(
       const memberId = page === topics.page ? supervisor.run?.memberId : peerAt(page)?.memberId;
       return supervisor.run?.status?.members.find(({ id }) => id === memberId)?.name ?? null;
     },
+    /** A page that is silent for longer is blocked. A crashed one would have become unreachable by then. */
     patienceMs() {
       const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
       return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
@@ -67,6 +69,7 @@ export function createMemberSeam<V>(
     readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
     commit: (instructions, place) => data.commit(instructions, data.ownTimeoutMs, place),
     takeClaim: () => data.calls.claims.take(),
+    /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
     pushCommitTo(page) {
       const member = peerAt(page)?.memberId;
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
@@ -79,6 +82,10 @@ export function createMemberSeam<V>(
     routeGuestCalls: (executor) => guests.calls.routeTo(executor),
     askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
 
+    /**
+     * Gets the highest version of the actions that has run. If this page's is lower, shows and returns the advice for its
+     * user.
+     */
     noteVersion(highest, isOutdated) {
       const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
       report.setRemedy(remedy);

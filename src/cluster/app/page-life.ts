@@ -94,6 +94,7 @@ export class PageLife {
     if (this.#isRestarting || this.#state !== 'active') return;
     this.#isRestarting = true;
     this.deps.supervisor
+      // `false`: the member keeps its data.
       .restart(false)
       .catch(this.deps.onError)
       .finally(() => (this.#isRestarting = false));

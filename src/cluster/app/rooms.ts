@@ -7,7 +7,7 @@ import { TabRoom } from './tab-room.ts';
 // Lists and deletes an app's rooms in this browser, without opening them. The *catalog* is the browser's list of these
 // rooms. `startAnew` replaces a room by a *successor* with a new secret, and the old room's entry then points to that.
 
-/** Leaves out each room that a successor has replaced. */
+/** The rooms that an app can offer its user to open. A replaced room is left out, because it leads to its successor. */
 export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
   const known = await platform.openCatalog(app).list();
   const rooms = known.filter(({ successor }) => successor === undefined);

@@ -50,6 +50,7 @@ export class TabRoom {
   onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
+    // The tab keeps the link for reloads only while this key exists, so another tab's deletion of the room ends that too.
     if (asked !== null) onLinkOpened(tabStorage, asked, selfKeyOf(clusterId));
   }
 
@@ -58,6 +59,7 @@ export class TabRoom {
     const { tabStorage, browserStorage } = this.platform;
     setCopyFlags(browserStorage, this.app, keys, false);
     forgetTakenLink(tabStorage, keys.secret);
+    // This is the highest version of the app's actions that the tab has seen. Its next room may have a lower one.
     tabStorage.removeItem(versionKeyOf(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }

@@ -69,7 +69,10 @@ export class Announcements {
     this.#announce();
   }
 
-  /** The newest log of this tab and the connected ones. Null: this tab has a quorum, or has not started. */
+  /**
+   * The newest log of this tab and the connected ones. Null: this tab has a quorum, or has not started. During an outage,
+   * its voters tell which members must return.
+   */
   get newestLog(): LogView | null {
     if (this.#log === null) return null;
     return [...this.#logs.values()].reduce(
@@ -83,7 +86,10 @@ export class Announcements {
     return [...this.#withQuorum.values()];
   }
 
-  /** Whether a page is connected whose first announcement has not arrived. */
+  /**
+   * Whether a page is connected whose first announcement has not arrived. That page may have a quorum or a newer log, so
+   * the tab waits for it before it reports the data as missing or starts anew.
+   */
   get awaitsAnnouncement(): boolean {
     const isHeard = (page: string): boolean =>
       this.#announcedMembers.has(page) || this.#logs.has(page) || this.deps.isApart(page);
@@ -162,6 +168,7 @@ export class Announcements {
   /** Handles another page's announcement: records its log or its quorum, and passes it to the node. */
   onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
     if (this.deps.isApart(page)) return;
+    // `lastVoters` names the voters that remained when a member left. Tabs without a quorum pass the newest such note on.
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
@@ -169,6 +176,7 @@ export class Announcements {
     // either.
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
+    // Another page with this tab's member must not replace this tab's own announcement at the node.
     if (member === this.deps.member) return;
     this.#announcedMembers.set(page, member);
     this.deps.hint({ type: 'presence', member, page, presence });
@@ -181,6 +189,7 @@ export class Announcements {
   onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasPeer = true): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
+    // The node needs this because a learner ends only the leases of its own browser. It leaves the others to the voters.
     const isLocal = this.#watched.has(page);
     if (wasPeer) mesh.dismiss(page);
     this.deps.hint({
@@ -202,6 +211,7 @@ export class Announcements {
     return { type: 'goodbye', page: mesh.self, member, lease: this.#lease };
   }
 
+  /** Null: the node has not yet reported the browser's members. The lists are cut because receivers reject longer ones. */
   #announcement(): MessageOf<'presence'> | null {
     if (this.#siblings === null) return null;
     const { platform, member, isKeeper } = this.deps;
@@ -253,6 +263,7 @@ export class Announcements {
     });
   }
 
+  /** Reads what `setLease` has stored in any tab of this browser. Null: it is missing or damaged. */
   #storedLease(member: string): StoredLease | null {
     const text = this.deps.platform.browserStorage.getItem(this.#leaseKey(member)) ?? '';
     const [, page, lease] = /^([\w-]{16,64}) (\d{1,15})$/.exec(text) ?? [];

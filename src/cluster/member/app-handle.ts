@@ -82,8 +82,11 @@ export class AppHandle extends NodeHandle {
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownIndexKey)) || 0;
     // An empty copy must not be mistaken for the data that this browser has of this cluster or of its predecessor.
     const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
+    // If the browser has had data of this cluster or of its predecessor, local reads must not show a new, empty copy.
     if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
+    // Without a voting policy, members are treated as servers: they hand nothing over, and say no goodbye.
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
+    // If the cluster has removed this member, a new one replaces it. Calls wait for that instead of failing.
     this.operations.isReplaceable = true;
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
     this.operations.onSeen = (write) => this.#seenWrites.note(write);
@@ -105,7 +108,10 @@ export class AppHandle extends NodeHandle {
     return this.#announcements?.awaitsAnnouncement === true;
   }
 
-  /** Whether waiting may still bring a leader: some page has not been heard yet, or has announced a quorum. */
+  /**
+   * Whether waiting may still bring a leader: some page has not been heard yet, or has announced a quorum. The status does
+   * not report the room's data as missing meanwhile.
+   */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
     return isDialling || this.awaitsAnnouncement || (this.#announcements?.membersWithQuorum.length ?? 0) > 0;
@@ -124,7 +130,10 @@ export class AppHandle extends NodeHandle {
     this.terminate();
   }
 
-  /** Stops the node and keeps its worker, so that its state can still be read. Returns the end of its log. */
+  /**
+   * Stops the node and keeps its worker, so that its state can still be read. Returns the end of its log. A tab that joins
+   * a successor calls this, and then checks that it leaves no write behind.
+   */
   async stopNode(): Promise<ReportedLogEnd> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
@@ -162,10 +171,11 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Fetches the copy that replaces this one. Null: no tab has sent it. The node must first meet all open tabs, because one
-   * of them may have a newer copy, or run this very member.
+   * Called once `isOutdated` is true. Fetches the log of the copy that replaces this one. Null: no tab has sent it. The
+   * node must first meet all open tabs, because one of them may have a newer copy, or run this very member.
    */
   async fetchCopy(): Promise<Uint8Array | null> {
+    // A page is *apart* once the two nodes have compared their copies, and exchange no Raft messages.
     const hasMetAll = (): boolean =>
       this.sourcePage !== null && this.peers().every(({ page }) => this.isApart(page));
     await this.until(() => !this.isRunning, SETTLING_MS);
@@ -193,26 +203,36 @@ export class AppHandle extends NodeHandle {
     const { isForked, record } = this.lineage;
     // The closed copies of the side that the user has left may have been replaced too.
     if (isForked) this.#seenWrites.forgetClosed();
+    // Taking the other copy ends a fork within one cluster, but none between two. `unknown`: another release reported it.
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.lineage.endFork();
+    // New tabs should prefer the new member. The index that this tab has shown belongs to the abandoned history.
     if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
     if (this.#shownIndexKey !== null) platform.tabStorage.removeItem(this.#shownIndexKey);
   }
 
-  /** Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. */
+  /**
+   * Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. A joining
+   * tab compares its old copy with the result, so that it loses no write. The checksum -1 matches no copy.
+   */
   async guessBase(): Promise<Base> {
     const state = await this.bootstrapState();
     const checksum = state === null ? -1 : await this.node.checksumOf(state);
     return { lastTerm: 0, lastIndex: 0, ...this.status?.voting?.origin, checksum };
   }
 
-  /** Writes the file for a result of the operation `capture`. Null: the worker has ended. */
+  /**
+   * Lets the worker write a backup file from a state that the node has captured, for `export`. Null: the worker has ended.
+   */
   backup(request: BackupRequest): Promise<Blob | null> {
     const file = this.node.backup(request).catch(nullIfGone);
     this.#backups = Promise.allSettled([this.#backups, file]).then(() => undefined);
     return file;
   }
 
-  /** Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. */
+  /**
+   * Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. Returns why the worker
+   * failed to stop or wipe, or null.
+   */
   override async end(wipe: boolean): Promise<string | null> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
@@ -233,7 +253,9 @@ export class AppHandle extends NodeHandle {
 
   /** Asks the cluster to remove this member, and ends the run. Deletes the copy only if the removal is confirmed. */
   async leave(): Promise<LeaveResult> {
+    // A stopped node gives no result, but it may have stopped because the cluster has removed it.
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
+    // Closed tabs still count this member as a voter. So the browser notes the remaining voters before the log is deleted.
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
     await this.end(result === 'removed');
     if (result === 'removed' && this.#shownIndexKey !== null)
@@ -292,6 +314,8 @@ export class AppHandle extends NodeHandle {
    * (`leave`). Null: there is no result, or no node that could hand anything over.
    */
   async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
+    // `abortLocks` makes `isRunning` false, so an outdated node, which cannot write, skips the rest. `giveUpLease` makes it
+    // false too, so it is read before.
     if (this.isOutdated) this.abortLocks();
     const { isRunning } = this;
     await this.giveUpLease();
@@ -306,6 +330,7 @@ export class AppHandle extends NodeHandle {
       const timeoutMs = Math.max(0, startedAt + limitMs - clock.now());
       const handOver = this.node.handOver(intent, timeoutMs).catch(nullIfGone);
       const attempt = await this.within(timeoutMs + GRACE_MS, handOver);
+      // The worker is silent or gone, and may have requested the removal.
       if (attempt === null && intent === 'leave') return 'unknown';
       // An earlier request for the removal may still be committed.
       if (result !== 'unknown' || attempt !== 'failed') result = attempt;
@@ -344,11 +369,13 @@ export class AppHandle extends NodeHandle {
       this.survivors?.gossip.onGreeted(page);
     };
     return {
+      // The nodes may use each connection at once, without waiting for a message between the pages.
       gatesLinks: false,
       onOpen: (mesh, member) => this.#onOpen(mesh, member),
       onPeers: () => this.#announcements?.onPeers(),
       onConnected: greet,
       onGreeted: greet,
+      // Returns whether the message's type is known.
       onMessage: (page, value) => {
         const message = parseDeparture(value);
         if (message === 'damaged') this.onRejected('control', `a control message of ${page} does not parse`);
@@ -386,6 +413,10 @@ export class AppHandle extends NodeHandle {
     });
   }
 
+  /**
+   * Routes another page's message. `presence` announces an open tab. The types for `survivors` concern successors and
+   * forks.
+   */
   #onMessage(page: string, message: DepartureMessage): void {
     if (message.type === 'presence') this.#announcements?.onPresence(page, message);
     else if (message.type === 'goodbye') this.#announcements?.onGoodbye(message);

@@ -53,6 +53,7 @@ export class Identity {
       topics: tab.topics,
       reference: () => this.#leaderPage(),
       hasQuorum: () => tab.supervisor.run?.status?.hasQuorum === true,
+      // The clock calls this when it is set or corrected. The negated `<` also replaces a stored value that is no number.
       store: (aheadMs, stepBack) => {
         const hasMoved =
           this.#aheadMs === null || !(Math.abs(aheadMs - Number(this.#aheadMs)) < STORED_STEP_MS);
@@ -64,6 +65,7 @@ export class Identity {
         onTime();
       },
     });
+    // A stored offset gives only a *guess*, because the device's date may have changed. A founder's date defines the time.
     if (this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
     else if (tab.bootstrap) this.clock.found();
     this.#store();
@@ -142,6 +144,7 @@ export class Identity {
     const { keys, run } = this.tab.supervisor;
     // A cluster whose founding fails must leave nothing behind.
     if (this.tab.bootstrap && run?.isRunning !== true) return;
+    // After a founding or a move, the claim makes the browser's other tabs take this id too (see `findSelfId`).
     if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);
     this.#clusterId = keys.clusterId;
     if (browserStorage.getItem(selfKeyOf(keys.clusterId)) === null)

@@ -82,8 +82,10 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   #stopListening: (() => void) | null = null;
 
   /**
-   * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the
-   * tab. The secret of a cluster that was started anew leads to its latest successor.
+   * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the tab.
+   * The secret of a cluster that was started anew leads to its latest successor. `start` is a callback because, without a
+   * secret, it runs under the catalog's lock. Tabs that open together then end up in one cluster, instead of each founding
+   * its own.
    */
   static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
     setup: TabSetup<C, V>,
@@ -123,6 +125,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
         platform,
         app,
         catalog,
+        // This is a getter because the key changes when the tab moves to another cluster.
         get memoryKey() {
           return memoryKey();
         },
@@ -148,11 +151,12 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     );
   }
 
-  /** Resolves once the node runs, or cannot run. */
+  /** Starts the node, and then passes the page's events to `owner`. Resolves once the node runs, or cannot run. */
   async start(owner: TabOwner<H, C>): Promise<void> {
     this.#owner = owner;
     await this.supervisor.start();
     this.#stopListening = this.setup.platform.onPageEvent((event) => {
+      // The user is back, so a node whose restarts have all failed gets new attempts.
       if (event === 'visible') this.supervisor.onSeen();
       owner.onPageEvent?.(event);
     });
@@ -160,8 +164,10 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
 
   /** Ends the run and the tab's use of the data, and frees its memory keys. `end` replaces the usual end of the run. */
   async close(end?: (run: H) => Promise<unknown>): Promise<void> {
+    // Only the first call frees the keys. By a second one, another opening may have taken them.
     for (const key of this.#memoryKeys.values())
       if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(key);
+    // This sends the writes that were held back for other transactions, while the node still runs.
     this.data.calls.claims.close();
     const closing = this.supervisor.close(end);
     this.data.end(null);
@@ -195,7 +201,9 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     for (const listener of this.listeners) listener();
   }
 
-  /** Why no node will run. Null: a node is running or starting. */
+  /**
+   * The failure that calls get if no node will run. Null: a node runs, or is being started or replaced, so calls may wait.
+   */
   #stopFailure(): Failure | null {
     const { run, isClosed, isChanging } = this.supervisor;
     if (isClosed) return CLOSED;

@@ -34,8 +34,9 @@ export class SeenWrites {
   }
 
   /**
-   * Drops the notes of deleted members. Gives the node the notes of newly closed ones, whose logs it compares with its
-   * own. Returns true only once: when the node first reports that its history lacks the noted write.
+   * Drops the notes of deleted members. Gives the node the notes of newly closed ones, whose logs it compares with its own.
+   * Returns true only once: when the node first reports that its history lacks the noted write. The caller then reports a
+   * fork.
    */
   onStatus({ memberId, voting, hasLostWrite }: NodeStatus): boolean {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
@@ -60,6 +61,7 @@ export class SeenWrites {
     this.#member = null;
   }
 
+  /** Tells the node that this member's log was committed up to the noted write. Skips a missing or damaged note. */
   #sendNoteToNode(member: string): void {
     const [, index, term] =
       /^(\d{1,15}) (\d{1,15})$/.exec(this.storage.getItem(this.#keyOf(member)) ?? '') ?? [];

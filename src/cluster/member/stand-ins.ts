@@ -82,7 +82,10 @@ export class StandIns {
     return new Map(failing.map(([member, { canRestart }]) => [member, canRestart ? 'reload' : 'corrupt']));
   }
 
-  /** Whether this browser has a copy that the tab's own node has not heard from during this outage. */
+  /**
+   * Whether this browser has a copy that the tab's own node has not heard from during this outage. That copy may be the
+   * newest, so the tab waits for it before it reports the data as missing or starts anew.
+   */
   get isSearching(): boolean {
     const status = this.#ownStatus;
     if (status === null || status.hasQuorum) return false;
@@ -114,6 +117,9 @@ export class StandIns {
     this.#running.clear();
   }
 
+  /**
+   * Ends all stand-ins for good, after each has tried to move its vote. Called when the tab closes, or moves to other data.
+   */
   async close(): Promise<void> {
     this.isClosed = true;
     this.#cancelReview?.();
@@ -137,6 +143,7 @@ export class StandIns {
     // While the tab's own node does not run, a stand-in's view decides when the stand-ins end.
     const status = this.#ownStatus ?? [...this.#running.values()][0]?.run.status ?? null;
     if (status === null || this.isClosed) return;
+    // The time that a stand-in takes to load its copy does not count towards its turn.
     for (const standIn of this.#running.values())
       if (standIn.run.status === null) standIn.runsSince = this.deps.clock.now();
     const hasMajority = missingVotes(status, reachableOf(status)) === 0;

@@ -35,14 +35,20 @@ export class RoomBackups {
     private readonly now: () => number = Date.now,
   ) {}
 
-  /** A backup is due if no file is newer than the interval. A `-last` file does not count, nor one dated in the future. */
+  /**
+   * A backup is due if no file is newer than the interval. A `-last` file does not count, or frequent restarts would
+   * prevent regular backups. Nor does a file dated in the future, or a clock that was set back would.
+   */
   async isDue(): Promise<boolean> {
     const from = this.#stemAt(this.now() - this.policy.everyMs + 1);
     const to = this.#stemAt(this.now() + 1);
     return !(await this.#names()).some((name) => name > from && name < to && !name.endsWith(LAST));
   }
 
-  /** The path of the newest backup that has data, or else of the newest empty one. Null: there is none. */
+  /**
+   * The path of the newest backup that has data, or else of the newest empty one. Null: there is none. The keeper names it
+   * to the owner of a room whose data is lost.
+   */
   async newest(): Promise<string | null> {
     const names = await this.#names();
     const name = names.find((each) => !each.endsWith(EMPTY)) ?? names[0];
@@ -57,11 +63,13 @@ export class RoomBackups {
     const file = join(folder, this.#stemAt(this.now()) + ending);
     // The next backup removes what a killed command has left of this one.
     await writePrivateFile(file, text, this.#partFile);
+    // An older file of the same millisecond has the new file's name, and must stay.
     for (const surplus of this.isRoomReplaced ? [] : older.slice(ending === LAST ? 0 : count - 1))
       if (join(folder, surplus) !== file) await rm(join(folder, surplus), { force: true });
     return file;
   }
 
+  /** Called for `--forget`, which deletes all that the keeper has of a room. */
   async deleteAll(): Promise<void> {
     for (const name of await this.#names()) await rm(join(this.policy.folder, name), { force: true });
     await rm(this.#partFile, { force: true });

@@ -33,13 +33,17 @@ export class DeployPlan {
     this.#checkedAt = deps.clock.now();
   }
 
-  /** Asks the app's server for new code, at most once in `deployEveryMs`. It never rejects. */
+  /**
+   * Called after polls of the serving page. Asks the app's server for new code, at most once in `deployEveryMs`. It never
+   * rejects.
+   */
   async check(page: LoadedPage): Promise<void> {
     const { clock, deploys, deployEveryMs } = this.deps;
     if (clock.now() - this.#checkedAt < deployEveryMs) return;
     try {
       const found = await deploys.findNewCode(page);
       this.#failedChecks.count = 0;
+      // Null: the code differs, and only the next check can tell a deploy from a token that changes with each request.
       if (found !== null) this.#setNewCode(found);
     } catch (error) {
       this.#failedChecks = { count: this.#failedChecks.count + 1, cause: causeOf(error) };
@@ -57,7 +61,7 @@ export class DeployPlan {
 
   /**
    * A trial is due for untried code, for the retry of a failed deploy, or if the serving page's actions are missing or
-   * outdated.
+   * outdated. Actions are versioned functions of the app. A wrong version can reveal a deploy that the check has missed.
    */
   isTrialDue({ state }: KeptState): boolean {
     const now = this.deps.clock.now();
@@ -77,13 +81,14 @@ export class DeployPlan {
     const now = this.deps.clock.now();
     const lastMs = this.#hasUntriedCode ? undefined : this.#failure?.retryMs;
     const retryMs = lastMs === undefined ? FIRST_RETRY_MS : Math.min(2 * lastMs, MAX_RETRY_MS);
+    // A trial without new code was for the actions. Its failure is no bad deploy, and `#reloadAt` times its repetition.
     const isDeploy = this.#newCode.length > 0;
     this.#failure = cause !== null && isDeploy ? { cause, retryMs, retryAt: now + retryMs } : null;
     this.#triedCode = this.#newCode;
     this.#reloadAt = now + RELOAD_MS;
   }
 
-  /** Adds what is known of deploys to the state of the serving page. */
+  /** Adds what is known of deploys to the serving page's state, before it is printed. A problem of that page comes first. */
   withDeployState(own: KeptState): KeptState {
     if (this.#failure !== null) {
       const failed = `The new deploy has failed, so the old page stays. ${this.#failure.cause}`;

@@ -16,6 +16,7 @@ const DISK_LOW: KeptState = {
   message: 'The profile’s disk is filling up. The room still works. Free some space.',
 };
 
+/** `low` begins at about the free space at which Chromium, by default, deletes the data of sites. */
 export function diskSpaceOf(freeBytes: number, totalBytes: number): DiskSpace {
   if (freeBytes < FULL_BYTES) return 'full';
   return freeBytes < FULL_BYTES + Math.min(WARNING_SHARE * totalBytes, WARNING_BYTES) ? 'low' : 'enough';

@@ -13,6 +13,7 @@ export class ErrorLog {
     private readonly print: (message: string) => void,
   ) {}
 
+  /** Prints an error of the app's page to the log of `tabraft keep`. Beyond the minute's limit, it only counts the error. */
   add(message: string): void {
     if (this.#count === 0) this.clock.after(MINUTE_MS, () => this.flush());
     this.#count += 1;

@@ -55,7 +55,7 @@ export class KeptBrowser {
     });
     const { context, session, kill } = await this.#running;
     try {
-      // A grant lasts as long as its session.
+      // Durable storage asks Chromium not to evict the site's data. The grant lasts as long as its session.
       const grant = session.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
       await withTimeout('browser', START_TIMEOUT_MS, grant);
       const page = await withTimeout('browser', START_TIMEOUT_MS, context.newPage());
@@ -102,6 +102,7 @@ export class KeptBrowser {
       if (state === 'ended') throw new Error('It has ended at once.');
       state = 'running';
       const kill = (): void => {
+        // After the browser's end, another process may have its id.
         if (state === 'running') killTreeOf(pid);
       };
       return { context, session, kill };
@@ -111,13 +112,17 @@ export class KeptBrowser {
     }
   }
 
+  /**
+   * Launches Chromium on the profile. The flags are computed only once, because reading the defaults starts an extra
+   * browser.
+   */
   async #openContext(folder: string): Promise<BrowserContext> {
     const { chromium, executablePath, hasSandbox } = this.setup;
     const options = {
       executablePath,
       chromiumSandbox: hasSandbox,
       timeout: START_TIMEOUT_MS,
-      // The command closes its rooms first.
+      // Playwright must not close the browser on a signal, because the command first backs up and closes its rooms.
       handleSIGINT: false,
       handleSIGTERM: false,
       handleSIGHUP: false,
@@ -140,11 +145,12 @@ export class KeptBrowser {
 async function prepare(context: BrowserContext): Promise<CDPSession> {
   const session = await context.browser()?.newBrowserCDPSession();
   if (session === undefined) throw new Error('Playwright gives no access to it.');
-  // The first, empty tab has a process of its own.
+  // The first, empty tab would keep a process of its own, and its memory.
   for (const page of context.pages()) await page.close();
   return session;
 }
 
+/** The id of the browser's main process, by which a browser that hangs is killed. */
 async function pidOf(session: CDPSession): Promise<number> {
   const processes = await session.send('SystemInfo.getProcessInfo');
   const main = processes.processInfo.find(({ type }) => type === 'browser');

@@ -63,7 +63,7 @@ export class KeptRoom {
     this.#errors = new ErrorLog(deps.clock, (text) => deps.onError(withoutSecrets(text, deps.link.secret)));
   }
 
-  /** Runs until `stop`. It never rejects. */
+  /** Keeps a page open until `stop`, and replaces each one that fails after a backoff. It never rejects. */
   async run(): Promise<void> {
     this.#report(STARTING);
     while (!this.#isStopped) {
@@ -92,7 +92,7 @@ export class KeptRoom {
 
   /** Writes a backup now, and returns its path. Without a quorum, it has what this browser's copy has. */
   backUp(): Promise<BackupPath> {
-    // Two backups of a room would share their temporary file.
+    // Backups run one at a time, because they share the room's temporary file.
     const backup = this.#lastBackup.then(async () => this.deps.backups.add(await this.#export()));
     this.#lastBackup = backup.catch(() => undefined);
     return backup;
@@ -128,6 +128,7 @@ export class KeptRoom {
     this.#pages.delete(page);
   }
 
+  /** Closes the serving page and any page on trial, after a failure or at the stop. */
   async #closePages(): Promise<void> {
     this.#page = null;
     this.diagnosis = null;
@@ -142,6 +143,7 @@ export class KeptRoom {
       try {
         await this.#watch(page, plan);
       } catch (error) {
+        // The poll of a page that was replaced or stopped fails because that page closes. That is no failure of the room.
         if (page === this.#page) throw error;
       }
       await this.#trial;
@@ -167,6 +169,8 @@ export class KeptRoom {
       const state = await withLostCopy(seen, pageState.diagnosis, this.deps.backups);
       if (state.state === 'failed') throw new Error(state.message ?? 'The room has stopped.');
       this.#hasFailed = false;
+      // Only a page that has lasted resets the backoff, so one that fails soon after each start is retried ever more
+      // slowly.
       if (clock.now() - since >= MAX_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
       if (pageState.diagnosis.phase === 'ready') await this.#backUpIfDue(page);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
@@ -177,7 +181,10 @@ export class KeptRoom {
     }
   }
 
-  /** The state of an open room. Missing actions count as `starting` until the page has an error or the timeout has passed. */
+  /**
+   * The state of an open room. Missing actions count as `starting` until the page has an error or the timeout has passed.
+   * Actions are functions of the app, which the keeper's page must run.
+   */
   #stateOf(page: RoomPage, { diagnosis, roomActions }: OpenRoom, servedMs: number): KeptState {
     const state = stateOf(diagnosis, roomActions);
     if (state.state !== 'no-actions') return state;
@@ -193,13 +200,15 @@ export class KeptRoom {
       page = await this.#newPage();
       await page.load(this.deps.link, 'trial');
       const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps);
+      // Until now, the new page's actions could not commit.
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');
       this.#page = page;
       this.diagnosis = diagnosis;
       plan.onTrialEnd(null);
+      // A backup may still be reading from the old page.
       await this.#lastBackup;
-      // The old page hands its vote over before it closes. The executor follows the leader.
+      // The old page hands its vote over before it closes. The app's actions then run in the new leader's page.
       await this.#close(old);
     } catch (error) {
       plan.onTrialEnd(causeOf(error));

@@ -67,6 +67,7 @@ export function parseLinks(text: string): (RoomLink | BadLink)[] {
   return links;
 }
 
+/** Parses one link without a comment, from the file or from a command such as `--add`. `line` is 0 if it has none. */
 export function parseLink(text: string, line: number): RoomLink | BadLink {
   const ids = roomsIn(text);
   const refuse = (problem: string): BadLink => ({ line, problem, ids });
@@ -94,7 +95,10 @@ export function refusalOf(
     : null;
 }
 
-/** Refuses the links that break a limit. `isKept`: the room has been open already, so it keeps its place. */
+/**
+ * Refuses the links of the file that break a limit. `isKept`: the keeper has had the room open already. Such rooms are
+ * counted first and never break `maxRooms`, so that a new line above them cannot push them out.
+ */
 export function applyLimits(
   lines: readonly (RoomLink | BadLink)[],
   limits: LinkLimits,
@@ -110,9 +114,9 @@ export function applyLimits(
   });
 }
 
-/** Returns the link with another room's secret in place of its own. */
+/** Returns the link with another room's secret in place of its own. `--restore` lists the new room under this link. */
 export function withSecret(link: RoomLink, secret: string): string {
-  // A mail program may have escaped characters of the secret.
+  // A mail program may have escaped characters of the secret. Then it is not found, and the whole fragment is replaced.
   return link.url.includes(link.secret)
     ? link.url.replaceAll(link.secret, secret)
     : new URL(`#c=${secret}`, link.url).href;

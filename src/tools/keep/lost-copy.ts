@@ -20,12 +20,14 @@ export async function withLostCopy(
   backups: Pick<RoomBackups, 'newest'>,
 ): Promise<KeptState> {
   if (seen.state === 'ready' && storage.wasLost) return { state: 'ready', message: seen.message ?? FETCHED };
+  // Only a keeper that waits with an empty log needs advice. If the room was started anew, `seen` has the advice already.
   if (seen.state !== 'joining' || node?.lastIndex !== 0 || hasSuccessor) return seen;
   // The room's state matters more than a folder that cannot be read.
   const newest = await backups.newest().catch(() => null);
   const backup = newest === null ? 'No backup was found.' : `The newest backup is ${newest}.`;
   if (storage.wasLost) return { state: 'lost', message: `${LOST} ${backup} ${CURE}` };
   if (newest === null || seen.message === null) return seen;
+  // `keeper-away`: the members wait for a keeper's vote, which may be the one that this profile had.
   const hints = outage?.cause === 'keeper-away' ? [PERHAPS_LOST, backup] : [backup];
   return { state: seen.state, message: [seen.message, ...hints].join(' ') };
 }

@@ -48,6 +48,7 @@ export async function* pollPage(
     if (pageState.kind === 'open' && isAlive(pageState.diagnosis)) troubleSince = null;
     else {
       troubleSince ??= clock.now();
+      // Opening reads all of the room's stored data, so it gets more time.
       const limitMs = pageState.kind === 'opening' ? BULK_FACTOR * timeoutMs : timeoutMs;
       if (clock.now() - troubleSince >= limitMs) throw new Error(OVERDUE[pageState.kind] + lastErrorOf(page));
     }

@@ -1,7 +1,10 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Writes a file that only this user can read. After a crash or a power cut, it has its old content or all of the new. */
+/**
+ * Writes a file that only this user can read, because the keeper's links and backups are secret. It writes `part` and
+ * renames that, so after a crash or a power cut the file has its old content or all of the new.
+ */
 export async function writePrivateFile(
   file: string,
   content: string | Uint8Array,
@@ -9,6 +12,7 @@ export async function writePrivateFile(
 ): Promise<void> {
   await rm(part, { force: true });
   try {
+    // The mode applies only to a new file. So a leftover was removed above, and `wx` refuses an existing one.
     const handle = await open(part, 'wx', 0o600);
     try {
       await handle.writeFile(content);
@@ -20,7 +24,7 @@ export async function writePrivateFile(
   } finally {
     await rm(part, { force: true });
   }
-  // Windows cannot sync a folder.
+  // Syncing the folder makes the rename durable. Windows cannot do that.
   if (process.platform === 'win32') return;
   const folder = await open(dirname(file), 'r');
   await folder.sync().finally(() => folder.close());

@@ -35,12 +35,16 @@ export interface RoomPage extends LoadedPage {
   erase(secret: string): Promise<void>;
   /** The secrets of the app's rooms in this browser. It needs the purpose `restore`. */
   storedRooms(): Promise<string[]>;
+  /** Hands the keeper's vote to the other members, and removes it from the room, for `--release`. Rejects if that fails. */
   leave(): Promise<void>;
   /** It never rejects, and may be called again. */
   close(): Promise<void>;
 }
 
-/** Exports, restores and the start of a node take time in proportion to the data. They get this many timeouts. */
+/**
+ * Slow calls get this many timeouts. Exports, restores and the start of a node take time in proportion to the data. `erase`
+ * waits for the room's tabs to close, and for the disk. `leave` waits for other members over the network.
+ */
 export const BULK_FACTOR = 10;
 const CHUNK_BYTES = 1 << 20;
 const GOODBYE_MS = 3000;
@@ -94,6 +98,7 @@ export class ChromiumPage implements RoomPage {
     await this.#withDeadline(
       this.#prepare({ hook: KEEPER_HOOK, origin: new URL(url).origin, secret, purpose }),
     );
+    // `commit` waits only for the server's response. The caller's polls find out whether the app starts.
     const response = await this.page
       .goto(url, { waitUntil: 'commit', timeout: this.timeoutMs })
       .catch((error: unknown) => {
@@ -135,7 +140,7 @@ export class ChromiumPage implements RoomPage {
     try {
       return await this.#withDeadline(polling, waitMs + this.timeoutMs);
     } catch (error) {
-      // The app may reload or redirect its page.
+      // The app may reload or redirect its page. That is no failure, because the next document can open the room.
       if (causeOf(error).includes('context was destroyed')) return { kind: 'no-room' };
       throw error;
     }
@@ -146,6 +151,10 @@ export class ChromiumPage implements RoomPage {
     await this.poll(0);
   }
 
+  /**
+   * Requests a file for the check for deploys. The outer deadline is longer, so that a slow server is not blamed on the
+   * page.
+   */
   async fetch(url: string, headers: Record<string, string>): Promise<ServedFile> {
     if (this.#loaded === null) throw new Error('The page is not loaded.');
     return this.#withDeadline(this.#loaded.code.fetch(url, headers, this.timeoutMs), 2 * this.timeoutMs);
@@ -157,6 +166,7 @@ export class ChromiumPage implements RoomPage {
 
   /** A backup travels in chunks, because the size of a message to or from the browser is limited. */
   async #export(consistency: Consistency): Promise<string> {
+    // With the invitations, the guests' links still work after a restore.
     const options = { invitations: true, consistency, timeoutMs: this.timeoutMs };
     const reader = await this.page.evaluateHandle(async (given) => {
       const backup = await tabraftKeeper.room().export(given);

@@ -76,12 +76,15 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
   if (phase !== 'ready' && diagnosis.hasSuccessor) return { state: phase, message: STARTED_ANEW };
+  // A tab without a name is no member yet, and without a connection it cannot become one.
   if (phase === 'joining' && name === null && message !== null && diagnosis.links.length === 0)
     return { state: phase, message: NO_COPY };
   if (phase !== 'ready') return { state: phase, message };
+  // Each voter must be a keeper, and the room must have recorded this member as one.
   if (members.some((member) => (member.kind === 'voter' || member.name === name) && !member.isKeeper))
     return { state: 'no-votes', message: NO_VOTES };
   if (roomActions === 'some' && actions === null) return { state: 'no-actions', message: NO_ACTIONS };
+  // The page has yet to learn whether the room has actions, or which version it needs.
   const isLoading = roomActions === 'some' ? actions?.highestVersion === null : roomActions === 'unknown';
   if (isLoading) return { state: 'starting', message: null };
   const outdated = outdatedMessage(diagnosis);
@@ -95,14 +98,17 @@ export function outdatedMessage({ actions }: Diagnosis): string | null {
   return `The page has ${versions}. Deploy that or a higher one, also for a rollback.`;
 }
 
-/** The first line of an error, without the name of Playwright's call. */
+/** Shortens an error for a room's message: its first line, without the name of Playwright's call. */
 export function causeOf(error: unknown): string {
   const [first = ''] = messageOf(error).split('\n');
   if (/ENOSPC|EDQUOT/.test(first)) return 'The disk is full.';
   return first.replace(/^\w+\.\w+: (?:\w*Error: )?/, '');
 }
 
-/** Makes a text fit for the log. The errors of Playwright and of the app may quote links. */
+/**
+ * Makes a text fit for the log: one short line without control characters. Errors of Playwright and of the app may quote
+ * links, so it removes this room's secret, and that of any member's (`c=`) or guest's (`g=`) link, even URL-encoded.
+ */
 export function withoutSecrets(text: string, secret: string): string {
   return redact(text)
     .replaceAll(secret, '…')

@@ -76,6 +76,7 @@ export class DeployWatch {
     // One file that fails must not hide the new code of the others.
     const failure = results.find((result) => result.status === 'rejected');
     if (failure && stable.length === 0) throw failure.reason;
+    // Null comes only once in a row. Code that differs in every check is a token, and the result is then "no new code".
     const wasUnsure = this.#wasUnsure;
     this.#wasUnsure = fresh.length > 0 && stable.length === 0;
     return this.#wasUnsure && !wasUnsure ? null : stable;

@@ -52,6 +52,7 @@ export function installActionsAgent(
     },
     async find(room, { phase, actions }) {
       if (typeof actions?.highestVersion === 'number') known = 'some';
+      // `some` is final. `none` is checked at each poll, because a member may add actions. The first read needs a quorum.
       if (known === 'some' || phase !== 'ready') return known;
       const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
       // After the first read, this tab's copy is recent enough.

@@ -31,6 +31,7 @@ export type PageState =
   | OpenRoom;
 
 export interface KeeperAgent {
+  /** The app's library has called the hook, so it is new enough. `stopOlderLibrary` reads this. */
   isHookCalled: boolean;
   /**
    * Sets the state `failed`, and returns the error to throw at the app. The page must not join as an ordinary member
@@ -81,6 +82,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       agent.isHookCalled = true;
       if (scope.location.origin !== origin)
         throw agent.refuse(`The link leads to another site. Use the final address: ${scope.location.origin}`);
+      // The app may open further rooms. They get no keeper, and are reported only while the wanted room is missing.
       if (opening.secret !== secret) {
         if (pageState.kind === 'no-room') page.set({ kind: 'other-room' });
         return opening.asAsked();
@@ -94,6 +96,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       try {
         const room = await opening.asKeeper();
         rooms.push(room);
+        // A deploy's actions must not commit before its page has shown that it works.
         if (purpose === 'trial') scope.tabraftActions.hold(room);
         room.addEventListener('change', () => page.onChange());
         // `poll` ignores this state while the room is open, and reports it once the app has closed the room.

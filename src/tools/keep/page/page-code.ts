@@ -50,6 +50,7 @@ export class PageCode {
   async #record(response: PausedResponse): Promise<void> {
     const { requestId, request, frameId, resourceType, responseStatusCode: status = 0 } = response;
     const { url } = request;
+    // A missing script throws no error in the page, but may be why the app does not start.
     if (resourceType === 'Script' && status >= 400)
       this.onError(`The script ${new URL(url).pathname} has status ${status}.`);
     if (status !== 200 || !url.startsWith(`${this.origin}/`) || frameId !== this.#frameId) return;
@@ -57,6 +58,7 @@ export class PageCode {
     if (resourceType === 'Other' && !type.includes('javascript')) return;
     const kind = resourceType === 'Document' ? 'document' : 'script';
     if (kind === 'document') this.files = [];
+    // If the page navigates during the `await`, this file must not get into the new document's list.
     const { files } = this;
     const { body, base64Encoded } = await this.session.send('Fetch.getResponseBody', { requestId });
     const text = new TextDecoder().decode(Buffer.from(body, base64Encoded ? 'base64' : 'utf8'));
