@@ -9,6 +9,7 @@ import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 export interface PageTiming {
   readonly clock: Pick<Clock, 'now' | 'after'>;
   readonly timeoutMs: number;
+  /** The interval of the checks for a new deploy of the app. They run between polls, so no poll may wait longer. */
   readonly deployEveryMs: number;
 }
 
@@ -30,8 +31,9 @@ const OVERDUE = {
 };
 
 /**
- * Yields the state of a loaded page after each change, or after `idleMs` without one. Throws if the page has failed, or
- * has had no open room with a responding worker for too long.
+ * Yields the state of a loaded page after a change, or after `idleMs` without one. Quick changes yield one state.
+ * Callers watch a room with it, or wait for a state. Throws if the page has failed, or has had no open room with a
+ * responding worker for too long.
  */
 export async function* pollPage(
   page: RoomPage,
@@ -62,7 +64,9 @@ export function lastErrorOf({ lastError }: RoomPage): string {
   return lastError === null ? '' : ` The page’s last error: ${lastError}`;
 }
 
-/** Whether the room has actions (functions of the app that tabs call), and this page has not learnt their version yet. */
+/**
+ * Whether the room has actions (functions of the app that tabs call), and this page has not learnt their version yet.
+ */
 function isAwaitingActions({ diagnosis, roomActions }: OpenRoom): boolean {
   return roomActions === 'some' && (diagnosis.actions?.highestVersion ?? null) === null;
 }

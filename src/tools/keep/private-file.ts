@@ -2,8 +2,9 @@ import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Writes a file that only this user can read, because the keeper's links and backups are secret. It writes `part` and
- * renames that, so after a crash or a power cut the file has its old content or all of the new.
+ * Writes a file that only this user can read, because the links and backups of `tabraft keep` are secret. It writes
+ * `part` and renames that, so after a crash or a power cut the file has its old content or all of the new. A room's
+ * backups have different names but share one `part`, so the next backup removes the leftover of a crash.
  */
 export async function writePrivateFile(
   file: string,

@@ -12,7 +12,10 @@ import { fakeServiceWorker, muteConsole } from './page/page-shims.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './page/stored-rooms.ts';
 
-/** A browser page in which `tabraft keep` runs an app with one room. Each call has a deadline. */
+/**
+ * A browser page in which `tabraft keep` runs an app with one room. Each call has a deadline. The page is a *keeper*: a
+ * member that stays open and takes the votes. *Actions* are functions of the app that one tab runs for all.
+ */
 export interface RoomPage extends LoadedPage {
   /** The last uncaught error of the app, or the last script that its server has refused. */
   readonly lastError: string | null;
@@ -35,15 +38,17 @@ export interface RoomPage extends LoadedPage {
   erase(secret: string): Promise<void>;
   /** The secrets of the app's rooms in this browser. It needs the purpose `restore`. */
   storedRooms(): Promise<string[]>;
-  /** Hands the keeper's vote to the other members, and removes it from the room, for `--release`. Rejects if that fails. */
+  /**
+   * Hands the keeper's vote to the other members, and removes it from the room, for `--release`. Rejects if that fails.
+   */
   leave(): Promise<void>;
   /** It never rejects, and may be called again. */
   close(): Promise<void>;
 }
 
 /**
- * Slow calls get this many timeouts. Exports, restores and the start of a node take time in proportion to the data. `erase`
- * waits for the room's tabs to close, and for the disk. `leave` waits for other members over the network.
+ * Slow calls get this many timeouts. Exports, restores and the start of a node take time in proportion to the data.
+ * `erase` waits for the room's tabs to close, and for the disk. `leave` waits for other members over the network.
  */
 export const BULK_FACTOR = 10;
 const CHUNK_BYTES = 1 << 20;
@@ -188,7 +193,10 @@ export class ChromiumPage implements RoomPage {
     return this.#withDeadline(this.#restore(backup), BULK_FACTOR * this.timeoutMs);
   }
 
-  /** Sends the backup to the page in chunks, founds the room there, and closes it once it is ready. */
+  /**
+   * Sends the backup to the page in chunks, founds the room there, and closes it once it is ready. The room stays in
+   * the browser's storage, and another page serves it later.
+   */
   async #restore(backup: Buffer): Promise<string> {
     const chunks = await this.page.evaluateHandle((): BlobPart[] => []);
     for (let at = 0; at < backup.length; at += CHUNK_BYTES)
@@ -223,8 +231,10 @@ export class ChromiumPage implements RoomPage {
     return (this.#closing ??= this.#close());
   }
 
+  /** Closes the room, and then the page. Calls `onStuck` if the page does not close. */
   async #close(): Promise<void> {
-    // A goodbye hands the vote to another page of this browser, and frees the tab's locks at once. A broken page cannot say it.
+    // Closing the room hands the vote to another page of this browser, if any, and frees the tab's locks at once.
+    // It fails if the page is broken or has no open room.
     await this.#withDeadline(
       this.page.evaluate(() => tabraftKeeper.room().close()),
       GOODBYE_MS,
@@ -232,7 +242,9 @@ export class ChromiumPage implements RoomPage {
     await this.#withDeadline(this.page.close()).catch(this.onStuck);
   }
 
-  /** Awaits a call to the page with a timeout. Rewords Playwright's errors about a crashed page or browser for the log. */
+  /**
+   * Awaits a call to the page with a timeout. Rewords Playwright's errors about a crashed page or browser for the log.
+   */
   async #withDeadline<T>(work: Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
     try {
       return await withTimeout('page', timeoutMs, work);

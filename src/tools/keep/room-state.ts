@@ -76,7 +76,8 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
   if (phase !== 'ready' && diagnosis.hasSuccessor) return { state: phase, message: STARTED_ANEW };
-  // A tab without a name is no member yet, and without a connection it cannot become one.
+  // A tab without a name is no member yet, and without a peer link it cannot become one. The library gives a message
+  // once the tab has had time to find the others.
   if (phase === 'joining' && name === null && message !== null && diagnosis.links.length === 0)
     return { state: phase, message: NO_COPY };
   if (phase !== 'ready') return { state: phase, message };
@@ -106,8 +107,9 @@ export function causeOf(error: unknown): string {
 }
 
 /**
- * Makes a text fit for the log: one short line without control characters. Errors of Playwright and of the app may quote
- * links, so it removes this room's secret, and that of any member's (`c=`) or guest's (`g=`) link, even URL-encoded.
+ * Makes a text fit for the log or a command's output: one short line without control characters. Errors of Playwright
+ * and of the app may quote links, so `redact` cuts each URL down to its origin. The next steps remove this room's
+ * secret, and that of any member's (`c=`) or guest's (`g=`) link, even URL-encoded.
  */
 export function withoutSecrets(text: string, secret: string): string {
   return redact(text)

@@ -73,12 +73,14 @@ function obstacleOf({ diagnosis, roomActions }: OpenRoom, serving: Diagnosis | n
   const { phase, signaling, actions } = diagnosis;
   const { state, message } = stateOf(diagnosis, roomActions);
   if (state === 'failed') throw new Error(message ?? 'The room has stopped.');
+  // A page whose actions have a lower version than the room's can never run them.
   const outdated = outdatedMessage(diagnosis);
   if (outdated !== null) throw new Error(outdated);
   const lacksQuorum = serving?.phase === 'ready' && phase !== 'ready';
   const lacksSignaling = serving?.signaling === 'connected' && signaling !== 'connected';
   if (lacksQuorum || lacksSignaling || phase === 'starting') return message ?? 'The room does not get ready.';
-  // Actions are functions of the app that the keeper must run. The new page needs them if the room or the old page has any.
+  // Actions are functions of the app that the keeper must run. The new page needs them if the room or the old page has
+  // any.
   if (actions === null && (roomActions === 'some' || serving?.actions)) return NO_ACTIONS;
   // A ready and connected page has the state `starting` only while it finds out about the room's actions.
   return phase === 'ready' && signaling === 'connected' && state === 'starting'

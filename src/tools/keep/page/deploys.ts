@@ -62,8 +62,9 @@ export class DeployWatch {
   readonly #cache = new WeakMap<CodeFile, { readonly etag: string; readonly digests: readonly string[] }>();
 
   /**
-   * Returns the digests of the code that the page lacks. Code counts once two checks in a row have found it, because a token
-   * or a time in a script differs each time. Null: the next check will tell. Throws if the server does not give the files.
+   * One periodic check. Returns the digests of the code that the page lacks. Code counts once two checks in a row have
+   * found it, because a token or a time in a script differs each time. Null: the next check will tell. Throws if a file
+   * cannot be fetched, unless another file has new code that counts.
    */
   async findNewCode(page: LoadedPage): Promise<readonly string[] | null> {
     const { code } = page;
@@ -82,7 +83,10 @@ export class DeployWatch {
     return this.#wasUnsure && !wasUnsure ? null : stable;
   }
 
-  /** The digests of the file as the server has it now. An ETag saves the download of an unchanged file. */
+  /**
+   * The digests of the file as the server has it now, or none for a removed script. `max-age=0` asks caches on the way
+   * to revalidate. An ETag saves the download of an unchanged file.
+   */
   async #fetchDigests(page: LoadedPage, file: CodeFile): Promise<readonly string[]> {
     const cached = this.#cache.get(file);
     const { status, etag, text } = await page.fetch(file.url, {

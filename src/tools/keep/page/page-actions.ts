@@ -4,13 +4,13 @@ import type { MemberSeam } from '../../../cluster/keep.ts';
 // The part of `tabraft keep` that watches a room's *actions* from inside the app's page. Actions are functions of the
 // app, which one tab, the *executor*, runs for all tabs. They reach the room through its *seam*, an internal interface.
 
-/** Whether any tab has ever given the room actions. */
+/** Whether the room has ever had an executor of actions. `unknown`: the page has not found out yet. */
 export type RoomActions = 'unknown' | 'none' | 'some';
 
 export interface ActionsAgentOptions {
   /** The name of the symbol under which a room has its seam. */
   readonly seam: string;
-  /** The key that a room has once it has had actions. */
+  /** The key that holds the highest version of the actions. The room's first executor creates it. */
   readonly versionKey: string;
 }
 
@@ -21,7 +21,10 @@ export interface ActionsAgent {
    */
   hold(room: object): void;
   release(): void;
-  /** Finds out whether the room has ever had actions. It also works in a page that has not called `withActions`. */
+  /**
+   * Finds out whether the room has ever had actions, which this page must then have too. Each poll of an open room
+   * calls it, also if the app has not called `withActions`. If the room cannot be read, it returns the last result.
+   */
   find(room: object, diagnosis: Diagnosis): Promise<RoomActions>;
 }
 
@@ -51,8 +54,10 @@ export function installActionsAgent(
       release?.();
     },
     async find(room, { phase, actions }) {
+      // `highestVersion` is the value of `versionKey`. Only a page with actions reports it.
       if (typeof actions?.highestVersion === 'number') known = 'some';
-      // `some` is final. `none` is checked at each poll, because a member may add actions. The first read needs a quorum.
+      // `some` is final. `none` is checked at each poll, because a member may add actions. The first read needs a
+      // quorum.
       if (known === 'some' || phase !== 'ready') return known;
       const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
       // After the first read, this tab's copy is recent enough.

@@ -40,7 +40,7 @@ export interface KeeperAgent {
   refuse(reason: string): Error;
   /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
-  /** Throws if the page has not opened the room. */
+  /** Throws if the page has not opened the room, or has closed it. */
   room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
   /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
   pendingOpening(): RoomOpening<unknown>;
@@ -51,8 +51,8 @@ declare global {
 }
 
 /**
- * Runs in each frame before the app's scripts. Playwright sends its source text, so it uses nothing from outside. Its inner
- * functions are methods, because a compiler may wrap other named functions in a helper.
+ * Runs in each frame before the app's scripts. Playwright sends its source text, so it uses nothing from outside. Its
+ * inner functions are methods, because a compiler may wrap other named functions in a helper.
  */
 export function installAgent({ hook, origin, secret, purpose }: AgentOptions, scope = globalThis): void {
   let pageState: PageState = { kind: 'no-room' };
@@ -78,6 +78,10 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
   };
 
   const keeperHook: KeeperHook = {
+    /**
+     * Carries out one `openCluster` or `createCluster` of the app, and returns the room that the app gets. The wanted
+     * room is the one with `secret`. `asAsked` opens a room as if there were no hook.
+     */
     async open(opening) {
       agent.isHookCalled = true;
       if (scope.location.origin !== origin)
@@ -87,6 +91,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
         if (pageState.kind === 'no-room') page.set({ kind: 'other-room' });
         return opening.asAsked();
       }
+      // The command polls only the main frame, so it could not watch a room in an iframe.
       if (scope.top !== scope.self) throw agent.refuse('A keeper does not open its room in a frame.');
       page.set({ kind: 'opening' });
       if (purpose === 'restore') {
@@ -96,7 +101,8 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       try {
         const room = await opening.asKeeper();
         rooms.push(room);
-        // A deploy's actions must not commit before its page has shown that it works.
+        // Actions are functions of the app that one tab runs for all. Those of a new deploy must not commit before its
+        // page has shown that it works.
         if (purpose === 'trial') scope.tabraftActions.hold(room);
         room.addEventListener('change', () => page.onChange());
         // `poll` ignores this state while the room is open, and reports it once the app has closed the room.

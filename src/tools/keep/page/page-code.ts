@@ -46,7 +46,10 @@ export class PageCode {
     await session.send('Network.clearBrowserCache');
   }
 
-  /** Records a response if it is code of the main frame from the app's origin. A new document starts a new list. */
+  /**
+   * Records a response if it is code of the main frame from the app's origin. A new document starts a new list. It also
+   * reports each script with an error status, from any frame or origin.
+   */
   async #record(response: PausedResponse): Promise<void> {
     const { requestId, request, frameId, resourceType, responseStatusCode: status = 0 } = response;
     const { url } = request;

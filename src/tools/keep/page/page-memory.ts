@@ -25,8 +25,10 @@ const COLLECT_AFTER_BYTES = 8e6;
 const silenced = new WeakSet<Session>();
 
 /**
- * Frees what the browser and Playwright keep of a page for a debugger: logged and thrown objects, and each request with its
- * body. Playwright has no public way to stop recording requests. If its internals change, they are recorded again.
+ * Frees what the browser and Playwright keep of a page for a debugger: logged and thrown objects, and each request with
+ * its body. Playwright has no public way to stop recording requests. If its internals change, they are recorded again.
+ * The polls of the page call this, so it also reaches workers that start later. `own` is the command's DevTools session
+ * with the page.
  */
 export function freeDebugData(page: Page, own: CDPSession): void {
   own.send('Runtime.discardConsoleEntries').catch(() => undefined);
@@ -50,8 +52,9 @@ export function countDownloads(): void {
 }
 
 /**
- * Forces a garbage collection in the page after each `COLLECT_AFTER_BYTES` of downloads. V8 does not count the bodies of
- * responses, so it would let hundreds of megabytes of them pile up.
+ * Forces a garbage collection in the page after each `COLLECT_AFTER_BYTES` of downloads. V8 does not count the bodies
+ * of responses, so it would let hundreds of megabytes of them pile up. The polls of the page call this with the
+ * command's DevTools session.
  */
 export async function collectGarbageIfDue(own: CDPSession): Promise<void> {
   // If a collection is due, this resets the counter and gives 0. Otherwise it gives false.

@@ -11,7 +11,11 @@ interface Catalog {
   readonly entries: CatalogEntry[];
 }
 
-/** Returns the rooms' secrets. A page of 0.5.0 does not name its app, so it lists the rooms of all apps of its site. */
+/**
+ * Returns the secrets of the rooms that have no successor. A restore uses them to tell whether the old room has a copy
+ * here, and which room an unfinished restore has left behind. A page of 0.5.0 does not name its app, so it lists the
+ * rooms of all apps of its site.
+ */
 export async function listRooms(page: Page): Promise<string[]> {
   const rooms = await page.evaluate(() => tabraftKeeper.pendingOpening().list?.());
   if (rooms !== undefined) return rooms.map(({ invitation }) => invitation.slice('#c='.length));
@@ -19,7 +23,11 @@ export async function listRooms(page: Page): Promise<string[]> {
   return entries.filter(({ successor }) => successor === undefined).map(({ secret }) => secret);
 }
 
-/** Deletes a room together with its predecessors and successors, as `deleteCluster` does. */
+/**
+ * Deletes a room together with its predecessors and successors, as `deleteCluster` does. It is called for a room that
+ * is no longer kept, or that an unfinished restore has left behind. A page of 0.5.0 does not name its app, so it
+ * deletes the room in each app of its site.
+ */
 export async function eraseRoom(page: Page, secret: string): Promise<void> {
   if (await page.evaluate(() => 'erase' in tabraftKeeper.pendingOpening()))
     return page.evaluate((room) => tabraftKeeper.pendingOpening().erase?.(room), secret);
