@@ -75,8 +75,8 @@ export class VotePlacer {
     // Before its first commit, a leader may not have applied the policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
     if (!hasCommitted || settledVoters(raft) === null || raft.transfer !== null) return;
-    // Keepers are browsers that stay open and get all votes. Their list is stored first, so that a later leader knows
-    // them.
+    // Keepers are browsers that stay open and get all votes. This requests a write of their list if it has changed, so
+    // that a later leader knows them. The step does not wait for that write.
     this.deps.keepers.store();
     const step = this.plan(leadership);
     this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
@@ -89,8 +89,9 @@ export class VotePlacer {
   }
 
   /**
-   * The next step, or null. Votes and the leadership move first. After that, it removes the learners that have been
-   * closed for a while, and whose browser has another open tab. That tab keeps the browser's data, so they are spare.
+   * The step for `onTurn` to request, or null. Votes and the leadership move first. Then a step removes the spare
+   * learners: those closed for a while, whose browser keeps its data in another open tab. The simulator patches this
+   * method to plant bugs.
    */
   plan(leadership: Leadership): LeaderOperation | null {
     const { raft, roster } = this.deps;
@@ -128,7 +129,10 @@ export class VotePlacer {
       );
   }
 
-  /** Collects what the placement needs to know about one member. */
+  /**
+   * Describes one member for the placement. Its *intent* is what its tab has announced: `stay`, `yield` (give up its
+   * vote, as when it closes) or `leave` (give up its membership).
+   */
   #placed({ id, kind }: Member, leadership: Leadership | null, keepers: readonly MemberId[]): PlacedMember {
     const { raft, roster } = this.deps;
     const attendance = this.#attendanceOf(id, leadership);

@@ -46,8 +46,9 @@ export class RoomBackups {
   }
 
   /**
-   * The path of the newest backup that has data, or else of the newest empty one. Null: there is none. The keeper names it
-   * to the owner of a room whose data is lost.
+   * The path of the newest backup that has data, or else of the newest empty one. Null: there is none. The keeper names
+   * it to the owner of a room whose data is lost. The health check, `--max-rooms` and `--forget` take any backup as a
+   * sign that the room was kept before.
    */
   async newest(): Promise<string | null> {
     const names = await this.#names();

@@ -66,7 +66,10 @@ export class KeptBrowser {
     }
   }
 
-  /** Closes the browser for good, or kills it if it hangs. Deletes its history, whose addresses contain the rooms' secrets. */
+  /**
+   * Closes the browser for good, or kills it if it hangs. Then deletes its history, whose addresses contain the rooms'
+   * secrets. If no browser runs, any history stays until the next launch.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     const running = await this.#running?.catch(() => null);
@@ -87,10 +90,12 @@ export class KeptBrowser {
     const folder = this.#folder;
     const pidFile = join(this.setup.profile, 'browser.pid');
     await endFormerBrowser(pidFile, folder, systemClock);
+    // A browser that ended without `close` has left its history, with the rooms' secrets.
     await deleteHistory(folder);
     const context = await this.#openContext(folder);
     let state = 'starting' as 'starting' | 'running' | 'ended';
-    // No `await` may come before this, or the event could be missed. A failed start is forgotten by `newPage`.
+    // Forget a browser that ends, so that `newPage` launches another. `newPage` itself forgets a failed start. No
+    // `await` may come between the launch and this, or the event could be missed.
     context.once('close', () => {
       if (state === 'running') this.#running = null;
       state = 'ended';
@@ -136,6 +141,7 @@ export class KeptBrowser {
       // A service worker would serve the old app after a deploy.
       serviceWorkers: 'block',
       acceptDownloads: false,
+      // Animations take CPU time.
       reducedMotion: 'reduce',
     });
   }

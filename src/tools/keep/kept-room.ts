@@ -70,6 +70,7 @@ export class KeptRoom {
       try {
         const page = await this.#newPage();
         this.#page = page;
+        // `keep`: the page serves the room at once, without a trial.
         await page.load(this.deps.link, 'keep');
         await this.#serve(page);
       } catch (error) {
@@ -90,7 +91,10 @@ export class KeptRoom {
     this.#errors.flush();
   }
 
-  /** Writes a backup now, and returns its path. Without a quorum, it has what this browser's copy has. */
+  /**
+   * Writes a backup, and returns its path. Called when one is due, for `--backup-now`, when the keeper stops, and
+   * before a restore replaces the room. Without a quorum, the backup has this browser's own data.
+   */
   backUp(): Promise<BackupPath> {
     // Backups run one at a time, because they share the room's temporary file.
     const backup = this.#lastBackup.then(async () => this.deps.backups.add(await this.#export()));
@@ -110,7 +114,10 @@ export class KeptRoom {
     return page.export('local');
   }
 
-  /** Opens an empty page, and registers it so that `#closePages` closes it even if it is still opening. */
+  /**
+   * Opens an empty page to serve the room or for a trial, and sends its errors to the log. `#closePages` closes it even
+   * if it is still opening.
+   */
   async #newPage(): Promise<RoomPage> {
     const opening = this.deps.newPage().then((page) => {
       this.#pages.add(page);
@@ -136,7 +143,10 @@ export class KeptRoom {
     await Promise.all([...this.#pages].map((page) => this.#close(page)));
   }
 
-  /** Watches the page, and each one that replaces it. Throws when the serving page fails. */
+  /**
+   * Watches the page, and each one that replaces it once its trial has closed the old page. Returns after `stop`.
+   * Throws when the serving page fails.
+   */
   async #serve(first: RoomPage): Promise<void> {
     const plan = new DeployPlan(this.deps);
     for (let page: RoomPage | null = first; page !== null; page = this.#page) {
@@ -218,7 +228,10 @@ export class KeptRoom {
     this.#trial = null;
   }
 
-  /** A failed backup is noted for the room's state, and retried after `BACKUP_RETRY_MS`. */
+  /**
+   * Called after each poll that finds the room writable. A failed backup is noted for the room's state, and retried
+   * after `BACKUP_RETRY_MS`.
+   */
   async #backUpIfDue(page: RoomPage): Promise<void> {
     const { clock, backups } = this.deps;
     if (this.#failedBackup && clock.now() - this.#failedBackup.at < BACKUP_RETRY_MS) return;

@@ -51,7 +51,7 @@ export function roomsIn(text: string): string[] {
   return [...new Set(Array.from(text.matchAll(SECRETS), ([, secret = '']) => roomIdOf(secret)))];
 }
 
-/** Parses the whole file, and skips comments and empty lines. A second line for the same room is a `BadLink`. */
+/** Parses the file, or a part of it. Skips comments and empty lines. A second line for a room is a `BadLink`. */
 export function parseLinks(text: string): (RoomLink | BadLink)[] {
   const links: (RoomLink | BadLink)[] = [];
   for (const [at, content] of text.split(LINE_END).entries()) {

@@ -26,6 +26,7 @@ export async function withLostCopy(
   const newest = await backups.newest().catch(() => null);
   const backup = newest === null ? 'No backup was found.' : `The newest backup is ${newest}.`;
   if (storage.wasLost) return { state: 'lost', message: `${LOST} ${backup} ${CURE}` };
+  // The loss is only a guess here. It needs a backup as evidence, and a reported problem to add the hint to.
   if (newest === null || seen.message === null) return seen;
   // `keeper-away`: the members wait for a keeper's vote, which may be the one that this profile had.
   const hints = outage?.cause === 'keeper-away' ? [PERHAPS_LOST, backup] : [backup];

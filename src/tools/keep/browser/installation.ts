@@ -21,7 +21,10 @@ export const NO_SANDBOX = `Chromium’s sandbox cannot start. Debian: install ${
 /** Orphans become children of process 1, and Node cannot wait for a child that it has not started. */
 export const NO_INIT = `The keeper is process 1, so the processes of an ended browser stay as zombies. Start it with an init, such as tini. ${SEE_MANUAL}`;
 
-/** Throws an error that says what to install. */
+/**
+ * Finds Playwright and a Chromium when `tabraft keep` first needs a page. If one is missing, it throws an error that
+ * says what to install.
+ */
 export function findInstallation(): Pick<Playwright, 'chromium'> & { readonly executablePath: string } {
   const { chromium } = loadPlaywright(INSTALL_PLAYWRIGHT);
   // The headless shell is the same Chromium without its windows, and needs a third less memory.
