@@ -3,9 +3,9 @@ import type { HintStorage } from '../supervisor/platform.ts';
 
 /**
  * Notes the index and term of the last write that a member has applied, in the synchronous `localStorage`. The node
- * stores its commit index only a moment later. If the tab closes in between, the write looks uncommitted, and a leader in
- * a copied browser (one with a duplicate or an earlier state of a profile) could overwrite it unnoticed. The note tells
- * the member's next node that the write was committed (docs/decisions/0073).
+ * stores its commit index only a moment later. If the tab closes in between, the write looks uncommitted, and a leader
+ * in a copied browser (one with a duplicate or an earlier state of a profile) could overwrite it unnoticed. The note
+ * tells the member's next node that the write was committed (docs/decisions/0073).
  */
 export class SeenWrites {
   /** Null: there is no member yet, or its copy is being deleted. */
@@ -22,7 +22,10 @@ export class SeenWrites {
     private readonly tellNode: (command: LinkCommand) => void,
   ) {}
 
-  /** Gives a starting node its member's note. Call it before the node has a peer link, over which a leader could reach it. */
+  /**
+   * Gives a starting node its member's note. Call it before the node has a peer link, over which a leader could reach
+   * it.
+   */
   open(member: string): void {
     this.#member = member;
     this.#sendNoteToNode(member);
@@ -34,9 +37,10 @@ export class SeenWrites {
   }
 
   /**
-   * Drops the notes of deleted members. Gives the node the notes of newly closed ones, whose logs it compares with its own.
-   * Returns true only once: when the node first reports that its history lacks the noted write. The caller then reports a
-   * fork.
+   * Called with each status of the node. Drops the notes of deleted members. Gives the node the notes of newly closed
+   * ones, whose logs it compares with its own. Returns true only once: when the node first reports that its history
+   * lacks the noted write. The caller then reports a fork (two histories with writes of their own). That note is
+   * dropped, so that the member's next node does not report it again.
    */
   onStatus({ memberId, voting, hasLostWrite }: NodeStatus): boolean {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
@@ -50,7 +54,9 @@ export class SeenWrites {
     return true;
   }
 
-  /** Drops the notes of the closed members, when the tab joins the other side of a fork. Their data may be replaced too. */
+  /**
+   * Drops the notes of the closed members, when the tab joins the other side of a fork. Their data may be replaced too.
+   */
   forgetClosed(): void {
     for (const member of this.#closed) this.#forget(member);
   }

@@ -48,11 +48,12 @@ interface Failures {
 }
 
 /**
- * Runs the members of this browser's closed tabs while the cluster needs their votes. Otherwise a user who had three tabs
- * yesterday and has one today could not write (docs/decisions/0049).
+ * Runs the members of this browser's closed tabs while the cluster needs their votes. Otherwise a user who had three
+ * tabs yesterday and has one today could not write (docs/decisions/0049).
  *
- * A *stand-in* is an extra worker that runs such a member from its stored data, its *copy*. To Raft, that is a restart of
- * the member. The member's Web Lock keeps it from running twice. `siblings.closed` in a status lists the candidates.
+ * A *stand-in* is an extra worker that runs such a member from its stored data, its *copy*. To Raft, that is a restart
+ * of the member. The member's Web Lock keeps it from running twice. `siblings.closed` in a status lists the candidates.
+ * A stand-in asks the leader to *move its vote*: to make an open tab a voter in its place.
  */
 export class StandIns {
   readonly #running = new Map<string, StandIn>();
@@ -72,8 +73,8 @@ export class StandIns {
   }
 
   /**
-   * The closed members whose stand-ins keep failing, for the status. `reload`: the failure is transient. `corrupt`: it is
-   * not.
+   * The closed members whose stand-ins keep failing, for the status. `reload`: the failure is transient. `corrupt`: it
+   * is not.
    */
   get broken(): Map<string, 'reload' | 'corrupt'> {
     const failing = [...this.#failures].filter(
@@ -84,7 +85,12 @@ export class StandIns {
 
   /**
    * Whether this browser has a copy that the tab's own node has not heard from during this outage. That copy may be the
-   * newest, so the tab waits for it before it reports the data as missing or starts anew.
+   * newest, so the tab waits for it before it reports the data as missing, founds a new cluster from its data, or joins
+   * such a cluster.
+   *
+   * A running stand-in is heard once the node has a peer link to it. Any other copy is heard if it has had a turn and
+   * has no entry in `#failures`. Broken copies are not awaited. `siblings` is null until the browser's copies are
+   * listed.
    */
   get isSearching(): boolean {
     const status = this.#ownStatus;
@@ -101,8 +107,9 @@ export class StandIns {
   }
 
   /**
-   * Called after each change of this tab's own node. `status` is null while that node does not run. `newestLog` is the
-   * newest log among this tab and the connected ones during an outage.
+   * Called after each change of this tab's own node. `status` is null while that node does not run, or has abandoned
+   * its copy. No stand-in starts then. `newestLog` is the newest log among this tab and the connected ones during an
+   * outage.
    */
   setOwnStatus(status: NodeStatus | null, newestLog: LogView | null): void {
     this.#ownStatus = status;
@@ -118,7 +125,8 @@ export class StandIns {
   }
 
   /**
-   * Ends all stand-ins for good, after each has tried to move its vote. Called when the tab closes, or moves to other data.
+   * Ends all stand-ins for good, after each has tried to move its vote. Called when the tab closes, or moves to other
+   * data.
    */
   async close(): Promise<void> {
     this.isClosed = true;
@@ -126,7 +134,9 @@ export class StandIns {
     await Promise.all(this.members.map((member) => this.#end(member)));
   }
 
-  /** A review starts and ends runs, which report changes. So even without a delay, it never runs within such a report. */
+  /**
+   * A review starts and ends runs, which report changes. So even without a delay, it never runs within such a report.
+   */
   #scheduleReview(delayMs: number): void {
     const { clock } = this.deps;
     this.#cancelReview?.();
@@ -136,7 +146,10 @@ export class StandIns {
     else this.#cancelReview = clock.after(delayMs, () => this.#review());
   }
 
-  /** Starts stand-ins during an outage, and ends them once the cluster works. It repeats while any runs or may be needed. */
+  /**
+   * Starts stand-ins during an outage, and ends them once the cluster works. It repeats while any runs or may be
+   * needed.
+   */
   #review(): void {
     for (const [member, standIn] of this.#running)
       if (standIn.run.isOutdated) void this.#replaceCopy(member, standIn);
@@ -146,6 +159,7 @@ export class StandIns {
     // The time that a stand-in takes to load its copy does not count towards its turn.
     for (const standIn of this.#running.values())
       if (standIn.run.status === null) standIn.runsSince = this.deps.clock.now();
+    // A follower's `hasQuorum` says only that it knows a leader, so the reachable voters are counted too.
     const hasMajority = missingVotes(status, reachableOf(status)) === 0;
     const isWorking = status.hasQuorum && hasMajority;
     if (isWorking) this.#endUnneeded(status);
@@ -155,9 +169,9 @@ export class StandIns {
   }
 
   /**
-   * Starts stand-ins during an outage. If no majority is reachable, the member with the newest log and that log's voters
-   * start at once. After an election timeout without a leader, all other closed members run too, in turns: any of them
-   * may have a newer log, or a vote that no open tab knows about.
+   * Starts stand-ins during an outage. If no majority is reachable, the member with the newest log and that log's
+   * voters start at once. After an election timeout without a leader, all other closed members run too, in turns: any
+   * of them may have a newer log, or a vote that no open tab knows about.
    */
   #runClosedMembers(status: NodeStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
@@ -187,8 +201,8 @@ export class StandIns {
   }
 
   /**
-   * Called while the cluster works. Once the configuration is committed and not joint, it ends each stand-in that has no
-   * vote, or that has run for `LINGER_MS` and is not needed for a majority.
+   * Called while the cluster works. Once the configuration is committed and not joint, it ends each stand-in that has
+   * no vote, or that has run for `LINGER_MS` if a majority is reachable without any stand-in of this page.
    */
   #endUnneeded(status: NodeStatus): void {
     this.#leaderlessSince = null;
@@ -207,8 +221,8 @@ export class StandIns {
   }
 
   /**
-   * Starts a stand-in. It ends early if it fails, if the cluster has removed its member, or if a tab asks for the
-   * member's lock.
+   * Starts a stand-in. It ends early if it fails, if the cluster has removed its member, or if another worker asks for
+   * the member's lock.
    */
   #start(member: string): void {
     const { clock } = this.deps;
@@ -253,7 +267,10 @@ export class StandIns {
     await this.#end(member, run);
   }
 
-  /** Frees the member at once for a tab that waits for its lock. The entry in `#failures` only delays the next stand-in. */
+  /**
+   * Frees the member at once for another worker that waits for its lock. The entry in `#failures` counts no failure. It
+   * delays the next stand-in, and makes the copy count as unheard in `isSearching`.
+   */
   #giveBack(member: string, run: AppHandle): void {
     run.depart();
     this.#failures.set(member, {

@@ -9,7 +9,8 @@ const PART_MS = 30_000;
 
 /**
  * Sends and fetches a node's data between pages, one requested chunk at a time. A tab fetches it to found a successor
- * (the cluster that `startAnew()` creates) from the newest data, or to replace a copy that its own node has abandoned.
+ * (the cluster that `startAnew()` creates) from the newest data, to check that joining one loses no write, or to
+ * replace a copy that its own node has abandoned.
  */
 export class CopyTransfer {
   /** The chunk that has arrived since the last request. */
@@ -31,9 +32,10 @@ export class CopyTransfer {
   }
 
   /**
-   * Fetches the state of that page's node, to found a successor. `isLog` is for replacing an abandoned copy: `data` is
-   * then an encoded `LogCopy`, and the other fields mean nothing. Null: the page has left. Throws if it times out, has no
-   * copy, or sends a chunk that does not fit. The sender's quorum registers are not transferred.
+   * Fetches the state of that page's node, to found a successor or to compare it with one. `isLog` is for replacing an
+   * abandoned copy: `data` is then an encoded `LogCopy` (all that the member stores), and the other fields mean
+   * nothing. Null: the page has left. Throws if it times out, has no copy, or sends a chunk that does not fit. The
+   * sender's quorum registers are not transferred.
    */
   async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
     let part = await this.#requestChunk(page, 0, isLog);
@@ -53,8 +55,8 @@ export class CopyTransfer {
   }
 
   /**
-   * Asks for the chunk at `offset`, and waits for it. Null: the page has left. Throws after `PART_MS`. Only offset 0
-   * needs `isLog`, because the sender takes its copy then.
+   * Asks for the chunk at `offset`, and waits for it. Null: the page has left. Throws after `PART_MS`, or when this
+   * tab's node ends. Only offset 0 needs `isLog`, because the sender takes its copy then.
    */
   async #requestChunk(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
     const { mesh } = this.deps;
@@ -81,7 +83,10 @@ export class CopyTransfer {
     if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered.delete(page);
   }
 
-  /** Asks this tab's node for its state, or with `isLog` for an encoded `LogCopy`. Null: it has none to give. */
+  /**
+   * Asks this tab's node for its state, or with `isLog` for an encoded `LogCopy`. Null: it has none to give, or does
+   * not respond.
+   */
   async #takeCopy(isLog: boolean): Promise<Partial<BootstrapState> | null> {
     if (!isLog) return this.deps.run.bootstrapState();
     const data = await this.deps.run.logCopy();

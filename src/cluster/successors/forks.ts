@@ -5,8 +5,8 @@ import { compareSides, OpenSides, type OpenSide } from './open-sides.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
 /**
- * A cluster that was restored from a backup probes for its original every five seconds. After a contact, the other
- * cluster counts as open for that long, plus `OTHER_ORIGIN_TIMEOUTS` election timeouts.
+ * The interval at which a cluster that was restored from a backup probes a cluster of another origin. After a contact,
+ * the other cluster counts as open for that long, plus `OTHER_ORIGIN_TIMEOUTS` election timeouts.
  */
 const OTHER_ORIGIN_MS = 5000;
 const OTHER_ORIGIN_TIMEOUTS = 3;
@@ -15,17 +15,23 @@ const OTHER_ORIGIN_IN_OUTAGE_MS = 30_000;
 /** The weight of a tab whose release sends none. A side without a quorum moves to it, and one with a quorum stays. */
 const UNKNOWN_WEIGHT = '1';
 
-/** What this tab or a connected one sees of the other side of a fork. `prevails`: this side's tabs should move there. */
+/**
+ * What this tab or a connected one sees of the other side of a fork. `prevails`: this side's tabs should move there.
+ */
 export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
 
 /**
- * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork in
- * the `Lineage`, which the members share and the status shows (docs/decisions/0087). There are three kinds:
+ * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork
+ * in the `Lineage`, which the members share and the status shows (docs/decisions/0087). There are three kinds:
  *
  * - `started-anew`: `startAnew()` has founded a successor, and its predecessor or a second successor runs too. A cluster
  *   with a quorum says so through announcers: connections of its voters to the signaling rooms of related clusters.
  * - `copied-browser`: the node has found a conflicting log of its own cluster, at a peer or stored in this browser.
  * - `restored-backup`: a cluster from a backup runs beside its original. Each is the "other origin" for the other.
+ *   An origin is a random id that a cluster gets when it is restored, not a web origin.
+ *
+ * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began.
+ * A page is *apart* if its node and this tab's exchange no Raft messages, because their stored data conflict.
  */
 export class Forks {
   readonly sides = new OpenSides();
@@ -41,15 +47,18 @@ export class Forks {
 
   constructor(private readonly deps: SurvivorDeps) {}
 
-  /** This cluster, as its announcers describe it. Each start anew skips `REVISION_GAP` indexes, so the log's end counts them. */
+  /**
+   * This cluster, as its announcers describe it. Each start anew skips `REVISION_GAP` indexes, so the log's end counts
+   * them.
+   */
   get self(): OpenSide & { readonly secret: string; readonly generation: number } {
     const generation = Math.floor((this.deps.run.status?.lastIndex ?? 0) / REVISION_GAP);
     return { secret: this.deps.secret, base: null, generation, isSuccessor: false };
   }
 
   /**
-   * The other side as this tab or a connected tab of its own side sees it, preferably one that prevails. Null: none sees
-   * any. The status advises the user by it, and a tab that moves takes its destination from it.
+   * The other side as this tab or a connected tab of its own side sees it, preferably one that prevails. Null: none
+   * sees any. The status advises the user by it, and a tab that moves takes its destination from it.
    */
   get otherSide(): OtherSide | null {
     const told = [...this.#pages].flatMap(([page, { otherSide }]) =>
@@ -88,8 +97,8 @@ export class Forks {
 
   /**
    * Ranks this side of a `copied-browser` fork: the side with the greater string stays. A quorum counts most, and then
-   * the number of open tabs, so each tab that moves confirms the order. The pages' ids break a tie. Empty: this tab sees
-   * no such fork.
+   * the number of open tabs, so each tab that moves confirms the order. The pages' ids break a tie. Empty: this tab
+   * sees no such fork.
    */
   get weight(): string {
     const { run, mesh } = this.deps;
@@ -134,8 +143,9 @@ export class Forks {
 
   /**
    * Records a twin: another cluster whose announcer has met this tab's in the signaling room of a common predecessor.
-   * `isOpen` tells whether that announcer is still there. A twin was not founded from this cluster, so it has no base.
-   * The lineage stores it so that this tab's announcer visits it, which it does for a predecessor anyway.
+   * `isOpen` tells whether that announcer is still there. A twin is not known to be founded from this cluster, so it
+   * gets `NO_BASE`. The lineage stores it as the fork's other side, which this tab can join and its announcer visits. A
+   * predecessor is not stored, because it is visited anyway.
    */
   onTwin(page: string, { secret, generation }: MessageOf<'successor'>, isOpen: () => boolean): void {
     const { lineage } = this.deps.run;
@@ -143,14 +153,17 @@ export class Forks {
     if (!lineage.predecessors.some((each) => each.secret === secret)) lineage.setTwin(secret);
   }
 
-  /** A page has entered or left a signaling room that this tab's announcer visits, so a twin may have opened or closed. */
+  /**
+   * A page has entered or left a signaling room that this tab's announcer visits, so a twin may have opened or closed.
+   */
   onVisitChange(): void {
     this.deps.onChange();
   }
 
   /**
-   * Call it on contact with a cluster of another origin that accepts the same guests' links and has a quorum. It counts
-   * as open for a while.
+   * Called when this tab meets a cluster of another origin that has a quorum, or another tab broadcasts that it has.
+   * That cluster counts as open for a while. If this one has no quorum, no fork is reported, but `startAnew()` by
+   * default refuses to found a successor meanwhile.
    */
   onOtherOrigin(): void {
     const { clock, run, onChange } = this.deps;
@@ -189,8 +202,8 @@ export class Forks {
   }
 
   /**
-   * The kind of fork to report, or null. Conflicting logs always count. Another cluster counts only while this one has a
-   * quorum too, because otherwise only one side can write.
+   * The kind of fork to report, or null. Conflicting logs always count. Another cluster counts only while this one has
+   * a quorum too, because otherwise only one side can write.
    */
   get #seenFork(): ForkKind | null {
     const kind = this.seen?.kind ?? null;

@@ -15,12 +15,18 @@ const MISSING_MS = 5000;
  */
 const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
-/** How long `ownCopyAfter` waits for this browser's closed members. It is long, because missing one could lose its writes. */
+/**
+ * How long `ownCopyAfter` waits for this browser's closed members. It is long, because missing one could lose its
+ * writes.
+ */
 const OWN_COPIES_MS = 120_000;
 /** A tab that does not respond to a survey within this time and so many round trips is left out. */
 const SURVEY_MS = 3000;
 const SURVEY_ROUND_TRIPS = 2;
-/** How long to wait for the successor that another tab is founding, before asking again. Its announcer must connect first. */
+/**
+ * How long to wait for the successor that another tab is founding, before asking again. Its announcer must connect
+ * first.
+ */
 const FOUNDER_MS = 20_000;
 const FOUNDER_ROUND_TRIPS = 20;
 
@@ -28,8 +34,9 @@ type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
 /**
  * When a cluster has lost its majority for good, several of its remaining tabs may call `startAnew()`. This lets them
- * agree on one founder of the new cluster, the successor. A tab surveys the others for the ends of their logs. Unless one
- * of them goes first, it fetches the newest copy of the data, and founds the successor from that (docs/decisions/0030).
+ * agree on one founder of the new cluster, the successor. A tab surveys the others for the ends of their logs. Unless
+ * one of them goes first, it fetches the newest copy of the data, and founds the successor from that
+ * (docs/decisions/0030).
  */
 export class FounderElection {
   /** When this tab lost the majority, or else when it started. Infinity: it reaches one, or has been removed. */
@@ -51,8 +58,8 @@ export class FounderElection {
   }
 
   /**
-   * The round trip of the slowest peer link. The election timeout is no guide: it follows only the voters, which may all
-   * be gone.
+   * The round trip of the slowest peer link. The election timeout is no guide: it follows only the voters, which may
+   * all be gone.
    */
   get #roundTripMs(): number {
     return Math.max(0, ...(this.deps.run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
@@ -77,11 +84,12 @@ export class FounderElection {
   }
 
   /**
-   * Resolves with a successor that another tab founds meanwhile, or with the copy from which this tab must found one.
-   * Null: there is no copy. Throws if the cluster turns out to be alive. It first waits for tabs that may still appear.
+   * Resolves with a cluster to join, such as a successor that another tab has founded or founds meanwhile, or with the
+   * copy from which this tab must found one. Null: there is no copy. Throws if the cluster turns out to be alive. It
+   * first waits for tabs that may still appear.
    *
-   * `isSearching`: a closed member of this browser has not been heard yet. It may have the newest copy.
-   * `mayJoin` is false if the user wants a cluster of their own. Other founders are then ignored.
+   * `isSearching`: a closed member of this browser has not been heard yet. It may have the newest copy. `mayJoin` is
+   * false if the user wants a cluster of their own. Other founders are then ignored.
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -91,7 +99,7 @@ export class FounderElection {
     const shouldKeepWaiting = (): boolean =>
       this.#now - this.#majorityMissingSince < MISSING_MS ||
       run.signaling.state === 'connecting' ||
-      // A page that has never greeted may be between two attempts.
+      // A page that has not named its member yet may be between two attempts to connect.
       mesh.peers().some(({ state, memberId }) => state === 'connecting' || memberId === null) ||
       // A connected page has sent nothing yet, and may announce a successor.
       run.awaitsAnnouncement ||
@@ -110,15 +118,19 @@ export class FounderElection {
     }
   }
 
-  /** Call it when the attempt that began with `agree` is over, whatever its result. Later surveys no longer wait for this tab. */
+  /**
+   * Call it when the attempt that began with `agree` is over, whatever its result. Later surveys no longer wait for
+   * this tab.
+   */
   giveUp(): void {
     this.#stage = 'idle';
   }
 
   /**
-   * The newest copy among this browser's members. A tab checks it for writes that it would lose by joining a successor
-   * which began at `end`. Null: no log of this browser is newer than `end`. It first waits while `isSearching`: extra
-   * workers are starting the browser's closed members, so that they answer the survey too.
+   * The newest copy among this browser's members. A tab checks it for writes that it would lose by joining another
+   * cluster. `end` is the end of the log with which that cluster began, or zero to check any copy that is not empty.
+   * Null: no log of this browser is newer than `end`. It first waits while `isSearching`: extra workers are starting
+   * the browser's closed members, so that they answer the survey too.
    */
   async ownCopyAfter(end: ReportedLogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -147,8 +159,8 @@ export class FounderElection {
   }
 
   /**
-   * Surveys the connected tabs once, and resolves with the copy to found from. Throws if one of them has a quorum.
-   * `later`: another tab goes first, or the tab with the newest copy has left.
+   * Surveys the connected tabs once, and resolves with the copy to found from, or null if there is none. Throws if one
+   * of them has a quorum. `later`: another tab goes first, or the tab with the newest copy has left.
    */
   async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
@@ -161,8 +173,8 @@ export class FounderElection {
   }
 
   /**
-   * Asks the pages that share this node's history for the ends of their logs. Returns the responses that arrive in time.
-   * `refresh` renews this tab's own status, with which the callers compare them.
+   * Asks the pages that share this node's history for the ends of their logs. Returns the responses that arrive in
+   * time. `refresh` renews this tab's own status, with which the callers compare them.
    */
   async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
     const { run, mesh } = this.deps;
@@ -176,7 +188,10 @@ export class FounderElection {
     return [...this.#responses];
   }
 
-  /** The state with the most up-to-date log: this tab's own, or one fetched from a respondent. `later`: that tab has left. */
+  /**
+   * The state with the most up-to-date log: this tab's own, or one fetched from a respondent. `later`: that tab has
+   * left.
+   */
   async #newestCopy(responses: readonly SurvivorResponse[]): Promise<BootstrapState | null | 'later'> {
     const { run } = this.deps;
     const [newest] = responses.toSorted(([, one], [, other]) => compareLogs(other, one));
@@ -187,7 +202,8 @@ export class FounderElection {
 
   /**
    * Answers a survey, and defers to its sender unless this tab goes first. Of two that ask at once, the lower page id
-   * goes first. `refresh` asks the node for its status, because the last report may have an older end of the log.
+   * goes first. A survey from `ownCopyAfter` looks the same, so this tab defers then too. `refresh` asks the node for
+   * its status, because the last report may have an older end of the log.
    */
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;

@@ -12,6 +12,9 @@ const ECHO_TIMEOUTS = 5;
  * Shares a cluster's `Lineage` among its tabs, also with those that open later: its successor (the cluster that
  * `startAnew()` founded from it), its predecessors, and the report of a fork (two sides that write separately). This is
  * gossip and not a log entry, because it must work without a quorum (docs/decisions/0087).
+ *
+ * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began.
+ * `NO_BASE` is the empty one. An *announcer* is a page of another cluster that connects to say that it has a quorum.
  */
 export class LineageGossip {
   /** The last broadcast as JSON, without its countdowns, to detect changes. Null: this tab has had nothing to tell. */
@@ -25,8 +28,8 @@ export class LineageGossip {
   ) {}
 
   /**
-   * Brings a page that has just connected up to date. The successor goes as hearsay (`isLive: false`), because only that
-   * cluster itself can say that it has a quorum.
+   * Brings a page that has just connected up to date. The successor goes as hearsay (`isLive: false`), because only
+   * that cluster itself can say that it has a quorum.
    */
   onGreeted(page: string): void {
     const { mesh, run } = this.deps;
@@ -37,7 +40,8 @@ export class LineageGossip {
 
   /**
    * Runs when the tab's status or connections change. Sends the lineage to all connected pages if it differs from the
-   * last broadcast. A cluster that has never had a fork (`stamp` 0) or a predecessor sends nothing.
+   * last broadcast. The first broadcast waits until this tab knows of a report (`stamp` above 0) or a predecessor, or
+   * sees another side.
    */
   onChange(): void {
     const { record, predecessors, otherSide, weight } = this.#message;
@@ -67,9 +71,9 @@ export class LineageGossip {
   }
 
   /**
-   * Sends the lineage to a page. A tab of 0.5.0 or older reads only `fork` messages, and takes each report for a new one.
-   * So it is told only of a fork whose other side is open now, or whose report has ended. `twin` names the other side
-   * only if that is a second successor of the same predecessor, which has an empty base.
+   * Sends the lineage to a page. A tab of 0.5.0 or older reads only `fork` messages, and takes each report for a new
+   * one. So it is told only of a fork whose other side is open now, or whose report has ended. `twin` names the other
+   * side only if that has an empty base, as a second successor of the same predecessor has.
    */
   #tell(page: string): void {
     const { mesh, run } = this.deps;
@@ -85,9 +89,9 @@ export class LineageGossip {
   }
 
   /**
-   * Handles a `fork` message. Another cluster sends it to say that it has a quorum, and names itself in `from`. `twin` is
-   * the secret of a second successor of this cluster's predecessor. `isOver`: a tab has ended the report. The sender is
-   * not known to be founded from this cluster's data, so it gets `NO_BASE`.
+   * Handles a `fork` message. Another cluster sends it to say that it has a quorum, and names itself in `from`. `twin`
+   * is the secret of a second successor of this cluster's predecessor. `isOver`: a tab has ended the report. The sender
+   * is not known to be founded from this cluster's data, so it gets `NO_BASE`.
    */
   #onFork(page: string, { isOver, twin, from }: MessageOf<'fork'>): void {
     const { lineage } = this.deps.run;
@@ -116,8 +120,8 @@ export class LineageGossip {
   }
 
   /**
-   * Forwards the message to all pages, unless it is an echo. Two messages that replace each other would otherwise circle
-   * for ever.
+   * Forwards the message to all pages, unless it is an echo. Two messages that replace each other would otherwise
+   * circle for ever.
    */
   #passOn(message: MessageOf<'successor'>): void {
     const now = this.deps.clock.now();
