@@ -107,8 +107,8 @@ export class Lineage {
   }
 
   /**
-   * Whether this browser's last attempt to join that cluster has failed with this code. After `newer-copy`, the status
-   * advises dropping writes. After `no-leader`, hearsay of that cluster is ignored.
+   * Whether that cluster is the last one that this browser has failed to join with this code. After `newer-copy`, the
+   * status advises dropping writes. After `no-leader`, only that cluster itself is believed when it is announced.
    */
   hasFailed(secret: string, code: 'newer-copy' | 'no-leader'): boolean {
     return this.#get(code) === secret;
@@ -120,7 +120,10 @@ export class Lineage {
 
   // ── Predecessors ──────────────────────────────────────────────────────────────────────────────
 
-  /** The cluster from which this very browser has recently moved here. Release 0.5.0 stores only this one. */
+  /**
+   * The cluster from which this very browser has recently moved here. Null: there was no move within a week. After a
+   * move, local reads must not show a new, empty copy. Release 0.5.0 stores only this predecessor, without a base.
+   */
   get predecessor(): Predecessor | null {
     const [, secret, until] = /^([\w-]{22}) (\d+)$/.exec(this.#get('predecessor') ?? '') ?? [];
     const leftMs = Number(until) - this.#now;
@@ -139,14 +142,20 @@ export class Lineage {
     return own === null || stored.some(({ secret }) => secret === own.secret) ? stored : [own, ...stored];
   }
 
-  /** Appends the predecessors that another member has told of, as far as the list has space. Known ones stay unchanged. */
+  /**
+   * Appends the predecessors that another member has told of, or that a moving tab brings from its former cluster, as
+   * far as the list has space. Known ones stay unchanged.
+   */
   addPredecessors(added: readonly Predecessor[]): void {
     const known = this.predecessors;
     const news = added.filter(({ secret }) => !known.some((each) => each.secret === secret));
     if (news.length > 0) this.#setPredecessors([...known, ...news]);
   }
 
-  /** Puts a predecessor first in the list, so that this cluster announces itself to its tabs for a week from now. */
+  /**
+   * Puts a predecessor first in the list, so that this cluster announces itself to its tabs for a week from now. It
+   * runs when a tab moves here, and when a fork is reported while that predecessor is open.
+   */
   renewPredecessor(secret: string, base: Base | null): void {
     const others = this.predecessors.filter((each) => each.secret !== secret);
     // A full list drops its last but one. The last is the original cluster, in whose signaling room all descendants meet.
@@ -185,8 +194,8 @@ export class Lineage {
   }
 
   /**
-   * Takes another member's record if it is the later one. A record carries the time left and not the expiry, because the
-   * devices' dates may differ.
+   * Stores a record, from another member or from `#changeRecord`, if it is later than the known one. A record carries
+   * the time left and not the expiry, because the devices' dates may differ.
    */
   mergeRecord({ stamp, kind, leftMs }: ForkRecord): void {
     if (stamp <= this.record.stamp) return;

@@ -69,19 +69,23 @@ export class RoomVisit {
     this.#mesh?.close();
   }
 
-  /** Enters the signaling room under a throwaway member id, once the keys are derived. */
+  /**
+   * Enters the signaling room under a throwaway member id, once the keys are derived. The mesh holds the connections to
+   * its pages. `WITHOUT_NODE` gives it no Raft traffic, and `renewer` renews the ICE servers before they expire.
+   */
   #open(keys: ClusterKeys): void {
     if (this.#isClosed) return;
     const { visitor } = this;
     const { platform, network } = this.deps;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
-    // This runs on two events, because the page's own greeting may come before or after this side is connected.
+    // This runs when the channel opens, and again on the page's first message (`onGreeted`). `tell` sends nothing until
+    // the page is both connected and known to read such messages.
     const greet = (page: string): void => {
       if (visitor.greeting === undefined) return;
       tell(mesh, page, visitor.greeting(keys));
       // The goodbye makes a member disconnect. The visit stays in the signaling room, which shows that its cluster is
-      // open.
+      // open. It holds no locks, so it names no `lease`.
       tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
       platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
     };
@@ -97,8 +101,9 @@ export class RoomVisit {
         onMessage: (page, value) => {
           if (visitor.greeting === undefined) this.#heard.add(page);
           const message = parseDeparture(value);
+          // A string means that the message is unknown or damaged.
           if (typeof message === 'object') visitor.onMessage(page, message, mesh);
-          // False would report a message of unknown type. A visit just ignores what is meant for members.
+          // False would report a message of unknown type. A visit ignores those silently.
           return true;
         },
       },

@@ -38,7 +38,8 @@ export class SuccessorAnnouncer {
 
   /**
    * Enters the signaling room with the secret `room`. Another successor that announces itself there is a twin, and so a
-   * fork. Other voters of this cluster announce there too, and are ignored. So is hearsay, which lacks `isLive`.
+   * fork. Other voters of this cluster announce there too, and are ignored. So is news that a tab only forwards, which
+   * lacks `isLive`. A twin counts as open while its page stays, so `forks` is told when pages come or go.
    */
   #visit(room: string, speaker: Speaker): RoomVisit {
     const { forks } = speaker;
@@ -55,8 +56,9 @@ export class SuccessorAnnouncer {
 
   /**
    * The message for each page in that signaling room. A predecessor's tabs get `successor`, so that they can follow.
-   * `isLive` says that it comes from the cluster itself. The other side of a fork gets `fork`, which only says that this
-   * cluster runs too. `generation` counts the starts anew, and decides which side moves.
+   * `isLive` says that it comes from the cluster itself. The other side of a fork gets `fork`, which only says that
+   * this cluster runs too. Its `isOver` and `twin` are set only to or by tabs of release 0.5.0 or older. `generation`
+   * counts the starts anew, and decides which side moves.
    */
   #greeting(room: ClusterKeys, { lineage, forks }: Speaker): DepartureMessage {
     const { secret, generation } = forks.self;

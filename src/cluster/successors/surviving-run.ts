@@ -34,8 +34,9 @@ export interface SurvivorDeps {
 }
 
 /**
- * Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node ends. Without `holds`,
- * it is a sleep. With no time left, it only checks that the node runs.
+ * Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node does not run, so
+ * that a recovery stops with its node. Without `holds`, it is a sleep. With no time left, it only checks that the node
+ * runs.
  */
 export async function waitWhileRunning(
   run: SurvivingRun,

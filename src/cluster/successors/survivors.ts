@@ -23,7 +23,10 @@ export class Survivors {
     this.gossip = new LineageGossip(deps, this.forks);
   }
 
-  /** Call it when the tab's status or connections change. `forks` goes first, because `gossip` sends what it finds. */
+  /**
+   * Call it when the tab's status or connections change, and after `onMessage`. `forks` goes first, because `gossip`
+   * sends what it finds.
+   */
   onChange(): void {
     this.forks.onChange();
     this.gossip.onChange();

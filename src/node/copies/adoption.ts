@@ -42,9 +42,11 @@ export class Adoption {
       const hardState = { ...copy.hardState, term: Math.max(term, copy.hardState.term), votedFor: member };
       if (needed.includes(member)) await stored.create(member, { ...copy, hardState });
     };
+    // `ifClosed` is called only to hold the member's lock. No worker runs the new member yet.
     if (newMember !== null) await stored.ifClosed(newMember, () => stored.create(newMember, copy));
     await replace(self, guard.own);
-    // A closed copy of the side that the user has left would bring the fork back.
+    // A closed copy (one that no worker runs) of the side that the user has left would bring the fork back. A snapshot
+    // that is too large to read is assumed to have this node's leaders (`marks`).
     if (guard.wasRejectedByUser) await stored.forEachParted(this.#history, guard.own.marks, replace);
   }
 
@@ -57,6 +59,7 @@ export class Adoption {
    */
   neededVoters(members: readonly MemberId[]): MemberId[] {
     const { own } = this.guard;
+    // A mark is a leader's first entry, and lists the voters that elected it. The marks differ from `index` on.
     const { index } = differenceOf(own, this.#history);
     const electors = this.#isOtherSide(own)
       ? own.marks.flatMap((mark) => (mark.index < index ? [] : mark.voters))

@@ -45,8 +45,8 @@ export class ComparedLink {
   }
 
   /**
-   * Sends a summary if its term, commit index, log or `isAbandoned` has changed. The guard calls this when the verdict
-   * changes or is in doubt, because the other node then needs more than the marks to reach its own.
+   * Sends a summary if its term, commit index, last index, marks or `isAbandoned` has changed. The guard calls this
+   * when the verdict changes or is in doubt, because the other node then needs more than the marks to reach its own.
    */
   sendIfChanged(isAbandoned: boolean): void {
     const lastSent = this.#lastSent;

@@ -1,9 +1,9 @@
 import { MARKED_TERMS, type LeaderMark } from './marks.ts';
 
 /**
- * The rules for comparing two copies (the logs and states of two nodes) of one cluster. A browser profile that was copied
- * or reverted can lead a term twice, which Raft's own checks miss. So each leader's first entry is a "mark" with a random
- * number of its run, and logs that share a mark are equal up to it (docs/decisions/0073).
+ * The rules for comparing two copies (each a member's log and state, running or only stored) of one cluster. A browser
+ * profile that was copied or reverted can lead a term twice, which Raft's own checks miss. So each leader's first entry
+ * is a "mark" with a random number of its run, and logs that share a mark are equal up to it (docs/decisions/0073).
  */
 
 /** The history of one copy, at one moment. */
@@ -45,8 +45,8 @@ export function differenceOf(one: CopyHistory, other: CopyHistory): MarkDifferen
 }
 
 /**
- * Whether the copies contradict a safety property of Raft (Figure 3). Those hold across time, so the two histories may be
- * from different moments. Logs whose uncommitted ends differ have not parted.
+ * Whether the copies contradict a safety property of Raft (Figure 3). Those hold across time, so the two histories may
+ * be from different moments. Uncommitted ends may differ without that, unless a term has had two leaders.
  */
 export function haveParted(one: CopyHistory, other: CopyHistory, difference: MarkDifference): boolean {
   const { index, hasTwoLeaders } = difference;

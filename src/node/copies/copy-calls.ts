@@ -11,9 +11,10 @@ export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'dropOtherSide' 
 
 /**
  * The worker's calls for replacing a copy (a node's stored log and state) whose history conflicts with another node's.
- * One page exports its node's copy with `logCopy`, and the other passes that to `adoptCopy`. In a fork, both copies have
- * writes of their own, and the user chooses: `leaveFork` abandons this copy, and `dropOtherSide` deletes the conflicting
- * copies that this browser stores and no tab runs.
+ * One page exports its node's copy with `logCopy`, and the other passes that to `adoptCopy`. That closes its node, and
+ * stores the copy as `newMember`, which the page then starts. `newMember` is null if the worker only stands in for a
+ * closed tab. In a fork, both copies have writes of their own, and the user chooses: `leaveFork` abandons this copy,
+ * and `dropOtherSide` deletes the conflicting copies that this browser stores and no tab runs.
  */
 export function createCopyCalls(
   node: { readonly core: Replica; close(): Promise<void> },
@@ -24,6 +25,7 @@ export function createCopyCalls(
     // An abandoned copy is about to be replaced itself, so no other node may adopt it.
     logCopy: () => (guard.isAbandoned ? null : encodeLogCopy(node.core)),
     leaveFork: () => guard.abandon('rejected'),
+    // A stored snapshot that is too large to read is assumed to have this node's leaders (`marks`).
     dropOtherSide: () => stored.forEachParted(guard.own, guard.own.marks, (member) => stored.delete(member)),
     adoptCopy: async (bytes, newMember) => {
       assert(guard.isAbandoned, 'only a copy that was given up is replaced');

@@ -97,7 +97,10 @@ export class CopyGuard {
     if (!link.awaitsSummary) for (const deliver of link.early.splice(0)) deliver();
   }
 
-  /** Judges the other node's copy by its new summary. Throws `DecodeError`. */
+  /**
+   * Judges the other node's copy by its new summary. A summary proves that its sender compares copies, so `setCompares`
+   * then replies if needed, and handles the messages that were held back. Throws `DecodeError`.
+   */
   onSummary(id: string, bytes: Uint8Array): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
@@ -114,7 +117,9 @@ export class CopyGuard {
 
   /**
    * Call it for each incoming Raft message. It calls `deliver` only if the sender shares this node's history. `deliver`
-   * is a callback because a message that precedes the link's first summary must wait for it.
+   * is a callback because a message that precedes the link's first summary must wait for it. A sender of an earlier
+   * release has no summary, and is assumed to share the history. If the message shows that this node has lost entries,
+   * the node withdraws from Raft instead.
    */
   receive(id: string, message: Message, deliver: () => void): void {
     const link = this.#links.get(id);
@@ -155,7 +160,11 @@ export class CopyGuard {
     this.#links.clear();
   }
 
-  /** Renews the link's verdict, and abandons this copy if the verdict demands it. Schedules a review while it is in doubt. */
+  /**
+   * Renews the link's verdict, and abandons this copy if the verdict demands it. Schedules a review while it is in
+   * doubt. `shared`: both nodes have one history. `prevails`: the other node must abandon its copy. `forked`: both have
+   * writes of their own. For `parted` and `behind`, see `AbandonReason`.
+   */
   #judge(link: ComparedLink): void {
     const { summary, member, verdict: before } = link;
     if (summary === null) return;
@@ -181,7 +190,7 @@ export class CopyGuard {
     return differs || verdict !== 'shared' || this.isAbandoned;
   }
 
-  /** Judges all links again, and sends a current summary on those in doubt. */
+  /** Judges all links again, and sends a current summary on those in doubt. It runs on a timer, and from `abandon`. */
   #review(): void {
     this.#cancelReview?.();
     this.#cancelReview = null;

@@ -18,7 +18,11 @@ export interface LogCopy {
   readonly entries: readonly LogEntry[];
 }
 
-/** Encodes a fresh snapshot of the applied state, and the entries after it. Null: the node has applied nothing yet. */
+/**
+ * Encodes a fresh snapshot of the applied state, and the entries after it. Another node fetches this to replace its own
+ * copy. Null: this node has applied nothing yet, or its log no longer knows the term of the last applied entry
+ * (`delivered`).
+ */
 export function encodeLogCopy({ raft, machine }: Pick<Replica, 'raft' | 'machine'>): Uint8Array | null {
   const { log } = raft;
   const { index, timeMs } = raft.delivered;
@@ -36,8 +40,9 @@ export function encodeLogCopy({ raft, machine }: Pick<Replica, 'raft' | 'machine
 }
 
 /**
- * Decodes a fetched copy, for this node to store. The sender's vote is not copied, because another member will own the
- * copy. Only the snapshot is known to be committed. Throws if the bytes are damaged.
+ * Decodes a fetched copy, for this node to store. The sender's vote is not copied, because it is not the adopter's.
+ * Only the snapshot is known to be committed. Throws if the bytes cannot be parsed, or the snapshot's checksum is
+ * wrong.
  */
 export function decodeLogCopy(bytes: Uint8Array): LogCopy {
   const reader = new Reader(bytes);

@@ -91,8 +91,9 @@ function parseMark(text: string, index: number, term: number): StoredMark[] {
 }
 
 /**
- * The key-value instructions of an entry. Empty: it is no transaction. An envelope wraps a command with its session's
- * data. One of kind `epochs` holds a command for the quorum registers instead.
+ * The key-value instructions of an entry. This file searches them for marks and writes. Empty: it is no transaction. An
+ * envelope wraps a command with its session's data. One of kind `epochs` holds a command for the quorum registers
+ * instead.
  */
 function instructionsOf(payload: Payload): Instruction[] {
   if (payload.kind !== 'command') return [];
