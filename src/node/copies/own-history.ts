@@ -7,11 +7,12 @@ import type { CopyHistory, CopySummary } from './comparison.ts';
 import { lastWriteIn, marksInState, shortId, withMarksOf, type StoredMark } from './marks.ts';
 
 /**
- * A live view of this node's log, for the comparison that detects copied or reverted browser profiles. Logs are compared
- * by their marks: each leader's first entry, which has its voters and a random number of its `run`.
+ * A live view of this node's log, for the comparison that detects copied or reverted browser profiles. Logs are
+ * compared by their marks: each leader's first entry, which names the members that elected it and its `run` (a random
+ * number that a node draws when it starts).
  *
- * The disk records the commit index late. So the page also notes the last applied write (the "seen" write), and passes it
- * to the member's next run (docs/decisions/0073).
+ * The disk records the commit index late. So the page also notes the last applied write (the "seen" write), and passes
+ * it to the member's next run (docs/decisions/0073).
  */
 export class OwnHistory implements CopyHistory {
   #marks: readonly StoredMark[] = [];
@@ -45,15 +46,17 @@ export class OwnHistory implements CopyHistory {
     return this.node.raft.log.lastTerm;
   }
 
-  /** The index of the last entry that may change the users' data. A seen write counts even if it never reached the disk. */
+  /**
+   * The index of the last entry that may change the users' data. A seen write counts even if it never reached the disk.
+   */
   get lastWrite(): number {
     const { index } = this.#seen;
     return index > this.lastIndex ? index : lastWriteIn(this.#unapplied()) || this.node.values.lastWrite;
   }
 
   /**
-   * A later leader has committed another entry in the place of the write that this member has seen. The page then reports
-   * a fork.
+   * A later leader has committed another entry in the place of the write that this member has seen. The page then
+   * reports a fork.
    */
   get hasLostWrite(): boolean {
     const { index, term } = this.#seen;
@@ -61,8 +64,8 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * Takes the write that the page noted in an earlier run, and tells Raft that it is committed. Call it before the first
-   * peer link opens, so that no leader overwrites the entry as uncommitted.
+   * Takes the write that the page noted in an earlier run, and tells Raft that it is committed. Call it before the
+   * first peer link opens, so that no leader overwrites the entry as uncommitted.
    */
   setSeen(write: SeenWrite): void {
     this.#seen = write;
@@ -71,8 +74,9 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The last applied write, for the page to note. Null: the page has it already, or a snapshot covers it. The node calls
-   * this after each batch of inputs, and gets each write only once.
+   * The last applied write, for the page to note. Null: the page or the disk already records it as committed, or the
+   * log has dropped its entry for a snapshot. The node calls this after each batch of inputs, and gets each write only
+   * once.
    */
   takeNewWrite(): SeenWrite | null {
     const index = this.node.values.lastWrite;
@@ -83,8 +87,8 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The marks in the state and the log, oldest first. The array keeps its identity until they change, so callers can
-   * cache by it.
+   * The marks in the state and the log, oldest first. The array keeps its identity until the log's last term changes,
+   * so callers can cache by it.
    */
   get marks(): readonly StoredMark[] {
     const { lastTerm } = this;
@@ -97,16 +101,17 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The run of the leader that has made an entry. Undefined: it has left no mark, or that is forgotten. Watches use it to
-   * notice that they continue on another history.
+   * The run of the leader that has made an entry. Undefined: it has left no mark, or that is forgotten. Watches use it
+   * to notice that they continue on another history.
    */
   runAt(index: number): number | undefined {
     return this.marks.findLast((mark) => mark.index <= index)?.run;
   }
 
   /**
-   * Describes this log to `member`. `votedTerm` and `storedIndex` are what the log proves that member to have voted in
-   * and stored. If it has less, its disk was reverted.
+   * Describes this log to the linked `member`, which compares it with its own. `isAbandoned`: this node has given up
+   * its log, and waits for its page to fetch another. `votedTerm` and `storedIndex` are what the log proves that member
+   * to have voted in and stored. If it has less, its disk was reverted.
    */
   summaryFor(member: string, isAbandoned: boolean): CopySummary {
     const { term, commitIndex, lastIndex, lastTerm, lastWrite, marks, run } = this;

@@ -11,9 +11,9 @@ import { lastWriteIn, marksInState, withMarksOf, type StoredMark } from './marks
 const NOTHING = (): void => undefined;
 
 /**
- * Reads, creates and deletes the copies of one cluster in this browser. A copy is one member's stored log and state, and
- * is "closed" while no worker runs it. Copies are compared by their marks: the first entry of each leader. A caller must
- * hold the lock of each member that it reads or changes.
+ * Reads, creates and deletes the copies of one cluster in this browser. A copy is one member's stored log and state,
+ * and is "closed" while no worker runs it. Copies are compared by their marks: the first entry of each leader. A caller
+ * of `read`, `create` or `delete` must hold the member's lock.
  */
 export class StoredCopies {
   /** The last write that each closed copy has applied, as its page noted it. The stored commit index may be lower. */
@@ -36,8 +36,8 @@ export class StoredCopies {
   }
 
   /**
-   * Reads a closed copy's history, so that the caller can compare it before it deletes the copy. `assumed`: the marks to
-   * assume if the snapshot is too large to read. Throws if the copy cannot be read.
+   * Reads a closed copy's history, so that the caller can compare it before it deletes the copy. `assumed`: the marks
+   * to assume if the snapshot is too large to read. Throws if the copy cannot be read.
    */
   async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory> {
     const stored = await this.#use(member, false, (storage) => storage.load());
@@ -72,8 +72,9 @@ export class StoredCopies {
   }
 
   /**
-   * Stores a copy that was fetched from another node as `member`, which must not be stored yet. It writes one batch, so a
-   * crash leaves all of it or an empty member. After an error, it deletes that empty member.
+   * Stores a copy that was fetched from another node as `member`, which must not be stored yet. A node calls this when
+   * it gives up its own history and adopts that one. It writes one batch, so a crash leaves all of it or an empty
+   * member. After an error, it deletes that empty member.
    */
   async create(member: MemberId, copy: LogCopy): Promise<void> {
     try {
@@ -114,9 +115,10 @@ function rethrowIfTransient(error: unknown): null {
 }
 
 /**
- * Derives a history, for comparing, from what a member has stored. Applied marks are keys, so it loads the snapshot into
- * a throwaway state. A snapshot in chunks (`data` is null) is too large for that. It is taken to have the marks of
- * `assumed` (the running node's) up to its index, and to end with a write, so that no write is overlooked.
+ * Derives a history, for comparing, from what a member has stored or from a copy that was fetched from another node.
+ * Applied marks are keys, so it loads the snapshot into a throwaway state. A snapshot in chunks (`data` is null) is too
+ * large for that. It is taken to have the marks of `assumed` (the running node's) up to its index, and to end with a
+ * write, so that no write is overlooked.
  */
 export function historyOf(
   { hardState, snapshot, entries }: StoredState,

@@ -29,23 +29,29 @@ interface EndedLeasesDeps {
 }
 
 /**
- * Releases the locks and ephemeral keys of closed tabs, so that other tabs need not wait for the lease that owns them to
- * expire. A lease's id is a log index, so late news of a closed tab cannot hit a later lease. A lease is watched until it
- * has expired, because a write of its tab may still be in flight.
+ * Releases the locks and ephemeral keys of closed tabs, so that other tabs need not wait for the lease that owns them
+ * to expire. A lease's id is a log index, so late news of a closed tab cannot hit a later lease. A lease is watched
+ * until it has expired, because a write of its tab may still be in flight.
  */
 export class EndedLeases {
   readonly #leases = new Map<number, WatchedLease>();
 
   constructor(private readonly deps: EndedLeasesDeps) {}
 
-  /** Starts to watch a lease. Call it when its page has aborted its locks, or is gone. */
+  /**
+   * Starts to watch a lease, and releases what it owns at once if a leader is known. Call it when its page has aborted
+   * its locks, or is gone.
+   */
   add(lease: number): void {
     if (this.#leases.size < MAX_LEASES && !this.#leases.has(lease))
       this.#leases.set(lease, { isInFlight: false, releases: 0 });
     this.onTurn();
   }
 
-  /** Runs after each batch of inputs. Releases what the watched leases still own, and forgets those that have expired. */
+  /**
+   * Runs after each batch of inputs, and from `add`. While a leader is known, it releases what the watched leases still
+   * own. It forgets those that have expired or reached `MAX_RELEASES`.
+   */
   onTurn(): void {
     const { raft, values, machine } = this.deps;
     for (const [lease, watched] of this.#leases) {

@@ -17,8 +17,9 @@ const RETRY_MS = 100;
 export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
 
 /**
- * Keeps a departing tab's node running until the leader has moved its vote, so that the others keep their quorum. The tab
- * has already announced its intent: to `yield` (it closes, and stays a member) or to `leave` (it ends its membership).
+ * Keeps a departing tab's node running until the leader has moved its vote, so that the others keep their quorum. The
+ * tab has already announced its intent: to `yield` (it closes, and stays a member) or to `leave` (it ends its
+ * membership).
  */
 export class HandOver {
   constructor(
@@ -27,8 +28,8 @@ export class HandOver {
   ) {}
 
   /**
-   * Call it before the tab closes. Resolves once staying longer would not move this member's vote or leadership, or after
-   * `timeoutMs`, even if nothing has moved.
+   * Call it before the tab closes or stops its node. Resolves once staying longer would not move this member's vote or
+   * leadership, or after `timeoutMs`, even if nothing has moved.
    */
   async yield(timeoutMs: number): Promise<void> {
     const { raft, clock, request } = this.deps;
@@ -40,7 +41,10 @@ export class HandOver {
     while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
   }
 
-  /** Waits until the leader has moved this member's vote, and then requests its removal until that succeeds or times out. */
+  /**
+   * Waits until the leader has moved this member's vote, and then requests its removal until that succeeds or times
+   * out. The last member is not removed.
+   */
   async leave(timeoutMs: number): Promise<LeaveResult> {
     const { raft, clock, keepers } = this.deps;
     const deadline = clock.now() + timeoutMs;
@@ -72,9 +76,10 @@ export class HandOver {
   }
 
   /**
-   * The last member calls this before it closes. As leader, it may just have removed other leaving tabs, and sent each a
-   * notice of that. Its page's goodbye takes another channel, and could overtake the notice. A ping follows the notice on
-   * the same peer link, so this waits until each reachable peer has answered one, has disconnected or has timed out.
+   * The last member calls this before it closes. As leader, it may just have removed other leaving tabs, and sent each
+   * a notice of that. Its page's goodbye takes another channel, and could overtake the notice. A ping follows the
+   * notice on the same peer link, so this waits until each reachable peer has answered one, has disconnected or has
+   * timed out.
    */
   async #awaitPongs(): Promise<void> {
     const { raft, clock, pinger } = this.deps;
@@ -86,8 +91,8 @@ export class HandOver {
 
   /**
    * Asks the leader once to remove this member, and resolves with the outcome. It waits at most an election timeout,
-   * because the leader may be gone and only the caller retries. A notice of the removal that precedes the response counts
-   * as `ok`.
+   * because the leader may be gone and only the caller retries. A notice of the removal that precedes the response
+   * counts as `ok`.
    */
   async #requestRemoval(deadline: number): Promise<string> {
     const { raft, clock, request } = this.deps;
@@ -101,10 +106,10 @@ export class HandOver {
   }
 
   /**
-   * Whether this is the last member, which must keep the cluster's data instead of being removed. An unreachable learner
-   * cannot take over. It is not waited for if it is of this browser, or if the other open tabs have just left too. The
-   * result is false during a joint configuration, and while another leaving tab is linked: that tab has yet to hear of
-   * its removal.
+   * Whether this is the last member, which must keep the cluster's data instead of being removed. An unreachable
+   * learner cannot take over. It is not counted (`isExcused`) if it is of this browser, or if another tab has recently
+   * announced that it leaves too. The result is false during a joint configuration, and while another leaving tab is
+   * linked and reachable: that tab may not have heard of its removal.
    */
   #isLast(): boolean {
     const { raft, roster, pinger } = this.deps;
@@ -121,8 +126,8 @@ export class HandOver {
   }
 
   /**
-   * Whether a change is in progress, or the leader is expected to move this member's vote or leadership. False if waiting
-   * is useless: no quorum is reachable, or the leader's release does not place votes.
+   * Whether a change is in progress, or the leader is expected to move this member's vote or leadership. False if
+   * waiting is useless: no quorum is reachable, or the leader's release does not place votes.
    */
   #hasSomethingToHandOver(): boolean {
     const { raft, pinger } = this.deps;

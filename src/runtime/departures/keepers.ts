@@ -29,8 +29,8 @@ interface KeepersDeps {
 
 /**
  * Tracks which members are in the browsers of keepers. A keeper is a browser that stays open to keep a room available,
- * and while a room has keepers, only they vote. A tab asks for that role with the option `keeper`. The list is stored in
- * a reserved key, so a keeper keeps its role while it is away (docs/decisions/0078).
+ * and while a room has keepers, only they vote. A tab asks for that role with the option `keeper`. The list is stored
+ * in a reserved key, so a keeper keeps its role while it is away (docs/decisions/0078).
  */
 export class Keepers {
   #isStoring = false;
@@ -45,9 +45,10 @@ export class Keepers {
   }
 
   /**
-   * The members that should be on the list now: all members of each browser in which one is listed or asks to be, because
-   * a tab may run any member of its browser. When a browser's last open tabs leave for good, its closed members drop out
-   * at once, so that they keep no vote. The leaving tabs stay listed until they are removed, because `leave` may fail.
+   * The members that should be on the list now: all members of each browser in which one is listed or asks to be,
+   * because a tab may run any member of its browser. When a browser's last open tabs leave for good, its closed members
+   * drop out at once, so that they keep no vote. The leaving tabs stay listed until they are removed, because `leave`
+   * may fail.
    */
   list(): MemberId[] {
     const { raft, roster } = this.deps;
@@ -88,8 +89,10 @@ export class Keepers {
   }
 
   /**
-   * Writes `list()` to the reserved key if it has changed. The leader calls this before it moves a vote, and a keeper
-   * before it leaves. It does nothing under cluster versions that would show the key to apps.
+   * Writes `list()` to the reserved key if it has changed. It does not wait for the commit. The leader calls this each
+   * time it checks who should vote, and a leaving tab while `listsStaleCopy` holds. Those calls also retry a failed
+   * write. It does nothing while a write is in flight, shortly after a failed one, or under cluster versions that would
+   * show the key to apps.
    */
   store(): void {
     const { raft, clock, request } = this.deps;
@@ -108,9 +111,9 @@ export class Keepers {
   }
 
   /**
-   * Runs after each batch of inputs. A keeper that the leader has ignored for too long requests to become the only voter.
-   * It then leads, and places the votes itself. This is for leaders of 0.4.0, which know no keepers and would undo a mere
-   * promotion.
+   * Runs after each batch of inputs. A keeper that the leader has ignored for too long requests to become the only
+   * voter. It then leads, and places the votes itself. This is for leaders of 0.4.0, which know no keepers and would
+   * undo a mere promotion.
    */
   claimVotes(): void {
     const { raft, clock, request } = this.deps;

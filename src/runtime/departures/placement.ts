@@ -37,8 +37,9 @@ export interface PlacedMember {
 }
 
 /**
- * The voters that the cluster should have: only keepers, if an eligible one remains. `members` are in the order of
- * preference. Keepers always have a fixed quorum, so that the votes do not go back to visitors while a keeper restarts.
+ * The voters that the cluster should have: only keepers, if an eligible one remains. The leader moves the votes to
+ * them, and a closing tab calls this to predict that. `members` are in the order of preference. Keepers always have a
+ * fixed quorum, so that the votes do not go back to visitors while a keeper restarts.
  */
 export function wantedVoters(
   members: readonly PlacedMember[],
@@ -58,7 +59,10 @@ function eligibleKeepers(members: readonly PlacedMember[]): PlacedMember[] {
   return haveAllVotes ? keepers : keepers.filter(isStaying);
 }
 
-/** Picks one voter per browser, up to the policy's number. If that gives a single vote, one browser gets the majority instead. */
+/**
+ * Picks one voter per browser, up to the policy's number. If that gives a single vote, one browser gets the majority
+ * instead.
+ */
 function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);
   const candidates = candidatesOf(members);
@@ -67,14 +71,15 @@ function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): re
   const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
   const count = voterCount(Math.max(spread.length, kept.length), policy);
   if (count === 1) return votersWithMajorityInOneBrowser(members, candidates, policy);
-  // Those voters fill the places that the candidates leave. Responding ones go first, because they help to form a quorum.
+  // Those voters fill the places that the candidates leave. Responding ones go first, to help form a quorum.
   const keptInOrder = [...kept.filter(isResponding), ...kept.filter((member) => !isResponding(member))];
   return onePerBrowser([...spread, ...keptInOrder]).slice(0, count);
 }
 
 /**
  * The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason.
- * Only a silent voter ranks after the learners, so that one of them replaces it.
+ * Only a silent voter ranks after the learners, so that one of them replaces it. Departing members and `gone` voters
+ * are left out.
  */
 function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
   const needsReplacement = members.some(
@@ -91,8 +96,9 @@ function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
 }
 
 /**
- * Picks the voters when one browser must have the majority. Fewer than three browsers cannot survive the loss of any one,
- * but this way the other browser may go. Several tabs of the deciding browser vote, so that one of them may hang.
+ * Picks the voters when one browser must have the majority: too few browsers can vote, or the policy wants a single
+ * voter. Fewer than three browsers cannot survive the loss of any one, but this way the other browser may go. Several
+ * tabs of the deciding browser vote, so that one of them may hang.
  *
  * The browser that has the majority (`holder`) keeps it while it has a candidate, or while the quorum is fixed and no
  * voter leaves. Otherwise the best candidate's browser gets it.
@@ -112,16 +118,17 @@ function votersWithMajorityInOneBrowser(
   if (isVoterLeaving && !own.some(isResponding)) return lastVoter(members, voters);
   // No tab of the deciding browser can take a vote, so nothing moves.
   if (own.length === 0) return voters;
-  // One tab of another browser votes too, as a minority. With two tabs of the deciding browser, that makes three voters.
+  // One tab of another browser votes too, as a minority. With two of the deciding browser, that makes three voters.
   const outsideVoter = candidates.filter(({ browser }) => browser !== deciding).slice(0, 1);
   const count = voterCount(own.length + outsideVoter.length, policy);
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - outsideVoter.length), ...outsideVoter];
 }
 
 /**
- * Picks the voters when one leaves for good, and no staying tab responds to take over. One responding voter gets the only
- * vote, so that the others can go: one that remains a member, or else the leader. The voters stay as they are if there is
- * none, or if it is closing while a staying tab may only be late.
+ * Picks the voters when one leaves for good, and the browser that should have the majority has no responding candidate.
+ * One responding voter gets the only vote, so that the others can go: one that remains a member, or else the leader.
+ * The voters stay as they are if there is none, or if it is closing while a staying tab is `here` or `quiet`, and so
+ * may yet take over.
  */
 function lastVoter(
   members: readonly PlacedMember[],
@@ -134,8 +141,8 @@ function lastVoter(
 }
 
 /**
- * The policy's number of voters, or with fewer `available`, the largest odd number that fits (at least 1). An even number
- * survives no more losses than the odd number below it (docs/decisions/0029).
+ * The policy's number of voters, or with fewer `available`, the largest odd number that fits (at least 1). An even
+ * number survives no more losses than the odd number below it (docs/decisions/0029).
  */
 function voterCount(available: number, { voters }: VotingPolicy): number {
   return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));
@@ -170,7 +177,8 @@ function hasRespondingMajority(voters: readonly PlacedMember[]): boolean {
 /**
  * The leader's next step towards the wanted voters. Null: there is none now. One change promotes and demotes together,
  * so an interrupted hand-over leaves only old and wanted voters behind. A leader that loses its vote steps down by that
- * change. A leader that closes and keeps its vote transfers its leadership.
+ * change. A departing leader that keeps its vote transfers its leadership, if another voter can take over. A closing
+ * leader also calls this to learn whether it still has a step to wait for.
  */
 export function nextStep(
   members: readonly PlacedMember[],

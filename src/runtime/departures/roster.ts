@@ -35,7 +35,10 @@ interface MemberRecord {
   returns: number;
 }
 
-/** A member waits this long for a vote, unless a voter needs a replacement. The index is the number of its recent returns. */
+/**
+ * A member waits this long for a vote, unless a voter needs a replacement. The index is the number of its recent
+ * returns.
+ */
 export const PROBATION_MS = [0, 0, 10_000, 30_000];
 /** After a member has stayed this long, its earlier returns no longer count. */
 export const PROBATION_RESET_MS = 120_000;
@@ -45,9 +48,9 @@ const KEPT_MS = 60_000;
 const JOINT_LEAVE_MS = 30_000;
 
 /**
- * What this node knows about the tabs that run the members: which are open, want to leave, or share a browser. The leader
- * places the votes by it. A member outlives its tab, so several pages (loads of a tab) may run it in turn. Each page
- * sends announcements, and a goodbye when it closes. All of this is a hint, and none of it is stored.
+ * What this node knows about the tabs that run the members: which are open, want to leave, or share a browser. The
+ * leader places the votes by it. A member outlives its tab, so several pages (loads of a tab) may run it in turn. Each
+ * page sends announcements, and a goodbye when it closes. All of this is a hint, and none of it is stored.
  */
 export class Roster {
   readonly #known = new Map<string, MemberRecord>();
@@ -63,7 +66,7 @@ export class Roster {
   }
 
   /**
-   * Records an announcement, and takes the members that it lists as closed for closed. Returns whether it is the page's
+   * Records an announcement, and a goodbye for each member that it lists as closed. Returns whether it is the page's
    * first. A node without a leader then hurries its election if the new page runs a voter.
    */
   onAnnouncement(member: string, page: string, announcement: TabAnnouncement): boolean {
@@ -97,8 +100,9 @@ export class Roster {
   }
 
   /**
-   * Records that the member's tab has closed. Returns false and ignores it if the member has a link: a later page runs
-   * it. `page` is null if the page is unknown, as when another tab reports the member as closed.
+   * Records that the member's tab has closed. Returns false and ignores it if the member is this node, or has a peer
+   * link: a later page runs it. If it returns true for the leader, the caller hurries the election. `page` is null if
+   * the page is unknown, as when another tab reports the member as closed.
    */
   onGoodbye(member: string, page: string | null): boolean {
     if (this.#linked.has(member)) return false;
@@ -109,7 +113,10 @@ export class Roster {
     return true;
   }
 
-  /** Call it when the peer links change. Linked members count as open again. Old records of unlinked non-members are dropped. */
+  /**
+   * Call it when the peer links change. Linked members count as open again. Old records of unlinked non-members are
+   * dropped.
+   */
   onLinks(linked: readonly MemberId[], isMember: (id: MemberId) => boolean): void {
     this.#linked = new Set([this.self, ...linked]);
     for (const id of linked) {
@@ -127,9 +134,10 @@ export class Roster {
   }
 
   /**
-   * Records whether the member is away, and counts its returns for `isSteady`. Returns true if the very page that fell
-   * silent has just come back, which shows a flaky link and not a reload. The leader then waits longer before it moves a
-   * silent voter's vote.
+   * Records whether the member is away, and counts its returns for `isSteady`. The leader calls this when it finds a
+   * member silent or responding, and `onLinks` when a closed member is back. Returns true if the very page that fell
+   * silent has just come back, which shows a flaky link and not a reload. The leader then waits longer before it moves
+   * a silent voter's vote.
    */
   setAway(member: string, isAway: boolean): boolean {
     const known = this.#recordOf(member);
@@ -170,8 +178,8 @@ export class Roster {
   }
 
   /**
-   * Whether an open tab of the member's browser reports that no tab runs the member. The leader may remove such a member,
-   * because the browser keeps the data in the tab that stays.
+   * Whether a staying tab (this one or a linked one) reports the member as a closed one of its browser. The leader
+   * removes such a learner after a while, because the browser keeps the data in the tab that stays.
    */
   isSpareCopy(member: string): boolean {
     return [...this.#linked].some((id) => {
@@ -180,15 +188,18 @@ export class Roster {
     });
   }
 
-  /** Whether the member has stayed for its probation since it last came back. This keeps votes from tabs that come and go. */
+  /**
+   * Whether the member has stayed for its probation since it last came back. This keeps votes from tabs that come and
+   * go.
+   */
   isSteady(member: string): boolean {
     const { returns, backAt } = this.#recordOf(member);
     return this.clock.now() - backAt >= (PROBATION_MS[Math.min(returns, PROBATION_MS.length - 1)] ?? 0);
   }
 
   /**
-   * An id for the member's browser: that of one of its members. Members are in one browser if a tab lists them together.
-   * A member that no tab lists counts as a browser of its own.
+   * An id for the member's browser: that of one of its members. Members are in one browser if a tab lists them
+   * together. A member that no tab lists counts as a browser of its own.
    */
   browserOf(member: string): string {
     this.#browsers ??= this.#findBrowsers();
