@@ -182,7 +182,7 @@ export class StandIns {
     const { member: newest, ballot } = this.#newestLog ?? logViewOf(status);
     const needed = [newest, ...ballot.flat().map(({ id }) => id)];
     const others = [...this.#running].filter(([member]) => !needed.includes(member));
-    // A newer log can turn needed stand-ins into surplus ones. They must free their memory before any further one starts.
+    // A newer log can turn needed stand-ins into surplus ones. They must free their memory before another starts.
     for (const [member] of others.slice(0, -MAX_OTHERS)) void this.#end(member);
     if (others.length > MAX_OTHERS) return;
     const closed = (status.voting?.siblings?.closed ?? []).filter(

@@ -24,7 +24,7 @@ export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
  * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork
  * in the `Lineage`, which the members share and the status shows (docs/decisions/0087). There are three kinds:
  *
- * - `started-anew`: `startAnew()` has founded a successor, and its predecessor or a second successor runs too. A cluster
+ * - `started-anew`: `startAnew()` founded a successor, and its predecessor or a second successor runs too. A cluster
  *   with a quorum says so through announcers: connections of its voters to the signaling rooms of related clusters.
  * - `copied-browser`: the node has found a conflicting log of its own cluster, at a peer or stored in this browser.
  * - `restored-backup`: a cluster from a backup runs beside its original. Each is the "other origin" for the other.
@@ -90,7 +90,7 @@ export class Forks {
       return this.#cancelOtherOrigin && { kind: 'restored-backup', cluster: null, prevails: false };
     const { secret, base } = best;
     const cluster = secret === null ? null : { secret, base };
-    // An empty copy does not know its generation, so it yields only to a cluster that announces itself as its successor.
+    // An empty copy does not know its generation. It yields only to a cluster that announces itself as its successor.
     const prevails = run.status?.lastIndex === 0 ? best.isSuccessor : compareSides(best, this.self) > 0;
     return { kind: 'started-anew', cluster, prevails };
   }
