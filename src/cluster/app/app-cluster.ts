@@ -62,13 +62,14 @@ const NOT_HANDED_OVER =
   'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
 
 /**
- * The object that `openCluster` gives an app. It adds the status, the recovery calls and closing to the data calls of
- * `ClusterCalls`. It runs in the page.
+ * The object that `openCluster` and `createCluster` give an app. It adds the status, the recovery calls and closing to
+ * the data calls of `ClusterCalls`. It runs in the page.
  *
  * A *run* is one life of a Raft node in a worker, and the tab's supervisor starts and replaces its runs. A *copy* is the
  * stored data of one member. *Stand-ins* are extra runs for the members of this browser's closed tabs. A *successor* is
  * the cluster that `startAnew` founds when the majority is gone for good. In a *fork*, two versions of a room both have
- * writes of their own. The *catalog* is the browser's list of its rooms.
+ * writes of their own. The *catalog* is the browser's list of its rooms. In a *hand-over*, a closing tab passes its
+ * vote to another member. *Actions* are versioned functions of the app, which one tab, the *executor*, runs for all.
  */
 export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #status: ClusterStatus;
@@ -111,6 +112,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
+  /** Creates the helpers, and subscribes to their changes and to the room's deletion. It starts no node. */
   private constructor(tab: MemberTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>, selfId: string) {
     super(tab, setup, selfId);
     this.#tab = tab;
@@ -128,9 +130,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
     this.#catalogRepair = new CatalogRepair(tab);
     this.#renewal = new CopyRenewal(tab);
-    // The update is deferred, because a call ends in the middle of other work, and the app's listeners may make new calls.
+    // `waits` tracks slow calls. The update is deferred, because a call ends in the middle of other work, and the app's
+    // listeners may make new calls.
     tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
     this.actionsReport.onChange = tab.data.waits.onChange;
+    // The phase is not `ready` until the tab knows the cluster's shared time.
     if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
     this.#electionTimer = new OverdueTimer(setup.platform.clock, () => this.#onChange());
     this.#outageTimer = new OverdueTimer(setup.platform.clock, () => this.#onChange());
@@ -161,6 +165,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       await this.#tab.start({
         createHandle: (options) => new AppHandle({ ...options, network }, keeper),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
+        // The error of a call that times out includes this message.
         trouble: () => this.#buildStatus(true).message,
         onChange: () => this.#onChange(),
         onNotice,
@@ -169,6 +174,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
       // A stop is no failure while the supervisor replaces the run, as it does for a member that the cluster has removed.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
+      // `isFirstStored`: the browser had no stored member of this room. `lost`: an earlier start has found the loss.
       this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
       if (this.#wasCopyLost) {
         // Until the data is back, the next tab must not take the new, empty member for the copy.
@@ -221,14 +227,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
-  /** Recovers from a lost majority: the tab founds a successor from a surviving copy, or joins one. */
+  /**
+   * Recovers from a lost majority: the tab founds a successor from a surviving copy. If a successor exists, the choice
+   * `join` joins it unless that drops this browser's writes, `force` joins it even then, and `ignore` does not join.
+   */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
     // A call is named after the advice that it follows. The status advises only the default choice, `join`.
     await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
   }
 
-  /** Moves this tab to the other side of a fork. */
+  /**
+   * Moves this tab to a successor, or to the other side of a fork. Throws if that would lose writes of this browser,
+   * unless `dropWrites` is set.
+   */
   async joinOtherSide(options?: JoinOptions): Promise<void> {
     const dropsWrites = dropsWritesOf(options);
     const name = dropsWrites ? 'drop-writes' : 'join-other-side';
@@ -242,7 +254,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await this.#recover('dismiss-fork', dismissFork);
   }
 
-  /** Runs recovery calls one at a time. If the status has advised this call and it fails, that advice pauses for a while. */
+  /** Runs recovery calls one at a time. If an advised call fails, that advice pauses, except after `newer-copy`. */
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     return this.#recovery.run(name, this.#status.advice === name, () => this.#runRecovery(operation));
   }
@@ -252,6 +264,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { supervisor } = this.#tab;
     const createRun = (options: RunOptions): AppHandle => {
       this.#fetchingRun = this.#createExtraRun(options, () => undefined);
+      // This stops the tab from announcing the cluster that it is about to leave.
       this.#onChange();
       return this.#fetchingRun;
     };
@@ -260,12 +273,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       run: this.#requireRun(),
       standIns: this.#standIns,
       renewal: this.#renewal,
+      // The operation needs these settings to enter the signaling rooms of related clusters.
       visits: this.#setup,
       createRun,
     };
     try {
       await operation(deps);
-      this.#requireRun(); // throws if the cluster was closed meanwhile
+      this.#requireRun(); // only a check: throws if the tab has closed or its node has stopped meanwhile
     } catch (error) {
       if (supervisor.isClosed) throw closed();
       if (error instanceof ClusterError) throw error;
@@ -315,8 +329,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Keeps a reload from opening the room again. The tab forgets any link that `takeLink` has stored, because a link with
-   * a predecessor's secret leads here too.
+   * Removes the tab's notes that would lead a reload to this room, before `leave` or a deletion. That includes any link
+   * that the app's `takeLink` has stored, because a link with a predecessor's secret leads here too.
    */
   #forgetInTab(): void {
     const { platform, app } = this.#setup;
@@ -373,6 +387,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     // An outdated node has abandoned its copy for a conflicting history. It fetches that, and starts no stand-ins.
     if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#reportError);
     this.#standIns.setOwnStatus(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
+    // A failed connection is one to a page that the signaling server lists, so none counts without that server.
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     // A working voter tells the tabs of related clusters that this one runs, unless it is moving to another itself.
     const isWorkingVoter = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
@@ -382,7 +397,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const next = isClosed
       ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
       : this.#buildStatus(this.#isSettled());
-    // An outage lacks either only a leader, or voters (`needed`). Each kind has a timer, after which the advice changes.
+    // An outage lacks either only a leader, or voters (`needed`). Each kind has a timer, after which the advice
+    // changes. `hearsOfLeader`: a reachable member says that it has a quorum.
     const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
     this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
     const lacksMajority = status?.hasQuorum === false && !awaitsLeader && run?.hearsOfLeader === false;
@@ -396,7 +412,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {
     const problems: RoomProblem[] = [];
     if (isForked) problems.push('forked');
+    // All open members have too old a version of the actions to execute them.
     if (this.actionsReport.health === 'no-executor') problems.push('older-tabs');
+    // This tab has tried in vain to load the current version, so the site's owner must deploy a higher one.
     if (this.actionsReport.remedy?.advice === 'ask-owner') problems.push('needs-deploy');
     return problems;
   }
@@ -429,7 +447,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return false;
   }
 
-  /** Computes the public status. `isSettled`: the start is over, so the message may explain why the tab is not ready. */
+  /**
+   * Computes the public status. `isSettled`: the message may explain why the tab is not ready. That holds after
+   * `SETTLING_MS`, and always for the error of a call that has timed out.
+   */
   #buildStatus(isSettled: boolean): ClusterStatus {
     const { run } = this.#tab.supervisor;
     const newestLog = run?.newestLog ?? null;
@@ -454,9 +475,11 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       isKeeper: this.#setup.keeper === true,
       ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),
+      // `mayFindLeader`: some page has not been heard yet, or says that it has a quorum.
       findsNoCopy: run !== null && !run.mayFindLeader && this.#findsNoCopy(run),
       permission: missingPermission(peers),
       lacksTime: !this.identity.clock.isSet,
+      // This is the advice for a page with too old a version of the actions. It is unrelated to an outdated node.
       outdated: this.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });
@@ -483,7 +506,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
   }
 
-  /** Returns the tab's own run. Throws if the tab is closed, or if its node does not run. */
+  /**
+   * Returns the tab's own run, for a recovery call. Throws if the tab is closed, has no run yet, or its node has a
+   * `stoppedReason`. It also returns a run that is still starting, or that `#depart` has ended.
+   */
   #requireRun(): AppHandle {
     const { run } = this.#tab.supervisor;
     if (this.#tab.supervisor.isClosed) throw closed();

@@ -33,8 +33,8 @@ export class CatalogRepair<V> {
   }
 
   /**
-   * Moves the tab from an empty successor back to the old room. Release 0.2.0 redirected before it had the successor's
-   * data, which may never arrive. Its entries lack `isWhole`.
+   * Moves the tab from an empty successor back to the old room, if release 0.2.0 made the redirect. That release
+   * redirected before it had the successor's data, which may never arrive. Its entries lack `isWhole`.
    */
   async #returnToPredecessor(run: AppHandle): Promise<void> {
     const { catalog, supervisor, setup, data } = this.tab;
@@ -42,8 +42,10 @@ export class CatalogRepair<V> {
     const former = (await catalog.list()).find((entry) => entry.successor === secret && !entry.isWhole);
     if (former === undefined || run !== supervisor.run) return;
     const keys = await setup.platform.deriveKeys(former.secret, setup.app);
+    // The callback runs before the old room's node starts. `null` names no member to run. `false` wipes no data.
     await supervisor.moveTo(keys, null, async (last) => {
       await last.end(false);
+      // The browser has also noted the successor in `localStorage`.
       new Lineage(setup.platform, keys.clusterId).setSuccessor(null);
       await catalog.undoRedirect(former.secret);
       await catalog.remember(former.secret);

@@ -33,6 +33,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
   readonly self: T.Cluster['self'];
   /** The internal interface for add-ons, such as actions. */
   readonly [SEAM]: MemberSeam;
+  /** The tab's internal objects, for the test kits and the simulator. */
   readonly [TAB_PARTS]: MemberParts<V>;
   protected readonly identity: Identity;
   protected readonly guestServer: GuestServer<V>;
@@ -63,6 +64,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#invitations = new Invitations(this.guestServer);
     this[TAB_PARTS] = { data: deps.data, topics: deps.topics, sharedClock: this.identity.clock };
     this[SEAM] = createMemberSeam(deps, this.guestServer, this.actionsReport);
+    // From now on, the page wakes an idle node when it sends a request of the add-on for actions.
     wakeForActions(deps);
   }
 
@@ -80,7 +82,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#deps.data.entries(range, options);
   }
 
-  /** The writes are not `async`: each further promise costs time and garbage, and thousands may be in flight. */
+  /**
+   * `put`, `delete` and `transact` are not `async`: each further promise costs time and garbage, and thousands may be
+   * in flight.
+   */
   put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
     return this.#deps.data.put(key, value, options);
   }
@@ -93,6 +98,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#deps.data.transact(transaction, options);
   }
 
+  /**
+   * Reads a key, calls `change`, and writes its result. Null deletes the key. After a conflicting write it retries
+   * until the timeout, so `change` must have no side effects.
+   */
   async update(
     key: string,
     change: (value: V | undefined) => unknown,
@@ -101,6 +110,10 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#transactions.update(key, change, options);
   }
 
+  /**
+   * Runs the callback's reads and writes as one serializable transaction, and returns its result. After a conflict it
+   * retries until the timeout, so the callback must have no side effects. If the callback throws, nothing is written.
+   */
   async runTransaction<R>(
     callback: (tx: T.TransactionScope<V>) => R,
     options?: T.RetryOptions,
@@ -175,6 +188,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
     const request = { app: this.#app, capture: captured.value, withInvitations: invitations };
     const file = (await supervisor.run?.backup(request)) ?? null;
+    // The worker has ended since the capture.
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;
   }
@@ -187,8 +201,9 @@ function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
 }
 
 /**
- * Whether the member is reachable in a tab that stays open. It is not if its tab is closing, or if another tab runs it.
- * Without a quorum, the presence entries of absent tabs cannot be deleted, so the tab hides them by this test.
+ * Whether the member is reachable in a tab that stays open. `ending` lists those whose tab is closing, or is closed
+ * while another tab runs them. Each tab's presence entries should vanish with it. Without a quorum they cannot be
+ * deleted, so this tab hides them by this test.
  */
 function isReached(run: NodeHandle | null, member: string): boolean {
   const { members = [], voting } = run?.status ?? {};

@@ -17,7 +17,7 @@ export const roomFlagKeyOf = ({ clusterId }: ClusterKeys): string => `tabraft/${
 /** The key of the flag for an app's last room. It shows a loss even if the browser no longer knows which room that was. */
 export const appFlagKeyOf = (app: string): string => `tabraft/copy/${app}`;
 
-/** Sets both flags when the room is ready. Clears them when the browser leaves or deletes the room on purpose. */
+/** Sets both flags when the room is ready. Clears them when a tab starts to leave or delete the room. */
 export function setCopyFlags(storage: HintStorage, app: string, keys: ClusterKeys, hasCopy: boolean): void {
   for (const key of [roomFlagKeyOf(keys), appFlagKeyOf(app)]) {
     if (hasCopy) storage.setItem(key, 'stored');

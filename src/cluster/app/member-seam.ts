@@ -43,12 +43,13 @@ export function createMemberSeam<V>(
     pendingWrites: data.pendingWrites,
     isSureOfTime: () => guests.sharedClock.isSure,
     createId: () => platform.createSecret(),
+    /** Calls the listener after each change of the member or its node. Returns a function that removes it. */
     onStatus(listener) {
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
     onGreeted: (listener) => void topics.greetingListeners.add(listener),
-    /** Whether this tab is connected to the page, and hears its node. */
+    /** Whether this tab is connected to the page, and hears its node. The add-on asks this about the executor. */
     isReachable(page) {
       const peer = peerAt(page);
       if (peer === undefined) return false;
@@ -66,6 +67,8 @@ export function createMemberSeam<V>(
       return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
     },
 
+    // The executor runs actions as transactions. After a conflict, it takes a *claim*, which asks the other tabs to
+    // hold back their writes.
     readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
     commit: (instructions, place) => data.commit(instructions, data.ownTimeoutMs, place),
     takeClaim: () => data.calls.claims.take(),
@@ -75,16 +78,19 @@ export function createMemberSeam<V>(
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
     },
 
+    // The browser notes the cluster time up to which its pages have begun to run timers, which are scheduled actions.
     timersBegunUpTo: () => Number(platform.browserStorage.getItem(timersKey())) || 0,
     noteTimersBegun: (upTo) => platform.browserStorage.setItem(timersKey(), String(upTo)),
 
+    // Guests run no node, and call actions through a member. A *grant* names the invitation with which a guest came.
     readGrant: (grant, source) => guests.readGrant(grant as Grant, source),
     routeGuestCalls: (executor) => guests.calls.routeTo(executor),
     askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
 
     /**
-     * Gets the highest version of the actions that has run. If this page's is lower, shows and returns the advice for its
-     * user.
+     * The add-on reports the highest version of the actions that has run, and whether this page's is lower. If so, this
+     * passes the user's advice to the status and returns it, and otherwise null. `remedyFor` also notes the version in
+     * the tab, so that the next page can tell whether a reload has helped.
      */
     noteVersion(highest, isOutdated) {
       const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
@@ -100,9 +106,9 @@ export function createMemberSeam<V>(
 }
 
 /**
- * Wakes this tab's node when the page sends an action, its own or a guest's. An idle room *rests*: its nodes stop their
- * heartbeats, and only ping every few seconds. Actions go from page to page, past the nodes. So if the tab that executes
- * them leads and hangs, a resting node would not notice until the next ping is due.
+ * Installs a hook that wakes this tab's node when the page sends an action, its own or a guest's. An idle room *rests*:
+ * its nodes stop their heartbeats, and only ping every few seconds. Actions go from page to page, past the nodes. So if
+ * the tab that executes them leads and hangs, a resting node would not notice until the next ping is due.
  */
 export function wakeForActions<V>({ data, topics, setup }: MemberTab<AppHandle, NodeConfig, V>): void {
   const { clock } = setup.platform;

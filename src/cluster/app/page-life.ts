@@ -37,8 +37,10 @@ export class PageLife {
   constructor(private readonly deps: PageLifeDeps) {}
 
   /**
-   * `departing`: the page is about to be unloaded or frozen. `suspending`: it is hidden, and its browser (on iOS) will
-   * stop it without another event. The other events mean that it is back, `restored` from the back/forward cache.
+   * Handles the browser's events. `departing`: the page is about to be unloaded or frozen. `suspending`: it is hidden,
+   * and its browser (on iOS) will stop it without another event. `resumed`: it is no longer frozen, but may still be
+   * hidden, so a pause continues. `restored`: it has returned from the back/forward cache with closed connections, so
+   * it always needs a new run. After `visible` and `resumed`, only a run that has departed is replaced.
    */
   onEvent(event: PageEvent): void {
     const { clock, supervisor, onError } = this.deps;
@@ -65,7 +67,8 @@ export class PageLife {
     if (this.#state === 'active') this.#state = 'pausing';
     this.#cancelDeadline?.();
     this.#cancelDeadline = clock.after(LAST_CALLS_MS, () => this.#pause());
-    // The app's own listeners may still write. A hidden page's timers are late, so this waits for the worker instead.
+    // This round trip to the worker is only a delay, so that the app's `visibilitychange` listeners can start their
+    // writes first. A hidden page's timer would be late.
     await supervisor.run?.refresh();
     while (this.#state === 'pausing' && !waits.isIdle) await sleep(clock, POLL_MS);
     this.#pause();

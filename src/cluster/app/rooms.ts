@@ -29,13 +29,15 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   const all = await Promise.all(
     [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
   );
-  // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks.
+  // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks. `Lineage` reads its secret
+  // from `localStorage`. It is noted as `fork` if the old room has continued beside it.
   const hinted = all.flatMap(({ clusterId }) => {
     const { successor, fork } = new Lineage(platform, clusterId);
     return [successor, fork].flatMap((each) => each?.secret ?? []);
   });
   for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
     all.push(await platform.deriveKeys(each, app));
+  // A reload must neither open these rooms nor report their data as lost.
   for (const keys of all) new TabRoom(platform, app).forget(keys);
   // The tabs that have the room open close it when they hear this.
   for (const { clusterId } of all) platform.announceDeletion(clusterId);

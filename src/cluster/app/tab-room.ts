@@ -34,7 +34,9 @@ export class TabRoom {
     const { tabStorage } = this.platform;
     if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
     if (secret !== null) {
-      // `takeLink` keeps returning its link after the tab has moved to another room. So `roomId` overrides a used link.
+      // The app's call `takeLink` moves a link from the address into the tab's storage, and keeps returning it after
+      // the tab has moved to another room. So `roomId` overrides a *used* link: one whose room the tab has opened
+      // before.
       const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
       if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
     }
@@ -50,11 +52,15 @@ export class TabRoom {
   onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
-    // The tab keeps the link for reloads only while this key exists, so another tab's deletion of the room ends that too.
+    // `selfKeyOf` names the `localStorage` key of this browser's id in the room. If that key exists now, the tab keeps
+    // the link for reloads only until it is gone. So another tab's deletion of the room drops the link too.
     if (asked !== null) onLinkOpened(tabStorage, asked, selfKeyOf(clusterId));
   }
 
-  /** Called when the browser has left or deleted the room. A reload must then neither open it nor report its data as lost. */
+  /**
+   * Called when this tab starts to leave the room, or the browser starts to delete it. Removes the notes by which a
+   * reload would choose the room, or report its data as lost. The catalog stays unchanged.
+   */
   forget(keys: ClusterKeys): void {
     const { tabStorage, browserStorage } = this.platform;
     setCopyFlags(browserStorage, this.app, keys, false);
