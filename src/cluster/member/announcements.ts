@@ -26,8 +26,8 @@ interface StoredLease {
 }
 
 /**
- * Tells the other tabs that this one is open or has closed, and passes what they say to this tab's node. These hints let
- * the cluster move votes and free locks without waiting for a timeout. A lost hint costs only time.
+ * Tells the other tabs that this one is open or has closed, and passes what they say to this tab's node. These hints
+ * let the cluster move votes and free locks without waiting for a timeout. A lost hint costs only time.
  *
  * An *announcement* says whether the tab wants to stay, and which members its browser stores. Its type on the wire is
  * `presence`, which has nothing to do with the public feature. A *goodbye* says that a page has ended, and names its
@@ -48,7 +48,9 @@ export class Announcements {
   readonly #announcedMembers = new Map<string, string>();
   /** The node's peer links to pages that are apart, joined into a string to detect a change. */
   #apartLinks = '';
-  /** The leases in the goodbyes of these pages are ignored, because their numbers may mean other leases in this history. */
+  /**
+   * The leases in the goodbyes of these pages are ignored, because their numbers may mean other leases in this history.
+   */
   readonly #pagesEverApart = new Set<string>();
   #lease: number | null = null;
   /** The pages of this browser whose end this one waits for, and whether it has been connected to each. */
@@ -60,6 +62,7 @@ export class Announcements {
   ) {
     this.#openedAt = deps.platform.clock.now();
     this.#watchStoredLease(deps.member);
+    // The mesh encrypts the goodbye in advance, because a page that is being unloaded cannot wait for that.
     deps.mesh.setLastWords(this.#goodbye());
   }
 
@@ -70,8 +73,8 @@ export class Announcements {
   }
 
   /**
-   * The newest log of this tab and the connected ones. Null: this tab has a quorum, or has not started. During an outage,
-   * its voters tell which members must return.
+   * The newest log of this tab and the connected ones without a quorum. Null: this tab has a quorum, or has not
+   * started. During an outage, it tells which voters must return, and how new the reachable data is.
    */
   get newestLog(): LogView | null {
     if (this.#log === null) return null;
@@ -87,16 +90,21 @@ export class Announcements {
   }
 
   /**
-   * Whether a page is connected whose first announcement has not arrived. That page may have a quorum or a newer log, so
-   * the tab waits for it before it reports the data as missing or starts anew.
+   * Whether a connected page that is not apart has yet to announce itself. It may have a quorum or a newer log, so the
+   * tab waits for it before it reports the data as missing, starts anew, or gives up joining another cluster.
    */
   get awaitsAnnouncement(): boolean {
+    // A page with this tab's own member can be in `#logs`, but never in `#announcedMembers`.
     const isHeard = (page: string): boolean =>
       this.#announcedMembers.has(page) || this.#logs.has(page) || this.deps.isApart(page);
     return !this.deps.mesh.connectedPages().every(isHeard);
   }
 
-  /** Called with each status of the node. Announces again if the browser's members or the announced log have changed. */
+  /**
+   * Called with the node's status after each change of the node or its connections. Announces again if the browser's
+   * members or the announced log have changed. Watches the stored leases of new members, and drops those of deleted
+   * ones.
+   */
   setStatus(status: NodeStatus): void {
     this.#setApartLinks(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
@@ -129,7 +137,9 @@ export class Announcements {
     this.#announce();
   }
 
-  /** Called when the tab gets a lease. Stores it, so that another tab of this browser can end it if this page crashes. */
+  /**
+   * Called when the tab gets a lease. Stores it, so that another tab of this browser can end it if this page crashes.
+   */
   setLease(lease: number): void {
     if (lease === this.#lease) return;
     this.#setOwnLease(lease);
@@ -137,7 +147,7 @@ export class Announcements {
     platform.browserStorage.setItem(this.#leaseKey(member), `${mesh.self} ${lease}`);
   }
 
-  /** Also renews the goodbye that the mesh keeps ready for the page's end, because that names the lease. */
+  /** Sets the lease that this page's goodbye names, and renews the goodbye that the mesh keeps ready. */
   #setOwnLease(lease: number | null): void {
     if (lease === this.#lease) return;
     this.#lease = lease;
@@ -154,7 +164,10 @@ export class Announcements {
     if (message !== null) tell(this.deps.mesh, page, message);
   }
 
-  /** Called when connections change. Forgets the pages that are gone or apart, and watches the pages of this browser. */
+  /**
+   * Called when the connections change, or which pages are apart. Forgets the pages that are gone or apart, and reports
+   * them to the node as disconnected. Watches for the end of the other pages of this browser.
+   */
   onPeers(): void {
     const connected = new Set(this.deps.mesh.connectedPages().filter((page) => !this.deps.isApart(page)));
     for (const [page, member] of this.#announcedMembers)
@@ -168,7 +181,8 @@ export class Announcements {
   /** Handles another page's announcement: records its log or its quorum, and passes it to the node. */
   onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
     if (this.deps.isApart(page)) return;
-    // `lastVoters` names the voters that remained when a member left. Tabs without a quorum pass the newest such note on.
+    // `lastVoters` names the voters that remained when a member left. Tabs without a quorum pass the newest such note
+    // on.
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
@@ -183,13 +197,15 @@ export class Announcements {
   }
 
   /**
-   * Tells the node that a page has ended. It disconnects the page first, because the node ignores a goodbye for a member
-   * to which it still has a peer link. `wasPeer` is false for a page that this tab knows only from a stored lease.
+   * Tells the node that another page has ended. The goodbye comes from that page, or from `#watchForEnd` in any tab of
+   * its browser. The page is disconnected first, because the node does not count a member as closed while it has a peer
+   * link to it. `wasPeer` is false for a page that this tab knows only from a stored lease.
    */
   onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasPeer = true): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
-    // The node needs this because a learner ends only the leases of its own browser. It leaves the others to the voters.
+    // If the page was of this browser, the node lists the browser's members again, and ends the lease even as a
+    // learner.
     const isLocal = this.#watched.has(page);
     if (wasPeer) mesh.dismiss(page);
     this.deps.hint({
@@ -211,10 +227,13 @@ export class Announcements {
     return { type: 'goodbye', page: mesh.self, member, lease: this.#lease };
   }
 
-  /** Null: the node has not yet reported the browser's members. The lists are cut because receivers reject longer ones. */
+  /**
+   * Null: the node has not yet reported the browser's members. The lists are cut because receivers reject longer ones.
+   */
   #announcement(): MessageOf<'presence'> | null {
     if (this.#siblings === null) return null;
     const { platform, member, isKeeper } = this.deps;
+    // Among otherwise equal tabs, the leader gives a vote to the one that has been open longest.
     const ageMs = Math.round(platform.clock.now() - this.#openedAt);
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
@@ -240,7 +259,8 @@ export class Announcements {
 
   /**
    * Says goodbye for another page of this browser once that page's Web Lock is free. The worker's lock would not do: a
-   * page whose worker has died may still use the app's locks. `knownLease` is given if a stored lease has named the page.
+   * page whose worker has died may still use the app's locks. `knownLease` is given if a stored lease has named the
+   * page.
    */
   #watchForEnd(page: string, member: string, knownLease: number | null = null): void {
     const { mesh } = this.deps;

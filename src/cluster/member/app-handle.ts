@@ -40,15 +40,17 @@ const SETTLING_MS = 1000;
 const HANG_UP_TIMEOUTS = 0.25;
 
 /**
- * The page's handle on one *run* of an app's member: the life of its Raft node in a worker, from start to end. Tabs close
- * often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the other
- * tabs need not wait for a timeout (docs/decisions/0049).
+ * The page's handle on one *run* of an app's member: the life of its Raft node in a worker, from start to end. Tabs
+ * close often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the
+ * other tabs need not wait for a timeout (docs/decisions/0049).
  *
- * A *copy* is a member's stored data. A *successor* is the cluster that `startAnew` founds, and its *base* describes the
- * copy with which it began. In a *fork*, two versions of a room both have writes of their own.
+ * A *copy* is a member's stored data. A *successor* is the cluster that `startAnew` founds, and its *base* describes
+ * the copy with which it began. In a *fork*, two versions of a room both have writes of their own. Beside its own run,
+ * a tab may have *extra* ones: a *stand-in* runs a closed tab's member, and a recovery call runs a member of another
+ * cluster.
  */
 export class AppHandle extends NodeHandle {
-  /** The page has said goodbye and has ended its worker, because it is unloaded or frozen. */
+  /** `depart` has said goodbye and has ended the worker. */
   hasDeparted = false;
   /** Talks to the other tabs about successors and forks. Null: there are no connections yet. */
   survivors: Survivors | null = null;
@@ -60,6 +62,7 @@ export class AppHandle extends NodeHandle {
    * that index. Null: this is an extra run beside the tab's own.
    */
   readonly #shownIndexKey: string | null;
+  /** Notes each member's last applied write in the browser, so that a later node detects the loss of that write. */
   readonly #seenWrites: SeenWrites;
   #announcements: Announcements | null = null;
   /** Resolves once the worker has written all backups that were requested so far. */
@@ -80,9 +83,10 @@ export class AppHandle extends NodeHandle {
     this.#shownIndexKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
     if (this.#shownIndexKey !== null)
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownIndexKey)) || 0;
-    // An empty copy must not be mistaken for the data that this browser has of this cluster or of its predecessor.
+    // `leaderKey` names the member that new tabs prefer. It is set only once a member of this browser has had data.
     const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
     // If the browser has had data of this cluster or of its predecessor, local reads must not show a new, empty copy.
+    // So they wait at least for index 1.
     if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
     // Without a voting policy, members are treated as servers: they hand nothing over, and say no goodbye.
     if (options.config.voting !== undefined) this.messages = this.#createMessages();
@@ -109,8 +113,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Whether waiting may still bring a leader: some page has not been heard yet, or has announced a quorum. The status does
-   * not report the room's data as missing meanwhile.
+   * Whether waiting may still bring a leader: some page has not been heard yet, or has announced a quorum. The status
+   * does not report the room's data as missing meanwhile.
    */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
@@ -118,8 +122,9 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Says goodbye and ends the worker synchronously, in the last task before the page is unloaded or frozen. There is no
-   * time for a hand-over. A frozen worker would keep its member's Web Lock, so that no other tab could run the member.
+   * Says goodbye and ends the worker synchronously, without a hand-over. This frees the member's Web Lock for other
+   * tabs. Called before the page is unloaded, frozen or suspended, and on a stand-in whose member another tab waits
+   * for. Does nothing without a voting policy (`messages` is null).
    */
   depart(): void {
     if (this.hasDeparted || this.messages === null) return;
@@ -131,8 +136,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Stops the node and keeps its worker, so that its state can still be read. Returns the end of its log. A tab that joins
-   * a successor calls this, and then checks that it leaves no write behind.
+   * Hands over, says goodbye and stops the node, but keeps its worker, so that its state can still be read. Returns the
+   * end of its log. A tab that moves to another cluster calls this, and can then check that it leaves no write behind.
    */
   async stopNode(): Promise<ReportedLogEnd> {
     await this.#handOver('yield');
@@ -163,8 +168,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Whether `state` has the same keys as a successor's base. If so, the tab loses no write by joining, even with a longer
-   * log: the further entries concern only elections, members, locks and ephemeral keys.
+   * Whether `state` has the same keys as a successor's base. If so, the tab loses no write by joining, even with a
+   * longer log: the further entries concern only elections, members, locks and ephemeral keys.
    */
   async hasKeysOf(base: Base, state: BootstrapState | null): Promise<boolean> {
     return state !== null && (await this.node.checksumOf(state)) === base.checksum;
@@ -182,6 +187,7 @@ export class AppHandle extends NodeHandle {
     await this.until(() => !this.isRunning || hasMetAll(), SEARCH_MS);
     const { sourcePage, survivors } = this;
     if (sourcePage === null || survivors === null) return null;
+    // `true` requests all that the source stores, with its log, instead of only its state.
     const state = await survivors.transfer.fetch(sourcePage, true).catch((error: unknown) => {
       // The source may have given its own copy up meanwhile. The next run compares again.
       const text = `This tab could not fetch the copy of another tab: ${messageOf(error)}`;
@@ -192,8 +198,9 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Stops the node, stores the result of `fetchCopy` for `newMember`, and deletes this member. If the cluster needs this
-   * member's vote, it gets the fetched copy instead of being deleted. `newMember` is null for the member of a closed tab.
+   * Stops the node, stores the result of `fetchCopy` for `newMember`, and deletes this member. If the cluster needs
+   * this member's vote, it gets the fetched copy instead of being deleted. `newMember` is null for the member of a
+   * closed tab.
    */
   async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
     const { platform, keys } = this.options;
@@ -201,9 +208,10 @@ export class AppHandle extends NodeHandle {
     await this.#retire();
     await this.node.adoptCopy(copy, newMember);
     const { isForked, record } = this.lineage;
-    // The closed copies of the side that the user has left may have been replaced too.
+    // The copies of this browser's closed members may have been replaced too, so their noted writes no longer count.
     if (isForked) this.#seenWrites.forgetClosed();
-    // Taking the other copy ends a fork within one cluster, but none between two. `unknown`: another release reported it.
+    // Taking the other copy ends a fork within one cluster, but none between two. `unknown`: another release reported
+    // it.
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.lineage.endFork();
     // New tabs should prefer the new member. The index that this tab has shown belongs to the abandoned history.
     if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
@@ -211,8 +219,10 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. A joining
-   * tab compares its old copy with the result, so that it loses no write. The checksum -1 matches no copy.
+   * Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. A
+   * joining tab compares its old copy with the result, so that it loses no write. The checksum is that of the present
+   * keys, and -1 matches no copy. `origin` is the end of the log with which the successor began, if the node still
+   * knows it.
    */
   async guessBase(): Promise<Base> {
     const state = await this.bootstrapState();
@@ -221,7 +231,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Lets the worker write a backup file from a state that the node has captured, for `export`. Null: the worker has ended.
+   * Lets the worker write a backup file from a state that the node has captured, for `export`. Null: the worker has
+   * ended.
    */
   backup(request: BackupRequest): Promise<Blob | null> {
     const file = this.node.backup(request).catch(nullIfGone);
@@ -230,8 +241,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. Returns why the worker
-   * failed to stop or wipe, or null.
+   * Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. Returns why the
+   * worker failed to stop or wipe, or null.
    */
   override async end(wipe: boolean): Promise<string | null> {
     await this.#handOver('yield');
@@ -241,8 +252,9 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Prepares for the deletion of this copy. Drops the browser's notes about it, stops the node, and lets backups finish.
-   * The tab's next node repeats the calls that have certainly had no effect.
+   * Called before this copy is deleted or replaced, and when an outdated run ends. Drops the member's stored lease and
+   * noted write, and gives backups time to finish. If calls are in flight, it stops the node, and the tab's next node
+   * repeats those that have certainly had no effect.
    */
   async #retire(): Promise<void> {
     if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
@@ -255,7 +267,8 @@ export class AppHandle extends NodeHandle {
   async leave(): Promise<LeaveResult> {
     // A stopped node gives no result, but it may have stopped because the cluster has removed it.
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
-    // Closed tabs still count this member as a voter. So the browser notes the remaining voters before the log is deleted.
+    // Closed tabs still count this member as a voter. So the browser notes the remaining voters before the log is
+    // deleted.
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
     await this.end(result === 'removed');
     if (result === 'removed' && this.#shownIndexKey !== null)
@@ -264,8 +277,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Waits until the condition holds or the time is up, and resolves with whether it holds. Each change of the run checks
-   * it.
+   * Waits until the condition holds or the time is up, and resolves with whether it holds. Each change of the run
+   * checks it.
    */
   until(holds: () => boolean, timeoutMs: number): Promise<boolean> {
     if (holds()) return Promise.resolve(true);
@@ -283,7 +296,10 @@ export class AppHandle extends NodeHandle {
     });
   }
 
-  /** Passes each change of the run to its helpers. If the history lacks a write that the member has seen, that is a fork. */
+  /**
+   * Passes each change of the run to its helpers. If the history lacks a write that the member has seen, that is a
+   * fork.
+   */
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#rememberProgress(this.status);
@@ -295,8 +311,9 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Stores the commit index that this copy has reached, so that the tab's next run shows no older data. Also makes this
-   * member the one that a new tab of this browser prefers (`leaderKey`), if the preferred one is closed or deleted.
+   * Acts when the tab's own node has stored a higher commit index, which it does when idle (`idleIndex`). Notes that
+   * index, so that the tab's next run shows no older data. Also makes this member the one that a new tab of this
+   * browser prefers (`leaderKey`), unless the preferred one is known to be running.
    */
   #rememberProgress({ memberId, voting }: NodeStatus): void {
     const { platform, keys } = this.options;
@@ -310,12 +327,12 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Gives up the tab's locks, and waits for the cluster to move this member's vote (`yield`) or to remove the member
-   * (`leave`). Null: there is no result, or no node that could hand anything over.
+   * Gives up the tab's locks and ephemeral keys, and waits for the cluster to move this member's vote (`yield`) or to
+   * remove the member (`leave`). Returns null for `yield`, and if no node could hand anything over.
    */
   async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
-    // `abortLocks` makes `isRunning` false, so an outdated node, which cannot write, skips the rest. `giveUpLease` makes it
-    // false too, so it is read before.
+    // `abortLocks` makes `isRunning` false, so an outdated node, which cannot write, skips the rest. `giveUpLease`
+    // makes it false too, so it is read before.
     if (this.isOutdated) this.abortLocks();
     const { isRunning } = this;
     await this.giveUpLease();
@@ -334,6 +351,7 @@ export class AppHandle extends NodeHandle {
       if (attempt === null && intent === 'leave') return 'unknown';
       // An earlier request for the removal may still be committed.
       if (result !== 'unknown' || attempt !== 'failed') result = attempt;
+      // Only an attempt that has timed out is repeated. `alone`: this is the last member, so it stays in the cluster.
       if (clock.now() < startedAt + limitMs || result === 'removed' || result === 'alone') break;
     }
     return result;
@@ -389,6 +407,7 @@ export class AppHandle extends NodeHandle {
   /** Creates the helpers that talk to other pages, once the run has its member and its mesh of connections. */
   #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
+    // This tells the node its member's noted write, before a leader can reach the node and overwrite that entry.
     this.#seenWrites.open(member);
     this.#announcements = new Announcements(
       {

@@ -8,8 +8,8 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
 };
 
 /**
- * A tab with a quorum waits at least this long for another tab to tell it the time, and at least `WAIT_TIMEOUTS` election
- * timeouts.
+ * A tab with a quorum waits at least this long for another tab to tell it the time, and at least `WAIT_TIMEOUTS`
+ * election timeouts.
  */
 const MIN_WAIT_MS = 10_000;
 const WAIT_TIMEOUTS = 2;
@@ -53,7 +53,8 @@ export class Identity {
       topics: tab.topics,
       reference: () => this.#leaderPage(),
       hasQuorum: () => tab.supervisor.run?.status?.hasQuorum === true,
-      // The clock calls this when it is set or corrected. The negated `<` also replaces a stored value that is no number.
+      // The clock calls this when it is set or corrected. The negated `<` also replaces a stored value that is no
+      // number.
       store: (aheadMs, stepBack) => {
         const hasMoved =
           this.#aheadMs === null || !(Math.abs(aheadMs - Number(this.#aheadMs)) < STORED_STEP_MS);
@@ -65,7 +66,8 @@ export class Identity {
         onTime();
       },
     });
-    // A stored offset gives only a *guess*, because the device's date may have changed. A founder's date defines the time.
+    // A stored offset gives only a *guess*, because the device's date may have changed. A founder's date defines the
+    // time.
     if (this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
     else if (tab.bootstrap) this.clock.found();
     this.#store();
@@ -73,8 +75,9 @@ export class Identity {
   }
 
   /**
-   * Called after each change of the node. Asks for the time whenever the pages to ask have changed. A tab asks the
-   * leader's page. It asks all pages if it has no time, or only a guess and no leader.
+   * Called after each change of the node or its connections. Stops the clock once the tab is closed, and stores id and
+   * time after a founding or a move. Asks for the time whenever the pages to ask have changed: the leader's page, or
+   * all pages if the tab has no time, or only a guess and no leader.
    */
   #onChange(): void {
     const { clock } = this;
@@ -120,9 +123,10 @@ export class Identity {
   }
 
   /**
-   * The page from which this tab takes the time. Null: this tab leads, or reaches no leader. A copied browser profile can
-   * run the leader's member in a second page, and the node needs a moment to detect that (`isApart`). A real leader keeps
-   * its page for its whole term, so a tab that has the time stays with the first page that it has found in a term.
+   * The page from which this tab takes the time. Null: this tab leads, or reaches no leader. A copied browser profile
+   * can run the leader's member in a second page, and the node needs a moment to detect that (`isApart`). A real leader
+   * keeps its page for its whole term, so a tab that has the time stays with the first page that it has found in a
+   * term.
    */
   #leaderPage(): string | null {
     const { run } = this.tab.supervisor;
@@ -137,12 +141,15 @@ export class Identity {
     return pages.find(({ page }) => page === this.#followed?.page)?.page ?? null;
   }
 
-  /** Stores the id and the clock's state for the tab's current cluster. It never overwrites an id that is stored there. */
+  /**
+   * Stores the id and the clock's state for the tab's current cluster. It never overwrites an id that is stored there.
+   */
   #store(): void {
     const { platform } = this.tab.setup;
     const { browserStorage } = platform;
     const { keys, run } = this.tab.supervisor;
-    // A cluster whose founding fails must leave nothing behind.
+    // A tab that was opened as a founder stores only while its node runs, so that a failed founding leaves nothing
+    // behind.
     if (this.tab.bootstrap && run?.isRunning !== true) return;
     // After a founding or a move, the claim makes the browser's other tabs take this id too (see `findSelfId`).
     if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);

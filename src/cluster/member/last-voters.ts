@@ -4,10 +4,10 @@ import type { HintStorage } from '../supervisor/platform.ts';
 import { compareLogs, logViewOf, type LogView } from '../supervisor/votes.ts';
 
 /**
- * Remembers who the voters were after a member left, so that the status asks the user for the right tabs. A tab that was
- * closed at that time still counts the member as a voter, and `leave` has deleted the log that says otherwise. So the
- * leaver's browser stores a hint: the end of that log, and its voters. Tabs without a quorum pass the hint on. Elections
- * never use it.
+ * Remembers who the voters were after a member left, so that the status asks the user for the right tabs. A tab that
+ * was closed at that time still counts the member as a voter, and `leave` has deleted the log that says otherwise. So
+ * the leaver's browser stores a hint: the end of that log, and its voters. Tabs without a quorum pass the hint on.
+ * Elections never use it.
  */
 export class LastVoters {
   /** Null: this browser has heard of no member that has left. */

@@ -82,10 +82,10 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   #stopListening: (() => void) | null = null;
 
   /**
-   * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the tab.
-   * The secret of a cluster that was started anew leads to its latest successor. `start` is a callback because, without a
-   * secret, it runs under the catalog's lock. Tabs that open together then end up in one cluster, instead of each founding
-   * its own.
+   * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the
+   * tab. The secret of a cluster that was started anew leads to its latest successor. `start` is a callback because,
+   * without a secret, it runs under the catalog's lock. Tabs that open together then end up in one cluster, instead of
+   * each founding its own.
    */
   static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
     setup: TabSetup<C, V>,
@@ -97,7 +97,8 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
       start(new MemberTab(setup, catalog, await platform.deriveKeys(chosen, app), bootstrap));
     if (secret === null)
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
-    // An unknown invitation may be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
+    // `rememberKnown` makes the cluster the most recent one, but only if the catalog has it. An unknown invitation may
+    // be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
     const current = lastSuccessor(await catalog.list(), secret);
     await catalog.rememberKnown(current);
     return open(current, setup.bootstrap ?? false);
@@ -176,7 +177,10 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     await closing.finally(() => this.#stopListening?.());
   }
 
-  /** Reserves and returns the key of `tabStorage` that names this opening's member, so that a reload runs the same member. */
+  /**
+   * Reserves and returns the key of `tabStorage` that names this opening's member, so that a reload runs the same
+   * member.
+   */
   #memoryKey(): string {
     const { platform, memoryKey } = this.setup;
     const { keys } = this.supervisor;
@@ -187,8 +191,8 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   }
 
   /**
-   * Called after each change of the run. Tells `data` which node serves calls, if any, and then notifies owner and
-   * listeners.
+   * Called after each change of the run, and by `close`. Tells `data` which node serves calls, if any. If none will
+   * run, it ends `data`, unless `outlivesStops` is set. It then notifies owner and listeners.
    */
   #onChange(): void {
     const { run } = this.supervisor;
@@ -202,7 +206,8 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   }
 
   /**
-   * The failure that calls get if no node will run. Null: a node runs, or is being started or replaced, so calls may wait.
+   * The failure that calls get if no node will run. Null: a node runs, or is being started or replaced, so calls may
+   * wait.
    */
   #stopFailure(): Failure | null {
     const { run, isClosed, isChanging } = this.supervisor;
