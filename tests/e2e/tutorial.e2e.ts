@@ -182,6 +182,14 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await bring(friend, 'Soup', 'Bob');
     await expectList([host, friend], ['Soup: Bob']);
 
+    // The build keeps the colour of errors, and they stay in sight at the end of a page that scrolls.
+    await host.setViewportSize({ width: 390, height: 120 });
+    await add(host, 'Soup');
+    await expect(host.getByRole('alert')).toHaveText('Soup is already on the list.');
+    await host.getByRole('link').scrollIntoViewIfNeeded();
+    await expect(host.getByRole('alert')).toBeInViewport();
+    await expect(host.getByRole('alert')).toHaveCSS('color', 'rgb(187, 0, 0)');
+
     // The member's library and its worker load beside the page's script. The guest loads neither, and takes the early socket.
     await expect(host.locator('link[rel=modulepreload][href*=worker]')).toHaveCount(1);
     expect(await scriptsOf(host)).toHaveLength(3);
