@@ -27,7 +27,7 @@ export const relayed: Benchmark = {
 The pages find no ICE candidates, and keep trying. The baseline of a write is two echoes of a bare WebSocket server at the same distance.
 
 The traffic is that of a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
-IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the idle traffic.`,
+IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the traffic of a resting room, but includes the heartbeats of one that is awake.`,
   run: async (context) => {
     const { testbed } = context;
     await using far = await placeFar(Number(new URL(await testbed.urlOf('app')).port), ROUND_TRIP_MS / 2);
