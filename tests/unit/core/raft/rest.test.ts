@@ -1,29 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
 import { hasWholeLog, isSettled, membersToRest } from '../../../../src/core/raft/rest.ts';
-import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
-
-const APP: Partial<RaftOptions> = {
-  tickMs: 50,
-  electionTimeoutTicks: [20, 40],
-  targetVoters: 3,
-  driverPlacesVotes: true,
-  replaceVoterTicks: null,
-  removeLearnerTicks: 1000,
-};
-
-/** A leads, and all have its one command. */
-function idleCluster(voters = 'ABC', learners = ''): CoreCluster {
-  const cluster = new CoreCluster();
-  const entries = logOf(configuration(voters, learners));
-  const hardState = { term: 1, votedFor: null, commitIndex: 0 };
-  for (const name of voters + learners) cluster.add(name, { hardState, entries }, APP);
-  cluster.elect('A');
-  cluster.tick(10);
-  cluster.request('A', command(1));
-  cluster.tick(10);
-  return cluster;
-}
+import { command, id, nameOf, type CoreCluster } from '../../../support/core-cluster.ts';
+import { idleCluster } from '../../../support/idle-cluster.ts';
 
 const resting = (cluster: CoreCluster): string | undefined =>
   membersToRest(cluster.raft('A'))?.map(nameOf).join('');
@@ -139,6 +117,15 @@ describe('a follower that has rested', () => {
     cluster.input('B', { type: 'campaign' });
     cluster.settle();
     expect(cluster.raft('B')).toMatchObject({ role: 'leader', logTimeMs: timeMs + addedMs });
+  });
+
+  it('draws a new election timeout each time it wakes', () => {
+    const cluster = idleCluster();
+    const timeouts = Array.from({ length: 10 }, () => {
+      cluster.input('B', { type: 'rested', ms: 600, outcome: 'woken' });
+      return cluster.raft('B').election.timeoutTicks;
+    });
+    expect(new Set(timeouts).size).toBeGreaterThan(1);
   });
 
   it('adds nothing if its log has grown since', () => {

@@ -82,6 +82,20 @@ describe('the session of a tab’s keys and locks', () => {
     expect(terms).toHaveLength(1);
   });
 
+  it.each([
+    [1000, 2500],
+    [4000, 4100],
+  ])('is not renewed during a rest of %i ms, and next at %i ms', (restMs, renewedAt) => {
+    const rig = new Rig();
+    rig.open();
+    rig.answer(opened);
+    rig.lease.rest();
+    rig.clock.advance(restMs);
+    rig.lease.wake();
+    rig.clock.advance(2500);
+    expect(rig.requests.map(({ at }) => at)).toEqual([0, renewedAt]);
+  });
+
   it('is renewed for as long as it owns something', () => {
     const rig = new Rig();
     const results = rig.open();
