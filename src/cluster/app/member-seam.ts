@@ -88,8 +88,9 @@ export function createMemberSeam<V>(
     askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
 
     /**
-     * The add-on reports the highest version of the actions that has run, and whether this page's is lower. If so, this
-     * passes the user's advice to the status and returns it, and otherwise null. `remedyFor` also notes the version in
+     * The add-on calls this before each action and periodically, with the highest version of the actions that has run.
+     * If this page's is lower, this puts advice for the user into the status, and returns the text with which the add-on
+     * rejects the page's calls. Otherwise it clears the advice, and returns null. `remedyFor` also notes the version in
      * the tab, so that the next page can tell whether a reload has helped.
      */
     noteVersion(highest, isOutdated) {

@@ -11,6 +11,7 @@ interface AnnouncementsDeps {
   readonly mesh: PageMesh;
   readonly clusterId: string;
   readonly member: string;
+  /** The tab has the option `keeper`: it stays open, and asks the leader for the votes. */
   readonly isKeeper: boolean;
   readonly lastVoters: LastVoters;
   /** Whether the page's node has another history, or is a copy of this member. */
@@ -38,7 +39,7 @@ export class Announcements {
   readonly #openedAt: number;
   /** The members that this browser stores, and which of them no tab runs. Null: the node has not reported them yet. */
   #siblings: VotingStatus['siblings'] = null;
-  /** The end of this tab's log, and its voters. Null: the tab has a quorum, so no other tab needs them. */
+  /** The end of this tab's log, and its voters. Null: not known yet, or the tab has a quorum, so nobody needs them. */
   #log: LogView | null = null;
   /** The logs of the connected pages that have no quorum. */
   readonly #logs = new Map<string, LogView>();
@@ -238,6 +239,8 @@ export class Announcements {
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
     const presence = { wish: this.intent, ageMs, stored, closed, ...(isKeeper && { isKeeper }) };
+    // A log that has missed a member's leave still lists it as a voter. So a tab without a quorum also sends a newer note
+    // of the remaining voters. The status then asks the user for the right tabs. Elections never use that note.
     const lastVoters = this.deps.lastVoters.ifNewerThan(this.#log);
     return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }

@@ -75,8 +75,8 @@ export class OwnHistory implements CopyHistory {
 
   /**
    * The last applied write, for the page to note. Null: the page or the disk already records it as committed, or the
-   * log has dropped its entry for a snapshot. The node calls this after each batch of inputs, and gets each write only
-   * once.
+   * log has dropped its entry for a snapshot. The node calls this after each batch of inputs. It gets only the batch's
+   * last write, and never the same one twice.
    */
   takeNewWrite(): SeenWrite | null {
     const index = this.node.values.lastWrite;

@@ -20,6 +20,7 @@ interface MemberRecord {
   announcement: TabAnnouncement | null;
   /** The page that sent the last announcement. That may arrive before the page's peer link opens. */
   page: string | null;
+  /** When the last announcement arrived, or else when the record was made. */
   announcedAt: number;
   /** The members that its browser stores. This outlives the tab, because a member stays in its browser. */
   stored: readonly string[];

@@ -113,7 +113,7 @@ export class VotePlacer {
 
   /**
    * The members in the order of preference for a vote: steady (not coming and going), then fast, then open for longest. A
-   * departing tab passes no `leadership` to predict the leader's choice. Each reachable member then counts as caught up.
+   * departing tab passes no `leadership` to predict the leader's choice. No member's log is checked then.
    */
   members(leadership: Leadership | null): PlacedMember[] {
     const { raft, roster, pinger } = this.deps;

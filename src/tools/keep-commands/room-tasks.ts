@@ -145,7 +145,7 @@ async function restoreRoom(
     await keeper.expectWritableFile();
     let unsaved: string | null = null;
     const found = async (page: RoomPage): Promise<string> => {
-      // A page of release 0.5.0 cannot list its rooms.
+      // If the page fails to list its rooms, the restore goes on, but this step is not in the journal.
       const stored = await page.storedRooms().catch(() => null);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
       const secret = (await page.restore(backup)).slice('#c='.length);

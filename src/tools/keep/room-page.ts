@@ -22,7 +22,8 @@ export interface RoomPage extends LoadedPage {
   /** Gets each new `lastError`, each error in the page's console, and the library's warnings. */
   onError: (message: string) => void;
   /**
-   * Navigates to the link. `keep`: the page serves the room. `trial`: it tries a new deploy, and its actions commit
+   * Navigates to the link. `keep`: the page opens the room as a keeper, to serve or to leave it.
+   * `trial`: it tries a new deploy, and its actions commit
    * nothing yet. `restore`: it does not open the room, and only restores, lists or deletes rooms.
    */
   load(link: RoomLink, purpose: AgentOptions['purpose']): Promise<void>;
