@@ -499,10 +499,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
       const { platform, app } = this.#setup;
       const { keys, isClosed } = this.#tab.supervisor;
+      // A closing tab keeps its last phase. It must not set the flags again after `leave` or a deletion has cleared them.
       if (status.phase === 'ready' && !isClosed) setCopyFlags(platform.browserStorage, app, keys, true);
       this.#status = status;
       this.dispatchEvent(Object.assign(new Event('change'), { status }));
     }
+    // The app's logger also gets events that leave the status unchanged, such as retries. `update` skips repeats.
     this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
   }
 

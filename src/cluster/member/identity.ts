@@ -168,7 +168,8 @@ export class Identity {
 
 /**
  * The id that this browser has in the cluster, or else a new one. `claimSelfId` makes tabs that open together agree on
- * one. A founding tab claims its id later, because a failed founding must leave nothing behind.
+ * one. It keeps the first claim in IndexedDB, so it also finds the id if `browserStorage` is full or was cleared.
+ * A founding tab claims its id later, because a failed founding must leave nothing behind.
  */
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;

@@ -85,8 +85,8 @@ export class FounderElection {
 
   /**
    * Resolves with a cluster to join, such as a successor that another tab has founded or founds meanwhile, or with the
-   * copy from which this tab must found one. Null: there is no copy. Throws if the cluster turns out to be alive. It
-   * first waits for tabs that may still appear.
+   * copy from which this tab must found one. Null: there is no copy, or this tab's node does not respond. Throws if the
+   * cluster turns out to be alive. It first waits for tabs that may still appear.
    *
    * `isSearching`: a closed member of this browser has not been heard yet. It may have the newest copy. `mayJoin` is
    * false if the user wants a cluster of their own. Other founders are then ignored.
@@ -159,8 +159,8 @@ export class FounderElection {
   }
 
   /**
-   * Surveys the connected tabs once, and resolves with the copy to found from, or null if there is none. Throws if one
-   * of them has a quorum. `later`: another tab goes first, or the tab with the newest copy has left.
+   * Surveys the connected tabs once, and resolves with the copy to found from. Throws if one of them has a quorum.
+   * `later`: another tab goes first, or the tab with the newest copy has left. Null: as for `#newestCopy`.
    */
   async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
@@ -190,7 +190,8 @@ export class FounderElection {
 
   /**
    * The state with the most up-to-date log: this tab's own, or one fetched from a respondent. `later`: that tab has
-   * left.
+   * left. Null: no respondent has a newer log, and this tab's node has no data or does not respond. Throws if the
+   * transfer fails.
    */
   async #newestCopy(responses: readonly SurvivorResponse[]): Promise<BootstrapState | null | 'later'> {
     const { run } = this.deps;

@@ -13,7 +13,10 @@ export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'dropOtherSide' 
  * The worker's calls for replacing a copy (a node's stored log and state) whose history conflicts with another node's.
  * One page exports its node's copy with `logCopy`, and the other passes that to `adoptCopy`. That closes its node, and
  * stores the copy as `newMember`, which the page then starts. `newMember` is null if the worker only stands in for a
- * closed tab. In a fork, both copies have writes of their own, and the user chooses: `leaveFork` abandons this copy,
+ * closed tab. Either way, the old member is deleted. If the adopted history cannot elect a leader without its vote, it
+ * is stored again, with the adopted copy.
+ *
+ * In a fork, both copies have writes of their own, and the user chooses: `leaveFork` abandons this copy,
  * and `dropOtherSide` deletes the conflicting copies that this browser stores and no tab runs.
  */
 export function createCopyCalls(

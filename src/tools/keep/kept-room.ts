@@ -84,10 +84,14 @@ export class KeptRoom {
     }
   }
 
-  /** Resolves once all pages of the room are closed. No further one opens. */
+  /**
+   * Resolves once all pages of the room are closed. No further one opens. Called when the keeper ends, when the room's
+   * link is changed or removed in the file of links, and when a command leaves or unlists the room. It writes no backup.
+   */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#closePages();
+    // Report now how many errors the rate limit has left out, because the process may end before the log's timer fires.
     this.#errors.flush();
   }
 
