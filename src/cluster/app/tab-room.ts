@@ -36,7 +36,7 @@ export class TabRoom {
     if (secret !== null) {
       // The app's call `takeLink` moves a link from the address into the tab's storage, and keeps returning it after
       // the tab has moved to another room. So `roomId` overrides a *used* link: one whose room the tab has opened
-      // before.
+      // before. A used link still counts for its own room, which the catalog may lack until the tab has reached a member.
       const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
       if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
     }
