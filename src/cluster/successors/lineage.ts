@@ -158,7 +158,8 @@ export class Lineage {
    */
   renewPredecessor(secret: string, base: Base | null): void {
     const others = this.predecessors.filter((each) => each.secret !== secret);
-    // A full list drops its last but one. The last is the original cluster, in whose signaling room all descendants meet.
+    // A full list drops its last but one. The last is usually the original cluster, in whose signaling room all
+    // descendants meet. Only that place is protected: an original that was renewed has left it, and may be dropped later.
     const kept = others.length < MAX_PREDECESSORS ? others : others.toSpliced(-2, 1);
     this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...kept]);
   }

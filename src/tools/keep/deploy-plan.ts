@@ -54,7 +54,8 @@ export class DeployPlan {
   /** Takes the result of a check. Without new code, a failed deploy has been rolled back, and is no longer reported. */
   #setNewCode(found: readonly string[]): void {
     if (found.length === 0) this.#failure = null;
-    // Less new code than was tried means a rollback. The rest deserves a new trial, and so does the deploy if it returns.
+    // The list shrinks after a successful trial, because the new serving page has the code. It also shrinks after a
+    // rollback. In both cases, any remaining code deserves a new trial, and so does tried code that is found again later.
     if (found.length < this.#triedCode.length) this.#triedCode = [];
     this.#newCode = found;
   }

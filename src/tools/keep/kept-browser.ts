@@ -83,8 +83,8 @@ export class KeptBrowser {
   }
 
   /**
-   * Starts Chromium once no earlier one uses the profile. Stores its process id, so that the next start can end it if it
-   * hangs.
+   * Starts Chromium, and stores its process id. On Linux, it first waits for the browser with the last stored id, and
+   * kills it if it hangs. It ends no other browser, and throws if one still holds Chromium's lock on the folder.
    */
   async #launch(): Promise<Running> {
     const folder = this.#folder;
