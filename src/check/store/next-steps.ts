@@ -7,7 +7,7 @@ import type { Known, States } from './states.ts';
 import type { RevisionOrder } from './revision-order.ts';
 
 /** An operation with a response that can be next, and the operations of unknown outcome that must precede it. */
-export interface NextStep {
+export interface SearchStep {
   readonly operation: number;
   readonly unknown: readonly number[];
   readonly state: Known;
@@ -69,7 +69,7 @@ export class NextSteps {
   }
 
   /** Between two steps, the search may place operations, and must take them back. */
-  *after(from: Known): Generator<NextStep> {
+  *after(from: Known): Generator<SearchStep> {
     const open = this.#open();
     const found = new Map<number, Reached[]>(open.map((operation) => [operation, []]));
     const first: Reached = { state: from, unknown: [], spent: 0n };

@@ -4,7 +4,7 @@ import type { HistoryOperation } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from '../search/orders.ts';
 import type { SearchLimits, SearchResult } from '../search/search.ts';
 import { SearchTimeline } from '../search/timeline.ts';
-import { NextSteps, type NextStep } from './next-steps.ts';
+import { NextSteps, type SearchStep } from './next-steps.ts';
 import { StoreNames } from './names.ts';
 import { States, type Known } from './states.ts';
 import { RevisionOrder } from './revision-order.ts';
@@ -30,10 +30,10 @@ export function searchStore(
 /** A place in the order, and what can follow. */
 interface Choice {
   /** What the last step has placed. */
-  readonly follower: NextStep | null;
+  readonly follower: SearchStep | null;
   readonly state: Known;
   readonly last: Placed | null;
-  readonly followers: Iterator<NextStep>;
+  readonly followers: Iterator<SearchStep>;
   isDeadEnd: boolean;
 }
 
@@ -108,13 +108,13 @@ class StoreSearch {
     return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
-  #choose(follower: NextStep | null, state: Known, last: Placed | null): Choice {
+  #choose(follower: SearchStep | null, state: Known, last: Placed | null): Choice {
     const isEnd = this.#left === 0 || this.#failed.has(this.#here(state));
     const followers = isEnd ? [].values() : this.#followers.after(state);
     return { follower, state, last, followers, isDeadEnd: true };
   }
 
-  #place(follower: NextStep, before: Placed | null): Choice {
+  #place(follower: SearchStep, before: Placed | null): Choice {
     let last = before;
     for (const operation of [...follower.unknown, follower.operation]) {
       this.#isPlaced[operation] = 1;
@@ -126,7 +126,7 @@ class StoreSearch {
     return this.#choose(follower, follower.state, last);
   }
 
-  #takeBack({ operation, unknown }: NextStep): void {
+  #takeBack({ operation, unknown }: SearchStep): void {
     this.#left += 1;
     this.#timeline.takeBack(operation);
     this.#isPlaced[operation] = 0;

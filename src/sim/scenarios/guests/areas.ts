@@ -28,7 +28,7 @@ export const RIGHTS: readonly Rights[] = [
   { read: ['team/'], readOwn: [OWN], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
 ];
 
-export interface Tag {
+export interface AreaTag {
   /** An area of keys, a presence, a channel, `own` for a guest's own key, or `result` for the result of an action. */
   readonly area: string;
   /** The position of the write among all writes, by their start. 0: it is no write. */
@@ -37,11 +37,11 @@ export interface Tag {
   readonly owner: string;
 }
 
-export function tagOf({ area, number, owner }: Tag): string {
+export function tagOf({ area, number, owner }: AreaTag): string {
   return `~${area}~${number}~${owner}~`;
 }
 
-export function tagsIn(text: string): Tag[] {
+export function tagsIn(text: string): AreaTag[] {
   return Array.from(text.matchAll(/~([a-z]+)~(\d+)~([\w.-]*)~/g), ([, area = '', number, owner = '']) => ({
     area,
     number: Number(number),
