@@ -9,8 +9,20 @@ const PAGES = [
 ];
 /** The glossary defines these more exactly, but the pages use them as every web developer does. */
 const EVERYDAY_WORDS = [
-  ...['app', 'browser', 'tab', 'page', 'connection', 'outage', 'restored room', 'copied browser'],
-  ...['claim', 'command', 'commit', 'history', 'run', 'turn'],
+  'app',
+  'browser',
+  'tab',
+  'page',
+  'connection',
+  'outage',
+  'restored room',
+  'copied browser',
+  'claim',
+  'command',
+  'commit',
+  'history',
+  'run',
+  'turn',
 ];
 
 const textOf = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');

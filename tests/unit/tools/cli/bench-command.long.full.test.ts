@@ -274,7 +274,9 @@ describe('what is saved', () => {
       resultsOf('this', row('commit', 7), row('commit', 3, 'library: p50'), row('read', 8, 'guest')),
       BENCHMARKS,
     );
-    expect(page('README.md').match(/^.* \| \d.*/gm)).toEqual(['| A write of the leader | 3 ms | 1 ms: bare |']);
+    expect(page('README.md').match(/^.* \| \d.*/gm)).toEqual([
+      '| A write of the leader | 3 ms | 1 ms: bare |',
+    ]);
     expect(page('README.md')).toContain('| An action | not measured |  |');
     expect(page('README.md')).toContain('Measured on 2026-11-25, on this.');
   });
