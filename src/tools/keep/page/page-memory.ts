@@ -32,10 +32,19 @@ const silenced = new WeakSet<Session>();
  */
 export function freeDebugData(page: Page, own: CDPSession): void {
   own.send('Runtime.discardConsoleEntries').catch(() => undefined);
-  const sessions = (page as Internals)._connection?.toImpl?.(page)?.delegate?._networkManager?._sessions;
-  for (const session of sessions?.keys() ?? []) {
+  for (const session of playwrightSessionsOf(page)) {
     if (!silenced.has(session)) session.send('Network.disable').catch(() => undefined);
     silenced.add(session);
+  }
+}
+
+function playwrightSessionsOf(page: Page): Iterable<Session> {
+  try {
+    const sessions = (page as Internals)._connection?.toImpl?.(page)?.delegate?._networkManager?._sessions;
+    return sessions?.keys() ?? [];
+  } catch {
+    // `toImpl` throws a TypeError once the page has ended. The poll itself then reports why it has.
+    return [];
   }
 }
 

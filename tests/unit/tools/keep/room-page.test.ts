@@ -63,3 +63,16 @@ test.each([
   expect(errors).toEqual(reported);
   expect(dispose).toHaveBeenCalledOnce();
 });
+
+test('a poll says that the browser has ended, although Playwright has already dropped the page', async () => {
+  const { page, tab } = await loadPage();
+  Object.assign(tab, {
+    evaluate: () => Promise.reject(new Error('Target page, context or browser has been closed')),
+    _connection: {
+      toImpl() {
+        throw new TypeError("Cannot read properties of undefined (reading '_object')");
+      },
+    },
+  });
+  await expect(page.poll(0)).rejects.toThrow('The browser has ended');
+});
