@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../cluster/index.ts';
 import { isReady } from '../days/judge.ts';
-import type { DayRoom, Visit } from '../days/room.ts';
+import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 import type { Histories } from './histories.ts';
 import type { Life } from './life.ts';
 
@@ -29,11 +29,19 @@ export class CopiesMeeting {
     const { referee, visits } = room;
     const isUnited = (): boolean => this.#isUnited && !histories.isForked;
     await room.until(() => isUnited() || visits.every(isTold), this.#limitMs, 3000 + 3 * room.timeoutMs);
+    // A tab may have opened an older copy. Its browser reads the closed, newer one only when that is due for deletion.
+    if (isUnited() && this.#hasUnshownWrites)
+      await room.until(() => visits.every(isTold), SPARE_COPY_MS + 3 * room.timeoutMs);
     const quiet = new Set(visits.filter(isQuiet).map((visit) => histories.keysOf(visit).join()));
     referee.check(quiet.size <= 1, 'silent', this.#describe());
     histories.noteHeld();
     if (histories.isForked || visits.some(isTold)) {
-      referee.check(histories.isForked || life.hasUnknownWrite, 'falseAlarm', this.#describe());
+      const isInClosedCopy = histories.areEqual && this.#hasUnshownWrites;
+      referee.check(
+        histories.isForked || life.hasUnknownWrite || isInClosedCopy,
+        'falseAlarm',
+        this.#describe(),
+      );
       if (!visits.some(isTold)) this.#checkKept();
       referee.check(
         histories.areEqual ? visits.some(isTold) : visits.every(isTold),
@@ -68,11 +76,20 @@ export class CopiesMeeting {
     return areTold && voters.some(({ id }) => this.wiped.includes(id));
   }
 
+  get #hasUnshownWrites(): boolean {
+    return this.room.people.some((person) => this.#unshownKeysOf(person).length > 0);
+  }
+
+  /** The keys that the browser must keep, and that none of its open tabs shows. */
+  #unshownKeysOf(person: DayPerson): string[] {
+    const shown = person.visits.flatMap((visit) => this.histories.keysOf(visit));
+    return (this.histories.held.get(person) ?? []).filter((key) => !shown.includes(key));
+  }
+
   #checkKept(): void {
     const { room, histories } = this;
-    for (const [person, held] of histories.held) {
-      const shown = person.visits.flatMap((visit) => histories.keysOf(visit));
-      const lost = held.filter((key) => !shown.includes(key));
+    for (const person of histories.held.keys()) {
+      const lost = this.#unshownKeysOf(person);
       room.referee.check(lost.length === 0, 'lastCopy', `${person.name} has lost ${lost.join()}`);
     }
   }

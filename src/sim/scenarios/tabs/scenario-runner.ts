@@ -41,8 +41,14 @@ export class ScenarioRunner {
     const votersOf = ({ app }: MemberPerson): number =>
       app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
     await this.#expect('the cluster does not form', () =>
-      this.members().every((member) => votersOf(member) === voters),
+      this.members().every((member) => votersOf(member) === this.#possibleVoters(voters)),
     );
+  }
+
+  /** In a full cluster, a second tab may take the place of the fifth browser. Four browsers get three votes. */
+  #possibleVoters(wanted: number): number {
+    const admitted = this.members().filter(({ app }) => app?.cluster.status.role !== 'observer');
+    return new Set(admitted.map(({ tab }) => tab.browser)).size === 4 ? 3 : wanted;
   }
 
   /** Lets the clients work until all faults have ended. `inject` chooses whom a fault hits, and calls `strike`. */
