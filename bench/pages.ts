@@ -40,7 +40,7 @@ After a reload, Yjs, a member and a guest with \`cache: true\` first show their 
 The Durable Object's page keeps no copy, so its first data is current.`;
 
 const PEERS_METHOD = `Less is better, and the best figure of each row is bold. A room has three devices or tabs. Members have direct paths. Guests use the relay, and one member serves them.
-These times are longer than those at the top of the page. A link or a reload includes the loading of the page. A write is a single one, while each tab has a view open.
+The set-up differs from that at the top of the page. A link or a reload includes the loading of the page. A write is a single one, while each tab has a view open.
 The other products have no roles, so their first device stands for the leader. The Durable Object runs in a local workerd, without
 Cloudflare's replication. In a checkout, these commands repeat the comparison, in about 6 minutes:
 
