@@ -28,6 +28,7 @@ import * as v0_2_0 from '../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../fixtures/0.5.0/node.js';
+import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import { FIXTURE_MEMBERS } from '../support/releases.ts';
 import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
@@ -733,6 +734,7 @@ describe('a snapshot in chunks', () => {
     ['0.3.0', 6, v0_3_0],
     ['0.4.0', 6, v0_4_0],
     ['0.5.0', 6, v0_5_0],
+    ['0.6.0', 6, v0_6_0],
   ] as const)(
     'opens a database that release %s has written on cluster version %i, and takes more',
     async (_, clusterVersion, release) => {

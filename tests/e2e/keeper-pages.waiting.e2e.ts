@@ -174,12 +174,12 @@ test('a keeper’s actions go on through broken deploys and a good one', async (
   });
 });
 
-for (const release of ['this release', '0.5.0'] as const)
+for (const release of ['this release', '0.5.0', '0.6.0'] as const)
   test(`a page of ${release} lists the stored rooms, and erases one`, async ({ otherBrowser, profile }) => {
-    test.skip(release === '0.5.0' && !hasReleases(), 'It needs the git history.');
+    test.skip(release !== 'this release' && !hasReleases(), 'It needs the git history.');
     test.setTimeout(300_000);
     const library = join(profile, 'lib');
-    await (release === '0.5.0' ? buildReleaseLibrary(release, library) : buildLibrary(library));
+    await (release === 'this release' ? buildLibrary(library) : buildReleaseLibrary(release, library));
     const site = await startSite(library);
     const browser = await otherBrowser();
     const host = await openApp(browser, site.url);

@@ -1,23 +1,17 @@
-import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { addActions, expectChannelAmong, run } from './support/app-rules.ts';
 import { gather, test as appTest } from './support/app-site.ts';
-import { expect, openCluster, ROOT, Tab, test, TestServer } from './support/fixtures.ts';
-import { buildReleaseLibrary, buildReleasePage, hasReleases } from './support/release-builds.ts';
+import { expect, test } from './support/fixtures.ts';
+import { buildReleaseLibrary, hasReleases } from './support/release-builds.ts';
+import { expectLabsToCooperate } from './support/release-labs.ts';
 
 // guests.e2e.ts has the guests of these releases.
 
 const OLD = '/old';
-/** `diagram` is the element in which the lab of that release draws the members. */
-const RELEASES = [
-  { release: '0.3.0', diagram: 'tabraft-ring' },
-  { release: '0.4.0', diagram: 'tabraft-stage' },
-  { release: '0.5.0', diagram: 'tabraft-stage' },
-] as const;
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
 
-for (const { release, diagram } of RELEASES) {
+for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const) {
   appTest(
     `tabs of ${release} share actions with this release, which opens their storage as each is reloaded`,
     async ({ otherBrowser, site }) => {
@@ -52,48 +46,28 @@ for (const { release, diagram } of RELEASES) {
         expect(await page.evaluate(() => appCluster.get('before'))).toMatchObject({ value: 'yes' });
     },
   );
-
-  test(`the labs of ${release} and of this release show each other’s members, and obey each other’s faults`, async ({
-    context,
-    profile,
-  }) => {
-    const distDir = join(profile, 'dist');
-    await buildReleasePage(release, distDir);
-    const server = new TestServer(undefined, distDir);
-    await server.start();
-    try {
-      const [old] = await openCluster(context, server.url, 1);
-      if (old === undefined) throw new Error('one tab');
-      await cp(join(ROOT, 'dist'), distDir, { recursive: true });
-      const current = await Tab.openBehind(context, server.url);
-      await current.ready();
-      for (const [tab, other] of [
-        [old, current],
-        [current, old],
-      ] as const) {
-        const { name } = await other.status();
-        const key = `seen in ${name}`;
-        expect(await tab.put(key, 'yes')).toMatchObject({ outcome: 'ok' });
-        const states = () => other.page.evaluate(async () => (await window.tabraft.raft.states()).states);
-        await expect.poll(states).toMatchObject({ [key]: 'yes' });
-
-        await tab.show();
-        const member = (state: string) =>
-          tab.page.getByRole('button', { name: new RegExp(`^${name}: ${state}`) });
-        await expect(member('(?:Leader|Follower|Learner)')).toBeVisible();
-        await tab.page.evaluate((target) => window.tabraft.node.crash(target), name ?? '');
-        await expect.poll(async () => (await other.status()).role).toBe('stopped');
-        await expect(member('(?:Stopped|Crashed)')).toBeVisible();
-        await tab.page.evaluate((target) => window.tabraft.node.restart(target), name ?? '');
-        await other.ready();
-      }
-      await expect(old.page.locator(diagram)).toHaveCount(1);
-      await expect(current.page.locator('tabraft-stage')).toHaveCount(1);
-    } finally {
-      await server.stop();
-    }
-  });
 }
+
+test('the labs of 0.6.0 and of this release share a cluster', async ({ context, profile }) => {
+  await expectLabsToCooperate('0.6.0', context, profile);
+});
+
+appTest('a member keeps the `self.id` that 0.6.0 has stored in IndexedDB', async ({ otherBrowser, site }) => {
+  await buildReleaseLibrary('0.6.0', join(site.folder, OLD));
+  const page = await (await otherBrowser()).newPage();
+  await page.goto(site.url);
+  const [tab] = await gather([page], { library: `${OLD}/index.js` });
+  const { id, invitation } = await page.evaluate(() => ({
+    id: appCluster.self.id,
+    invitation: appCluster.invitation,
+  }));
+
+  await page.reload();
+  // localStorage has a second copy of the id.
+  await page.evaluate(() => localStorage.clear());
+  await tab.open({ invitation });
+  expect(await page.evaluate(() => appCluster.self.id)).toBe(id);
+});
 
 appTest(
   'a fork between tabs of 0.5.0 and of this release is reported to all, and ends from either',

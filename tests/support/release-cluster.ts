@@ -23,6 +23,7 @@ import * as v0_2_0 from '../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../fixtures/0.5.0/node.js';
+import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -35,7 +36,7 @@ export type Release = Version | number;
 const versionOf = (release: Release): number =>
   typeof release === 'number'
     ? release
-    : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6, '0.4.0': 6, '0.5.0': 6 }[release];
+    : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6, '0.4.0': 6, '0.5.0': 6, '0.6.0': 6 }[release];
 
 interface Code {
   readonly createReplica: typeof createReplica;
@@ -49,6 +50,7 @@ const EARLIER_CODE: Partial<Record<Release, Code>> = {
   '0.3.0': v0_3_0,
   '0.4.0': v0_4_0,
   '0.5.0': v0_5_0,
+  '0.6.0': v0_6_0,
 };
 
 const codeOf = (release: Release): Code => EARLIER_CODE[release] ?? { createReplica, MemberLink };

@@ -8,6 +8,7 @@ export const RELEASE_COMMITS = {
   '0.3.0': 'c5ecfd0d',
   '0.4.0': '623fbc3a',
   '0.5.0': 'd72f6113',
+  '0.6.0': 'b1931c3b',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

@@ -56,6 +56,7 @@ const PAGE_BUILDERS = {
   '0.3.0': withOwnConfig,
   '0.4.0': withOwnConfig,
   '0.5.0': withOwnConfig,
+  '0.6.0': withOwnConfig,
 } satisfies Partial<Record<Version, Builder>>;
 
 /** Builds the page of an earlier release. */

@@ -21,9 +21,9 @@ async function close(tabs: SimTabs, ...open: Pick<OpenTab, 'tab'>[]): Promise<vo
   for (const { tab } of open) tab.closeWithGoodbye();
 }
 
-describe.runIf(hasReleases())('what release 0.5.0 has stored', () => {
+describe.runIf(hasReleases()).each(['0.5.0', '0.6.0'] as const)('what release %s has stored', (release) => {
   beforeAll(async () => {
-    earlier = await loadRelease('0.5.0');
+    earlier = await loadRelease(release);
   }, 60_000);
 
   it(
@@ -107,6 +107,60 @@ describe.runIf(hasReleases())('what release 0.5.0 has stored', () => {
       expect(cluster.status).toMatchObject(status);
       const entries = await cluster.entries({}, { consistency: 'local' });
       expect(entries.map(({ key }) => key).join()).toBe(keys);
+    })(),
+  );
+});
+
+describe.runIf(hasReleases())('a fork that release 0.6.0 has recorded', () => {
+  beforeAll(async () => {
+    earlier = await loadRelease('0.6.0');
+  }, 60_000);
+
+  /** Bob starts anew while Ada is away. Both then write, and see the fork. */
+  async function fork(tabs: SimTabs): Promise<{ ada: OpenTab; bob: OpenTab }> {
+    const creator = await openEarlier(tabs);
+    const bob = await openEarlier(tabs);
+    await close(tabs, creator);
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+    await bob.cluster.startAnew();
+    await bob.cluster.put('bob', 'x');
+    const ada = await openEarlier(tabs, creator.tab.browser);
+    await ada.cluster.put('ada', 'x');
+    await tabs.until(() => ada.cluster.status.isForked && bob.cluster.status.isForked);
+    await tabs.sleep(5000);
+    return { ada, bob };
+  }
+
+  function upgrade(tabs: SimTabs, { tab, cluster }: OpenTab): Promise<OpenTab> {
+    tabs.invitation = cluster.invitation;
+    return tabs.open(tabs.openTab(tab.browser));
+  }
+
+  it.each(['ada', 'bob'] as const)('is still reported to %s while the other side is closed', (name) =>
+    inTabs(async (tabs) => {
+      const sides = await fork(tabs);
+      await close(tabs, sides.ada, sides.bob);
+
+      const { cluster } = await upgrade(tabs, sides[name]);
+      await tabs.sleep(10_000);
+      expect(cluster.status.fork).toMatchObject({ kind: 'started-anew', isOtherSideOpen: false });
+      expect(await cluster.entries()).toMatchObject([{ key: name }]);
+    })(),
+  );
+
+  it.each(['ada', 'bob'] as const)('can be resolved after only %s has upgraded', (name) =>
+    inTabs(async (tabs) => {
+      const sides = await fork(tabs);
+      await close(tabs, sides[name]);
+      sides[name] = await upgrade(tabs, sides[name]);
+      await tabs.sleep(10_000);
+
+      await sides.ada.cluster.joinOtherSide({ dropWrites: true });
+      await tabs.sleep(10_000);
+      for (const { cluster } of Object.values(sides)) {
+        expect(cluster.status).toMatchObject({ phase: 'ready', fork: null });
+        expect(await cluster.entries()).toMatchObject([{ key: 'bob' }]);
+      }
     })(),
   );
 });
