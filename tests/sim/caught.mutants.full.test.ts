@@ -6,16 +6,6 @@ import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 
-/** The invariant that each mutant must break. The tables of the manual are the only list of them. */
-const INVARIANTS: ReadonlyMap<string, string> = new Map(
-  Array.from(
-    readFileSync(new URL('../../docs/testing/mutants.md', import.meta.url), 'utf8').matchAll(
-      /^\| `([\w-]+)`: .* \| (.+) \|$/gm,
-    ),
-    ([, mutant = '', invariant = '']) => [mutant, invariant],
-  ),
-);
-
 /** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
 const maxSeeds = (algorithm: SimAlgorithm): number =>
   ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
@@ -60,13 +50,8 @@ async function control(algorithm: SimAlgorithm, seed: number): Promise<Violation
   return controls.get(key);
 }
 
-it('the manual names an invariant for each mutant, and lists no other mutant', () => {
-  expect([...INVARIANTS.keys()].sort()).toEqual(MUTANTS.map(({ name }) => name).sort());
-});
-
 it.each(MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
-  const invariant = INVARIANTS.get(mutant.name);
-  expect(invariant, 'its row in docs/testing/mutants.md').toBeDefined();
+  const invariant = mutant.breaks;
   const algorithm = algorithmOfMutant(mutant);
   const first = firstSeeds.get(mutant.name) ?? 1;
   const end = first + maxSeeds(algorithm);

@@ -17,6 +17,8 @@ import type { TabAlgorithm } from './schedule.ts';
  */
 export interface Mutant {
   readonly name: string;
+  /** The invariant that must catch this bug, as the simulator prints it. */
+  readonly breaks: string;
   /** The bug, and where it was found. */
   readonly bug: string;
   readonly lockRules?: LockRules;

@@ -54,6 +54,7 @@ function forgetHistoryWhenRestored({ node: { values } }: AssembledParts): void {
 export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'expires-by-own-clock',
+    breaks: 'same entries, same state',
     bug: 'each node ends sessions by its own clock, not by the time in the log',
     assembled: ({ process, node: { machine } }) => {
       const apply = machine.apply.bind(machine);
@@ -63,6 +64,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'expires-by-writes',
+    breaks: 'what a tab owns goes with it',
     bug: 'sessions end only when somebody writes',
     assembled: ({ node: { machine } }) => {
       Object.defineProperty(machine, 'nextEndMs', { get: () => null });
@@ -70,6 +72,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'lock-outlives-session',
+    breaks: 'what a tab owns goes with it',
     bug: 'a lock stays taken when the session of its holder ends',
     assembled: ({ node: { values } }) => {
       values.locks.releaseAllOf = () => [];
@@ -77,6 +80,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'locks-not-in-snapshot',
+    breaks: 'a restored state is the same',
     bug: 'locks are missing in the snapshot, and are granted again',
     assembled: ({ node: { values } }) => {
       values.locks.snapshot = (writer) => writer.integer(0);
@@ -84,11 +88,13 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'leader-frees-locks',
+    breaks: 'deterministic state machine',
     bug: 'a new leader knows of no holder, and grants locks a second time',
     assembled: freeLocksWhenElected,
   },
   {
     name: 'unlocks-any-holder',
+    breaks: 'a lock has one holder',
     bug: 'a lock is freed by name, so a late release takes it from the next holder',
     assembled: ({ node: { values } }) => {
       const { locks } = values;
@@ -98,17 +104,20 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'lock-queues-twice',
+    breaks: 'what a tab owns goes with it',
     bug: 'a retried request for a lock stands in the queue twice, and nobody gives the second one back',
     lockRules: { isStray: () => false },
     assembled: askWithoutSession,
   },
   {
     name: 'given-up-lock-stays',
+    breaks: 'what a tab owns goes with it',
     bug: 'a request for a lock that was given up on its way gets the lock, and keeps it',
     lockRules: { isStray: () => false },
   },
   {
     name: 'token-of-session',
+    breaks: 'tokens rise',
     bug: 'the token of a lock names its holder, and does not rise',
     assembled: ({ node: { values } }) => {
       const queueOf = values.locks.queueOf.bind(values.locks);
@@ -119,6 +128,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'watch-skips-snapshot',
+    breaks: 'a watch sees exactly the committed changes',
     bug: 'a watch skips the changes that its node gets in a snapshot',
     assembled: ({ subscriptions: { watches } }) => {
       watches.onRestored = () => undefined;
@@ -126,11 +136,13 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'watch-forgets-history',
+    breaks: 'a watch sees exactly the committed changes',
     bug: 'a watch that begins after a snapshot misses the changes before it',
     assembled: forgetHistoryWhenRestored,
   },
   {
     name: 'watch-tells-again',
+    breaks: 'a watch sees exactly the committed changes',
     bug: 'a watch that goes on at a node that is behind tells changes a second time',
     assembled: ({ subscriptions: { watches }, node: { values } }) => {
       const add = watches.add.bind(watches);

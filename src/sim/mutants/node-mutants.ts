@@ -260,11 +260,13 @@ function commitReadIndex(raft: () => Raft): Partial<Rules> {
 export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'commit-older-term',
+    breaks: 'commits its own term',
     bug: 'commits an entry of an older term by counting replicas (Figure 8; PySyncObj)',
     rules: () => ({ mayCommit: (reached, _term, commitIndex) => reached > commitIndex }),
   },
   {
     name: 'vote-before-durable',
+    breaks: 'a vote is durable',
     bug: 'answers a vote before it is durable (raft.tla PR)',
     rules: () => ({
       durableBefore: (message) =>
@@ -273,21 +275,25 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'term-and-vote-apart',
+    breaks: 'a vote is durable',
     bug: 'persists term and vote in two separate writes (hashicorp/raft)',
     storage: splitVote,
   },
   {
     name: 'forgets-vote',
+    breaks: 'one vote a term',
     bug: 'forgets an earlier vote of the same term (akka-raft)',
     rules: (raft) => ({ hasVoteToGive: (votedFor) => votedFor !== raft().id }),
   },
   {
     name: 'counts-stale-vote',
+    breaks: 'leader completeness',
     bug: 'counts a vote reply of a stale term (little-raft)',
     rules: () => ({ countsVote: () => true }),
   },
   {
     name: 'counts-vote-twice',
+    breaks: 'election safety',
     bug: 'counts a duplicated vote twice',
     rules: (raft) => ({
       recordVote: (votes, vote) => [...votes, vote],
@@ -300,6 +306,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'leader-votes-again',
+    breaks: 'one vote a term',
     bug: 'a leader grants a vote in its own term (daos-stack/raft)',
     rules: (raft) => ({
       hasVoteToGive: (votedFor, candidate) =>
@@ -310,6 +317,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'length-before-term',
+    breaks: 'leader completeness',
     bug: 'compares log length before last term in the up-to-date check (openraft)',
     rules: () => ({
       isUpToDate: (candidate, own) =>
@@ -319,16 +327,19 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'keeps-tail',
+    breaks: 'log matching',
     bug: 'overwrites a conflicting entry but keeps the tail behind it (mofa)',
     prepare: keepTail,
   },
   {
     name: 'commit-index-assigned',
+    breaks: 'monotonic commit index',
     bug: 'assigns the commit index instead of taking the maximum (PySyncObj)',
     rules: () => ({ commitIndexAfterAppend: (_own, leader, matched) => Math.min(leader, matched) }),
   },
   {
     name: 'next-below-match',
+    breaks: 'no node stops by itself',
     bug: 'lets next index fall to or below match index (PySyncObj)',
     rules: () => ({
       nextIndexAfterRejection: (_match, rejected, agreement) =>
@@ -337,69 +348,82 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'ack-before-durable',
+    breaks: 'acknowledged is durable',
     bug: 'a follower acknowledges entries before they are durable (yugabyte)',
     rules: () => ({ durableBefore: () => 'term' }),
   },
   {
     name: 'own-write-not-awaited',
+    breaks: 'committed is durable on a majority',
     bug: 'a leader counts itself before its own write is durable (etcd)',
     rules: () => ({ ownMatchIndex: (_durable, last) => last }),
   },
   {
     name: 'offers-before-durable',
+    breaks: 'committed is durable on a majority',
     bug: 'a leader offers entries that it has sent, but does not store yet',
     rules: () => ({ offeredIndex: (_durable, last) => last }),
   },
   {
     name: 'offer-without-own-write',
+    breaks: 'committed is durable on a majority',
     bug: 'a follower commits an offer before its own write is durable',
     rules: () => ({ storedByBoth: (offered, _durable, last) => Math.min(offered, last) }),
   },
   {
     name: 'offers-to-anybody',
+    breaks: 'committed is durable on a majority',
     bug: 'a leader makes an offer to a learner, or to one of five voters',
     rules: () => ({ isQuorumOfTwo: () => true }),
   },
   {
     name: 'read-ignores-offers',
+    breaks: 'reads are not stale',
     bug: 'a read index leaves out what a follower has committed by an offer',
     rules: () => ({ readIndex: (commitIndex) => commitIndex }),
   },
   {
     name: 'read-ignores-voters',
+    breaks: 'reads are not stale',
     bug: 'a read index includes only the offers to writers',
     prepare: offerToAll,
     rules: readOnlyWritersOffers,
   },
   {
     name: 'read-index-commits',
+    breaks: 'committed is durable on a majority',
     bug: 'a voter takes its read index as committed, although it is only offered',
     prepare: offerToAll,
     rules: commitReadIndex,
   },
   {
     name: 'read-outlives-offer',
+    breaks: 'reads wait for no lost entry',
     bug: 'a read waits for an offered entry after the term of the offer',
     prepare: offerToAll,
     rules: () => ({ isReadIndexVoid: () => false }),
   },
   {
     name: 'reports-waiting-writes',
+    breaks: 'own log is durable',
     bug: 'group commit: what waits for the write under way is reported as durable with it',
     disk: reportWaiting,
   },
   {
     name: 'early-read-index',
+    breaks: 'reads are not stale',
     bug: 'serves ReadIndex before an entry of the current term is committed (etcd)',
     rules: () => ({ mayServeReads: () => true }),
   },
   {
     name: 'read-without-quorum',
+    breaks: 'reads are not stale',
     bug: 'serves a linearizable read without a quorum round (d-engine)',
     rules: () => ({ isReadConfirmed: () => true }),
   },
   {
     name: 'lease-read',
+    breaks: 'reads are not stale',
     bug: 'serves a lease read after a pause (etcd)',
     rules: (raft) => ({
       isReadConfirmed: () => {
@@ -410,6 +434,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'change-before-own-commit',
+    breaks: 'no change before an own commit',
     bug: 'starts a configuration change before an entry of its term is committed (erratum of 2015)',
     rules: () => ({
       mayChangeConfiguration: (_committed, _term, index, commitIndex) => index <= commitIndex,
@@ -417,101 +442,121 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'half-a-joint-quorum',
+    breaks: 'committed is durable on a majority',
     bug: 'counts only one half of a joint quorum (openraft)',
     rules: () => ({ electorates: (configuration) => RULES.electorates(configuration).slice(0, 1) }),
   },
   {
     name: 'pre-vote-deadlock',
+    breaks: 'liveness',
     bug: 'pre-vote and check-quorum deadlock: an older leader is never told of the newer term (etcd)',
     rules: () => ({ tellsOlderLeader: () => false }),
   },
   {
     name: 'raises-terms',
+    breaks: 'stable terms',
     bug: 'a removed or one-way-cut node raises terms for ever (hashicorp)',
     rules: () => ({ asksBeforeCampaign: () => false, hasRecentLeader: () => false }),
   },
   {
     name: 'removed-leader-leads',
+    breaks: 'a removed leader steps down',
     bug: 'a removed leader keeps sending heartbeats (etcd)',
     rules: () => ({ leavesWhenRemoved: () => false }),
   },
   {
     name: 'applies-twice',
+    breaks: 'linearizability',
     bug: 'a retried request is applied twice (dissertation §6.3)',
     machine: (inner) => new ForgetfulSessions(inner),
   },
   {
     name: 'retry-is-overtaken',
+    breaks: 'commands take effect in call order',
     bug: 'a command takes effect before an earlier one of its node that was lost or delayed',
     machine: (inner) => new AppliesAcrossGaps(inner),
   },
   {
     name: 'unknown-comes-late',
+    breaks: 'commands take effect in call order',
     bug: 'a command that timed out takes effect after a later one of its node',
     machine: (inner) => new AppliesLateCommands(inner),
   },
   {
     name: 'sessions-not-in-snapshot',
+    breaks: 'deterministic state machine',
     bug: 'sessions are missing from the snapshot (dissertation §6.3)',
     machine: (inner) => new SessionsWithoutSnapshot(inner),
   },
   {
     name: 'keeps-old-field',
+    breaks: 'same entries, same state',
     bug: 'a state machine that is restored from a snapshot keeps a part of its old state',
     machine: (inner) => new PartlyRestored(inner),
   },
   {
     name: 'snapshot-of-own-term',
+    breaks: 'a snapshot has the term of its last entry',
     bug: 'a snapshot has the term of the server, not of its last entry',
     prepare: stampWithOwnTerm,
   },
   {
     name: 'keeps-replaced-log',
+    breaks: 'contract of the store',
     bug: 'a log in private files leaves the old file as it was when it is rewritten',
     files: keepReplacedLog,
   },
   {
     name: 'changes-under-way',
+    breaks: 'deterministic state machine',
     bug: 'a snapshot shows changes that came while its pieces were taken',
     machine: (inner) => new ChangesInFlight(inner),
   },
   {
     name: 'piece-of-another-snapshot',
+    breaks: 'contract of the store',
     bug: 'a new snapshot overwrites the pieces of the one that still counts',
     pieces: () => new ReusedKeys(),
   },
   {
     name: 'loses-piece',
+    breaks: 'contract of the store',
     bug: 'a piece that two snapshots have goes with the older one',
     pieces: () => new RemovesShared(),
   },
   {
     name: 'piece-not-awaited',
+    breaks: 'contract of the store',
     bug: 'a write names pieces of a snapshot that are not durable yet',
     storage: stageLater,
   },
   {
     name: 'timeout-is-failure',
+    breaks: 'what failed never happens',
     bug: 'a timeout is reported as a definite failure (hashicorp)',
     rules: () => ({ isCertainlyUndone: () => true }),
   },
   {
     name: 'refused-is-failed',
+    breaks: 'what failed never happens',
     bug: 'a command that a leader refuses is reported as failed, and a copy of it is done later',
     rules: () => ({ staysPossible: () => false }),
   },
   {
     name: 'own-log-time',
+    breaks: 'log time passes no faster than a clock',
     bug: 'a server that leads again goes on with its own log time, so sessions end too early',
     rules: () => ({ logTimeOfLeader: (own, newestInLog) => Math.max(own, newestInLog) }),
   },
   {
     name: 'two-changes-at-once',
+    breaks: 'one change at a time',
     bug: 'a configuration follows on one that is not committed yet (dissertation §4.1)',
     rules: () => ({ mayChangeConfiguration: (termAtCommitIndex, term) => termAtCommitIndex === term }),
   },
   {
     name: 'read-joins-round',
+    breaks: 'reads are not stale',
     bug: 'a read is confirmed by answers from before it came (dissertation §6.4)',
     rules: () => ({
       readsThatWait: ({ confirmedRound, readRound, roundReads, waitingReads }) =>
@@ -520,6 +565,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'question-confirms-all',
+    breaks: 'reads are not stale',
     bug: 'a server that asks for a read confirms reads of others, which came after it had asked',
     rules: () => ({
       readsConfirmedByQuestion: ({ waitingReads, roundReads }) => [
@@ -530,6 +576,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'read-counts-learners',
+    breaks: 'reads are not stale',
     bug: 'learners confirm that a leader still leads',
     rules: () => ({
       isReadConfirmed: ({ members }, has) =>
@@ -539,36 +586,43 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'observer-gets-uncommitted',
+    breaks: 'observers have committed entries only',
     bug: 'a parent sends its observers entries that are not committed',
     rules: () => ({ lastForObserver: (lastIndex) => lastIndex }),
   },
   {
     name: 'observer-reads-alone',
+    breaks: 'reads are not stale',
     bug: 'an observer answers a linearizable read without a question to its parent',
     prepare: readAsObserver,
   },
   {
     name: 'level-too-early',
+    breaks: 'the level rises once every member reads it',
     bug: 'a leader raises the level as soon as one member reads it',
     rules: () => ({ commonVersion: (read) => Math.max(...read) }),
   },
   {
     name: 'forgets-level',
+    breaks: 'same entries, same state',
     bug: 'a node that starts from a snapshot has forgotten the cluster’s level',
     machine: (inner) => new ForgetfulOfVersion(inner),
   },
   {
     name: 'abd-no-write-back',
+    breaks: 'linearizability',
     bug: 'a read does not write back what a minority holds',
     registerRules: { writesBack: () => false },
   },
   {
     name: 'abd-volatile-replica',
+    breaks: 'an acknowledged write is durable on a majority',
     bug: 'a replica acknowledges before it is durable',
     registerRules: { awaits: () => 0 },
   },
   {
     name: 'abd-no-query-phase',
+    breaks: 'linearizability',
     bug: 'a write picks its tag without asking (the Python system: a counter of its own)',
     registerRules: {
       nextTag: (_, writer, operation) => ({ counter: operation % 1000, writer, operation }),
@@ -576,36 +630,43 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'abd-no-tie-break',
+    breaks: 'an acknowledged write is durable on a majority',
     bug: 'two writers that pick the same counter are not told apart (the Python system)',
     registerRules: { supersedes: (stored, held) => stored.counter > held.counter },
   },
   {
     name: 'abd-one-reply',
+    breaks: 'an acknowledged write is durable on a majority',
     bug: 'the first reply is enough',
     registerRules: { quorum: () => 1 },
   },
   {
     name: 'abd-counts-copies',
+    breaks: 'an acknowledged write is durable on a majority',
     bug: 'a reply that comes twice counts as two',
     registerRules: { nameOfResponse: (from, responses) => `${from} ${responses}` },
   },
   {
     name: 'abd-overwrites',
+    breaks: 'an acknowledged write is durable on a majority',
     bug: 'a replica takes whatever it is sent, later or earlier',
     registerRules: { supersedes: () => true },
   },
   {
     name: 'abd-any-epoch',
+    breaks: 'linearizability',
     bug: 'a replica answers in epochs that have ended, or for which it is not ready',
     registerRules: { serves: () => true },
   },
   {
     name: 'abd-unsealed-transfer',
+    breaks: 'what is handed over is durable',
     bug: 'a replica goes on storing in an epoch that it has handed over',
     registerRules: { sealedOnTransfer: (sealed) => sealed },
   },
   {
     name: 'abd-early-handover',
+    breaks: 'what is handed over is durable',
     bug: 'a replica hands over before its seal on the old epoch is durable',
     registerRules: {
       awaits: (sequence, type) => (type === 'registerTransferResponse' ? 0 : sequence),
@@ -613,36 +674,43 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'abd-transfer-from-one',
+    breaks: 'linearizability',
     bug: 'a new replica takes over from one of the old ones, not from a majority',
     registerRules: { transferQuorum: () => 1 },
   },
   {
     name: 'abd-majority-hands-over',
+    breaks: 'liveness',
     bug: 'a majority of the old replicas must hand over, so neither of two can go on without the other',
     registerRules: { transferQuorum: majorityOf },
   },
   {
     name: 'abd-no-transfer',
+    breaks: 'linearizability',
     bug: 'a new replica takes over nothing',
     registerRules: { transferQuorum: () => 0 },
   },
   {
     name: 'abd-new-tag',
+    breaks: 'linearizability',
     bug: 'a write that goes on in a new epoch gets another tag, and is seen twice',
     registerRules: { carriedOver: () => null },
   },
   {
     name: 'abd-timeout-is-failure',
+    breaks: 'linearizability',
     bug: 'a write that may have been stored is reported as failed',
     registerRules: { isUncertain: () => false },
   },
   {
     name: 'abd-amnesia',
+    breaks: 'linearizability',
     bug: 'a replica that restarts goes on as if it had never held anything',
     storedRegisters: ({ state }) => ({ state, registers: [] }),
   },
   {
     name: 'abd-reused-tags',
+    breaks: 'linearizability',
     bug: 'a writer that restarts uses a tag again: neither operation nor incarnation is part of it',
     registerRules: {
       nextTag: (known, writer) => ({ ...REGISTER_RULES.nextTag(known, writer, 0), operation: 0 }),

@@ -21,6 +21,7 @@ function forgetOtherSide(): () => void {
 const BUGS: readonly TabMutant[] = [
   {
     name: 'last-tab-founds',
+    breaks: 'no advice founds a room while another side answers',
     bug: 'the last tab of a fork has lost its quorum, and founds a third room',
     patchTabs: both(
       forgetOtherSide,
@@ -29,6 +30,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'dismissal-founds',
+    breaks: 'no advice founds a room while another side answers',
     bug: 'the call that ends a report founds a room if the keeper is restarting',
     patchTabs: patch(
       AppCluster.prototype,
@@ -38,16 +40,19 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'join-drops-writes',
+    breaks: 'no advice drops a write unasked',
     bug: 'a tab joins the other side without its writes, although it was not told to drop them',
     patchTabs: patch(AppCluster.prototype, 'joinOtherSide', (join) => () => join({ dropWrites: true })),
   },
   {
     name: 'refusal-forgotten',
+    breaks: 'advice that has not helped is not given again',
     bug: 'a tab whose join was refused is advised to join again',
     patchTabs: patch(Lineage.prototype, 'setFailed', () => NOTHING),
   },
   {
     name: 'report-not-shared',
+    breaks: 'following the advice leads to one room',
     bug: 'a tab that opens later learns nothing of its room’s forks and predecessors',
     patchTabs: patch(LineageGossip.prototype, 'onGreeted', () => NOTHING),
   },

@@ -11,11 +11,13 @@ const NOTHING = (): void => undefined;
 const BUGS: readonly TabMutant[] = [
   {
     name: 'parted-in-silence',
+    breaks: 'copies never differ in silence',
     bug: 'nodes with different histories ignore each other, and tell nobody',
     patchTabs: patch(Lineage.prototype, 'reportFork', () => NOTHING),
   },
   {
     name: 'trusts-terms',
+    breaks: 'no copy mixes two histories',
     bug: 'a node takes the entries of another history if their terms fit',
     patchTabs: both(
       patch(CopyGuard.prototype, 'isApart', () => () => false),
@@ -24,11 +26,13 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'drops-needed-vote',
+    breaks: 'a copy without writes of its own catches up',
     bug: 'a sole voter that has gone back is deleted with its vote',
     patchTabs: patch(Adoption.prototype, 'neededVoters', () => () => []),
   },
   {
     name: 'gives-up-own-writes',
+    breaks: 'no call gives up the last copy of a write',
     bug: 'a node takes the other side of a fork without asking its user',
     patchTabs: patch(CopyGuard.prototype, 'onSummary', (onSummary, guard) => (id, bytes) => {
       Object.defineProperty(guard.own, 'lastWrite', { value: 0 });
@@ -37,11 +41,13 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'forgets-seen-write',
+    breaks: 'no call gives up the last copy of a write',
     bug: 'a tab that closes just after a write lets a restored leader overwrite it',
     patchTabs: patch(SeenWrites.prototype, 'note', () => NOTHING),
   },
   {
     name: 'announcement-outlives-tab',
+    breaks: 'an announcement ends with its tab',
     bug: 'a tab that has crashed goes on asking to be a keeper',
     patchTabs: both(
       patch(Roster.prototype, 'onDisconnected', () => NOTHING),
@@ -64,6 +70,7 @@ export const COPY_MUTANTS = [
   ...BUGS.map((bug) => ({ ...bug, runs: 'copies' as const })),
   {
     name: 'lag-is-amnesia',
+    breaks: 'only a restored or copied disk raises an alarm',
     bug: 'a member that has only missed an election is taken for one that has forgotten its vote',
     runs: 'days' as const,
     patchTabs: patch(OwnHistory.prototype, 'summaryFor', (summaryFor, own) => (...given) => ({

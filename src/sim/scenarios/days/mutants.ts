@@ -17,6 +17,7 @@ const NOTHING = (): void => undefined;
 const BUGS: readonly TabMutant[] = [
   {
     name: 'stands-in-for-known',
+    breaks: 'the browsers that the manual names can write',
     bug: 'a tab stands in only for the voters that its own log names',
     patchTabs: patch(StandIns.prototype, 'setOwnStatus', (setOwnStatus) => (own) => {
       const { stored = [], closed = [] } = own?.voting?.siblings ?? {};
@@ -29,6 +30,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'promotes-first',
+    breaks: 'the votes are where the manual says',
     bug: 'a hand-over promotes the new voter, and leaves the old one its vote',
     patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
       const step = plan(leadership);
@@ -38,11 +40,13 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'close-does-not-wait',
+    breaks: 'an awaited departure hands over',
     bug: 'a closing tab does not stay for its hand-over',
     patchTabs: patch(HandOver.prototype, 'yield', () => () => Promise.resolve()),
   },
   {
     name: 'outage-from-own-log',
+    breaks: 'the status is true',
     bug: 'the outage ignores the newer configurations of the other open tabs',
     patchTabs: patch(
       Announcements.prototype,
@@ -52,16 +56,19 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'election-for-ever',
+    breaks: 'the status is true',
     bug: 'the status says that the tabs choose a leader, however long that takes',
     patchTabs: patch(OverdueTimer.prototype, 'update', () => NOTHING),
   },
   {
     name: 'commit-index-not-stored',
+    breaks: 'what a tab has shown never goes back',
     bug: 'an idle node does not store its commit index',
     patchTabs: patch(CommitIndexWriter.prototype, 'store', () => NOTHING),
   },
   {
     name: 'shows-older-copy',
+    breaks: 'what a tab has shown never goes back',
     bug: 'a tab that gets another member answers local reads from that older copy',
     patchTabs: patch(WorkerMain.prototype, 'claim', (claim, worker) => (options) => {
       const kind = Reflect.get(worker, 'kind') as { start: (parts: object) => unknown };
@@ -74,11 +81,13 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'joins-older-successor',
+    breaks: 'no call gives up the last copy of a write',
     bug: 'a tab joins a successor that lacks its writes',
     patchTabs: patch(AppHandle.prototype, 'hasKeysOf', () => () => Promise.resolve(true)),
   },
   {
     name: 'drops-writes-of-fetch',
+    breaks: 'no call gives up the last copy of a write',
     bug: 'a tab joins a successor without the writes that it has made while it fetched that one',
     patchTabs: patch(AppHandle.prototype, 'stopNode', (stopNode) => async () => ({
       ...(await stopNode()),
@@ -87,6 +96,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'revisions-start-over',
+    breaks: 'each holder has a higher token',
     bug: 'a successor continues at the index of its copy, so it repeats the lock tokens of the old cluster',
     patchTabs: patch(
       Supervisor.prototype,
@@ -97,16 +107,19 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'fork-not-told',
+    breaks: 'both sides of a fork are told',
     bug: 'a cluster that has a quorum again forgets its successor',
     patchTabs: patch(Lineage.prototype, 'onQuorum', (_, lineage) => () => lineage.setSuccessor(null)),
   },
   {
     name: 'keeper-not-stored',
+    breaks: 'the status is true',
     bug: 'tabs know a keeper only from its own announcement',
     patchTabs: patch(Keepers.prototype, 'store', () => NOTHING),
   },
   {
     name: 'closed-keeper-loses-vote',
+    breaks: 'the votes are where the manual says',
     bug: 'a keeper that closes counts as an ordinary browser',
     patchTabs: patch(
       VotePlacer.prototype,
@@ -120,6 +133,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'people-vote-beside-keeper',
+    breaks: 'the votes are where the manual says',
     bug: 'the leader places the votes without regard to keepers',
     patchTabs: patch(
       VotePlacer.prototype,

@@ -78,6 +78,7 @@ function believeSenders(session: GuestSession<unknown>): void {
 const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-reads-neighbours',
+    breaks: 'no hidden key reaches a guest',
     bug: 'a right to read a prefix ignores its last character',
     patchTabs: allowing(
       (want, allows) => 'key' in want && allows({ prefix: `${want.key.replace(/[.0]$/, '')}/` }),
@@ -85,21 +86,25 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-range-runs-on',
+    breaks: 'no hidden key reaches a guest',
     bug: 'only the start of a range must be allowed',
     patchTabs: allowing((want, allows) => 'range' in want && allows({ key: want.range.from })),
   },
   {
     name: 'guest-watch-unfiltered',
+    breaks: 'no hidden key reaches a guest',
     bug: 'the watch of a presence also has the keys further below its name',
     patchTabs: readingAlso(({ presence }) => presence.map((name) => `${name}/`)),
   },
   {
     name: 'guest-reads-others',
+    breaks: 'a guest reads its own keys, and those of no other guest',
     bug: 'a right to read its own keys covers those of all guests',
     patchTabs: readingAlso(({ readOwn = [] }) => readOwn.map((prefix) => `${prefix}guest-`)),
   },
   {
     name: 'guest-reads-reserved',
+    breaks: 'no secret reaches a guest',
     bug: 'a guest may watch the keys of the invitations',
     patchTabs: allowing((want) =>
       'prefix' in want ? want.prefix === RESERVED : 'key' in want && want.key.startsWith(GUESTS),
@@ -107,16 +112,19 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-runs-any-action',
+    breaks: 'no forbidden action takes effect',
     bug: 'the member does not check the name of an action',
     patchTabs: allowing((want) => 'action' in want),
   },
   {
     name: 'guest-joins-any-presence',
+    breaks: 'a guest uses only its presences',
     bug: 'the member does not check the name of a presence',
     patchTabs: allowing((want) => 'presence' in want),
   },
   {
     name: 'guest-sends-anywhere',
+    breaks: 'a guest uses only its channels',
     bug: 'the member does not check the channel on which a guest sends',
     patchTabs: patch(ChannelHandler.prototype, 'fromGuest', (fromGuest, handler) => (value) => {
       unchecked(sessionOf(handler).permit, () => fromGuest(value));
@@ -124,6 +132,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-hears-all',
+    breaks: 'a guest uses only its channels',
     bug: 'the member passes all channels on',
     patchTabs: patch(ChannelHandler.prototype, 'toGuest', (toGuest, handler) => (packet) => {
       unchecked(sessionOf(handler).permit, () => toGuest(packet));
@@ -131,6 +140,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-names-sender',
+    breaks: 'a guest keeps its id, and nobody else has it',
     bug: 'the member believes the sender that a guest names on a channel',
     patchTabs: patch(GuestSession.prototype, 'handle', (handle, session) => (request) => {
       believeSenders(session);
@@ -139,6 +149,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-reads-locally',
+    breaks: 'the reads of a guest are linearizable',
     bug: 'the member answers the reads of guests from its own copy',
     patchTabs: patch(
       GuestSession.prototype,
@@ -148,6 +159,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-opening-per-member',
+    breaks: 'the actions of a guest take effect once, in order',
     bug: 'each member gives the actions of a guest an opening of its own',
     patchTabs: patch(CallRouter.prototype, 'forward', (forward, { topics }) => (request) => {
       forward({ ...request, opening: `${request.opening}${topics.page}` });
@@ -155,6 +167,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-send-unconfirmed',
+    breaks: 'a revocation is final',
     bug: 'the member sends data without confirming the invitation, and only hangs up when it hears of the revocation',
     patchTabs: patch(GuestSession.prototype, 'send', (_, session) => (message) => {
       connectionOf(session).stream.send(message);
@@ -163,6 +176,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'executor-trusts-member',
+    breaks: 'a revocation is final',
     bug: 'the executor runs the calls that a member has passed on, even after the revocation',
     patchTabs: patch(GuestServer.prototype, 'readGrant', (readGrant) => (grant, source) => {
       const item = async (key: string): Promise<ItemView | undefined> => {
@@ -176,6 +190,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'executor-ignores-expiry',
+    breaks: 'an invitation ends when it expires',
     bug: 'the executor does not compare the expiry with the time of the action',
     patchTabs: patch(GuestServer.prototype, 'readGrant', (readGrant) => async (...given) => {
       const invitationAt = await readGrant(...given);
@@ -184,6 +199,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-removal-unread',
+    breaks: 'a removed guest stays out',
     bug: 'a member does not read whether a guest was removed',
     patchTabs: patch(SharedData.prototype, 'items', (items) => async (...given) => {
       return (await items(...given)).filter(
@@ -193,6 +209,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-outlives-expiry',
+    breaks: 'an invitation ends when it expires',
     bug: 'a member checks the expiry only when a guest connects',
     patchTabs: patch(Confirmer.prototype, 'confirm', (confirm, confirmer) => (grant) => {
       Object.assign(Reflect.get(confirmer, 'deps') as object, { now: () => 0 });
@@ -201,6 +218,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-views-stay-behind',
+    breaks: 'an invited guest is served',
     bug: 'a member ignores the watches that a guest brings from another member',
     patchTabs: patch(GuestSession.prototype, 'handle', (handle) => (request) => {
       if (request.type !== 'watch' || request.from === undefined || request.also) handle(request);
@@ -208,21 +226,25 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guests-stay-behind-in-fork',
+    breaks: 'a live successor gets the guests',
     bug: 'a cluster serves its guests beside a live successor',
     patchTabs: patch(OpenSides.prototype, 'hasRevision', () => () => false),
   },
   {
     name: 'guests-not-warned',
+    breaks: 'hosts and guests are told the problems of their room',
     bug: 'a member tells its guests of no problem',
     patchTabs: patch(GuestServer.prototype, 'setProblems', () => () => undefined),
   },
   {
     name: 'outdated-in-silence',
+    breaks: 'hosts and guests are told the problems of their room',
     bug: 'the status does not mention outdated actions',
     patchTabs: patch(ActionsReport.prototype, 'setHealth', () => () => undefined),
   },
   {
     name: 'sweep-takes-new-name',
+    breaks: 'a name has one link',
     bug: 'the sweep after a revocation deletes a name that a new invitation has taken meanwhile',
     patchTabs: patch(SharedData.prototype, 'commit', (commit) => (instructions, ...rest) => {
       const isSweep = instructions.some((each) => each.op === 'SET' && each.val === null);
@@ -234,11 +256,13 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'never-sweeps',
+    breaks: 'a revoked invitation leaves no keys',
     bug: 'the names and receipts of revoked invitations stay',
     patchTabs: patch(LeftoverCollector.prototype, 'review', () => () => undefined),
   },
   {
     name: 'guests-not-announced',
+    breaks: 'the list of invitations and guests is true',
     bug: 'a member lists only the guests that it serves itself',
     patchTabs: patch(GuestDirectory.prototype, 'announce', () => () => 'done'),
   },

@@ -25,36 +25,43 @@ function afterTurn(change: (deps: RoundsDeps) => unknown): TabMutant['patchTabs'
 const BUGS: readonly TabMutant[] = [
   {
     name: 'never-rests',
+    breaks: 'a room rests if it may',
     bug: 'an idle room stays awake',
     patchTabs: patch(RestRounds.prototype, 'onTurn', () => NOTHING),
   },
   {
     name: 'slow-room-rests',
+    breaks: 'a room rests if it may',
     bug: 'a room tries to rest, however long its round trips are',
     patchTabs: patch(RestRounds.prototype, 'isFit', () => () => true),
   },
   {
     name: 'flaky-room-rests',
+    breaks: 'the votes are where the manual says',
     bug: 'a room rests while a silent voter keeps its vote for longer',
     patchTabs: afterTurn((deps) => (deps.isNeeded = () => false)),
   },
   {
     name: 'rests-with-orphan',
+    breaks: 'a tab that answers keeps its locks',
     bug: 'a room rests although no member has named one of its leases',
     patchTabs: patch(RestRounds.prototype, 'hasEachOwnerResponded', () => () => true),
   },
   {
     name: 'rests-without-renewal',
+    breaks: 'a tab that answers keeps its locks',
     bug: 'a member does not renew its lease before a rest',
     patchTabs: patch(Lease.prototype, 'renewNow', () => (done) => done()),
   },
   {
     name: 'rests-while-busy',
+    breaks: 'a call is prompt',
     bug: 'a member that waits for its leader begins to rest',
     patchTabs: patch(RestingNode.prototype, 'mayRest', () => () => true),
   },
   {
     name: 'round-of-majority',
+    breaks: 'a resting room has only its rounds',
     bug: 'a round is complete once most members have responded',
     patchTabs: patch(RestRounds.prototype, 'isComplete', () => (round) => {
       return 2 * round.leases.size > round.members.length;
@@ -62,21 +69,25 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'pong-too-soon',
+    breaks: 'a resting room has only its rounds',
     bug: 'a member holds its pong back for only half of a round',
     patchTabs: patch(RestingNode.prototype, 'pauseMs', () => () => ROUND_MS / 2),
   },
   {
     name: 'rested-lease-too-long',
+    breaks: 'no lease ends while its page trusts it',
     bug: 'a holder counts a round that is not complete yet',
     patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() + ROUND_MS),
   },
   {
     name: 'rested-lease-too-short',
+    breaks: 'a tab that answers keeps its locks',
     bug: 'a holder does not count the pause of the members',
     patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() - ROUND_MS),
   },
   {
     name: 'log-time-runs-at-rest',
+    breaks: 'a resting room has only its rounds',
     bug: 'a complete round does not set log time back',
     patchTabs: patch(Driver.prototype, 'noteRested', (noteRested, { raft }) => (ms, outcome) => {
       const timeMs = raft.logTimeMs + ms;
@@ -86,6 +97,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'absence-stands-still',
+    breaks: 'an absent learner is removed in time',
     bug: 'a complete round adds nothing to the absence of a member',
     patchTabs: patch(Driver.prototype, 'noteRested', (noteRested) => (ms, outcome) => {
       noteRested(outcome === 'complete' ? 0 : ms, outcome);
@@ -93,36 +105,43 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'last-round-forgotten',
+    breaks: 'a silent tab loses its locks in time',
     bug: 'a node that wakes does not count the time of its last round',
     patchTabs: patch(RestingNode.prototype, 'restedMs', () => () => 0),
   },
   {
     name: 'last-round-twice',
+    breaks: 'no lease ends while its page trusts it',
     bug: 'a node that wakes counts that time twice',
     patchTabs: patch(RestingNode.prototype, 'restedMs', (restedMs) => () => 2 * restedMs()),
   },
   {
     name: 'rest-lost-in-election',
+    breaks: 'a silent tab loses its locks in time',
     bug: 'a new leader does not add the time since its last pong',
     patchTabs: afterTurn(({ raft }) => delete raft.lastRest),
   },
   {
     name: 'wakes-alone',
+    breaks: 'a call is prompt',
     bug: 'a follower that hears no leader lets the others rest',
     patchTabs: patch(RestingNode.prototype, 'wakeOthers', () => NOTHING),
   },
   {
     name: 'lease-sleeps-on',
+    breaks: 'a tab that answers keeps its locks',
     bug: 'a node that wakes renews its lease no more',
     patchTabs: patch(Lease.prototype, 'wake', () => NOTHING),
   },
   {
     name: 'pinger-sleeps-on',
+    breaks: 'the status is true',
     bug: 'a node that wakes still counts all members as heard',
     patchTabs: patch(Pinger.prototype, 'wake', () => NOTHING),
   },
   {
     name: 'crash-not-probed',
+    breaks: 'a leader that ends is replaced in time',
     bug: 'a node does not probe a tab that the server no longer lists',
     patchTabs: patch(NodeHandle.prototype as unknown as Commands, 'command', (command) => (given) => {
       if (given.type !== 'probe') command(given);
@@ -130,6 +149,7 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'learner-sees-late',
+    breaks: 'no call or view waits for a timer',
     bug: 'a learner hears of a commit only with a tick, or after its own response',
     patchTabs: afterTurn(({ raft }) => Object.assign(raft.options, { offersCommitted: false })),
   },

@@ -41,6 +41,7 @@ const isDeletion = (instruction: Instruction): boolean =>
 export const ACTION_MUTANTS: readonly TabMutant[] = [
   {
     name: 'action-repeated',
+    breaks: 'an action takes effect at most once',
     bug: 'the executor ignores the receipts, so a call runs again until its caller has seen the result',
     patchTabs: patch(ReadSet.prototype, 'item', (item) => async (key) => {
       const found = await item(key);
@@ -49,6 +50,7 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'takeover-forgets-receipts',
+    breaks: 'each executor knows which receipts were deleted',
     bug: 'a takeover that deletes no receipt forgets which ones were deleted before',
     patchTabs: patch(
       SharedData.prototype,
@@ -60,6 +62,7 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'timer-early',
+    breaks: 'a timer never fires early',
     bug: 'the time of a timer is rounded down to a tenth of a second',
     patchTabs: patch(
       SharedData.prototype,
@@ -71,6 +74,7 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'two-executors',
+    breaks: 'only the executor commits actions',
     bug: 'an executor that was replaced commits without its conditions',
     patchTabs: patch(Draft.prototype, 'add', (add, draft) => (instruction) => {
       const rejection = add(instruction);
@@ -80,6 +84,7 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'range-misses-new-key',
+    breaks: 'actions and transactions are linearizable',
     bug: 'the conditions of a range cover only the keys that were found',
     patchTabs: patch(ReadSet.prototype, 'range', (range, reads) => async (wanted) => {
       const items = await range(wanted);
@@ -92,6 +97,7 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'prediction-outlives-commit',
+    breaks: 'a view shows each action once, and keeps it',
     bug: 'a tab reads its receipt later than the writes of its actions',
     patchTabs: patch(ActionCaller.prototype, 'review', (review, caller) => () => {
       (Reflect.get(caller, 'context') as ActionContext).seam.clock.after(1, review);
@@ -99,16 +105,19 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'clock-steps-back',
+    breaks: 'the time never runs backwards',
     bug: 'the time follows each correction at once',
     patchTabs: patch(SharedClock.prototype, 'now', (_, clock) => () => Math.floor(clock.estimate())),
   },
   {
     name: 'clock-of-own-date',
+    breaks: 'the time passes as it does outside',
     bug: 'a reloaded tab starts the time from the date of its device',
     patchTabs: patch(SharedClock.prototype, 'set', (set) => () => set(0)),
   },
   {
     name: 'clock-timers-pile-up',
+    breaks: 'everything comes back after the faults',
     bug: 'a request for the time starts a timer for the next one, and does not cancel the running timer',
     patchTabs: patch(SharedClock.prototype, 'ask', (ask, sharedClock) => () => {
       const { clock } = Reflect.get(sharedClock, 'deps') as { readonly clock: Clock };
@@ -118,21 +127,25 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'numbers-before-commit',
+    breaks: 'an entry has the numbers that the log gives it',
     bug: 'an action reads the version of a write that has no commit yet',
     patchTabs: patch(BatchNumbers.prototype, 'onNumber', () => () => undefined),
   },
   {
     name: 'calls-before-timers',
+    breaks: 'a timer goes before the calls that come after it',
     bug: 'a timer waits for all calls, also for those that came after its time',
     patchTabs: patch(CallSchedule.prototype, 'next', (next) => (_, skipped) => next(null, skipped)),
   },
   {
     name: 'timer-fails-in-silence',
+    breaks: 'each open tab learns once of a timer that fails',
     bug: 'no tab reports a timer whose action has thrown',
     patchTabs: patch(TimerFailureReporter.prototype, 'review', () => () => undefined),
   },
   {
     name: 'claims-ignored',
+    breaks: 'an update does not starve',
     bug: 'plain writes do not wait for a transaction that has lost a conflict',
     patchTabs: patch(Claims.prototype, 'holding', () => () => null),
   },

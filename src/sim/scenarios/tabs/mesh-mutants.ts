@@ -8,16 +8,19 @@ import { patch, type TabMutant } from './patch.ts';
 export const MESH_MUTANTS: readonly TabMutant[] = [
   {
     name: 'held-after-switch',
+    breaks: 'calls succeed without faults',
     bug: 'the messages of a new path wait for ever for the last one of the path that it has replaced',
     patchTabs: patch(ControlChannel.prototype, 'onEnd', () => () => undefined),
   },
   {
     name: 'credit-never-returns',
+    breaks: 'the status is true',
     bug: 'a circuit that has filled its window sends nothing more, and stays open',
     patchTabs: patch(CreditWindow.prototype, 'onAck', () => () => undefined),
   },
   {
     name: 'relay-only-at-first',
+    breaks: 'calls succeed without faults',
     bug: 'a page accepts no circuit from a page to which it has had a path before',
     patchTabs: patch(Remote.prototype, 'onCircuit', (onCircuit, remote) => (payload) => {
       if (remote.memberId === null || !isOpening(payload)) onCircuit(payload);

@@ -24,11 +24,13 @@ const NOTHING = (): void => undefined;
 export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'lease-only-in-worker',
+    breaks: 'a lock has one holder',
     bug: 'only the worker times the lease, so the page of a hung worker keeps its locks',
     patchTabs: patch(LeaseGuard.prototype, 'guard', () => () => NOTHING),
   },
   {
     name: 'lease-ignores-sleep',
+    breaks: 'a lock has one holder',
     bug: 'the lease stands still while the device sleeps',
     patchTabs: both(
       patch(LeaseGuard.prototype, 'extend', (extend) => (term) => extend({ ...term, endsAt: Infinity })),
@@ -37,11 +39,13 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'lease-trusts-date',
+    breaks: 'a lock has one holder',
     bug: 'a holder keeps its lock when its clocks part, so a date that is set back hides a sleep',
     patchTabs: patch(LeaseGuard.prototype, 'compareClocks', () => NOTHING),
   },
   {
     name: 'lock-outlives-node',
+    breaks: 'a lock has one holder',
     bug: 'a holder is not aborted when its node ends',
     patchTabs: patch(PageLockRequest.prototype, 'lose', (lose) => (reason) => {
       if (!reason.includes('node')) lose(reason);
@@ -49,6 +53,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'lock-requested-twice',
+    breaks: 'every call settles',
     bug: 'a lock request during a restart reaches the new node twice, and waits for itself',
     patchTabs: patch(DataCalls.prototype, 'post', (post, calls) => (request) => {
       if (calls.node === null && request.type === 'lock') post({ ...request, id: -request.id });
@@ -57,6 +62,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'denied-callback-again',
+    breaks: 'errors are documented',
     bug: 'a request that got null is repeated at the next node while its callback runs',
     patchTabs: patch(PageLockRequest.prototype, 'deny', (deny, request) => async () => {
       const result = await request.given.callback(null);
@@ -66,6 +72,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'lock-needs-leader',
+    breaks: 'a lock request waits',
     bug: 'a lock request rejects after five seconds without a leader',
     patchTabs: patch(
       OrderedCalls.prototype,
@@ -77,6 +84,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'lock-not-requeued',
+    breaks: 'every call settles',
     bug: 'a lock request is forgotten when its lease ends',
     patchTabs: patch(ClusterLocks.prototype, 'onEvent', (onEvent) => (event) => {
       if (event.type !== 'interrupted') onEvent(event);
@@ -84,6 +92,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'plain-error-at-start',
+    breaks: 'errors are documented',
     bug: 'a call throws a plain Error while the node restarts',
     patchTabs: patch(
       DataCalls.prototype,
@@ -95,6 +104,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'lost-worker-is-failed',
+    breaks: 'the outcome of a write is true',
     bug: 'a write in flight is reported as failed when its worker ends',
     patchTabs: patch(OperationCalls.prototype, 'call', (call) => async (...given) => {
       const result = await call(...given);
@@ -105,6 +115,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'ephemeral-overtaken',
+    breaks: 'calls take effect in call order',
     bug: 'later calls overtake an ephemeral write',
     patchTabs: patch(DataCalls.prototype, 'write', (write) => async (instructions, ...rest) => {
       if (instructions.some(({ op }) => op === 'OWN')) await Promise.resolve();
@@ -113,11 +124,13 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'read-overtakes-write',
+    breaks: 'calls take effect in call order',
     bug: 'a read does not wait for the earlier writes of its tab',
     patchTabs: patch(OrderedReads.prototype, 'beforeCommand', (respond) => () => respond(Infinity)),
   },
   {
     name: 'watch-shares-history',
+    breaks: 'a watch gets every change once, in order',
     bug: 'large writes to other keys make a watch miss changes',
     patchTabs: patch(KeyValueMachine.prototype, 'apply', (apply, values) => (...given) => {
       const { listener, revision } = values;
@@ -131,6 +144,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'watch-starts-over',
+    breaks: 'a watch gets every change once, in order',
     bug: 'a watch starts with the state again at the next node',
     patchTabs: patch(
       Watch.prototype,
@@ -143,6 +157,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'stand-in-beside-original',
+    breaks: 'a member runs in one worker at a time',
     bug: 'a tab stands in for a member that is only silent, without taking its lock',
     patchTabs: both(
       patch(StandIns.prototype, 'setOwnStatus', (setOwnStatus) => (own, newestLog) => {
@@ -162,11 +177,13 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'no-stand-in',
+    breaks: 'calls succeed without faults',
     bug: 'no tab runs the members of closed tabs, so one browser can lose its quorum',
     patchTabs: patch(StandIns.prototype, 'setOwnStatus', () => NOTHING),
   },
   {
     name: 'goodbye-is-a-vote',
+    breaks: 'a committed entry is stored by a majority',
     bug: 'a leader counts a voter that has said goodbye as storing every entry',
     patchTabs: patch(VotePlacer.prototype, 'review', (review, placer) => () => {
       const { raft, roster } = Reflect.get(placer, 'deps') as PlacerDeps;
@@ -179,6 +196,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'demotes-first',
+    breaks: 'a fixed quorum keeps its voters',
     bug: 'a hand-over demotes the old voter before it promotes the new one',
     patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
       const step = plan(leadership);
@@ -188,6 +206,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'absent-keys-not-counted',
+    breaks: 'each snapshot shows whole transactions',
     bug: 'a transaction has no condition for a key that it found absent',
     patchTabs: patch(SharedData.prototype, 'commit', (commit) => (instructions, ...rest) => {
       const kept = instructions.filter((each) => each.op !== 'ASSERT_REVISION' || each.revision > 0);

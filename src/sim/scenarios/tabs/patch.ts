@@ -3,6 +3,8 @@ type Patch = () => () => void;
 
 export interface TabMutant {
   readonly name: string;
+  /** The invariant that must catch this bug, as the simulator prints it. */
+  readonly breaks: string;
   readonly bug: string;
   readonly patchTabs: Patch;
 }

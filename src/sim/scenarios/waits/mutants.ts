@@ -6,6 +6,7 @@ import { patch, type TabMutant } from '../tabs/patch.ts';
 const BUGS: readonly TabMutant[] = [
   {
     name: 'lease-of-fixed-length',
+    breaks: 'a call is prompt',
     bug: 'a lease lasts ten seconds, however long the round trip is',
     patchTabs: patch(Lease.prototype, 'open', (open, lease) => (timeoutMs, done) => {
       Object.assign(Reflect.get(lease, 'deps') as object, { roundTripMs: () => 0 });
@@ -14,11 +15,13 @@ const BUGS: readonly TabMutant[] = [
   },
   {
     name: 'guest-served-in-fixed-time',
+    breaks: 'a call is prompt',
     bug: 'a member gives each read and write for a guest five seconds',
     patchTabs: patch(SharedData.prototype, 'withOwnTimeout', () => (call) => call(5000)),
   },
   {
     name: 'waits-in-silence',
+    breaks: 'a wait has a reason',
     bug: 'the status does not mention a call that waits for long',
     patchTabs: patch(LongWaits.prototype, 'begin', () => () => () => undefined),
   },

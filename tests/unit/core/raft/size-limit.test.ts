@@ -100,11 +100,12 @@ describe('a state at its limit', () => {
     expect(coverage.get('no room in the state')).toBeGreaterThan(10);
     const mutant = {
       name: 'no-limit',
+      breaks: 'the state has a limit',
       bug: 'the state grows without a limit',
       prepare: ({ options: known }: { options: object }) =>
         Object.assign(known, { maxStateBytes: Number.POSITIVE_INFINITY }),
     };
-    expect((await run({ ...options, mutant })).violation?.invariant).toBe('the state has a limit');
+    expect((await run({ ...options, mutant })).violation?.invariant).toBe(mutant.breaks);
   }, 120_000);
 });
 
