@@ -1,9 +1,9 @@
+import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 import { targetOf } from './link-target.ts';
 import { withoutLinks } from './link-text.ts';
 
-/** The key of a `TakenLink` in the tab's `sessionStorage`. The hint of `tabraft/vite` reads it too. */
-export const TAKEN_LINK_KEY = 'tabraft/link';
+export const TAKEN_LINK_KEY = STORAGE_KEYS.takenLink.key();
 
 export interface TakenLink {
   readonly link: string;
@@ -44,19 +44,19 @@ export function takeLink(): string {
 }
 
 /** Null: the tab has taken no link that contains `part`. */
-export function takenLinkWith(tabStorage: HintStorage, part: string): TakenLink | null {
+export function takenLinkWith(tabStorage: HintStorage<TabKey>, part: string): TakenLink | null {
   const text = tabStorage.getItem(TAKEN_LINK_KEY);
   return text?.includes(part) === true ? (JSON.parse(text) as TakenLink) : null;
 }
 
 /** The tab has opened the room of a link that contains `part`. */
-export function onLinkOpened(tabStorage: HintStorage, part: string, signIn: string): void {
+export function onLinkOpened(tabStorage: HintStorage<TabKey>, part: string, signIn: string): void {
   const taken = takenLinkWith(tabStorage, part);
   if (taken !== null) store(tabStorage, { ...taken, isUsed: true, ...(isStored(signIn) && { signIn }) });
 }
 
 /** A reload must not lead back to a room that the tab has left. `part`: only a link that contains this is forgotten. */
-export function forgetTakenLink(tabStorage: HintStorage, part = ''): void {
+export function forgetTakenLink(tabStorage: HintStorage<TabKey>, part = ''): void {
   if (unstored.includes(part)) unstored = '';
   if (takenLinkWith(tabStorage, part) !== null) tabStorage.removeItem(TAKEN_LINK_KEY);
 }
@@ -76,7 +76,7 @@ function storedLink(): string {
   return '';
 }
 
-function store(tabStorage: HintStorage, taken: TakenLink): void {
+function store(tabStorage: HintStorage<TabKey>, taken: TakenLink): void {
   tabStorage.setItem(TAKEN_LINK_KEY, JSON.stringify(taken));
 }
 

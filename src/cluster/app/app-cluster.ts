@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
@@ -9,7 +10,7 @@ import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
-import { appFlagKeyOf, LOST_COPY, setCopyFlags, roomFlagKeyOf } from './copy-flags.ts';
+import { LOST_COPY, setCopyFlags } from './copy-flags.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
@@ -158,7 +159,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     // A flag in `localStorage` shows that the browser has had a copy. If the catalog is lost too, the tab is founding a
     // new room in place of its last one, so only the flag of the whole app can show the loss.
     const flagKey =
-      secret === null && this.#tab.bootstrap ? appFlagKeyOf(app) : roomFlagKeyOf(supervisor.keys);
+      secret === null && this.#tab.bootstrap
+        ? STORAGE_KEYS.appCopyFlag.key(app)
+        : STORAGE_KEYS.roomCopyFlag.key(supervisor.keys.clusterId);
     const flag = platform.browserStorage.getItem(flagKey);
     this.#setup.onCreated?.(this, this.#tab);
     try {

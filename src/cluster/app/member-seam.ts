@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { ReadSet } from '../data/transactions/read-set.ts';
@@ -36,7 +37,7 @@ export function createMemberSeam<V>(
   const { data, topics, listeners, supervisor } = tab;
   const { platform, app } = tab.setup;
   const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
-  const timersKey = (): string => `tabraft/${supervisor.keys.clusterId}/timers`;
+  const timersKey = (): BrowserKey => STORAGE_KEYS.timersBegun.key(supervisor.keys.clusterId);
   return {
     ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
     kind: 'member',

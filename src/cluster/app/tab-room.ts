@@ -1,9 +1,8 @@
+import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import { badInvitation } from '../api/cluster-error.ts';
 import type { ParsedOptions } from '../api/options.ts';
 import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
-import { selfKeyOf } from '../member/identity.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import { versionKeyOf } from '../status/remedy.ts';
 import type { Platform } from '../supervisor/platform.ts';
 import { setCopyFlags } from './copy-flags.ts';
 
@@ -17,13 +16,13 @@ type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
  * deleted room leaves no secret here. The secrets are in the catalog, which is the browser's list of its rooms.
  */
 export class TabRoom {
-  readonly #key: string;
+  readonly #key: TabKey;
 
   constructor(
     private readonly platform: Platform,
     private readonly app: string,
   ) {
-    this.#key = `tabraft/room/${app}`;
+    this.#key = STORAGE_KEYS.tabRoom.key(app);
   }
 
   /**
@@ -52,9 +51,9 @@ export class TabRoom {
   onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
-    // `selfKeyOf` names the `localStorage` key of this browser's id in the room. If that key exists now, the tab keeps
+    // If this browser's id in the room is in `localStorage` now, the tab keeps
     // the link for reloads only until it is gone. So another tab's deletion of the room drops the link too.
-    if (asked !== null) onLinkOpened(tabStorage, asked, selfKeyOf(clusterId));
+    if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId));
   }
 
   /**
@@ -66,7 +65,7 @@ export class TabRoom {
     setCopyFlags(browserStorage, this.app, keys, false);
     forgetTakenLink(tabStorage, keys.secret);
     // This is the highest version of the app's actions that the tab has seen. Its next room may have a lower one.
-    tabStorage.removeItem(versionKeyOf(`actions/${this.app}`));
+    tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }
 

@@ -24,7 +24,7 @@ export function hintStorage(
   name: keyof typeof CONSEQUENCES,
   warn: (text: string) => void,
   own: OwnHints = new Map(),
-): HintStorage {
+): HintStorage<string> {
   let hasWarned = false;
   const attempt = <T>(use: (storage: Storage) => T): T | null => {
     try {

@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
 import type { DepartureIntent } from '../../runtime/departures/placement.ts';
 import type { DepartureHint, NodeStatus, VotingStatus } from '../../node/contract/contract.ts';
 import { MAX_PAGES } from '../mesh/messages/messages.ts';
@@ -293,7 +294,7 @@ export class Announcements {
     return page === undefined ? null : { page, lease: Number(lease) };
   }
 
-  #leaseKey(member: string): string {
-    return `tabraft/${this.deps.clusterId}/${member}/lease`;
+  #leaseKey(member: string): BrowserKey {
+    return STORAGE_KEYS.lease.key(this.deps.clusterId, member);
   }
 }

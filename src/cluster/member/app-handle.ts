@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { BackupRequest, NodeStatus } from '../../node/contract/contract.ts';
@@ -11,7 +12,7 @@ import { LastVoters } from './last-voters.ts';
 import { SeenWrites } from './seen-writes.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
-import { leaderKey, NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
+import { NodeHandle, type HandleOptions, type PageMessages } from '../supervisor/node-handle.ts';
 import {
   electionTimeoutOf,
   roundTripOf,
@@ -61,7 +62,7 @@ export class AppHandle extends NodeHandle {
    * Where the tab stores `shownIndex`, the log index up to which it has shown data. Local reads of a later run wait for
    * that index. Null: this is an extra run beside the tab's own.
    */
-  readonly #shownIndexKey: string | null;
+  readonly #shownIndexKey: TabKey | null;
   /** Notes each member's last applied write in the browser, so that a later node detects the loss of that write. */
   readonly #seenWrites: SeenWrites;
   #announcements: Announcements | null = null;
@@ -80,11 +81,14 @@ export class AppHandle extends NodeHandle {
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
       this.command(hint),
     );
-    this.#shownIndexKey = options.memoryKey === undefined ? null : `${options.memoryKey}/shown`;
+    this.#shownIndexKey =
+      options.memoryKey === undefined ? null : STORAGE_KEYS.shownIndex.key(options.memoryKey);
     if (this.#shownIndexKey !== null)
       this.shownIndex = Number(options.platform.tabStorage.getItem(this.#shownIndexKey)) || 0;
     // `leaderKey` names the member that new tabs prefer. It is set only once a member of this browser has had data.
-    const hasData = options.platform.browserStorage.getItem(leaderKey(options.keys)) !== null;
+    const hasData =
+      options.platform.browserStorage.getItem(STORAGE_KEYS.preferredMember.key(options.keys.clusterId)) !==
+      null;
     // If the browser has had data of this cluster or of its predecessor, local reads must not show a new, empty copy.
     // So they wait at least for index 1.
     if (hasData || this.lineage.predecessor !== null) this.shownIndex ||= 1;
@@ -214,7 +218,8 @@ export class AppHandle extends NodeHandle {
     // it.
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.lineage.endFork();
     // New tabs should prefer the new member. The index that this tab has shown belongs to the abandoned history.
-    if (newMember !== null) platform.browserStorage.setItem(leaderKey(keys), newMember);
+    if (newMember !== null)
+      platform.browserStorage.setItem(STORAGE_KEYS.preferredMember.key(keys.clusterId), newMember);
     if (this.#shownIndexKey !== null) platform.tabStorage.removeItem(this.#shownIndexKey);
   }
 
@@ -320,10 +325,10 @@ export class AppHandle extends NodeHandle {
     if (this.#shownIndexKey === null || voting === undefined || voting.idleIndex <= this.shownIndex) return;
     this.shownIndex = voting.idleIndex;
     platform.tabStorage.setItem(this.#shownIndexKey, String(this.shownIndex));
-    const preferred = platform.browserStorage.getItem(leaderKey(keys)) ?? '';
+    const preferred = platform.browserStorage.getItem(STORAGE_KEYS.preferredMember.key(keys.clusterId)) ?? '';
     const { stored = [], closed = [] } = voting.siblings ?? {};
     if (!stored.includes(preferred) || closed.includes(preferred))
-      platform.browserStorage.setItem(leaderKey(keys), memberId);
+      platform.browserStorage.setItem(STORAGE_KEYS.preferredMember.key(keys.clusterId), memberId);
   }
 
   /**

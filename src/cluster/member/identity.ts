@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
 import type { MemberTab } from './member-tab.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
 import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
@@ -46,8 +47,8 @@ export class Identity {
     const { platform } = tab.setup;
     let onTime = (): void => undefined;
     this.hasTime = new Promise((resolve) => (onTime = resolve));
-    this.#aheadMs = platform.browserStorage.getItem(this.#keyOf('clock'));
-    this.#stepBack = parseStepBack(platform.browserStorage.getItem(this.#keyOf('step-back')));
+    this.#aheadMs = platform.browserStorage.getItem(this.#keyOf('clockOffset'));
+    this.#stepBack = parseStepBack(platform.browserStorage.getItem(this.#keyOf('clockStepBack')));
     this.clock = new SharedClock({
       clock: platform.clock,
       topics: tab.topics,
@@ -154,15 +155,15 @@ export class Identity {
     // After a founding or a move, the claim makes the browser's other tabs take this id too (see `findSelfId`).
     if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);
     this.#clusterId = keys.clusterId;
-    if (browserStorage.getItem(selfKeyOf(keys.clusterId)) === null)
-      browserStorage.setItem(selfKeyOf(keys.clusterId), this.id);
-    if (this.#aheadMs !== null) browserStorage.setItem(this.#keyOf('clock'), this.#aheadMs);
-    if (this.#stepBack === null) browserStorage.removeItem(this.#keyOf('step-back'));
-    else browserStorage.setItem(this.#keyOf('step-back'), formatStepBack(this.#stepBack));
+    if (browserStorage.getItem(STORAGE_KEYS.selfId.key(keys.clusterId)) === null)
+      browserStorage.setItem(STORAGE_KEYS.selfId.key(keys.clusterId), this.id);
+    if (this.#aheadMs !== null) browserStorage.setItem(this.#keyOf('clockOffset'), this.#aheadMs);
+    if (this.#stepBack === null) browserStorage.removeItem(this.#keyOf('clockStepBack'));
+    else browserStorage.setItem(this.#keyOf('clockStepBack'), formatStepBack(this.#stepBack));
   }
 
-  #keyOf(name: string): string {
-    return `tabraft/${this.tab.supervisor.keys.clusterId}/${name}`;
+  #keyOf(name: 'clockOffset' | 'clockStepBack'): BrowserKey {
+    return STORAGE_KEYS[name].key(this.tab.supervisor.keys.clusterId);
   }
 }
 
@@ -174,14 +175,10 @@ export class Identity {
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;
   const { clusterId } = tab.supervisor.keys;
-  const known = platform.browserStorage.getItem(selfKeyOf(clusterId));
+  const known = platform.browserStorage.getItem(STORAGE_KEYS.selfId.key(clusterId));
   if (known !== null) return known;
   const id = platform.createSecret();
   return tab.bootstrap ? id : platform.claimSelfId(clusterId, id);
-}
-
-export function selfKeyOf(clusterId: string): string {
-  return `tabraft/${clusterId}/self`;
 }
 
 function formatStepBack({ byMs, toDate, seenDate }: StepBack): string {

@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
 import type { NodeStatus } from '../../node/contract/contract.ts';
 import { parseLogView } from '../supervisor/departure-messages.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
@@ -12,13 +13,13 @@ import { compareLogs, logViewOf, type LogView } from '../supervisor/votes.ts';
 export class LastVoters {
   /** Null: this browser has heard of no member that has left. */
   #log: LogView | null;
-  readonly #key: string;
+  readonly #key: BrowserKey;
 
   constructor(
-    private readonly storage: HintStorage,
+    private readonly storage: HintStorage<BrowserKey>,
     clusterId: string,
   ) {
-    this.#key = `tabraft/${clusterId}/last-voters`;
+    this.#key = STORAGE_KEYS.lastVoters.key(clusterId);
     this.#log = parseLogView(storage.getItem(this.#key));
   }
 

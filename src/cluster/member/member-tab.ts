@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { Log } from '../status/logger.ts';
@@ -39,7 +40,7 @@ export interface TabSetup<C extends NodeConfig, V> {
   /** The app's logger. */
   readonly log?: Log;
   /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
-  readonly memoryKey?: string;
+  readonly memoryKey?: TabKey;
   /** The user can restart a stopped node, so watches and lock requests wait for that. */
   readonly outlivesStops?: boolean;
 }
@@ -77,7 +78,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   /** Called after each change of the member or its node, once the owner has handled it. */
   readonly listeners = new Set<() => void>();
   /** This opening's key of `tabStorage` for each cluster that it has been in. */
-  readonly #memoryKeys = new Map<string, string>();
+  readonly #memoryKeys = new Map<string, TabKey>();
   #owner: TabOwner<H, C> | null = null;
   #stopListening: (() => void) | null = null;
 
@@ -111,7 +112,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
     readonly bootstrap: boolean,
   ) {
     const { platform, config, app } = setup;
-    const memoryKey = (): string => this.#memoryKey();
+    const memoryKey = (): TabKey => this.#memoryKey();
     this.data = new SharedData({
       ...setup,
       topics: this.topics,
@@ -181,7 +182,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
    * Reserves and returns the key of `tabStorage` that names this opening's member, so that a reload runs the same
    * member.
    */
-  #memoryKey(): string {
+  #memoryKey(): TabKey {
     const { platform, memoryKey } = this.setup;
     const { keys } = this.supervisor;
     const key = memoryKey ?? this.#memoryKeys.get(keys.clusterId) ?? unusedMemoryKey(platform.usedKeys, keys);
@@ -229,9 +230,9 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
  * The first numbered key that no other opening in this page uses. A tab that opens one cluster several times runs one
  * member for each opening, and each must find its own member again after a reload.
  */
-function unusedMemoryKey(used: UsedKeys, { clusterId }: ClusterKeys): string {
+function unusedMemoryKey(used: UsedKeys, { clusterId }: ClusterKeys): TabKey {
   for (let number = 1; ; number += 1) {
-    const key = `tabraft/${clusterId}/${number}`;
+    const key = STORAGE_KEYS.tabMember.key(clusterId, number);
     if (!used.has(key)) return key;
   }
 }

@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
 import type { LinkCommand, NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 
@@ -17,7 +18,7 @@ export class SeenWrites {
   #hasReportedLoss = false;
 
   constructor(
-    private readonly storage: HintStorage,
+    private readonly storage: HintStorage<BrowserKey>,
     private readonly clusterId: string,
     private readonly tellNode: (command: LinkCommand) => void,
   ) {}
@@ -78,7 +79,7 @@ export class SeenWrites {
     this.storage.removeItem(this.#keyOf(member));
   }
 
-  #keyOf(member: string): string {
-    return `tabraft/${this.clusterId}/${member}/seen`;
+  #keyOf(member: string): BrowserKey {
+    return STORAGE_KEYS.seenWrite.key(this.clusterId, member);
   }
 }

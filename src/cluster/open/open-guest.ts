@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { createId } from '../../base/base64url.ts';
 import { pageClock } from '../browser/page-clock.ts';
@@ -50,7 +51,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.
-  const secretKey = `tabraft/guest/${address}`;
+  const secretKey = STORAGE_KEYS.guestSecret.key(address);
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
   platform.browserStorage.setItem(secretKey, secret);

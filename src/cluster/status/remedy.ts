@@ -1,6 +1,7 @@
 /** What helps a page whose code is too old. The advice moves on once it has been tried (docs/decisions/0088). */
 
-import type { HintStorage, Platform } from '../supervisor/platform.ts';
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import type { Platform } from '../supervisor/platform.ts';
 import type { Advice } from './advice.ts';
 
 export interface Remedy {
@@ -45,12 +46,8 @@ interface EarlierPages {
   readonly closedFor: number;
 }
 
-/** By the page's clock, and then by the key. A page may open a room again, and that is no reload. */
+/** By the page's clock, and then by the subject. A page may open a room again, and that is no reload. */
 const earlierPages = new WeakMap<object, Map<string, EarlierPages>>();
-
-export function versionKeyOf(subject: string): string {
-  return `tabraft/version/${subject}`;
-}
 
 /**
  * Call this whenever the page learns of a version, also if it has that one. A page that was loaded after its tab knew of
@@ -62,19 +59,23 @@ export function remedyFor(
   { highest, isOutdated }: { readonly highest: number; readonly isOutdated: boolean },
 ): Remedy | null {
   const { clock, tabStorage, browserStorage } = platform;
-  const key = versionKeyOf(subject);
-  const versionIn = (storage: HintStorage): number => Number(storage.getItem(key) ?? 0);
-  const byKey = earlierPages.get(clock) ?? new Map<string, EarlierPages>();
-  const earlier = byKey.get(key) ?? { knew: versionIn(tabStorage), closedFor: versionIn(browserStorage) };
-  earlierPages.set(clock, byKey.set(key, earlier));
+  const seenKey = STORAGE_KEYS.seenVersion.key(subject);
+  const closedKey = STORAGE_KEYS.closedForVersion.key(subject);
+  const seen = Number(tabStorage.getItem(seenKey));
+  const bySubject = earlierPages.get(clock) ?? new Map<string, EarlierPages>();
+  const earlier = bySubject.get(subject) ?? {
+    knew: seen,
+    closedFor: Number(browserStorage.getItem(closedKey)),
+  };
+  earlierPages.set(clock, bySubject.set(subject, earlier));
 
   const wasReloaded = earlier.knew >= highest;
   // This tab stores nothing, so a reload does not lead back to the earlier step.
   if (isOutdated && !wasReloaded && earlier.closedFor >= highest) return ASK_AFTER_CLOSING;
-  if (highest > versionIn(tabStorage)) tabStorage.setItem(key, String(highest));
+  if (highest > seen) tabStorage.setItem(seenKey, String(highest));
   if (!isOutdated) return null;
   if (!wasReloaded) return TRY_RELOAD;
   if (!platform.hasServiceWorker()) return ASK_AFTER_RELOAD;
-  browserStorage.setItem(key, String(highest));
+  browserStorage.setItem(closedKey, String(highest));
   return CLOSE_TABS;
 }

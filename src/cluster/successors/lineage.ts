@@ -1,3 +1,4 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
 import { parsePredecessors, toForkKind, type ForkKind } from '../supervisor/departure-messages.ts';
 import type { Platform } from '../supervisor/platform.ts';
 import type { ReportedLogEnd } from '../supervisor/votes.ts';
@@ -42,8 +43,6 @@ export interface ForkRecord {
 const LIFETIME_MS = 7 * 24 * 3_600_000;
 /** Each predecessor costs each voter a socket. */
 const MAX_PREDECESSORS = 6;
-/** The stored key with the secret of a fork's other side. Its name is unrelated to a node's `isOutdated`. */
-const FORK_KEY = 'outdated';
 
 /**
  * What a browser remembers, in its local storage, of the relatives of one cluster. `startAnew()` founds a successor from
@@ -61,12 +60,12 @@ export class Lineage {
 
   /** Null: none is known, or this cluster has had a quorum since. */
   get successor(): Successor | null {
-    return this.#successorOf(this.#get('successor'));
+    return this.#successorOf(this.#get(STORAGE_KEYS.successor.key(this.clusterId)));
   }
 
   /** The other side of a fork: a successor beside which this cluster continued, or another successor of its predecessor. */
   get fork(): Successor | null {
-    return this.#successorOf(this.#get(FORK_KEY));
+    return this.#successorOf(this.#get(STORAGE_KEYS.otherSide.key(this.clusterId)));
   }
 
   /**
@@ -74,13 +73,14 @@ export class Lineage {
    * whether joining would lose writes.
    */
   baseOf(secret: string): Base | null {
-    const [, term, index, checksum] = /^(\d+) (\d+) (\d+)$/.exec(this.#get(`base/${secret}`) ?? '') ?? [];
+    const [, term, index, checksum] =
+      /^(\d+) (\d+) (\d+)$/.exec(this.#get(STORAGE_KEYS.base.key(this.clusterId, secret)) ?? '') ?? [];
     if (checksum === undefined) return null;
     return { lastTerm: Number(term), lastIndex: Number(index), checksum: Number(checksum) };
   }
 
   setSuccessor(successor: Successor | null): void {
-    this.#set('successor', successor?.secret ?? null);
+    this.#set(STORAGE_KEYS.successor.key(this.clusterId), successor?.secret ?? null);
     if (successor?.base) this.#setBase(successor.secret, successor.base);
   }
 
@@ -89,7 +89,7 @@ export class Lineage {
    * defaults to `NO_BASE`.
    */
   setTwin(secret: string): void {
-    this.#set(FORK_KEY, secret);
+    this.#set(STORAGE_KEYS.otherSide.key(this.clusterId), secret);
     if (this.baseOf(secret) === null) this.#setBase(secret, NO_BASE);
   }
 
@@ -98,9 +98,9 @@ export class Lineage {
    * reported.
    */
   onQuorum(): void {
-    const secret = this.#get('successor');
+    const secret = this.#get(STORAGE_KEYS.successor.key(this.clusterId));
     if (secret === null) return;
-    this.#set(FORK_KEY, secret);
+    this.#set(STORAGE_KEYS.otherSide.key(this.clusterId), secret);
     this.setSuccessor(null);
     // A returning tab's old news must not reopen an ended report. `Forks` reports a successor that is still open.
     if (!this.hasEndedFork) this.reportFork('started-anew');
@@ -111,11 +111,11 @@ export class Lineage {
    * status advises dropping writes. After `no-leader`, only that cluster itself is believed when it is announced.
    */
   hasFailed(secret: string, code: 'newer-copy' | 'no-leader'): boolean {
-    return this.#get(code) === secret;
+    return this.#get(STORAGE_KEYS.failedJoin.key(this.clusterId, code)) === secret;
   }
 
   setFailed(secret: string, code: 'newer-copy' | 'no-leader'): void {
-    this.#set(code, secret);
+    this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, code), secret);
   }
 
   // ── Predecessors ──────────────────────────────────────────────────────────────────────────────
@@ -125,7 +125,8 @@ export class Lineage {
    * move, local reads must not show a new, empty copy. Release 0.5.0 stores only this predecessor, without a base.
    */
   get predecessor(): Predecessor | null {
-    const [, secret, until] = /^([\w-]{22}) (\d+)$/.exec(this.#get('predecessor') ?? '') ?? [];
+    const [, secret, until] =
+      /^([\w-]{22}) (\d+)$/.exec(this.#get(STORAGE_KEYS.predecessor.key(this.clusterId)) ?? '') ?? [];
     const leftMs = Number(until) - this.#now;
     return secret !== undefined && leftMs > 0 ? { secret, base: null, leftMs } : null;
   }
@@ -135,7 +136,7 @@ export class Lineage {
    * to their tabs. `predecessor` is added if the list lacks it, as when release 0.5.0 stored it.
    */
   get predecessors(): Predecessor[] {
-    const stored = parsePredecessors(this.#get('predecessors'))
+    const stored = parsePredecessors(this.#get(STORAGE_KEYS.predecessors.key(this.clusterId)))
       .map(({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }))
       .filter(({ leftMs }) => leftMs > 0);
     const own = this.predecessor;
@@ -167,14 +168,14 @@ export class Lineage {
   /** Records that this browser has moved here from the cluster of `secret`. */
   setPredecessor(secret: string, base: Base | null): void {
     this.renewPredecessor(secret, base);
-    this.#set('predecessor', `${secret} ${this.#now + LIFETIME_MS}`);
+    this.#set(STORAGE_KEYS.predecessor.key(this.clusterId), `${secret} ${this.#now + LIFETIME_MS}`);
   }
 
   // ── The report of a fork ──────────────────────────────────────────────────────────────────────
 
   /** Whether a fork is being reported. Its other side may have closed since. */
   get isForked(): boolean {
-    return Number(this.#get('forked')) > this.#now;
+    return Number(this.#get(STORAGE_KEYS.forkedUntil.key(this.clusterId))) > this.#now;
   }
 
   /** A member has ended a report within the last week. Old news of the fork must then not reopen it. */
@@ -185,8 +186,9 @@ export class Lineage {
 
   /** The report's state, as members exchange it. Release 0.5.0 stores only the expiry, from which the stamp is then derived. */
   get record(): ForkRecord {
-    const until = Number(this.#get('forked')) || 0;
-    const [, stamp, kind = ''] = /^(\d{1,15}) ([a-z-]+)$/.exec(this.#get('fork-record') ?? '') ?? [];
+    const until = Number(this.#get(STORAGE_KEYS.forkedUntil.key(this.clusterId))) || 0;
+    const [, stamp, kind = ''] =
+      /^(\d{1,15}) ([a-z-]+)$/.exec(this.#get(STORAGE_KEYS.forkRecord.key(this.clusterId)) ?? '') ?? [];
     return {
       stamp: stamp === undefined ? Math.max(0, until - LIFETIME_MS) : Number(stamp),
       kind: toForkKind(kind),
@@ -200,8 +202,8 @@ export class Lineage {
    */
   mergeRecord({ stamp, kind, leftMs }: ForkRecord): void {
     if (stamp <= this.record.stamp) return;
-    this.#set('fork-record', `${stamp} ${kind}`);
-    this.#set('forked', leftMs === 0 ? null : String(this.#now + leftMs));
+    this.#set(STORAGE_KEYS.forkRecord.key(this.clusterId), `${stamp} ${kind}`);
+    this.#set(STORAGE_KEYS.forkedUntil.key(this.clusterId), leftMs === 0 ? null : String(this.#now + leftMs));
   }
 
   reportFork(kind: ForkKind): void {
@@ -217,8 +219,8 @@ export class Lineage {
    * It does so only once, because the member stays stored after the report has ended.
    */
   reportClosedCopy(member: string): void {
-    if (this.#get(`${member}/reported`) !== null) return;
-    this.#set(`${member}/reported`, '1');
+    if (this.#get(STORAGE_KEYS.reportedMember.key(this.clusterId, member)) !== null) return;
+    this.#set(STORAGE_KEYS.reportedMember.key(this.clusterId, member), '1');
     this.reportFork('copied-browser');
   }
 
@@ -231,11 +233,11 @@ export class Lineage {
   #setPredecessors(all: readonly Predecessor[]): void {
     const kept = all.slice(0, MAX_PREDECESSORS);
     const stored = kept.map(({ secret, base, leftMs }) => ({ secret, base, until: this.#now + leftMs }));
-    this.#set('predecessors', JSON.stringify(stored));
+    this.#set(STORAGE_KEYS.predecessors.key(this.clusterId), JSON.stringify(stored));
   }
 
   #setBase(secret: string, { lastTerm, lastIndex, checksum }: Base): void {
-    this.#set(`base/${secret}`, `${lastTerm} ${lastIndex} ${checksum}`);
+    this.#set(STORAGE_KEYS.base.key(this.clusterId, secret), `${lastTerm} ${lastIndex} ${checksum}`);
   }
 
   #successorOf(secret: string | null): Successor | null {
@@ -246,12 +248,11 @@ export class Lineage {
     return Math.round(this.platform.clock.deviceNow());
   }
 
-  #get(name: string): string | null {
-    return this.platform.browserStorage.getItem(`tabraft/${this.clusterId}/${name}`);
+  #get(key: BrowserKey): string | null {
+    return this.platform.browserStorage.getItem(key);
   }
 
-  #set(name: string, value: string | null): void {
-    const key = `tabraft/${this.clusterId}/${name}`;
+  #set(key: BrowserKey, value: string | null): void {
     if (value === null) this.platform.browserStorage.removeItem(key);
     else this.platform.browserStorage.setItem(key, value);
   }

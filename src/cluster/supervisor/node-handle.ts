@@ -1,4 +1,5 @@
 import { transfer, wrap, type Remote } from 'comlink';
+import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type {
@@ -41,7 +42,7 @@ export interface RunOptions {
   /** The member that this tab ran before. */
   readonly preferredMember: string | null;
   /** The key of `tabStorage` that names that member. Absent: the run is not the tab's own. */
-  readonly memoryKey?: string;
+  readonly memoryKey?: TabKey;
   /** Run no other member than the preferred one. */
   readonly isSameMember: boolean;
   /** The run stands in for a closed tab. It takes the preferred member only if that is free now. */
@@ -111,12 +112,6 @@ const END_TIMEOUT_MS = 5000;
 const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to release its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
-
-/**
- * Names the member of this browser that led last, or in an app the one that outlived it. A new tab prefers it, because it
- * may be the only voter, and has the newest copy.
- */
-export const leaderKey = ({ clusterId }: ClusterKeys): string => `tabraft/${clusterId}/leader`;
 
 /**
  * One run of this tab's member, from the claim of its storage to its end: the worker with the node, and the mesh of
@@ -232,7 +227,9 @@ export class NodeHandle<
         isStandIn: this.options.isStandIn ?? false,
         isReplaceable: config.voting !== undefined,
         storage: config.storage.kind,
-        lastLeader: this.options.platform.browserStorage.getItem(leaderKey(keys)),
+        lastLeader: this.options.platform.browserStorage.getItem(
+          STORAGE_KEYS.preferredMember.key(keys.clusterId),
+        ),
       })
       .then((memberId) => {
         this.memberId = memberId;
@@ -428,7 +425,10 @@ export class NodeHandle<
     }
     if (status.role === 'leader' && !this.#hasLed) {
       this.#hasLed = true;
-      this.options.platform.browserStorage.setItem(leaderKey(this.options.keys), status.memberId);
+      this.options.platform.browserStorage.setItem(
+        STORAGE_KEYS.preferredMember.key(this.options.keys.clusterId),
+        status.memberId,
+      );
     }
     if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.options.onObsolete();
     if (status.stoppedReason !== null) {

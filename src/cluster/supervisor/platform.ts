@@ -1,5 +1,6 @@
 import type { Endpoint } from 'comlink';
 import type { DeviceClock } from '../../base/clock.ts';
+import type { BrowserKey, StorageKey, TabKey } from '../../base/storage-keys.ts';
 import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
@@ -24,9 +25,9 @@ export interface Platform {
   /** The browser's estimate of this site's storage. Absent: this platform has none. */
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Survives a reload of this tab. */
-  readonly tabStorage: HintStorage;
+  readonly tabStorage: HintStorage<TabKey>;
   /** Shared by all tabs of this browser. */
-  readonly browserStorage: HintStorage;
+  readonly browserStorage: HintStorage<BrowserKey>;
   readonly usedKeys: UsedKeys;
   /** A service worker controls the page, so a reload may bring the same code again. */
   hasServiceWorker(): boolean;
@@ -55,7 +56,11 @@ export interface UsedKeys {
 export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored' | 'suspending';
 
 /** Storage for hints. It never throws, and may lose data. */
-export type HintStorage = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+export interface HintStorage<K extends string = StorageKey> {
+  getItem(key: K): string | null;
+  setItem(key: K, value: string): void;
+  removeItem(key: K): void;
+}
 
 /** The connections of a page to the other pages of its cluster. */
 export type PageMesh = Pick<

@@ -1,3 +1,4 @@
+import type { TabKey } from '../../base/storage-keys.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
@@ -17,7 +18,7 @@ export interface SupervisorDeps<R extends Supervised> {
   readonly platform: Pick<Platform, 'clock' | 'tabStorage' | 'createSecret' | 'deriveKeys'>;
   readonly catalog: Pick<Catalog, 'remember'>;
   /** The key of `tabStorage` that names the member of this tab. */
-  readonly memoryKey: string;
+  readonly memoryKey: TabKey;
   createRun(options: RunOptions): R;
   /** The cluster exists: others may be told its secret. */
   onNamed(secret: string): void;

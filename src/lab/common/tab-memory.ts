@@ -1,4 +1,5 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 
 /** The member's own name is in the same storage, and must always find room. */
 const MAX_CHARACTERS = 100_000;
@@ -17,7 +18,7 @@ export class TabMemory<T extends object> implements ReactiveController {
     name: string,
     private readonly read: () => T,
   ) {
-    this.#key = `tabraft.typed.${name}`;
+    this.#key = STORAGE_KEYS.labInputs.key(name);
     this.before = this.#load();
     host.addController(this);
   }

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 
-const KEY = 'tabraft.interrupted-test';
+const KEY = STORAGE_KEYS.labRunningTest.key();
 
 const RunSchema = v.object({
   name: v.string(),

@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import type { Moments } from '../playback/moments.ts';
@@ -9,7 +10,7 @@ import type { PageView, Said } from '../model/view.ts';
 import './stage/stage.ts';
 import * as text from './texts/cluster.ts';
 
-const DETAILS_KEY = 'tabraft.details';
+const DETAILS_KEY = STORAGE_KEYS.labDetails.key();
 
 /** The stage of the page, with the bar that controls its time, and the switch for its details. */
 @customElement('tabraft-cluster')

@@ -1,5 +1,7 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+
 /** The lessons that this browser’s reader has seen, for all tabs of this address. */
-const KEY = 'tabraft.lessons';
+const KEY = STORAGE_KEYS.labLessons.key();
 
 export function seenLessons(): readonly string[] {
   try {

@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { Classroom } from '../model/classroom.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { pathTo, replaceFragment } from '../site/address-bar.ts';
@@ -40,7 +41,7 @@ declare global {
   }
 }
 
-const MEMBER_KEY = 'tabraft.member';
+const MEMBER_KEY = STORAGE_KEYS.labMember.key();
 /** A page stays so long before it reloads, because it may have to pass the request on to other pages. */
 const RELOAD_DELAY_MS = 200;
 

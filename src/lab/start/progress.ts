@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { EvidenceVerdict } from './evidence.ts';
 
 export const STEPS = ['tabs', 'write', 'fault', 'reload', 'check'] as const;
@@ -14,7 +15,7 @@ export const NO_PROGRESS: TourProgress = { done: [], verdict: null };
 
 /** Each step has its own key, so that two tabs never overwrite each other's ticks. */
 function keyOf(clusterId: string, part: TourStep | 'verdict'): string {
-  return `tabraft.tour.${clusterId}.${part}`;
+  return STORAGE_KEYS.labTour.key(clusterId, part);
 }
 
 /** Adds what this browser's tabs have stored to what this tab knows. */

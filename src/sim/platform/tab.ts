@@ -1,4 +1,5 @@
 import { expose } from 'comlink';
+import { roomPrefix } from '../../base/storage-keys.ts';
 import {
   deriveKeys,
   roomIdOf,
@@ -317,7 +318,7 @@ export class SimTab {
 
   async #erase(page: Thread, clusterId: string): Promise<void> {
     const { browser } = this;
-    const isOwn = (name: string): boolean => name.startsWith(`tabraft/${clusterId}/`);
+    const isOwn = (name: string): boolean => name.startsWith(roomPrefix(clusterId));
     for (const end = page.now() + CLOSING_MS; page.now() < end && browser.locks.query().held.some(isOwn);)
       await page.sleep(50);
     for (const hints of [browser.localStorage, this.#sessionStorage])

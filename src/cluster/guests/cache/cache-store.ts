@@ -1,11 +1,11 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../../base/storage-keys.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import type { CachedView } from '../../data/reads/view-cache.ts';
 import type { HintStorage } from '../../supervisor/platform.ts';
 import type { Grant } from '../protocol/grants.ts';
 
-/** This key lists the invitations that have a record, the last used one first. A record's key adds the invitation's id. */
-const INDEX_KEY = 'tabraft/guest-cache';
+const INDEX_KEY = STORAGE_KEYS.guestCacheIndex.key();
 const FORMAT = 1;
 const MAX_RECORDS = 4;
 const MAX_RECORD_CHARS = 256 * 1024;
@@ -27,7 +27,7 @@ export interface CacheRecord {
 
 export interface CacheStoreDeps {
   /** This and each call of the storage may throw. */
-  storage(): HintStorage;
+  storage(): HintStorage<BrowserKey>;
   readonly app: string;
   readonly grant: Grant;
   warn(text: string): void;
@@ -35,13 +35,13 @@ export interface CacheStoreDeps {
 
 /** The record of one invitation, which all tabs of a browser share. No method throws. */
 export class CacheStore {
-  readonly #key: string;
+  readonly #key: BrowserKey;
   /** A page opens many views at once, and each reads the record. */
   #lastRead: { readonly text: string; readonly record: CacheRecord | null } = { text: '', record: null };
   #hasWarned = false;
 
   constructor(private readonly deps: CacheStoreDeps) {
-    this.#key = keyOf(deps.grant.invitation);
+    this.#key = STORAGE_KEYS.guestCache.key(deps.grant.invitation);
   }
 
   /** Null: there is none, or it is damaged, or it belongs to another guest. */
@@ -86,7 +86,8 @@ export class CacheStore {
     if (CHECKSUM_CHARS + json.length > MAX_RECORD_CHARS) return false;
     const isWritten = this.#attempt((storage) => {
       const invitations = [this.deps.grant.invitation, ...this.#otherInvitations(storage)];
-      for (const evicted of invitations.splice(MAX_RECORDS)) storage.removeItem(keyOf(evicted));
+      for (const evicted of invitations.splice(MAX_RECORDS))
+        storage.removeItem(STORAGE_KEYS.guestCache.key(evicted));
       storage.setItem(INDEX_KEY, invitations.join());
       storage.setItem(this.#key, this.#checksumOf(json) + json);
       return true;
@@ -94,7 +95,7 @@ export class CacheStore {
     return isWritten !== null;
   }
 
-  #otherInvitations(storage: HintStorage): string[] {
+  #otherInvitations(storage: HintStorage<BrowserKey>): string[] {
     const all = storage.getItem(INDEX_KEY)?.split(',') ?? [];
     return all.filter((id) => id !== this.deps.grant.invitation);
   }
@@ -112,17 +113,13 @@ export class CacheStore {
   }
 
   /** Null: the storage has failed. */
-  #attempt<T>(use: (storage: HintStorage) => T): T | null {
+  #attempt<T>(use: (storage: HintStorage<BrowserKey>) => T): T | null {
     try {
       return use(this.deps.storage());
     } catch {
       return null;
     }
   }
-}
-
-function keyOf(invitation: string): string {
-  return `${INDEX_KEY}/${invitation}`;
 }
 
 /** Leaves out the views that do not fit. A part of a view would be a state that the cluster never had. */

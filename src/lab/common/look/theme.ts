@@ -1,9 +1,11 @@
+import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
+
 /** The page's themes. `system` follows the system at any time. */
 export const THEMES = ['system', 'light', 'dark'] as const;
 export type Theme = (typeof THEMES)[number];
 
 /** The key in this browser's storage, for all tabs of this address. public/theme.js reads it too. */
-export const THEME_KEY = 'tabraft.theme';
+export const THEME_KEY = STORAGE_KEYS.labTheme.key();
 
 /** The theme that was chosen last. */
 export function rememberedTheme(): Theme {

@@ -1,10 +1,11 @@
 import * as v from 'valibot';
+import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
 import { Id } from './id.ts';
 import type { BriefEntry } from '../../node/contract.ts';
 import { stopped, type LiveNode } from '../../model/view.ts';
 import { BriefEntrySchema, LiveNodeSchema, Time } from './messages.ts';
 
-const KEY = 'tabraft.seen';
+const KEY = STORAGE_KEYS.labLastSeen.key();
 
 const SeenSchema = v.pipe(
   v.string(),

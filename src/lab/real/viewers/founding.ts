@@ -1,4 +1,6 @@
-const KEY = 'tabraft.founds';
+import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
+
+const KEY = STORAGE_KEYS.labNewCluster.key();
 
 /**
  * Notes that the next page of this tab founds the cluster. The link does not carry this, because a page that opens the

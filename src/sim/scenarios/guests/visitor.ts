@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
 import type { Guest } from '../../../cluster/guest.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { Person } from '../tabs/person.ts';
@@ -51,7 +52,9 @@ export class Visitor extends Person<Guest> {
       if (path !== null) referee.note(`guest path ${path}`);
       if (phase !== 'revoked') return;
       referee.check(scenario.invitations.endingsOf(stay).length > 0, 'served', `${stay.name} is locked out`);
-      const isCached = browser.localStorage.has(`tabraft/guest-cache/${guest.status.invitation?.id}`);
+      const isCached = browser.localStorage.has(
+        STORAGE_KEYS.guestCache.key(guest.status.invitation?.id ?? ''),
+      );
       referee.check(!isCached, 'guestCache', `${stay.name} is locked out, and keeps its cache`);
       void this.#returnLater(app);
     });

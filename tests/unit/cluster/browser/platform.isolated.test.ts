@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { browserPlatform } from '../../../../src/cluster/browser/platform.ts';
+import type { HintStorage } from '../../../../src/cluster/supervisor/platform.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -66,7 +67,7 @@ it('a page keeps its own hints if Web Storage is cleared or missing, and prefers
     removeItem: stored.delete.bind(stored),
   });
   const { tabStorage, browserStorage } = newPlatform();
-  const both = [tabStorage, browserStorage];
+  const both: HintStorage<string>[] = [tabStorage, browserStorage];
   const read = (): unknown => both.map((storage) => storage.getItem('key'));
   for (const storage of both) storage.setItem('key', 'own');
   expect([...stored]).toEqual([['key', 'own']]);
@@ -89,7 +90,8 @@ it('a full or missing Web Storage warns once, and its older value does not hide 
   });
   const warn = vi.fn();
   const { tabStorage, browserStorage } = browserPlatform(() => expect.fail('no worker is needed'), warn);
-  for (const storage of [browserStorage, tabStorage]) {
+  const both: HintStorage<string>[] = [browserStorage, tabStorage];
+  for (const storage of both) {
     storage.setItem('key', 'first');
     storage.setItem('key', 'second');
     expect(storage.getItem('key')).toBe('second');
@@ -99,5 +101,5 @@ it('a full or missing Web Storage warns once, and its older value does not hide 
     [expect.stringMatching(/^sessionStorage /)],
   ]);
   stored = 'of another page';
-  expect(browserStorage.getItem('key')).toBe('of another page');
+  expect(both[0]?.getItem('key')).toBe('of another page');
 });

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { STORAGE_KEYS } from '../../../../src/base/storage-keys.ts';
 import type { ClusterCatalog } from '../../../../src/cluster/browser/catalog.ts';
 import { Supervisor, type Supervised } from '../../../../src/cluster/supervisor/supervisor.ts';
 import { deriveKeys, createSecret } from '../../../../src/cluster/net/secret.ts';
@@ -8,7 +9,7 @@ import { deviceClock } from '../../../../src/base/clock.ts';
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 const APP = 'seats';
-const MEMORY_KEY = 'this tab';
+const MEMORY_KEY = STORAGE_KEYS.labMember.key();
 
 const SEED: BootstrapState = { index: 7, term: 2, timeMs: 0, data: Uint8Array.of(1), registers: [] };
 
