@@ -12,7 +12,8 @@ export { findMissingNeed, hasWebRtc, type MissingNeed } from './net/needs.ts';
 export type { NodeWorker, PageMesh } from './supervisor/platform.ts';
 
 // The node in the worker
-export { NodeHandle, type HandleOptions, type PageMessages } from './supervisor/node-handle.ts';
+export type { PageMessages } from './supervisor/connections.ts';
+export { NodeHandle, type HandleOptions } from './supervisor/node-handle.ts';
 export { ENDED, NodeGone, nullIfGone, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
 export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 

@@ -187,7 +187,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
     const request = { app: this.#app, capture: captured.value, withInvitations: invitations };
-    const file = (await supervisor.run?.backup(request)) ?? null;
+    const file = (await supervisor.run?.replica.backup(request)) ?? null;
     // The worker has ended since the capture.
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });
     return file;

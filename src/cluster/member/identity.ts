@@ -134,10 +134,12 @@ export class Identity {
     if (run === null || run.status?.role === 'leader') return null;
     const { leader, term, members = [] } = run.status ?? {};
     const id = members.find(({ name }) => name === leader)?.id;
-    const pages = this.tab.topics.peers.filter(({ memberId, page }) => memberId === id && !run.isApart(page));
+    const pages = this.tab.topics.peers.filter(
+      ({ memberId, page }) => memberId === id && !run.connections.isApart(page),
+    );
     const known = this.#followed;
     const hasTime = this.clock.isSet && !this.clock.isGuess;
-    if (known === null || known.term !== term || run.isApart(known.page) || !hasTime)
+    if (known === null || known.term !== term || run.connections.isApart(known.page) || !hasTime)
       this.#followed = pages[0] === undefined ? null : { term, page: pages[0].page };
     return pages.find(({ page }) => page === this.#followed?.page)?.page ?? null;
   }

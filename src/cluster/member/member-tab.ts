@@ -73,7 +73,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   readonly data: SharedData<V>;
   readonly topics: Topics = new Topics(
     () => this.supervisor.run?.mesh ?? null,
-    (reason) => this.supervisor.run?.onRejected('control', reason),
+    (reason) => this.supervisor.run?.connections.onRejected('control', reason),
   );
   /** Called after each change of the member or its node, once the owner has handled it. */
   readonly listeners = new Set<() => void>();

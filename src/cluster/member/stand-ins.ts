@@ -261,9 +261,9 @@ export class StandIns {
     const { run, isReplacingCopy } = standIn;
     if (isReplacingCopy) return;
     standIn.isReplacingCopy = true;
-    const copy = await run.fetchCopy();
+    const copy = await run.replica.fetchCopy();
     if (copy !== null && run.isRunning)
-      await run.adoptCopy(copy, null).catch(() => this.#noteFailure(member, true));
+      await run.replica.adoptCopy(copy, null).catch(() => this.#noteFailure(member, true));
     await this.#end(member, run);
   }
 

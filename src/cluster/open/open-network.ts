@@ -2,7 +2,7 @@ import { SIGNALING_RECONNECT_MS } from '../../config/node-config.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import { checkIceServers, IceServers } from '../net/ice-servers.ts';
 import type { ParsedOptions } from '../api/options.ts';
-import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../supervisor/connections.ts';
 
 /** Starts to ask for the STUN and TURN servers, and does not wait for them. */
 export function openNetwork<V>(parsed: ParsedOptions<V>, isSimulated: boolean): PageNetworkOptions {

@@ -18,7 +18,7 @@ export class CopyRenewal<V> {
 
   async #renew(run: AppHandle): Promise<boolean> {
     const { supervisor, setup, data } = this.tab;
-    const copy = await run.fetchCopy();
+    const copy = await run.replica.fetchCopy();
     if (!run.isRunning) return false;
     if (copy === null) {
       // The member will accept writes again, although it knows better.
@@ -29,7 +29,7 @@ export class CopyRenewal<V> {
     const member = setup.platform.createSecret();
     const { isForked } = run.lineage;
     try {
-      await run.adoptCopy(copy, member);
+      await run.replica.adoptCopy(copy, member);
     } catch (error) {
       // A full disk may be the cause, so the attempts have pauses and an end.
       const reason = `This tab could not store the newer copy of another tab: ${messageOf(error)}`;

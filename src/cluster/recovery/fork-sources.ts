@@ -16,8 +16,8 @@ export function forkSourcesOf(run: AppHandle | null): ForkSources {
   };
 }
 
-function moveOf({ sourcePage, destination, lineage, status }: AppHandle): ForkSources['move'] {
-  if (sourcePage !== null) return 'drop-writes';
+function moveOf({ replica, destination, lineage, status }: AppHandle): ForkSources['move'] {
+  if (replica.sourcePage !== null) return 'drop-writes';
   if (destination === null) return null;
   const isUnrelated = destination.base?.lastIndex === 0 && status?.lastIndex !== 0;
   return isUnrelated || lineage.hasFailed(destination.secret, 'newer-copy')

@@ -68,7 +68,7 @@ async function join<V>(
   const copy = await fetchSuccessor(deps, secret, dropsWrites);
   if (copy === null) throw new ClusterError('no-leader', 'failed', UNREACHABLE);
   try {
-    const checked = dropsWrites ? null : (base ?? withoutGap(await copy.run.guessBase()));
+    const checked = dropsWrites ? null : (base ?? withoutGap(await copy.run.replica.guessBase()));
     if (checked !== null && base === null) await checkCopies(deps, checked);
     await tab.supervisor.moveTo(copy.keys, copy.run.memberId, async (last) => {
       const { status } = last;
@@ -97,14 +97,14 @@ async function checkCopies<V>({ run, standIns }: RecoveryDeps<V>, base: Base): P
   // In a fork, an older log may be that of a restored or copied browser, with writes of its own.
   const end = run.lineage.isForked ? NO_BASE : base;
   const state = await run.survivors?.election.ownCopyAfter(end, () => standIns.isSearching);
-  if (state && !(await run.hasKeysOf(base, state))) throw newerCopy();
+  if (state && !(await run.replica.hasKeysOf(base, state))) throw newerCopy();
 }
 
 /** The tab may have written since its copies were checked. So its own copy is checked again, once it accepts no more writes. */
 async function stop(last: AppHandle, base: Base | null): Promise<void> {
   const end = await last.stopNode();
   const isLonger = base !== null && compareLogs(end, base) > 0;
-  if (isLonger && !(await last.hasKeysOf(base, await last.bootstrapState()))) throw newerCopy();
+  if (isLonger && !(await last.replica.hasKeysOf(base, await last.bootstrapState()))) throw newerCopy();
   await last.end(false);
 }
 

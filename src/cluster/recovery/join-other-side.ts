@@ -21,8 +21,8 @@ export function dropsWritesOf(options: JoinOptions | undefined): boolean {
 
 /** Moves the tab to a successor, or to the other side of a fork. It never founds a cluster. */
 export async function joinOtherSide<V>(deps: RecoveryDeps<V>, dropsWrites: boolean): Promise<void> {
-  const { isOutdated, sourcePage, survivors, lineage } = deps.run;
-  if (isOutdated || sourcePage !== null) return changeCopy(deps, dropsWrites);
+  const { isOutdated, replica, survivors, lineage } = deps.run;
+  if (isOutdated || replica.sourcePage !== null) return changeCopy(deps, dropsWrites);
   const destination = deps.run.destination ?? (lineage.isForked ? lineage.fork : null);
   if (destination !== null) return joinCluster(deps, destination, dropsWrites);
   if (survivors?.forks.otherSide?.kind === 'restored-backup') throw invalid(NO_LINK);

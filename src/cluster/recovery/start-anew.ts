@@ -29,7 +29,7 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
   const dropsWrites = choice === 'force';
   if (run.isOutdated) return changeCopy(deps, dropsWrites);
   if (choice === 'ignore') return ignoreOtherSide(deps);
-  if (run.sourcePage !== null) return changeCopy(deps, dropsWrites);
+  if (run.replica.sourcePage !== null) return changeCopy(deps, dropsWrites);
   // A tab with a quorum never goes back to a predecessor, so all tabs of a fork may make the same call.
   const hasQuorum = run.status?.hasQuorum === true;
   const destination = hasQuorum ? null : run.destination;

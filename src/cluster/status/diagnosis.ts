@@ -117,7 +117,7 @@ export async function diagnose(
       lastIndex: report.lastIndex,
       snapshotIndex: report.snapshotIndex,
       level: report.level,
-      counters: { ...report.counters, ...Object.fromEntries(run?.counters ?? []) },
+      counters: { ...report.counters, ...Object.fromEntries(run?.connections.counters ?? []) },
     },
     links: (run?.peers() ?? []).map(({ page, memberId, state, link, ice }) => ({
       peer: page,

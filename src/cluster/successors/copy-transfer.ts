@@ -89,7 +89,7 @@ export class CopyTransfer {
    */
   async #takeCopy(isLog: boolean): Promise<Partial<BootstrapState> | null> {
     if (!isLog) return this.deps.run.bootstrapState();
-    const data = await this.deps.run.logCopy();
+    const data = await this.deps.run.replica.logCopy();
     return data && { data };
   }
 }

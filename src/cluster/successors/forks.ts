@@ -62,7 +62,7 @@ export class Forks {
    */
   get otherSide(): OtherSide | null {
     const told = [...this.#pages].flatMap(([page, { otherSide }]) =>
-      otherSide === null || this.deps.run.isApart(page) ? [] : otherSide,
+      otherSide === null || this.deps.run.connections.isApart(page) ? [] : otherSide,
     );
     const { seen } = this;
     // Trust another tab only about a cluster that this tab does not see, because its view may be older.
@@ -80,7 +80,7 @@ export class Forks {
   get seen(): OtherSide | null {
     const { run } = this.deps;
     if (run.status?.copies?.isForked === true) {
-      const prevails = run.forkedPages.some((page) => this.#weightOf(page) > this.weight);
+      const prevails = run.replica.forkedPages.some((page) => this.#weightOf(page) > this.weight);
       return { kind: 'copied-browser', cluster: null, prevails };
     }
     const [best] = this.sides.all.sort((one, other) => compareSides(other, one));
@@ -103,7 +103,7 @@ export class Forks {
   get weight(): string {
     const { run, mesh } = this.deps;
     if (run.status?.copies?.isForked !== true) return '';
-    const own = [mesh.self, ...mesh.connectedPages().filter((page) => !run.isApart(page))].sort();
+    const own = [mesh.self, ...mesh.connectedPages().filter((page) => !run.connections.isApart(page))].sort();
     // The padding makes the strings compare like the numbers.
     const count = String(own.length).padStart(4, '0');
     return [Number(run.status.hasQuorum), count, own.at(-1), mesh.self].join('.');

@@ -179,7 +179,9 @@ export class FounderElection {
   async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
     const { run, mesh } = this.deps;
     this.#responses.clear();
-    const asked = pages.filter((page) => !run.isApart(page) && tell(mesh, page, { type: 'survey' }));
+    const asked = pages.filter(
+      (page) => !run.connections.isApart(page) && tell(mesh, page, { type: 'survey' }),
+    );
     await run.refresh();
     const isDone = (page: string): boolean =>
       this.#responses.has(page) || !mesh.connectedPages().includes(page);

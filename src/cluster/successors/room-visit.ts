@@ -2,7 +2,7 @@ import { WITHOUT_NODE } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { PageMesh, Platform } from '../supervisor/platform.ts';
 import { parseDeparture, tell, type DepartureMessage } from '../supervisor/departure-messages.ts';
-import type { PageNetworkOptions } from '../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../supervisor/connections.ts';
 
 /**
  * How long after its greeting a visit disconnects from a page. A member that gets the goodbye does so by itself, but

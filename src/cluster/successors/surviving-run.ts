@@ -12,13 +12,16 @@ export const NO_RESPONSE = 'The tab with the newest data does not answer. Try ag
  */
 export interface SurvivingRun extends Pick<
   NodeHandle,
-  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'logCopy' | 'isApart'
+  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'connections'
 > {
   readonly lineage: Lineage;
   /** The cluster to which this tab can move. */
   readonly destination: Successor | null;
-  /** The connected pages whose copies have forked from this one. */
-  readonly forkedPages: readonly string[];
+  readonly replica: {
+    /** The connected pages whose copies have forked from this one. */
+    readonly forkedPages: readonly string[];
+    logCopy(): Promise<Uint8Array | null>;
+  };
   /** A page is connected, but its first message has not arrived. It may announce a successor. */
   readonly awaitsAnnouncement: boolean;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;

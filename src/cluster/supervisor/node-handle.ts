@@ -3,38 +3,22 @@ import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type {
-  LinkCommand,
-  LinkEvent,
   NodeApi,
   NodeNotice,
   NodeStatus,
   NodeReport,
   StartOptions,
+  StartResult,
 } from '../../node/contract/contract.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import type { StopCode } from '../../runtime/driver/stop-code.ts';
-import { relay as relayChannel } from '../../transport/port.ts';
-import type { IceServers } from '../net/ice-servers.ts';
 import type { PeerView } from '../mesh/mesh.ts';
 import type { TopicMessage } from '../mesh/messages/messages.ts';
-import { WITHOUT_NODE, type LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import type { KnownPeer } from '../mesh/topology/control-router.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
+import { Connections, type PageMessages, type PageNetworkOptions } from './connections.ts';
 import { RELOAD, type NodeWorker, type PageMesh, type Platform } from './platform.ts';
 import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
-
-/** How the page reaches other pages. */
-export interface PageNetworkOptions {
-  /** Null: only tabs of this browser find each other. */
-  readonly signalingUrl: string | null;
-  readonly reconnectMs: readonly [number, number];
-  readonly iceServers: IceServers;
-  /** False: no path goes through the signaling server. */
-  readonly relay?: boolean | undefined;
-  /** `relay`: consensus traffic crosses the page even where its channel could be transferred to the worker. */
-  readonly channel: 'auto' | 'relay';
-}
 
 /** The options that the supervisor gives to each run of a node. */
 export interface RunOptions {
@@ -89,27 +73,11 @@ export interface StopView {
   readonly isRestarting: boolean;
 }
 
-/** Handles the messages that an extension sends between pages. */
-export interface PageMessages {
-  /** The nodes use a connection only after `use` was called for it. */
-  readonly gatesLinks: boolean;
-  onOpen(mesh: PageMesh, memberId: string): void;
-  onPeers(): void;
-  /** A connection to the page has opened: the handler sends what that page should know. */
-  onConnected(page: string): void;
-  onGreeted(page: string, memberId: string): void;
-  /**
-   * Returns false for a message of unknown type. `use` lets the nodes communicate over the connection that carried it.
-   */
-  onMessage(page: string, message: object, use: () => void): boolean;
-  onClose(): void;
-}
-
 /** If the worker is busy for longer, the page keeps its last report. */
 const REFRESH_TIMEOUT_MS = 1000;
 const END_TIMEOUT_MS = 5000;
 /** A large state takes a while to copy. */
-const COPY_TIMEOUT_MS = 30_000;
+export const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to release its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
 
@@ -123,46 +91,23 @@ export class NodeHandle<
   C extends NodeConfig = NodeConfig,
   A extends NodeApi<S, C> = NodeApi<S, C>,
 > {
-  /** The node's newest report, with what other pages say of its members. Null: it has not started yet. */
-  status: S | null = null;
-  signaling: SignalingState = { state: 'connecting', detail: null };
-  #lastSignaling: Exclude<SignalingState['state'], 'connecting'> = 'none';
-  stoppedReason: string | null = null;
-  /** Null: the node runs, or its reason to stop has no code. */
-  stopCode: StopCode | null = null;
-  /** The node has stopped, and another run begins by itself. */
-  isRestarting = false;
-  /** The node could not start, because the backup for its cluster cannot be restored. */
-  hasBadBackup = false;
-  /** How many inputs this page has rejected, by kind. */
-  readonly counters = new Map<string, number>();
   readonly operations: OperationCalls;
-  /** The member that the worker has claimed. */
-  memberId: string | null = null;
-  /** Where the member is stored. Null: its node has not started. */
-  storageKind: NodeConfig['storage']['kind'] | null = null;
-  /** As in `StartResult`. */
-  isFirstStored = false;
+  readonly connections: Connections;
+  /** Null: pages exchange only what their connections need. */
+  protected readonly messages: PageMessages | null = null;
   readonly #api: Remote<NodeApi<S, C>>;
-  readonly #links: MessagePort;
   readonly #reports: MessagePort;
   readonly #worker: NodeWorker['worker'];
-  /** An extension sets this before the start. Null: pages exchange only what their connections need. */
-  protected messages: PageMessages | null = null;
-  /** As in `StartOptions`. An extension sets this before the start. */
-  protected shownIndex = 0;
+  #memberId: string | null = null;
+  #started: StartResult | null = null;
+  #stop: StopView | null = null;
+  #stopCode: StopCode | null = null;
+  #status: S | null = null;
   #reported: S | null = null;
   #reportNumber = 0;
-  /** The pages that were known when `status` was made. */
-  #knownPeers: readonly KnownPeer[] = [];
   #hasFollowed = false;
   #hasLed = false;
   #isEnding = false;
-  /** The mesh must no longer be opened. */
-  #isClosed = false;
-  #mesh: PageMesh | null = null;
-  /** The socket that the mesh will use. It opens while the worker starts. */
-  #socket: WebSocket | undefined;
 
   constructor(protected readonly options: HandleOptions<C>) {
     const { platform } = options;
@@ -173,8 +118,14 @@ export class NodeHandle<
       this.stop({ reason: `The node’s worker has failed: ${reason}`, canRestart: true, advice });
     });
     const links = platform.createChannel();
-    this.#links = links.port1;
-    links.port1.onmessage = ({ data }: MessageEvent<LinkEvent>) => this.#mesh?.onLink(data);
+    this.connections = new Connections(links.port1, {
+      ...options,
+      status: () => this.status,
+      hasNode: () => this.hasNode,
+      messages: () => this.messages,
+      onReach: () => this.#noteReach(),
+      onChange: () => this.onChange(),
+    });
     const operations = platform.createChannel();
     this.operations = new OperationCalls(operations.port1, platform.clock);
     this.#api = this.operations.guard(wrap<NodeApi<S, C>>(worker));
@@ -188,6 +139,45 @@ export class NodeHandle<
   /** Calls reject with `NodeGone` once this run is over. */
   get node(): Remote<A> {
     return this.#api as unknown as Remote<A>;
+  }
+
+  /** The node's newest report, with what other pages say of its members. Null: it has not started yet. */
+  get status(): S | null {
+    return this.#status;
+  }
+
+  /** The member that the worker has claimed. */
+  get memberId(): string | null {
+    return this.#memberId;
+  }
+
+  /** Where the member is stored. Null: its node has not started. */
+  get storageKind(): NodeConfig['storage']['kind'] | null {
+    return this.#started?.outcome === 'started' ? this.#started.storage : null;
+  }
+
+  /** The browser had no stored member of this cluster before this run. */
+  get isFirstStored(): boolean {
+    return this.#started?.outcome === 'started' && this.#started.isFirstStored === true;
+  }
+
+  /** The node could not start, because the backup for its cluster cannot be restored. */
+  get hasBadBackup(): boolean {
+    return this.#started?.outcome === 'bad-backup';
+  }
+
+  get stoppedReason(): string | null {
+    return this.#stop?.reason ?? null;
+  }
+
+  /** Null: the node runs, or its reason to stop has no code. */
+  get stopCode(): StopCode | null {
+    return this.#stopCode;
+  }
+
+  /** The node has stopped, and another run begins by itself. */
+  get isRestarting(): boolean {
+    return this.#stop?.isRestarting ?? false;
   }
 
   /** Whether the node accepts calls. */
@@ -218,7 +208,8 @@ export class NodeHandle<
    */
   async #startNode(): Promise<string | null> {
     const { keys, config, preferredMember, isSameMember, bootstrap, initialState } = this.options;
-    this.#openSocket();
+    // A stand-in often finds its member taken, and then needs no socket.
+    if (!this.options.isStandIn) this.connections.openSocket();
     const claiming = this.#api
       .claim({
         clusterId: keys.clusterId,
@@ -232,23 +223,24 @@ export class NodeHandle<
         ),
       })
       .then((memberId) => {
-        this.memberId = memberId;
-        if (memberId !== null && !this.#isClosed) this.#openMesh(memberId);
+        this.#memberId = memberId;
+        if (memberId !== null) this.connections.open(memberId);
         return memberId;
       });
     const [memberId, started] = await Promise.all([
       claiming,
-      this.#api.start({ bootstrap, initialState, config, shownIndex: this.shownIndex }),
+      this.#api.start({ bootstrap, initialState, config, shownIndex: this.shownIndex() }),
     ]);
-    if (started.outcome === 'started') {
-      this.storageKind = started.storage;
-      this.isFirstStored = started.isFirstStored === true;
-      return memberId;
-    }
-    this.hasBadBackup = started.outcome === 'bad-backup';
-    if (started.outcome === 'stopped') this.stopCode = started.code ?? null;
+    this.#started = started;
+    if (started.outcome === 'started') return memberId;
+    if (started.outcome === 'stopped') this.#stopCode = started.code ?? null;
     this.#onNodeStopped(started.reason, 'canRestart' in started && started.canRestart);
     return null;
+  }
+
+  /** Local reads wait until the node has applied this index. */
+  protected shownIndex(): number {
+    return 0;
   }
 
   /** This member's data, for a new cluster. Null: it has none, or its node does not respond. */
@@ -256,29 +248,17 @@ export class NodeHandle<
     return this.within(COPY_TIMEOUT_MS, this.#api.bootstrapState().catch(nullIfGone));
   }
 
-  /** All that this member stores, for another member. Null: it offers nothing, or its node does not respond. */
-  async logCopy(): Promise<Uint8Array | null> {
-    return this.within(COPY_TIMEOUT_MS, this.#api.logCopy().catch(nullIfGone));
-  }
-
-  /** Whether the page's node and this one exchange no messages, because their copies differ. */
-  isApart(page: string): boolean {
-    const apart = this.status?.copies?.apart;
-    return apart !== undefined && this.pagesOf(apart).includes(page);
-  }
-
-  /** The pages at the other ends of the node's links. */
-  pagesOf(links: readonly string[]): string[] {
-    return links.flatMap((link) => this.#mesh?.pageOf(link) ?? []);
+  get signaling(): SignalingState {
+    return this.connections.signaling;
   }
 
   peers(): PeerView[] {
-    return this.#mesh?.peers() ?? [];
+    return this.mesh?.peers() ?? [];
   }
 
   /** Null: this run has no connections now. */
   get mesh(): PageMesh | null {
-    return this.#mesh;
+    return this.connections.mesh;
   }
 
   /** Requests the node's status, without waiting for its next report. False: the node has not responded. */
@@ -303,7 +283,7 @@ export class NodeHandle<
    */
   async end(wipe: boolean): Promise<string | null> {
     await this.giveUpLease();
-    this.closeMesh();
+    this.connections.close();
     if (!this.hasNode && !wipe) return null;
     const ending = (wipe ? this.#api.wipe() : this.#api.stop()).then(() => true);
     try {
@@ -336,17 +316,20 @@ export class NodeHandle<
     this.#worker.terminate();
     this.#reports.close();
     this.operations.close();
-    this.#links.close();
+    this.connections.links.close();
   }
 
   /** Call this when the node cannot continue. It records the reason, and disconnects from the other tabs. */
   stop(stop: NodeStop): void {
     if (this.stoppedReason !== null) return;
-    const { reason, isRestarting } = this.options.onStopped(stop);
-    this.stoppedReason = reason;
-    this.isRestarting = isRestarting;
-    this.closeMesh();
+    this.#stop = this.options.onStopped(stop);
+    this.connections.close();
     this.onChange();
+  }
+
+  /** Shows the node as stopped, but keeps the page connected and does not involve the supervisor. */
+  protected markStopped(reason: string): void {
+    this.#stop = { reason, isRestarting: this.isRestarting };
   }
 
   /** A node that was paused on purpose would run again, so it stays stopped. */
@@ -356,35 +339,8 @@ export class NodeHandle<
 
   /** A node that stopped on a full disk restarts once there is space. */
   #startWithSpace(): void {
-    this.stoppedReason = null;
+    this.#stop = null;
     this.stop({ reason: 'The browser has space again.', canRestart: true, isResolved: true, advice: RELOAD });
-  }
-
-  closeMesh(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.messages?.onClose();
-    if (this.#mesh === null) this.#socket?.close();
-    this.#mesh?.close();
-    this.#mesh = null;
-  }
-
-  /** Connects to the other pages anew, under another id. Only for a run without a node. */
-  protected reopenMesh(id: string): void {
-    this.closeMesh();
-    this.#isClosed = false;
-    this.#socket = undefined;
-    this.#openMesh(id);
-  }
-
-  /** Counts a rejected input, and tells the user about the first of each kind. */
-  onRejected(what: string, reason: string): void {
-    const counter = `refused-${what}`;
-    const count = (this.counters.get(counter) ?? 0) + 1;
-    this.counters.set(counter, count);
-    const verb = what.startsWith('relay-') ? 'Slowed down' : 'Refused';
-    if (count === 1) this.options.onNotice({ level: 'warning', text: `${verb} (${what}): ${reason}.` });
-    this.onChange();
   }
 
   protected onChange(): void {
@@ -394,14 +350,13 @@ export class NodeHandle<
   /** A member without a link to this one counts as reachable if a reachable member hears it. */
   #noteReach(): void {
     const status = this.#reported;
-    const mesh = this.#mesh;
+    const { mesh } = this;
     if (status === null) return;
-    this.#knownPeers = mesh?.knownPeers() ?? [];
     const members = status.members.map((member) => {
       const reachable = member.reachable || mesh?.isHeardByOthers(member.id) === true;
       return reachable === member.reachable ? member : { ...member, reachable };
     });
-    this.status = { ...status, members };
+    this.#status = { ...status, members };
   }
 
   /** The response to `refresh` and the node's own reports have different ports, so either may overtake the other. */
@@ -417,7 +372,7 @@ export class NodeHandle<
     const wasOutOfSpace = this.status?.room === 'short';
     this.#reported = status;
     const { members, isFull, parent, joinRefusal } = status;
-    this.#mesh?.setMembers(members, { isFull, parent, isRefused: joinRefusal !== null });
+    this.mesh?.setMembers(members, { isFull, parent, isRefused: joinRefusal !== null });
     this.#noteReach();
     if (!this.#hasFollowed && status.leader !== null) {
       this.#hasFollowed = true;
@@ -432,118 +387,11 @@ export class NodeHandle<
     }
     if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.options.onObsolete();
     if (status.stoppedReason !== null) {
-      this.stopCode = status.stopCode ?? null;
+      this.#stopCode = status.stopCode ?? null;
       if (wasOutOfSpace && status.room !== 'short') this.#startWithSpace();
       else this.#onNodeStopped(status.stoppedReason, status.canRestart, status.paused);
     }
     for (const notice of notices) this.options.onNotice(notice);
-    this.onChange();
-  }
-
-  // ── Connections ───────────────────────────────────────────────────────────────────────────────
-
-  #openSocket(): void {
-    const { platform, network, isStandIn } = this.options;
-    // A stand-in often finds its member taken.
-    if (network.signalingUrl === null || isStandIn) return;
-    try {
-      this.#socket = platform.openSocket(network.signalingUrl);
-    } catch {
-      // The mesh tries again, and reports the error.
-    }
-  }
-
-  #openMesh(memberId: string): void {
-    const { keys, network, platform } = this.options;
-    const { signalingUrl, reconnectMs, iceServers, relay } = network;
-    const servers = { iceServers: iceServers.list, renewer: iceServers };
-    const hasLargeState = (): boolean => (this.status?.stateBytes ?? 0) > platform.limits.largeStateBytes;
-    const mesh = platform.openMesh(
-      { keys, memberId, ...servers, signalingUrl, reconnectMs, relay, socket: this.#socket, hasLargeState },
-      this.#linkHost(),
-      {
-        onChange: () => {
-          if (mesh.knownPeers() !== this.#knownPeers) this.#noteReach();
-          this.messages?.onPeers();
-          this.onChange();
-        },
-        onSignaling: (state) => this.#onSignaling(state),
-        onConnected: (page) => this.messages?.onConnected(page),
-        onGreeted: (page, member) => {
-          this.messages?.onGreeted(page, member);
-          this.options.onGreeted?.(page);
-        },
-        onMessage: (page, message, link) =>
-          this.messages?.onMessage(page, message, () => link !== null && this.#use(link)) ?? false,
-        onTopic: (page, message) => {
-          if (!this.isApart(page)) this.options.onTopic?.(page, message);
-        },
-        onRejected: (what, reason) => this.onRejected(what, reason),
-      },
-    );
-    if (signalingUrl === null) this.signaling = { state: 'none' };
-    this.#mesh = mesh;
-    this.messages?.onOpen(mesh, memberId);
-  }
-
-  #linkHost(): LinkHost {
-    return {
-      comparesCopies: this.options.config.voting !== undefined,
-      canRest: this.options.config.voting !== undefined,
-      addChannel: (link, channel) => this.#addChannel(link, channel),
-      addPort: (link) => (this.hasNode ? this.#addPort(link) : null),
-      addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),
-      removeLink: (link) => this.command({ type: 'remove', link }),
-      setCapabilities: (link, reads) => this.command({ type: 'reads', link, reads }),
-      probeLink: (link) => this.command({ type: 'probe', link }),
-    };
-  }
-
-  /** The worker owns the channel where the browser can transfer it. Elsewhere the page relays its frames. */
-  #addChannel(link: string, channel: RTCDataChannel): 'worker' | 'relay' | null {
-    if (!this.hasNode) return WITHOUT_NODE.addChannel(link, channel);
-    if (this.options.network.channel === 'auto') {
-      try {
-        this.#add({ type: 'add', link, carrier: channel }, [channel]);
-        return 'worker';
-      } catch (error) {
-        if (!(error instanceof DOMException && error.name === 'DataCloneError')) throw error;
-      }
-    }
-    relayChannel(channel, this.#addPort(link));
-    return 'relay';
-  }
-
-  #addPort(link: string): MessagePort {
-    const { port1, port2 } = this.options.platform.createChannel();
-    this.#add({ type: 'add', link, carrier: port2 }, [port2]);
-    return port1;
-  }
-
-  #add(command: LinkCommand & { readonly link: string }, transferred: Transferable[] = []): void {
-    this.command(command, transferred);
-    if (this.messages?.gatesLinks !== true) this.#use(command.link);
-  }
-
-  #use(link: string): void {
-    this.command({ type: 'use', link });
-  }
-
-  protected command(command: LinkCommand, transferred: Transferable[] = []): void {
-    this.#links.postMessage(command, transferred);
-  }
-
-  #onSignaling(state: SignalingState): void {
-    const before = this.#lastSignaling;
-    this.signaling = state;
-    // During a switch between two servers, the state is `connecting`.
-    if (state.state !== 'connecting') this.#lastSignaling = state.state;
-    if (state.state === 'lost' && before === 'connected') {
-      this.options.onNotice({ level: 'warning', text: `The signaling server is lost: ${state.detail}.` });
-    }
-    if (state.state === 'connected' && before === 'lost') {
-      this.options.onNotice({ level: 'info', text: 'The signaling server is back.' });
-    }
     this.onChange();
   }
 }

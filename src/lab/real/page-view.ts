@@ -72,7 +72,7 @@ function shownStatus(member: LabHandle | null, view: Pick<PageView, 'status' | '
 export function statusOf(member: LabHandle | null, clusterId: string): Status {
   const snapshot = member?.status ?? null;
   const stoppedReason = member?.stoppedReason ?? null;
-  const own = Object.fromEntries(member?.counters ?? []);
+  const own = Object.fromEntries(member?.connections.counters ?? []);
   return {
     clusterId,
     memberId: snapshot?.memberId ?? '',

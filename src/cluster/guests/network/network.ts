@@ -1,4 +1,4 @@
-import type { PageNetworkOptions } from '../../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../../supervisor/connections.ts';
 import type { PathKind } from '../../net/path.ts';
 
 /** How guests reach members (docs/decisions/0064). */

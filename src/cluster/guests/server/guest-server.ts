@@ -13,7 +13,7 @@ import type { MemberTab } from '../../member/member-tab.ts';
 import type { PageLimits } from '../../supervisor/page-limits.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
 import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
-import type { PageNetworkOptions } from '../../supervisor/node-handle.ts';
+import type { PageNetworkOptions } from '../../supervisor/connections.ts';
 import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import { electionTimeoutOf } from '../../supervisor/votes.ts';
 import type { Channels } from '../../topics/channels.ts';

@@ -71,6 +71,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   hasCrashed = false;
   /** After the crash, another tab has taken the member over. This page only watches. */
   isTakenOver = false;
+  protected override readonly messages = this.#createMessages();
   #hasVoted = false;
   #isWatching = false;
   /** Changes when something happens that this page learns without asking. */
@@ -96,7 +97,6 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     });
     const { channel, signaling } = config;
     super({ ...options, network: { signalingUrl, channel, iceServers, reconnectMs: signaling.reconnectMs } });
-    this.messages = this.#createMessages();
     this.live = this.#createLive();
   }
 
@@ -146,7 +146,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   crash(): void {
     this.hasCrashed = true;
     this.terminate();
-    this.stoppedReason = 'It was crashed on purpose. Restart this node to bring it back.';
+    this.markStopped('It was crashed on purpose. Restart this node to bring it back.');
     this.#remotes?.tell();
     this.live.wake();
     this.options.onChange();
@@ -312,7 +312,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       onMessage: (page, value, use) => {
         if (!isLabMessage(value)) return false;
         const message = parseLabMessage(value);
-        if (message === null) this.onRejected('control', `a control message of ${page} does not parse`);
+        if (message === null)
+          this.connections.onRejected('control', `a control message of ${page} does not parse`);
         else this.#onMessage(page, message, use);
         return true;
       },
@@ -404,10 +405,11 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
    * contradictory reports. So this page connects anew, under an id that is no member's.
    */
   #giveMemberUp(): void {
-    this.stoppedReason =
-      'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.';
+    this.markStopped(
+      'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.',
+    );
     this.isTakenOver = true;
-    this.reopenMesh(this.options.platform.createSecret());
+    this.connections.reopen(this.options.platform.createSecret());
     this.live.setWatching(this.#isWatching);
     this.options.onChange();
   }
@@ -423,7 +425,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       needsQuickPace: () => this.#needsQuickPace(),
       send: (page, message) => this.mesh?.send(page, message) ?? false,
       onChange: () => this.options.onChange(),
-      onRejected: (reason) => this.onRejected('trace', reason),
+      onRejected: (reason) => this.connections.onRejected('trace', reason),
     });
   }
 

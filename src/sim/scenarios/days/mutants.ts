@@ -1,3 +1,4 @@
+import { ReplicaTransfer } from '../../../cluster/member/replica-transfer.ts';
 import { OverdueTimer } from '../../../cluster/status/overdue-timer.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
 import { Announcements } from '../../../cluster/member/announcements.ts';
@@ -83,7 +84,7 @@ const BUGS: readonly TabMutant[] = [
     name: 'joins-older-successor',
     breaks: 'no call gives up the last copy of a write',
     bug: 'a tab joins a successor that lacks its writes',
-    patchTabs: patch(AppHandle.prototype, 'hasKeysOf', () => () => Promise.resolve(true)),
+    patchTabs: patch(ReplicaTransfer.prototype, 'hasKeysOf', () => () => Promise.resolve(true)),
   },
   {
     name: 'drops-writes-of-fetch',

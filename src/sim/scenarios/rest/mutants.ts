@@ -1,16 +1,10 @@
-import { NodeHandle } from '../../../cluster/supervisor/node-handle.ts';
-import type { LinkCommand } from '../../../node/contract/contract.ts';
+import { WorkerLinks } from '../../../cluster/supervisor/worker-links.ts';
 import { Driver } from '../../../runtime/driver/driver.ts';
 import { RestRounds, type RoundsDeps } from '../../../runtime/rest/rest-rounds.ts';
 import { RestingNode, ROUND_MS } from '../../../runtime/rest/resting-node.ts';
 import { Pinger } from '../../../runtime/round-trips/pinger.ts';
 import { Lease } from '../../../runtime/session/lease.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
-
-/** A protected method of `NodeHandle`. */
-interface Commands {
-  command(command: LinkCommand): void;
-}
 
 const NOTHING = (): void => undefined;
 
@@ -143,7 +137,7 @@ const BUGS: readonly TabMutant[] = [
     name: 'crash-not-probed',
     breaks: 'a leader that ends is replaced in time',
     bug: 'a node does not probe a tab that the server no longer lists',
-    patchTabs: patch(NodeHandle.prototype as unknown as Commands, 'command', (command) => (given) => {
+    patchTabs: patch(WorkerLinks.prototype, 'command', (command) => (given) => {
       if (given.type !== 'probe') command(given);
     }),
   },

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Mesh } from '../../../../src/cluster/mesh/mesh.ts';
-import { NodeHandle } from '../../../../src/cluster/supervisor/node-handle.ts';
+import { ReplicaTransfer } from '../../../../src/cluster/member/replica-transfer.ts';
 import { Adoption } from '../../../../src/node/copies/adoption.ts';
 import type { SimProfile } from '../../../../src/sim/platform/device/browser.ts';
 import { add, openWith } from '../../../support/sim-actions.ts';
@@ -283,7 +283,7 @@ describe('histories that have parted', () => {
     'stay as they are, with a warning, if the other side cannot send its copy',
     inTabs(async (tabs) => {
       const { bob } = await fork(tabs);
-      vi.spyOn(NodeHandle.prototype, 'logCopy').mockResolvedValue(null);
+      vi.spyOn(ReplicaTransfer.prototype, 'logCopy').mockResolvedValue(null);
       await expect(bob.cluster.startAnew({ successor: 'force' })).rejects.toMatchObject({
         code: 'no-leader',
       });

@@ -353,7 +353,7 @@ describe('the connections of a run', () => {
     const { handle, mesh, notices, onChange } = await started();
     for (const [at, what] of ['signal', 'signal', 'relay-room-rate'].entries())
       mesh.onRejected(what, `reason ${at}`);
-    expect(Object.fromEntries(handle.counters)).toEqual({
+    expect(Object.fromEntries(handle.connections.counters)).toEqual({
       'refused-signal': 2,
       'refused-relay-room-rate': 1,
     });
