@@ -9,35 +9,30 @@ import type { PageNetworkOptions } from '../supervisor/connections.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
+import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
 import { LOST_COPY, setCopyFlags } from './copy-flags.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
-import { forkSourcesOf } from '../recovery/fork-sources.ts';
 import { dropsWritesOf, joinOtherSide } from '../recovery/join-other-side.ts';
 import { RecoveryCalls, type CallName } from '../recovery/recovery-calls.ts';
 import type { RecoveryDeps } from '../recovery/recovery-deps.ts';
-import { SuccessorAnnouncer } from '../successors/successor-announcer.ts';
+import { SuccessorAnnouncer, type Speaker } from '../successors/successor-announcer.ts';
 import { choiceOf, startAnew } from '../recovery/start-anew.ts';
 import { StandIns } from '../member/stand-ins.ts';
-import { electionTimeoutOf } from '../supervisor/votes.ts';
 import type { Cluster, JoinOptions, StartAnewOptions } from '../api/types.ts';
 import { ChangeLog } from '../status/change-log.ts';
 import { ClusterCalls } from './cluster-calls.ts';
 import { diagnose, type Diagnosis } from '../status/diagnosis.ts';
-import { OverdueTimer } from '../status/overdue-timer.ts';
 import { logNotice } from '../status/logger.ts';
-import { WAIT_MESSAGES } from '../status/long-waits.ts';
-import { FailedConnections } from '../status/failed-connections.ts';
 import type { GuestNetwork } from '../guests/network/network.ts';
 import type { RoomProblem } from '../guests/protocol/messages.ts';
 import { nextChange } from '../status/next-change.ts';
 import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../net/fragment.ts';
-import { missingPermission } from '../net/network-permission.ts';
-import { CLOSED, clusterStatus, DELETED, type ClusterStatus } from '../status/status.ts';
+import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
 import { MemberTab, type TabSetup } from '../member/member-tab.ts';
 
 export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
@@ -51,49 +46,28 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   onCreated?(cluster: Cluster<V>, tab: MemberTab<AppHandle, NodeConfig, V>): void;
 }
 
-/** A tab that has just started may take this long to find the others. Until then, users need not be told. */
-const SETTLING_MS = 3000;
-/** An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts. */
-const ELECTION_TIMEOUTS = 6;
-/** A voter that reloads is back within this time. Only then is the user advised to act. */
-const LONG_OUTAGE_MS = 10_000;
-
-const PAUSED = 'This tab pauses while it is hidden, because its browser suspends hidden tabs.';
-const HELD = 'A write waits for the transaction of another tab.';
 const NOT_HANDED_OVER =
   'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
 
 /**
  * The object that `openCluster` and `createCluster` give an app. It adds the status, the recovery calls and closing to
  * the data calls of `ClusterCalls`. It runs in the page.
- *
- * A *run* is one life of a Raft node in a worker, and the tab's supervisor starts and replaces its runs. A *copy* is the
- * stored data of one member. *Stand-ins* are extra runs for the members of this browser's closed tabs. A *successor* is
- * the cluster that `startAnew` founds when the majority is gone for good. In a *fork*, two versions of a room both have
- * writes of their own. The *catalog* is the browser's list of its rooms. In a *hand-over*, a closing tab passes its
- * vote to another member. *Actions* are versioned functions of the app, which one tab, the *executor*, runs for all.
  */
 export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
-  #status: ClusterStatus;
+  readonly #model: StatusModel<V>;
+  /** The status of the last `change` event. */
+  #published: ClusterStatus;
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
-  /** Cancels the timer that updates the status after `SETTLING_MS`. Null: no such timer runs. */
-  #cancelSettling: (() => void) | null = null;
   readonly #tab: MemberTab<AppHandle, NodeConfig, V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
   /** During a recovery call, the extra run that fetches the data of the cluster to which the tab moves. */
   #fetchingRun: AppHandle | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
-  readonly #catalogRepair: CatalogRepair<V>;
   readonly #renewal: CopyRenewal<V>;
   readonly #recovery: RecoveryCalls;
-  readonly #electionTimer: OverdueTimer;
-  readonly #outageTimer: OverdueTimer;
   readonly #pageLife: PageLife;
-  readonly #failedConnections: FailedConnections;
-  /** Null: the app has no logger. */
-  readonly #changeLog: ChangeLog | null;
   readonly #stopListening: () => void;
   #isDeleted = false;
   /** The start has found that the browser has lost the data that it once had of this room. */
@@ -119,10 +93,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     super(tab, setup, selfId);
     this.#tab = tab;
     this.#setup = setup;
-    this.#changeLog = setup.log ? new ChangeLog(setup.log) : null;
     this.#standIns = this.#createStandIns();
     this.#successorAnnouncer = new SuccessorAnnouncer(setup);
-    this.#recovery = new RecoveryCalls(setup.platform.clock, () => this.#onChange());
+    this.#recovery = new RecoveryCalls(setup.platform.clock, () => this.#model.update());
     this.#pageLife = new PageLife({
       clock: setup.platform.clock,
       supervisor: tab.supervisor,
@@ -130,27 +103,24 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       depart: () => this.#depart(),
       onError: this.#reportError,
     });
-    this.#catalogRepair = new CatalogRepair(tab);
     this.#renewal = new CopyRenewal(tab);
-    // `waits` tracks slow calls. The update is deferred, because a call ends in the middle of other work, and the app's
-    // listeners may make new calls.
-    tab.data.waits.onChange = () => setup.platform.clock.soon(() => this.#onChange());
-    this.actionsReport.onChange = tab.data.waits.onChange;
-    // The phase is not `ready` until the tab knows the cluster's shared time.
-    if (!this.identity.clock.isSet) void this.identity.hasTime.then(() => this.#onChange());
-    this.#electionTimer = new OverdueTimer(setup.platform.clock, () => this.#onChange());
-    this.#outageTimer = new OverdueTimer(setup.platform.clock, () => this.#onChange());
-    this.#failedConnections = new FailedConnections(setup.platform.clock, (advice) => {
-      if (advice !== null) setup.onNotice({ level: 'warning', text: advice });
-      this.#onChange();
+    this.#model = new StatusModel({
+      tab,
+      identity: this.identity,
+      actionsReport: this.actionsReport,
+      recovery: this.#recovery,
+      pageLife: this.#pageLife,
+      standIns: () => this.#standIns,
+      onNotice: setup.onNotice,
     });
+    this.#published = this.#model.current;
+    this.#subscribe();
     this.#stopListening = setup.platform.onDeletion((clusterId) => {
       if (clusterId !== tab.supervisor.keys.clusterId) return;
       this.#onDeleted().catch(this.#reportError);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
-    this.#status = this.#buildStatus(false);
   }
 
   /** Starts the tab's node, and warns if the browser has lost its copy. If the start fails, it closes the tab and throws. */
@@ -170,8 +140,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
         createHandle: (options) => new AppHandle({ ...options, network }, keeper),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
         // The error of a call that times out includes this message.
-        trouble: () => this.#buildStatus(true).message,
-        onChange: () => this.#onChange(),
+        trouble: () => this.#model.trouble,
+        onChange: () => this.#model.update(),
         onNotice,
       });
       const reason = supervisor.run?.stoppedReason ?? null;
@@ -182,7 +152,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
       if (this.#wasCopyLost) {
         // Until the data is back, the next tab must not take the new, empty member for the copy.
-        if (this.#status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
+        if (this.status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
         onNotice({ level: 'warning', text: LOST_COPY });
       }
       // The node's first report may still be in flight. Without it, the status would name no members.
@@ -205,13 +175,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   get status(): ClusterStatus {
-    return this.#status;
+    return this.#published;
   }
 
   /** Returns a report for troubleshooting. The status is a callback, so that it is read after the worker has responded. */
   async diagnose(): Promise<Diagnosis> {
     return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasCopyLost, () => ({
-      ...this.#status,
+      ...this.status,
       actions: this.actionsReport.diagnose(),
       guests: this.guestServer.diagnose(),
     }));
@@ -223,7 +193,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     for (;;) {
       signal?.throwIfAborted();
-      const { phase, message } = this.#status;
+      const { phase, message } = this.status;
       if (this.#tab.supervisor.isClosed) throw closed();
       if (phase === 'stopped') throw notRunning(message ?? '');
       if (phase === 'ready') return;
@@ -249,7 +219,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const dropsWrites = dropsWritesOf(options);
     const name = dropsWrites ? 'drop-writes' : 'join-other-side';
     // The side that the tab has just left may still be open, and the second click must not take it back there.
-    if (this.#status.advice === name || !this.#recovery.isDoubleClick(name))
+    if (this.status.advice === name || !this.#recovery.isDoubleClick(name))
       await this.#recover(name, (deps) => joinOtherSide(deps, dropsWrites));
   }
 
@@ -260,7 +230,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** Runs recovery calls one at a time. If an advised call fails, that advice pauses, except after `newer-copy`. */
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
-    return this.#recovery.run(name, this.#status.advice === name, () => this.#runRecovery(operation));
+    return this.#recovery.run(name, this.status.advice === name, () => this.#runRecovery(operation));
   }
 
   /** Gives a recovery operation the parts of this tab, and turns each of its failures into a `ClusterError`. */
@@ -269,7 +239,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const createRun = (options: RunOptions): AppHandle => {
       this.#fetchingRun = this.#createExtraRun(options, () => undefined);
       // This stops the tab from announcing the cluster that it is about to leave.
-      this.#onChange();
+      this.#model.update();
       return this.#fetchingRun;
     };
     const deps = {
@@ -351,12 +321,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     // `begin` lets the status explain a slow hand-over of the vote, and returns the function that ends this wait.
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#recovery.close()]);
-    this.#electionTimer.update(null);
-    this.#outageTimer.update(null);
-    this.#cancelSettling?.();
     this.#stopListening();
-    this.#failedConnections.update([]);
-    this.#setStatus(this.#isDeleted ? DELETED : CLOSED);
+    this.#model.close(this.#isDeleted ? DELETED : CLOSED);
   }
 
   /** Called at the start, and after a recovery call has closed the stand-ins. The status names those that keep failing. */
@@ -365,7 +331,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return new StandIns({
       clock: this.#setup.platform.clock,
       createRun: (options, onChange) => this.#createExtraRun({ ...options, keys: supervisor.keys }, onChange),
-      onFailure: () => this.#onChange(),
+      onFailure: () => this.#model.update(),
     });
   }
 
@@ -382,34 +348,32 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#standIns.depart();
   }
 
-  /** Called whenever the status may have changed. Passes the node's state to each helper, and publishes the new status. */
-  #onChange(): void {
-    if (this.#status.phase === 'closed') return;
-    const { run, isClosed } = this.#tab.supervisor;
-    const status = run?.isRunning === true && !isClosed ? run.status : null;
-    this.#pageLife.onChange();
-    // An outdated node has abandoned its copy for a conflicting history. It fetches that, and starts no stand-ins.
-    if (status && run?.isOutdated === true) this.#renewal.renew(run).catch(this.#reportError);
-    this.#standIns.setOwnStatus(run?.isOutdated === true ? null : status, run?.newestLog ?? null);
-    // A failed connection is one to a page that the signaling server lists, so none counts without that server.
-    this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
-    // A working voter tells the tabs of related clusters that this one runs, unless it is moving to another itself.
-    const isWorkingVoter = status?.hasQuorum === true && ['leader', 'follower'].includes(status.role);
-    const forks = isWorkingVoter && this.#fetchingRun === null ? run?.survivors?.forks : undefined;
-    this.#successorAnnouncer.update(run && forks ? { lineage: run.lineage, forks } : null);
-    // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
-    const next = isClosed
-      ? { ...this.#status, message: this.#waitMessage() ?? this.#status.message }
-      : this.#buildStatus(this.#isSettled());
-    // An outage lacks either only a leader, or voters (`needed`). Each kind has a timer, after which the advice
-    // changes. `hearsOfLeader`: a reachable member says that it has a quorum.
-    const awaitsLeader = next.outage !== null && (next.outage.needed === 0 || run?.hearsOfLeader === true);
-    this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
-    const lacksMajority = status?.hasQuorum === false && !awaitsLeader && run?.hearsOfLeader === false;
-    this.#outageTimer.update(lacksMajority ? LONG_OUTAGE_MS : null);
-    if (run && status) this.#catalogRepair.update(run, this.#findsNoCopy(run)).catch(this.#reportError);
-    this.guestServer.setProblems(this.#problemsForGuests(next));
-    this.#setStatus(next);
+  /** Subscribes the parts that act on the status. The app's listeners are called after them. */
+  #subscribe(): void {
+    const model = this.#model;
+    const { log } = this.#setup;
+    const catalogRepair = new CatalogRepair(this.#tab);
+    const changeLog = log ? new ChangeLog(log) : null;
+    model.subscribe(() => this.#pageLife.onChange());
+    model.subscribe(({ liveRun }) => {
+      if (liveRun?.isOutdated === true) this.#renewal.renew(liveRun).catch(this.#reportError);
+    });
+    model.subscribe(({ usableStatus, liveRun }) =>
+      this.#standIns.setOwnStatus(usableStatus, liveRun?.newestLog ?? null),
+    );
+    // A tab that is moving to another room no longer announces this one.
+    model.subscribe(({ liveRun }) =>
+      this.#successorAnnouncer.update(this.#fetchingRun === null ? speakerOf(liveRun) : null),
+    );
+    model.subscribe(({ liveRun, findsNoCopy }) => {
+      if (liveRun !== null) catalogRepair.update(liveRun, findsNoCopy).catch(this.#reportError);
+    });
+    model.subscribe(({ current }) => {
+      if (current.phase !== 'closed') this.guestServer.setProblems(this.#problemsForGuests(current));
+    });
+    model.subscribe(({ current }) => this.#publish(current));
+    // The app's logger also gets events that leave the status unchanged, such as retries.
+    model.subscribe(({ current }) => changeLog?.update(this.#tab.supervisor.run, current));
   }
 
   /** The problems of the room that this member reports to its guests, which run no node and cannot see them. */
@@ -423,93 +387,18 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return problems;
   }
 
-  /**
-   * Whether the search for the room's data has ended without a result: this tab's log and all that it reaches are empty.
-   * The status may then advise asking the room's owner, and a tab in an empty successor may return to the old room.
-   */
-  #findsNoCopy({ newestLog, signaling, mesh }: AppHandle): boolean {
-    const isLooking =
-      signaling.state === 'connecting' || mesh?.peers().some(({ state }) => state === 'connecting') === true;
-    return newestLog?.lastIndex === 0 && this.#isSettled() && !isLooking && !this.#standIns.isSearching;
-  }
-
   readonly #reportError = (error: unknown): void =>
     this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
-  /**
-   * Whether the node has had `SETTLING_MS` to find the others. If not, it schedules an update of the status for that
-   * moment.
-   */
-  #isSettled(): boolean {
-    const { clock } = this.#tab.setup.platform;
-    const settledInMs = this.#tab.supervisor.startedAt + SETTLING_MS - clock.now();
-    if (settledInMs <= 0) return true;
-    this.#cancelSettling ??= clock.after(settledInMs, () => {
-      this.#cancelSettling = null;
-      this.#onChange();
-    });
-    return false;
-  }
-
-  /**
-   * Computes the public status. `isSettled`: the message may explain why the tab is not ready. That holds after
-   * `SETTLING_MS`, and always for the error of a call that has timed out.
-   */
-  #buildStatus(isSettled: boolean): ClusterStatus {
-    const { run } = this.#tab.supervisor;
-    const newestLog = run?.newestLog ?? null;
-    const peers = run?.peers() ?? [];
-    // A hidden tab on iOS ends its run on purpose, and starts another when it is visible. So it counts as restarting.
-    const isPaused = run === this.#pageLife.pausedRun && run?.stoppedReason === null;
-    const status = clusterStatus({
-      isSettled,
-      status: run?.status ?? null,
-      stoppedReason: isPaused ? PAUSED : (run?.stoppedReason ?? null),
-      isRestarting: isPaused || run?.isRestarting === true,
-      signaling: run?.signaling ?? { state: 'connecting', detail: null },
-      listed: run?.mesh?.listedMembers() ?? [],
-      standIns: this.#standIns.members,
-      failedConnections: this.#failedConnections.count,
-      broken: this.#standIns.broken,
-      // A member that has left may have noted newer voters than any reachable log has.
-      newestLog: run?.lastVoters.ifNewerThan(newestLog) ?? newestLog,
-      hearsOfLeader: run?.hearsOfLeader ?? false,
-      isElectionOverdue: this.#electionTimer.isOverdue,
-      isOutageLong: this.#outageTimer.isOverdue,
-      isKeeper: this.#setup.keeper === true,
-      ...forkSourcesOf(run),
-      isLinked: peers.some(({ state }) => state === 'connected'),
-      // `mayFindLeader`: some page has not been heard yet, or says that it has a quorum.
-      findsNoCopy: run !== null && !run.mayFindLeader && this.#findsNoCopy(run),
-      permission: missingPermission(peers),
-      lacksTime: !this.identity.clock.isSet,
-      // This is the advice for a page with too old a version of the actions. It is unrelated to an outdated node.
-      outdated: this.actionsReport.remedy,
-      waitMessage: this.#waitMessage(),
-    });
-    // The filter withholds the advice to make a recovery call while one runs, or if that call has just failed.
-    return { ...status, ...this.#recovery.filter(status) };
-  }
-
-  /** Tells the user what a slow call is waiting for. Null: no call has waited long. */
-  #waitMessage(): string | null {
-    const { waits, calls } = this.#tab.data;
-    if (waits.awaited === null) return null;
-    return waits.awaited === 'cluster' && calls.isHolding ? HELD : WAIT_MESSAGES[waits.awaited];
-  }
-
   /** Fires `change` if the status differs. A ready tab also flags that the browser has a copy, so that a later loss shows. */
-  #setStatus(status: ClusterStatus): void {
-    if (JSON.stringify(status) !== JSON.stringify(this.#status)) {
-      const { platform, app } = this.#setup;
-      const { keys, isClosed } = this.#tab.supervisor;
-      // A closing tab keeps its last phase. It must not set the flags again after `leave` or a deletion has cleared them.
-      if (status.phase === 'ready' && !isClosed) setCopyFlags(platform.browserStorage, app, keys, true);
-      this.#status = status;
-      this.dispatchEvent(Object.assign(new Event('change'), { status }));
-    }
-    // The app's logger also gets events that leave the status unchanged, such as retries. `update` skips repeats.
-    this.#changeLog?.update(this.#tab.supervisor.run, this.#status);
+  #publish(status: ClusterStatus): void {
+    if (status === this.#published) return;
+    this.#published = status;
+    const { platform, app } = this.#setup;
+    const { keys, isClosed } = this.#tab.supervisor;
+    // A closing tab keeps its last phase. It must not set the flags again after `leave` or a deletion has cleared them.
+    if (status.phase === 'ready' && !isClosed) setCopyFlags(platform.browserStorage, app, keys, true);
+    this.dispatchEvent(Object.assign(new Event('change'), { status }));
   }
 
   /**
@@ -520,9 +409,17 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { run } = this.#tab.supervisor;
     if (this.#tab.supervisor.isClosed) throw closed();
     if (run === null) throw notRunning('This tab’s node is starting.');
-    if (run.stoppedReason !== null) throw notRunning(this.#status.message ?? run.stoppedReason);
+    if (run.stoppedReason !== null) throw notRunning(this.status.message ?? run.stoppedReason);
     return run;
   }
+}
+
+/** Only a voter with a quorum tells related rooms that this one is running. */
+function speakerOf(run: AppHandle | null): Speaker | null {
+  const isWorkingVoter = run?.status?.hasQuorum === true && ['leader', 'follower'].includes(run.status.role);
+  return isWorkingVoter && run.survivors !== null
+    ? { lineage: run.lineage, forks: run.survivors.forks }
+    : null;
 }
 
 function notRunning(reason: string): ClusterError {

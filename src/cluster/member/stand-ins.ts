@@ -92,8 +92,7 @@ export class StandIns {
    * has no entry in `#failures`. Broken copies are not awaited. `siblings` is null until the browser's copies are
    * listed.
    */
-  get isSearching(): boolean {
-    const status = this.#ownStatus;
+  hasUnheardCopy(status: NodeStatus | null): boolean {
     if (status === null || status.hasQuorum) return false;
     const { broken } = this;
     const isUnheard = (member: string): boolean =>
@@ -104,6 +103,11 @@ export class StandIns {
     return (
       status.voting?.siblings === null || copies.some((member) => !broken.has(member) && isUnheard(member))
     );
+  }
+
+  /** `hasUnheardCopy` for the last status of the tab's own node. */
+  get isSearching(): boolean {
+    return this.hasUnheardCopy(this.#ownStatus);
   }
 
   /**
