@@ -1,4 +1,4 @@
-import * as v from './schema.ts';
+import * as v from 'valibot';
 
 /**
  * Defines the messages between the signaling server and its clients: JSON text frames over a WebSocket at
@@ -142,19 +142,23 @@ export function parseServerMessage(text: string): Parsed<ServerMessage> {
   return parse(ServerMessageSchema, text);
 }
 
-type Options = (typeof ClientMessageSchema | typeof ServerMessageSchema)['options'];
-
-function parse<M>(schema: v.Parser<M> & { options: Options }, text: string): Parsed<M> {
+function parse<Schema extends typeof ClientMessageSchema | typeof ServerMessageSchema>(
+  schema: Schema,
+  text: string,
+): Parsed<v.InferOutput<Schema>> {
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch {
     return { ok: false, isUnknown: false, reason: 'not JSON' };
   }
-  const result = v.safeParse(schema, json);
+  const result = v.safeParse(schema, json, { abortEarly: true });
   if (result.success) return { ok: true, message: result.output };
   const type = typeof json === 'object' && json !== null && 'type' in json ? json.type : null;
   const types: readonly unknown[] = schema.options.map(({ entries }) => entries.type.literal);
   const isUnknown = typeof type === 'string' && !types.includes(type);
-  return { ok: false, isUnknown, reason: result.reason.slice(0, MAX_REASON_CHARS) };
+  const [issue] = result.issues;
+  const path = v.getDotPath(issue);
+  const reason = path === null ? issue.message : `${path}: ${issue.message}`;
+  return { ok: false, isUnknown, reason: reason.slice(0, MAX_REASON_CHARS) };
 }

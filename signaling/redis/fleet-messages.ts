@@ -1,4 +1,4 @@
-import * as v from '../protocol/schema.ts';
+import * as v from 'valibot';
 import { readCircuitFrame, writeCircuitFrame } from '../protocol/circuit-frames.ts';
 import { Id, Payload, REJECTION_CODES } from '../protocol/messages.ts';
 
@@ -70,7 +70,7 @@ export function parseFleetMessage(text: string): FleetMessage | null {
   } catch {
     return null;
   }
-  const result = v.safeParse(FleetMessageSchema, json);
+  const result = v.safeParse(FleetMessageSchema, json, { abortEarly: true });
   return result.success ? result.output : null;
 }
 

@@ -1,4 +1,4 @@
-import * as v from '../../../signaling/protocol/schema.ts';
+import * as v from 'valibot';
 import { DEPARTURE_INTENTS } from '../../runtime/departures/placement.ts';
 import { Id, MAX_PAGES } from '../mesh/messages/messages.ts';
 import type { PageMesh } from './platform.ts';
@@ -130,7 +130,7 @@ const TYPES: readonly unknown[] = DepartureSchema.options.map(({ entries }) => e
 /** `unknown`: only a later release knows the type. `damaged`: a field is invalid. */
 export function parseDeparture(value: object): DepartureMessage | 'unknown' | 'damaged' {
   if (!('type' in value) || !TYPES.includes(value.type)) return 'unknown';
-  const result = v.safeParse(DepartureSchema, value);
+  const result = v.safeParse(DepartureSchema, value, { abortEarly: true });
   return result.success ? result.output : 'damaged';
 }
 

@@ -1,5 +1,5 @@
 import type { SignalData } from 'simple-peer';
-import * as v from '../../../../signaling/protocol/schema.ts';
+import * as v from 'valibot';
 import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import type { Capabilities } from '../../../node/contract/contract.ts';
 import { FRAME_VERSIONS } from '../../../transport/framing.ts';
@@ -87,7 +87,7 @@ const ControlSchema = v.variant('type', [
     unheard: v.exactOptional(v.pipe(v.array(Id), v.maxLength(MAX_PAGES))),
   }),
   /** A message between two pages that are connected only through a third one. */
-  v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.looseRecord() }),
+  v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
   /** The last message over a path that another one has replaced. */
   v.object({ type: v.literal('moved') }),
   /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
@@ -147,7 +147,7 @@ const SignalSchema = v.variant('type', [
   /** The side that does not dial asks the other one to dial. */
   v.object({ type: v.literal('dial-me') }),
   /** The last message of a page that leaves (`last-words.ts`). */
-  v.object({ type: v.literal('last-words'), message: v.looseRecord() }),
+  v.object({ type: v.literal('last-words'), message: v.record(v.string(), v.unknown()) }),
 ]);
 export type SignalMessage = v.InferOutput<typeof SignalSchema>;
 
@@ -180,16 +180,16 @@ export function parseControl(text: string): ParsedControl {
   }
   if (typeof json !== 'object' || json === null || !('type' in json)) return null;
   if (!OWN_TYPES.includes(json.type)) return { kind: 'other', message: json };
-  const result = v.safeParse(ControlSchema, json);
+  const result = v.safeParse(ControlSchema, json, { abortEarly: true });
   return result.success ? { kind: 'own', message: result.output } : null;
 }
 
 export function parseSignal(value: unknown): SignalMessage | null {
-  const result = v.safeParse(SignalSchema, value);
+  const result = v.safeParse(SignalSchema, value, { abortEarly: true });
   return result.success ? result.output : null;
 }
 
 export function parseLocal(value: unknown): LocalMessage | null {
-  const result = v.safeParse(LocalSchema, value);
+  const result = v.safeParse(LocalSchema, value, { abortEarly: true });
   return result.success ? result.output : null;
 }

@@ -3,7 +3,7 @@
  * and fields that the member sets itself are dropped.
  */
 
-import * as v from '../../../../../signaling/protocol/schema.ts';
+import * as v from 'valibot';
 import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
 import { decodePacket } from '../../../topics/channel-packet.ts';
 import {
@@ -89,12 +89,12 @@ export function hasVersion(message: unknown, version: number): boolean {
 }
 
 export function parseHello(message: unknown): Hello {
-  return v.parse(HelloSchema, message);
+  return v.parse(HelloSchema, message, { abortEarly: true });
 }
 
 /** For each message after the `hello`. The type of its result ties the schema to what a guest's code sends. */
 export function parseRequest(message: unknown): ParsedRequest & GuestRequest {
-  return v.parse(RequestSchema, message);
+  return v.parse(RequestSchema, message, { abortEarly: true });
 }
 
 export function isOriginQuestion(message: unknown): message is OriginQuestion {
