@@ -1,5 +1,5 @@
 import type { Catalog, CatalogEntry } from '../supervisor/platform.ts';
-import { resultOf, withStore, type StoreAddress } from './database.ts';
+import { withStore, type Store, type StoreAddress } from './database.ts';
 
 /**
  * The clusters of one app that this browser knows. Their members have databases of their own. The lab uses the
@@ -35,17 +35,17 @@ export class ClusterCatalog implements Catalog {
   async undoRedirect(secret: string): Promise<void> {
     await this.#write(async (store) => {
       const known = await entryIn(store, secret);
-      if (known?.successor !== undefined) await resultOf(store.put({ secret, openedAt: known.openedAt }));
+      if (known?.successor !== undefined) await store.put({ secret, openedAt: known.openedAt });
     });
   }
 
   async list(): Promise<CatalogEntry[]> {
-    const all: unknown = await withStore(this.#address, 'readonly', (store) => resultOf(store.getAll()));
+    const all: unknown = await withStore(this.#address, 'readonly', (store) => store.getAll());
     return (all as CatalogEntry[]).sort((a, b) => b.openedAt - a.openedAt);
   }
 
   async forget(secret: string): Promise<void> {
-    await withStore(this.#address, 'readwrite', (store) => resultOf(store.delete(secret)));
+    await withStore(this.#address, 'readwrite', (store) => store.delete(secret));
   }
 
   async withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T> {
@@ -59,15 +59,18 @@ export class ClusterCatalog implements Catalog {
   async #put(secret: string, more: Partial<CatalogEntry> = {}): Promise<void> {
     await this.#write(async (store) => {
       const known = await entryIn(store, secret);
-      await resultOf(store.put({ ...known, secret, openedAt: Date.now(), ...more }));
+      await store.put({ ...known, secret, openedAt: Date.now(), ...more });
     });
   }
 
-  async #write(change: (store: IDBObjectStore) => Promise<void>): Promise<void> {
+  async #write(change: (store: Store<'readwrite'>) => Promise<void>): Promise<void> {
     await withStore(this.#address, 'readwrite', change, 'strict');
   }
 }
 
-async function entryIn(store: IDBObjectStore, secret: string): Promise<CatalogEntry | undefined> {
-  return (await resultOf(store.get(secret))) as CatalogEntry | undefined;
+async function entryIn(
+  store: Store<'readonly' | 'readwrite'>,
+  secret: string,
+): Promise<CatalogEntry | undefined> {
+  return (await store.get(secret)) as CatalogEntry | undefined;
 }

@@ -1,6 +1,6 @@
+import { deleteDB } from 'idb';
 import { deleteOpfsCluster } from '../../storage/opfs.ts';
 import { sleep } from '../../base/clock.ts';
-import { resultOf } from './database.ts';
 import { pageClock } from './page-clock.ts';
 import { deleteSelfId } from './self-ids.ts';
 
@@ -24,8 +24,7 @@ export async function erase(clusterId: string): Promise<void> {
       // A blocked storage holds nothing to delete.
     }
   }
-  for (const { name = '' } of await indexedDB.databases())
-    if (isOwn(name)) await resultOf(indexedDB.deleteDatabase(name));
+  for (const { name = '' } of await indexedDB.databases()) if (isOwn(name)) await deleteDB(name);
   await deleteOpfsCluster(clusterId);
   await deleteSelfId(clusterId);
 }
