@@ -1,5 +1,5 @@
 import type { OperationResponse } from '../../node/contract/contract.ts';
-import { findMutant } from '../../sim/mutants/catalog.ts';
+import { findWorldMutant } from '../../sim/mutants/world-mutants.ts';
 import type { Done } from '../../sim/steered/actor.ts';
 import { scriptIn } from '../../sim/steered/link.ts';
 import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../sim/steered/script.ts';
@@ -164,7 +164,8 @@ export class Player {
       const script = scriptIn(link);
       if (typeof script === 'string') return this.#reject(script);
       const { setup, steps, at, hash } = script;
-      if (setup.mutant !== null && findMutant(setup.mutant) === null) return this.#reject('other-version');
+      if (setup.mutant !== null && findWorldMutant(setup.mutant) === null)
+        return this.#reject('other-version');
       this.timeline = this.#create(setup, steps);
       await this.timeline.seek({ events: at[0], ms: at[1] });
       const reached = this.timeline.script;

@@ -1,6 +1,5 @@
 import type { Mutant } from '../common/mutant.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
-import { COORDINATION_MUTANTS } from '../coordination/mutants.ts';
 import { ADVICE_MUTANTS } from '../scenarios/advice/mutants.ts';
 import { COPY_MUTANTS } from '../scenarios/copies/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
@@ -8,11 +7,10 @@ import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
 import { REST_MUTANTS } from '../scenarios/rest/mutants.ts';
 import { TAB_MUTANTS } from '../scenarios/tabs/mutants.ts';
 import { WAIT_MUTANTS } from '../scenarios/waits/mutants.ts';
-import { NODE_MUTANTS } from './node-mutants.ts';
+import { WORLD_MUTANTS } from './world-mutants.ts';
 
 export const MUTANTS: readonly Mutant[] = [
-  ...NODE_MUTANTS,
-  ...COORDINATION_MUTANTS,
+  ...WORLD_MUTANTS,
   ...TAB_MUTANTS,
   ...DAY_MUTANTS,
   ...GUEST_MUTANTS,

@@ -3,7 +3,7 @@ import { CLUSTER_VERSION, FIRST_CLUSTER_VERSION } from '../../core/common/cluste
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import type { ProxyAct, TraceEvent } from '../../trace/events/event.ts';
 import type { Violation } from '../invariants/invariants.ts';
-import { findMutant } from '../mutants/catalog.ts';
+import { findWorldMutant } from '../mutants/world-mutants.ts';
 import type { NetworkEvent, Parcel } from '../nodes/network.ts';
 import type { SimNode } from '../nodes/node.ts';
 import type { Process } from '../common/scheduler.ts';
@@ -142,7 +142,7 @@ export class SteeredRun implements Steering, TraceWatcher {
   ) {
     this.traceFromMs = traceFromMs;
     const { seed } = setup;
-    const mutant = setup.mutant === null ? null : findMutant(setup.mutant);
+    const mutant = setup.mutant === null ? null : findWorldMutant(setup.mutant);
     const quiet = { seed, faults: [], mutant, narrate: null, traces: null };
     this.world =
       setup.kind === 'seed'
