@@ -105,6 +105,7 @@ module.exports = {
     },
     only('config', [CORE, '^src/faults/rule\\.ts$'], 'The schema names message types and fault rules.'),
     only('text', [], 'Reads text files of people, for the page, the server and the tools.'),
+    only('peer-shims', [], 'Replaces the Node modules that simple-peer imports.'),
     only('base', [CORE], 'Small parts that the page and the worker share.'),
     only('storage', [CORE], 'An implementation of its own interface.'),
     only('transport', [CORE, BASE], 'An implementation of its own interface.'),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { keepFormerBuilds } from './scripts/page/former-builds.ts';
 import { offlineBuild } from './scripts/page/offline-build.ts';
-import { slimPeer } from './scripts/package/slim-peer.mjs';
+import { PEER_ALIASES } from './scripts/package/peer-aliases.mjs';
 import { translation } from './scripts/texts/translation.ts';
 import { startServices } from './signaling/site/services.ts';
 
@@ -79,12 +79,12 @@ export default defineConfig({
   plugins: [
     texts ? translation(texts) : null,
     signalingPlugin(),
-    slimPeer(),
     shortStyles(),
     noEmptyFiles(),
     keepFormerBuilds(),
     offlineBuild(),
   ],
+  resolve: { alias: PEER_ALIASES },
   build: {
     target: 'es2022',
     sourcemap: true,

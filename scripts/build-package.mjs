@@ -13,7 +13,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build as buildPage, ROOT } from './setup/setup.mjs';
 import { hasSideEffects } from './package/side-effects.mjs';
-import { slimPeer } from './package/slim-peer.mjs';
+import { PEER_ALIASES } from './package/peer-aliases.mjs';
 
 /** The modules for Node. They share common code. */
 const MODULES = {
@@ -74,6 +74,7 @@ async function buildModules() {
       external,
       checks: { pluginTimings: false },
       plugins,
+      resolve: { alias: PEER_ALIASES },
       treeshake: { moduleSideEffects: hasSideEffects },
     });
     const { output } = await bundle.write({
@@ -86,7 +87,7 @@ async function buildModules() {
     return output.flatMap(({ moduleIds = [] }) => moduleIds);
   };
   const builtIn = [
-    ...(await write(MODULES, [packageHome(), slimPeer(), requireInCommonJs()], COMPACT)),
+    ...(await write(MODULES, [packageHome(), requireInCommonJs()], COMPACT)),
     ...(await writeTimeline(outDir)),
   ];
   const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });

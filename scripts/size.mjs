@@ -15,9 +15,9 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 126,
+  page: 129,
   worker: 112,
-  both: 237,
+  both: 240,
   'library and worker': 205,
   'OPFS on demand': 12,
   actions: 18,

@@ -4,12 +4,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { rolldown, RolldownMagicString } from 'rolldown';
-import { minifySync } from 'rolldown/utils';
+import { rolldown } from 'rolldown';
 import { ROOT } from '../setup/setup.mjs';
-import { slimComlink, slimFflate, slimIdb } from './slim-dependencies.mjs';
-import { slimPeer } from './slim-peer.mjs';
-import { trimClasses } from './trim-classes.mjs';
+import { PEER_ALIASES } from './peer-aliases.mjs';
 
 /** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
 const WORKER = { source: '../../node/worker.ts', built: './worker.js' };
@@ -27,12 +24,11 @@ const ENTRIES = {
  */
 const FOR_BROWSERS = { target: ['chrome110', 'firefox126', 'safari16'] };
 
-/** `closed`: the folder whose objects never leave the file. An app, an add-on or a test kit may get any other object of a page. */
 const FILES = [
-  { file: 'index.js', source: 'src/cluster/index.ts', minify: false, closed: 'src/core/' },
-  { file: 'guest.js', source: 'src/cluster/guest.ts', minify: false, closed: 'src/core/' },
+  { file: 'index.js', source: 'src/cluster/index.ts', minify: false },
+  { file: 'guest.js', source: 'src/cluster/guest.ts', minify: false },
   // The worker is minified because many bundlers copy it unchanged.
-  { file: 'worker.js', source: 'src/node/worker.ts', minify: true, closed: 'src/' },
+  { file: 'worker.js', source: 'src/node/worker.ts', minify: true },
   // The worker loads this file only for a member that is stored in OPFS.
   { file: 'worker-opfs.js', source: 'src/node/platform/opfs-file.ts', minify: true },
 ];
@@ -43,21 +39,14 @@ const FILES = [
  */
 export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = [] } = {}) {
   const packages = new Set(alsoBuiltIn.filter((id) => id.includes('node_modules')).map(packageOf));
-  for (const { file, source, minify, closed } of FILES) {
+  for (const { file, source, minify } of FILES) {
     const bundle = await rolldown({
       input: join(ROOT, source),
       platform: 'browser',
       transform: FOR_BROWSERS,
       checks: { pluginTimings: false },
-      plugins: [
-        builtWorker(),
-        opfsOnDemand(),
-        slimPeer(),
-        slimComlink(),
-        slimIdb(),
-        slimFflate(),
-        trimClasses(closed && join(ROOT, closed)),
-      ],
+      plugins: [builtWorker(), opfsOnDemand()],
+      resolve: { alias: PEER_ALIASES },
       optimization: { inlineConst: true },
       // The page imports some constants from the node's modules, and must not get their tables with them.
       treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
@@ -67,8 +56,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       format: 'esm',
       codeSplitting: false,
       sourcemap: true,
-      minify: minifyAll && !minify,
-      plugins: minify ? minifyWorker() : [],
+      minify: minify || minifyAll,
     });
     await bundle.close();
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));
@@ -118,29 +106,6 @@ export function builtLibrary() {
       },
     },
   };
-}
-
-/**
- * Minifies a worker's file. The bundler's own minifier keeps either all annotations, with a hundred `@__PURE__` that mark
- * nothing unused, or none. So this removes all, and puts back those that tell an app's bundler to leave an `import()` alone.
- */
-function minifyWorker() {
-  const minify = (code, { fileName }) => {
-    const options = { module: true, compress: FOR_BROWSERS, codegen: { legalComments: 'inline' } };
-    const result = minifySync(fileName, code, { ...options, sourcemap: true });
-    if (result.errors.length > 0) throw new Error(`${fileName}: ${result.errors[0].message}`);
-    return { code: result.code, map: result.map };
-  };
-  const markImports = (code) => {
-    const edited = new RolldownMagicString(code);
-    for (const { 0: call, index } of code.matchAll(/\bimport\(/g))
-      edited.appendLeft(index + call.length, '/* @vite-ignore */ /* webpackIgnore: true */');
-    return { code: edited.toString(), map: edited.generateMap({ hires: 'boundary' }).toString() };
-  };
-  return [
-    { name: 'minify', renderChunk: minify },
-    { name: 'mark-imports', renderChunk: markImports },
-  ];
 }
 
 function builtWorker() {

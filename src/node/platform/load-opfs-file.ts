@@ -9,8 +9,7 @@ import { StorageError } from '../../storage/common/storage.ts';
 export async function loadOpfs(): Promise<typeof Opfs> {
   try {
     const { href } = fileUrl();
-    // The build marks this import, so that an app's bundler leaves it alone.
-    const exported = (await import(href)) as typeof Opfs;
+    const exported = (await import(/* @vite-ignore */ /* webpackIgnore: true */ href)) as typeof Opfs;
     return globalThis.tabraftOpfs ?? exported;
   } catch (error) {
     const advice =

@@ -20,7 +20,6 @@ test('the built library has no syntax that Safari 16.0 lacks, and no import that
     expect(code.match(STATIC_BLOCK_OR_LOOKBEHIND), name).toBeNull();
   }
   const worker = await readFile(join(folder, 'worker.js'), 'utf8');
-  expect(worker.match(/\bimport\((?:\/\*.*?\*\/ ?)*/g)).toEqual([
-    'import(/* @vite-ignore */ /* webpackIgnore: true */',
-  ]);
+  const imports = worker.match(/\bimport\((?:\s*\/\*.*?\*\/)*/g);
+  expect(imports).toEqual([expect.stringMatching(/@vite-ignore.*webpackIgnore: true/s)]);
 });

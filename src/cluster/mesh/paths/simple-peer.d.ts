@@ -1,5 +1,5 @@
-// package.json maps this name. Browsers get the prebuilt bundle, which needs no Node polyfills. Node gets the package
-// itself, because that bundle reads `localStorage`, at which Node 26 prints a warning.
+// The builds resolve this name with scripts/package/peer-aliases.mjs. For tests and tools that load the sources directly,
+// package.json maps it to the prebuilt bundle in a browser, and to the package itself in Node.
 declare module '#simple-peer' {
   import type SimplePeer from 'simple-peer';
 

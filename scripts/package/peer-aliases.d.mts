@@ -1,0 +1,1 @@
+export const PEER_ALIASES: Record<string, string>;

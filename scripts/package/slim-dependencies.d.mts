@@ -1,4 +1,0 @@
-import type { Plugin } from 'rolldown';
-
-export function slimComlink(): Plugin;
-export function slimFflate(): Plugin;

@@ -1,3 +1,0 @@
-import type { Plugin } from 'rolldown';
-
-export function trimClasses(closed?: string): Plugin;
