@@ -12,7 +12,7 @@ export class OverdueTimer {
   ) {}
 
   get isOverdue(): boolean {
-    return this.#since !== null && this.clock.now() - this.#since >= this.#limitMs;
+    return this.#since !== null && this.clock.now() >= this.#since + this.#limitMs;
   }
 
   /** Null: the state has ended. */

@@ -102,6 +102,12 @@ function isBefore(a: ScheduledEvent, b: ScheduledEvent): boolean {
 }
 
 /**
+ * Once this many timers of a process have fired at one instant, its next timer takes at least a millisecond. Real time
+ * passes while code runs, so a timer that keeps waiting for a rounding error must not stop virtual time either.
+ */
+const MAX_TIMERS_PER_INSTANT = 1000;
+
+/**
  * The clock and the life of one process. A dead process does nothing. In a frozen one everything waits, as in a tab
  * that the browser has frozen.
  */
@@ -110,6 +116,8 @@ export class Process implements Clock {
   #isFrozen = false;
   #waiting: (() => void)[] = [];
   #timers = 0;
+  #lastFiredAt = 0;
+  #firedAtThatInstant = 0;
 
   constructor(private readonly scheduler: Scheduler) {}
 
@@ -137,12 +145,19 @@ export class Process implements Clock {
       isPending = false;
     };
     this.#timers += 1;
-    this.wait(delayMs, () => {
+    const isSpinning = this.#firedNow >= MAX_TIMERS_PER_INSTANT;
+    this.wait(isSpinning ? Math.max(1, delayMs) : delayMs, () => {
       if (!isPending) return;
       cancel();
+      this.#firedAtThatInstant = this.#firedNow + 1;
+      this.#lastFiredAt = this.scheduler.now;
       callback();
     });
     return cancel;
+  }
+
+  get #firedNow(): number {
+    return this.#lastFiredAt === this.scheduler.now ? this.#firedAtThatInstant : 0;
   }
 
   /** Runs a task in this process once the delay has passed on its clock. */
