@@ -7,6 +7,7 @@ import { runRest } from './scenarios/rest/run.ts';
 import { runTabs } from './scenarios/tabs/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
 import { checkIdleWorld } from './world/idle-world.ts';
+import { withNames } from './world/world.ts';
 import { createWorld, playWorld } from './world/world-run.ts';
 
 /** Runs one seed. */
@@ -22,6 +23,6 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   const world = createWorld({ ...options, algorithm });
   // The result and its hash are those of the part that a link to the seed replays.
   const result = await playWorld(world, seed);
-  if (result.violation !== null || result.isLost) return result;
-  return { ...result, violation: await checkIdleWorld(world) };
+  const violation = result.violation ?? (result.isLost ? null : await checkIdleWorld(world));
+  return { ...result, violation: violation && { ...violation, detail: withNames(violation.detail) } };
 }

@@ -15,7 +15,6 @@ import {
   LAST_FAULT_KIND,
   PATH_FAULT_KINDS,
   REGISTER_FAULT_KINDS,
-  type ScheduledFault,
   SERIES_FAULT_KIND,
   TAB_FAULT_KINDS,
 } from './common/fault-kinds.ts';
@@ -33,6 +32,7 @@ export interface SweepOptions {
   /** Null: one seed in eight uses `abd`, another uses `coordination`, and the rest use `raft`. */
   readonly algorithm: SimAlgorithm | null;
   readonly mutant: Mutant | null;
+  readonly keep?: SeedOptions['keep'];
   /** Called after every seed. False ends the sweep. */
   onSeed(done: number, result: RunResult): GoOn;
 }
@@ -142,8 +142,8 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
   const more = { elections: 0, committed: 0, lost: 0 };
   let failure: RunResult | null = null;
   for (let seed = options.from; seed < options.from + options.seeds; seed += 1) {
-    const { nodes, mutant, algorithm } = options;
-    const result = await run({ seed, nodes, mutant, algorithm: algorithmOf(seed, algorithm) });
+    const { nodes, mutant, keep, algorithm } = options;
+    const result = await run({ seed, nodes, mutant, keep, algorithm: algorithmOf(seed, algorithm) });
     total.seeds += 1;
     total.steps += result.steps;
     total.virtualMs += result.virtualMs;
@@ -204,16 +204,16 @@ function shortcomings(
 
 /**
  * Removes faults from a schedule while the same invariant still breaks. It tries halves first, then smaller parts,
- * then single faults (delta debugging, Zeller & Hildebrandt 2002).
+ * then single faults (delta debugging, Zeller & Hildebrandt 2002). Returns the numbers of the remaining faults.
  */
 export async function shrink(
-  options: Omit<SeedOptions, 'faults' | 'narrate'>,
+  options: Omit<SeedOptions, 'faults' | 'keep' | 'narrate'>,
   invariant: string,
   onTry: (faults: number) => GoOn,
-): Promise<readonly ScheduledFault[]> {
-  let faults: readonly ScheduledFault[] = drawFaults(options.seed, options.algorithm);
-  const fails = async (candidate: readonly ScheduledFault[]): Promise<boolean> =>
-    (await run({ ...options, faults: candidate })).violation?.invariant === invariant;
+): Promise<readonly number[]> {
+  let faults = drawFaults(options.seed, options.algorithm).map((_, at) => at + 1);
+  const fails = async (keep: readonly number[]): Promise<boolean> =>
+    (await run({ ...options, keep })).violation?.invariant === invariant;
   for (let part = Math.ceil(faults.length / 2); part >= 1;) {
     let hasShrunk = false;
     for (let start = 0; start < faults.length; start += part) {

@@ -38,7 +38,8 @@ describe('npm run sim', () => {
       const repeat = /To repeat it: npm run sim -- (.*)/.exec(out)?.[1] ?? '';
       expect(repeat).toContain('--mutant own-write-not-awaited');
       const again = await runCommand('sim', repeat.split(' '));
-      expect(again.out).toContain('VIOLATED: committed is durable on a majority');
+      const reportIn = (text: string): string => text.slice(text.indexOf('VIOLATED'));
+      expect(reportIn(again.out)).toBe(reportIn(out));
     },
   );
 
@@ -58,14 +59,17 @@ describe('npm run sim', () => {
     expect(out).toMatch(/nothing violated, trace [0-9a-f]{16}\n$/);
   });
 
-  it.each([[['--seeds', '0']], [['--nodes', '4']], [['--mutant', 'gremlin']], [['--speed', '9']]])(
-    'the command rejects %j with status 2',
-    LIMIT,
-    async (args) => {
-      const { status, err } = await runCommand('sim', args);
-      expect([status, err.includes('See npm run sim -- --help')]).toEqual([2, true]);
-    },
-  );
+  it.each([
+    [['--seeds', '0']],
+    [['--nodes', '4']],
+    [['--mutant', 'gremlin']],
+    [['--speed', '9']],
+    [['--keep', '999']],
+    [['--keep', '1', '--seeds', '2']],
+  ])('the command rejects %j with status 2', LIMIT, async (args) => {
+    const { status, err } = await runCommand('sim', args);
+    expect([status, err.includes('See npm run sim -- --help')]).toEqual([2, true]);
+  });
 });
 
 describe('npm run bench', () => {

@@ -62,9 +62,9 @@ describe('the simulator', () => {
     });
     expect(failure?.violation?.invariant).toBe('reads are not stale');
     const options = { seed: failure?.seed ?? 0, nodes: null, algorithm: 'raft', mutant } as const;
-    const faults = await shrink(options, 'reads are not stale', goOn);
-    expect(faults.length).toBeLessThan(drawFaults(options.seed, 'raft').length);
-    expect((await run({ ...options, faults })).violation?.invariant).toBe('reads are not stale');
+    const keep = await shrink(options, 'reads are not stale', goOn);
+    expect(keep.length).toBeLessThan(drawFaults(options.seed, 'raft').length);
+    expect((await run({ ...options, keep })).violation?.invariant).toBe('reads are not stale');
   });
 
   it('no invariant breaks in more than an hour of virtual time', async () => {

@@ -7,7 +7,7 @@ import { roleOf } from '../../node/contract/role.ts';
 import type { SimNode } from '../../sim/nodes/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts';
-import { nameOf } from '../../sim/world/world.ts';
+import { MEMBER_ID, withNames, nameOf } from '../../sim/world/world.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import { messageFacts } from '../../trace/events/facts.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../model/api.ts';
@@ -35,7 +35,6 @@ const KEPT_MS = 5 * 60_000;
 const STOPPED_MS = 120;
 /** The ids of the rules that stand for the partitions of a seed begin with this. */
 export const SEED_RULE = 'seed:';
-const MEMBER_ID = /member-0000-\d{4}/g;
 
 /** Describes one simulated world in the terms of the lab's views. It only reads. */
 export class WorldView {
@@ -209,7 +208,7 @@ export class WorldView {
 
   /** The detail of the violation, with the names of the members. */
   violationDetail(): string {
-    return this.run.violation?.detail.replace(MEMBER_ID, (id) => nameOf(id as MemberId)) ?? '';
+    return withNames(this.run.violation?.detail ?? '');
   }
 
   #state(): Picture & { readonly status: { readonly members: MemberStatus[] } } {

@@ -137,6 +137,15 @@ export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFaul
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
+/** The faults of a seed whose numbers, counted from 1, are in `keep`. Undefined: all. */
+export function keptFaults(
+  seed: number,
+  algorithm: SimAlgorithm,
+  keep: readonly number[] | undefined,
+): ScheduledFault[] {
+  return drawFaults(seed, algorithm).filter((_, at) => keep?.includes(at + 1) ?? true);
+}
+
 function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): ScheduledFault[] {
   const transitions = hasGuests ? GUEST_TRANSITIONS : hasActions(seed) ? ACTION_TRANSITIONS : TAB_TRANSITIONS;
   const faults = [

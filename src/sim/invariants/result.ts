@@ -10,8 +10,10 @@ export interface SeedOptions {
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm;
   readonly mutant: Mutant | null;
-  /** Replaces the faults of the seed. Used for shrinking. */
+  /** Replaces the faults of the seed. */
   readonly faults?: readonly ScheduledFault[];
+  /** Runs only these faults of the seed, numbered from 1. Absent: all. */
+  readonly keep?: readonly number[] | undefined;
   readonly narrate?: (line: string) => void;
   readonly traces?: SimTraces;
 }

@@ -49,6 +49,8 @@ const SetupSchema = v.variant('kind', [
     nodes: v.nullable(v.picklist([3, 5])),
     algorithm: v.picklist(['raft', 'abd', 'coordination']),
     mutant: v.nullable(Text),
+    /** The numbers of the faults that happen. Absent: all. */
+    keep: v.optional(v.array(Count)),
   }),
 ]);
 

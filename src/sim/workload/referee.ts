@@ -10,6 +10,7 @@ import type { DrawnLimits } from './drawn-limits.ts';
 import { Oracle } from './oracle.ts';
 import type { Thread } from '../platform/device/thread.ts';
 import type { VirtualTime } from '../platform/device/virtual-time.ts';
+import { memberName } from '../common/member-name.ts';
 
 /** The guarantees of docs/guarantees.md, docs/actions.md, docs/library-reference.md and docs/rare-cases.md. */
 export const INVARIANTS = {
@@ -154,7 +155,7 @@ export class Referee {
 
   /** The node's disk is never restored or copied. */
   trustDisk({ driver, raft }: Replica): void {
-    driver.withdraw = () => this.check(false, 'falseAlarm', `${raft.id} gives its copy up`);
+    driver.withdraw = () => this.check(false, 'falseAlarm', `${memberName(raft)} gives its copy up`);
   }
 
   /** Plays a run with the mutant's bug. An error that no code handles is a violation. */

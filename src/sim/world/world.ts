@@ -169,7 +169,7 @@ export class World {
   }
 
   narrate(line: string): void {
-    this.options.narrate?.(`${(this.scheduler.now / 1000).toFixed(3)} s  ${line}`);
+    this.options.narrate?.(`${(this.scheduler.now / 1000).toFixed(3)} s  ${withNames(line)}`);
   }
 
   /** Deletes the node's disk. Its tab returns as a new member. */
@@ -636,6 +636,13 @@ export function nameOf(id: MemberId): string {
   return position < 26 ? String.fromCharCode(65 + position) : `N${position + 1}`;
 }
 
+export const MEMBER_ID = /member-0000-\d{4}/g;
+
+/** Replaces the ids of members in a text with their names. */
+export function withNames(text: string): string {
+  return text.replace(MEMBER_ID, (id) => nameOf(id as MemberId));
+}
+
 function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOptions {
   return {
     id,
@@ -685,5 +692,5 @@ function describeMessage(message: Message): string {
   const fields = JSON.stringify({ ...rest, term: undefined, epoch: undefined }, (_, value: unknown) =>
     value instanceof Uint8Array ? `${value.length} bytes` : value,
   );
-  return `${nameOf(from)} → ${nameOf(to)}  ${type}${when} ${fields.slice(0, 300)}`;
+  return `${nameOf(from)} → ${nameOf(to)}  ${type}${when} ${withNames(fields).slice(0, 300)}`;
 }

@@ -4,30 +4,28 @@ import { parseArgs } from 'node:util';
 import { algorithmOfMutant, findMutant, MUTANTS } from '../../sim/mutants/catalog.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
 import { run } from '../../sim/run.ts';
-import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
-import { ALGORITHMS, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
+import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
 import {
   algorithmOf,
   MIN_SEEDS_FOR_FULL_COVERAGE,
-  shrink,
   sweep,
   sweepMutants,
   type MutantResult,
   type SweepResult,
 } from '../../sim/sweep.ts';
-import { linkOf } from '../../sim/steered/link.ts';
 import { SimTraces } from '../../sim/common/traces.ts';
 import { nameOf } from '../../sim/world/world.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 import type { RunResult } from '../../sim/invariants/result.ts';
+import { describeFailure, reportFailure, type FailureReport } from './sim-report.ts';
 import { plural } from './plural.ts';
 
 const USAGE = usageOf(
   'sim',
   '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]',
-  '[--trace] [--record DIR] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]',
+  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]',
   '--mutants [--sweeps N] [--max-seeds N] [--from N] [--json]',
 );
 
@@ -38,6 +36,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
 
   --seeds N       the number of runs (default: 100)
   --from N        the first seed (default: 1)
+  --keep LIST     run one seed with only these of its faults, such as 2,5, or "none"
   --nodes 3|5     the number of voters at the start (default: the seed chooses)
   --algorithm A   what clients use: raft, abd (the registers), coordination (locks, sessions and watches) or
                   both (default: raft); with both, one seed in eight uses the registers, and one coordination;
@@ -60,10 +59,6 @@ Exit status: 0 success; 1 an invariant was violated, a mutant survived, or a swe
 more covered too little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
 link to its moment in the lab.`;
 
-const LAST_EVENTS = 40;
-/** Where the lab is by default. A link works on any other address too. */
-const LAB_URL = 'http://localhost:5173/';
-
 let isInterrupted = false;
 process.once('SIGINT', () => {
   isInterrupted = true;
@@ -77,6 +72,7 @@ interface Settings {
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm | null;
   readonly mutant: Mutant | null;
+  readonly keep: readonly number[] | undefined;
   readonly json: boolean;
 }
 
@@ -87,6 +83,7 @@ async function main(): Promise<number> {
     options: {
       seeds: text,
       from: text,
+      keep: text,
       nodes: text,
       algorithm: text,
       mutant: text,
@@ -109,6 +106,10 @@ async function main(): Promise<number> {
     (values.trace || values.record !== undefined || values.seeds !== undefined || values.mutant !== undefined)
   )
     throw new UsageError('--mutants cannot be used with --seeds, --mutant, --trace or --record');
+  if (values.keep !== undefined && (values.mutants || (values.seeds ?? '1') !== '1'))
+    throw new UsageError(
+      '--keep names the faults of one seed, and cannot be used with more seeds or --mutants',
+    );
   const isWatched = values.trace || values.record !== undefined;
   if (isWatched && values.json)
     throw new UsageError('--trace and --record print text and cannot be used with --json');
@@ -128,7 +129,8 @@ async function main(): Promise<number> {
     throw new UsageError(`--record cannot be used with ${algorithm}: the nodes of apps keep no traces`);
   const settings = {
     from,
-    seeds: integerOf('--seeds', values.seeds ?? (isWatched ? '1' : '100'), 1),
+    seeds: integerOf('--seeds', values.seeds ?? (isWatched || values.keep !== undefined ? '1' : '100'), 1),
+    keep: readKeep(values.keep, from, algorithmOf(from, algorithm)),
     nodes,
     algorithm,
     mutant,
@@ -144,6 +146,15 @@ function readAlgorithm(text: string | undefined, mutant: Mutant | null): SimAlgo
   const algorithm = ALGORITHMS.find((name) => name === text);
   if (algorithm !== undefined) return algorithm;
   throw new UsageError(`--algorithm: expected ${ALGORITHMS.join(', ')} or both, received "${text}"`);
+}
+
+function readKeep(text: string | undefined, seed: number, algorithm: SimAlgorithm): number[] | undefined {
+  if (text === undefined) return undefined;
+  if (text === 'none') return [];
+  const { length } = drawFaults(seed, algorithm);
+  if (length === 0) throw new UsageError(`--keep: seed ${seed} of ${algorithm} has no scheduled faults`);
+  const numbers = text.split(',').map((number) => integerOf('--keep', number, 1, length));
+  return [...new Set(numbers)].sort((a, b) => a - b);
 }
 
 /** Node handles SIGINT only in the event loop, and a run uses only microtasks. */
@@ -182,51 +193,21 @@ function coveredTooLittle({ seeds, shortcomings }: SweepResult): boolean {
   return shortcomings.length > 0 && seeds >= MIN_SEEDS_FOR_FULL_COVERAGE;
 }
 
-interface Explanation {
-  readonly command: string;
-  /** The lab at the moment of the violation. Null: the lab cannot show whole tabs. */
-  readonly link: string | null;
-  readonly lastEvents: readonly string[];
-  readonly faults: readonly ScheduledFault[];
-}
-
-/** Runs the seed again and keeps the last events. Then looks for fewer faults that cause the same violation. */
-async function explain(
+function explain(
   settings: Omit<Settings, 'json'>,
-  { seed, violation, steps, virtualMs, hash }: RunResult,
+  failed: RunResult,
   progress: ProgressLine,
-): Promise<Explanation> {
-  const lines: string[] = [];
-  const { nodes, mutant } = settings;
-  const algorithm = algorithmOf(seed, settings.algorithm);
-  await run({
-    seed,
-    nodes,
-    mutant,
-    algorithm,
-    narrate: (line) => {
-      lines.push(line);
-      if (lines.length > LAST_EVENTS) lines.shift();
-    },
-  });
-  const faults = await shrink({ seed, nodes, mutant, algorithm }, violation?.invariant ?? '', (left) => {
+): Promise<FailureReport> {
+  const { nodes, mutant, keep } = settings;
+  const { seed, violation } = failed;
+  const options = { seed, nodes, mutant, keep, algorithm: algorithmOf(seed, settings.algorithm) };
+  return reportFailure(options, violation?.invariant ?? '', (left) => {
     progress.show(`seed ${seed} fails; looking for fewer than ${left} faults that cause it`);
     return mayGoOn();
   });
-  const options = [
-    `--from ${seed} --seeds 1`,
-    `--algorithm ${algorithm}`,
-    ...(nodes === null ? [] : [`--nodes ${nodes}`]),
-    ...(mutant === null ? [] : [`--mutant ${mutant.name}`]),
-  ];
-  const setup = { kind: 'seed', seed, nodes: nodes as 3 | 5 | null, mutant: mutant?.name ?? null } as const;
-  const link = isOfTabs(algorithm)
-    ? null
-    : LAB_URL + linkOf({ setup: { ...setup, algorithm }, steps: [], at: [steps, virtualMs], hash });
-  return { command: HOME.command('sim', options.join(' ')), link, lastEvents: lines, faults };
 }
 
-function printSweep(result: SweepResult, realMs: number, failure: Explanation | null): void {
+function printSweep(result: SweepResult, realMs: number, failure: FailureReport | null): void {
   const virtualS = result.virtualMs / 1000;
   const ratio = Math.round(virtualS / (realMs / 1000));
   console.log(`${plural(result.seeds, 'seed')}, ${result.steps} steps`);
@@ -239,18 +220,7 @@ function printSweep(result: SweepResult, realMs: number, failure: Explanation | 
   console.log(`coverage: ${counts(result.coverage)}`);
   const label = coveredTooLittle(result) ? 'TOO LITTLE' : 'warning, in a short sweep';
   for (const shortcoming of result.shortcomings) console.log(`${label}: ${shortcoming}`);
-  if (result.failure === null || failure === null) return;
-  console.log(
-    `\nVIOLATED: ${result.failure.violation?.invariant ?? ''}: ${result.failure.violation?.detail ?? ''}`,
-  );
-  console.log(
-    `\nThe last events of seed ${result.failure.seed}, whose trace hash is ${result.failure.hash}:`,
-  );
-  for (const line of failure.lastEvents) console.log(`  ${line}`);
-  if (failure.faults.length > 0) console.log(`\nThese faults are enough to cause it:`);
-  for (const fault of failure.faults) console.log(`  ${JSON.stringify(fault)}`);
-  console.log(`\nTo repeat it: ${failure.command}\nTo see every event: ${failure.command} --trace`);
-  if (failure.link !== null) console.log(`To see that moment, start the lab and open ${failure.link}`);
+  if (failure !== null) console.log(`\n${describeFailure(failure)}`);
 }
 
 function counts(counters: Readonly<Record<string, number>>): string {
@@ -259,15 +229,14 @@ function counts(counters: Readonly<Record<string, number>>): string {
     .join(', ');
 }
 
-function printJson(result: SweepResult, realMs: number, failure: Explanation | null): void {
-  const { failure: failed, ...rest } = result;
-  const violation = failed === null ? null : { seed: failed.seed, ...failed.violation, ...failure };
-  console.log(JSON.stringify({ ...rest, realMs, ratio: result.virtualMs / realMs, violation }));
+function printJson(result: SweepResult, realMs: number, failure: FailureReport | null): void {
+  const ratio = result.virtualMs / realMs;
+  console.log(JSON.stringify({ ...result, failure: undefined, realMs, ratio, violation: failure }));
 }
 
 /** Runs one seed and prints or records it, whether it fails or not. */
 async function watchSeed(
-  { from: seed, nodes, mutant, ...rest }: Omit<Settings, 'json'>,
+  { from: seed, nodes, mutant, keep, ...rest }: Omit<Settings, 'json'>,
   isTold: boolean,
   directory: string | null,
 ): Promise<number> {
@@ -278,6 +247,7 @@ async function watchSeed(
     nodes,
     mutant,
     algorithm,
+    keep,
     ...(isTold && { narrate: (line) => console.log(line) }),
     ...(traces !== null && { traces }),
   });

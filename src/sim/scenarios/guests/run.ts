@@ -10,7 +10,7 @@ import {
   type CUT_FAULT_KINDS,
   type ScheduledFault,
 } from '../../common/fault-kinds.ts';
-import { drawFaults } from '../../common/schedule.ts';
+import { keptFaults } from '../../common/schedule.ts';
 import { INJECTS, type Injects } from '../tabs/injects.ts';
 import { healedTabsOf } from '../tabs/member.ts';
 import type { Inject, FaultTargets } from '../tabs/nemesis.ts';
@@ -84,7 +84,7 @@ class GuestRun {
   constructor(private readonly options: SeedOptions) {
     const { seed, nodes, narrate } = options;
     this.#voters = nodes ?? 3;
-    this.#schedule = options.faults ?? drawFaults(seed, 'guests');
+    this.#schedule = options.faults ?? keptFaults(seed, 'guests', options.keep);
     this.#network = new TabNetwork({
       ...drawNetwork(seed, this.#voters, false),
       onReplica: (replica) => {

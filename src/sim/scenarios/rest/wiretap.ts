@@ -2,6 +2,7 @@ import type { Message } from '../../../core/message.ts';
 import { LinkTable } from '../../../node/network/links.ts';
 import { patch } from '../tabs/patch.ts';
 import type { RestRoom } from './room.ts';
+import { memberName } from '../../common/member-name.ts';
 
 type Stage = 'preparation' | 'first round' | 'later round';
 
@@ -27,7 +28,7 @@ export class NodeTap {
     room.onReplica = ({ driver: { disk }, raft }) => {
       const write = disk.write.bind(disk);
       disk.write = (...given) => {
-        this.lastWork = { what: `${raft.id} writes`, at: room.now };
+        this.lastWork = { what: `${memberName(raft)} writes`, at: room.now };
         write(...given);
       };
     };

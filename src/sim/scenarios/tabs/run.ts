@@ -1,6 +1,6 @@
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import type { ScheduledFault } from '../../common/fault-kinds.ts';
-import { drawFaults, hasActions } from '../../common/schedule.ts';
+import { keptFaults, hasActions } from '../../common/schedule.ts';
 import { INJECTS } from './injects.ts';
 import { healedTabsOf } from './member.ts';
 import type { FaultTargets } from './nemesis.ts';
@@ -51,7 +51,7 @@ class TabRun implements FaultTargets {
     const isOneBrowser = seed % 6 === 1;
     const quorum = seed % 4 === 2 ? 'dynamic' : 'fixed';
     this.#voters = nodes ?? 3;
-    this.#schedule = options.faults ?? drawFaults(seed, 'tabs');
+    this.#schedule = options.faults ?? keptFaults(seed, 'tabs', options.keep);
     const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');
     const drawn = drawNetwork(seed, this.#voters, hasBulk);
     // In a full cluster, a browser may be left without a member.

@@ -4,6 +4,7 @@ import { configurationInForce, type Raft } from '../../../core/raft/state.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { Referee } from '../../workload/referee.ts';
+import { memberName } from '../../common/member-name.ts';
 
 /** Checks that stand-ins, goodbyes and hand-overs leave Raft's quorums as they are. */
 export class VoteChecks {
@@ -19,7 +20,7 @@ export class VoteChecks {
     const { raft, machine } = replica;
     const former = this.#runs.get(raft.id);
     const isRunning = former?.worker.isAlive === true && former.replica.driver.stoppedReason === null;
-    this.referee.check(!isRunning, 'oneRun', `${raft.id} starts while it runs`);
+    this.referee.check(!isRunning, 'oneRun', `${memberName(raft)} starts while it runs`);
     this.#runs.set(raft.id, { replica, worker });
     this.referee.trustDisk(replica);
     const apply = machine.apply.bind(machine);

@@ -1,0 +1,98 @@
+import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
+import { isOfTabs, isScripted, keptFaults } from '../../sim/common/schedule.ts';
+import type { Violation } from '../../sim/invariants/invariants.ts';
+import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
+import { run } from '../../sim/run.ts';
+import { linkOf } from '../../sim/steered/link.ts';
+import { shrink } from '../../sim/sweep.ts';
+import { HOME } from './home/checkout.ts';
+
+const LAST_EVENTS = 40;
+/** The lab's default address. A link works on any other address too. */
+const LAB_URL = 'http://localhost:5173/';
+
+/** Every field describes the same run: the seed with only the faults in `keep`. */
+export interface FailureReport extends Violation {
+  readonly seed: number;
+  readonly hash: string;
+  readonly keep: readonly number[];
+  readonly faults: readonly ScheduledFault[];
+  readonly lastEvents: readonly string[];
+  readonly command: string;
+  /** The lab at the moment of the violation. Null: the lab cannot show whole tabs. */
+  readonly link: string | null;
+}
+
+/** Reduces the faults of a failing seed, unless `options.keep` has chosen them, and reports the resulting run. */
+export async function reportFailure(
+  options: SeedOptions,
+  invariant: string,
+  onTry: (faults: number) => Promise<boolean>,
+): Promise<FailureReport> {
+  const { seed, algorithm } = options;
+  const keep = options.keep ?? (await shrink(options, invariant, onTry));
+  const lastEvents: string[] = [];
+  const narrate = (line: string): void => {
+    lastEvents.push(line);
+    if (lastEvents.length > LAST_EVENTS) lastEvents.shift();
+  };
+  const result = await run({ ...options, keep, narrate });
+  if (result.violation === null)
+    throw new Error(`Seed ${seed} violated "${invariant}", but passed when it was repeated.`);
+  return {
+    seed,
+    ...result.violation,
+    hash: result.hash,
+    keep,
+    faults: keptFaults(seed, algorithm, keep),
+    lastEvents,
+    command: commandFor(options, keep),
+    link: linkFor(options, keep, result),
+  };
+}
+
+export function describeFailure(report: FailureReport): string {
+  const { seed, keep, faults, command, link } = report;
+  const schedule = faults.map((fault, at) => `  ${keep[at]}: ${JSON.stringify(fault)}`);
+  return [
+    `VIOLATED: ${report.invariant}: ${report.detail}`,
+    ...(faults.length === 0 ? [] : ['', `This run keeps these faults of seed ${seed}:`, ...schedule]),
+    '',
+    `The last events of seed ${seed}, whose trace hash is ${report.hash}:`,
+    ...report.lastEvents.map((line) => `  ${line}`),
+    '',
+    `To repeat it: ${command}`,
+    `To see every event: ${command} --trace`,
+    ...(link === null ? [] : [`To see that moment, start the lab and open ${link}`]),
+  ].join('\n');
+}
+
+function commandFor({ seed, algorithm, nodes, mutant }: SeedOptions, keep: readonly number[]): string {
+  const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm}`];
+  if (nodes !== null) options.push(`--nodes ${nodes}`);
+  if (mutant !== null) options.push(`--mutant ${mutant.name}`);
+  if (!isScripted(algorithm)) options.push(`--keep ${keep.join() || 'none'}`);
+  return HOME.command('sim', options.join(' '));
+}
+
+function linkFor(
+  { seed, algorithm, nodes, mutant }: SeedOptions,
+  keep: readonly number[],
+  { steps, virtualMs, hash }: RunResult,
+): string | null {
+  if (isOfTabs(algorithm)) return null;
+  const fragment = linkOf({
+    setup: {
+      kind: 'seed',
+      seed,
+      nodes: nodes as 3 | 5 | null,
+      algorithm,
+      mutant: mutant?.name ?? null,
+      keep: [...keep],
+    },
+    steps: [],
+    at: [steps, virtualMs],
+    hash,
+  });
+  return LAB_URL + fragment;
+}
