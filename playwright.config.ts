@@ -13,6 +13,7 @@ delete process.env['NO_COLOR'];
 
 export default defineConfig({
   testDir: 'tests/e2e',
+  globalSetup: './scripts/testing/build-page.mjs',
   workers: Object.values(E2E_GROUPS).reduce((sum, { workers }) => sum + workers, 0),
   projects: Object.entries(E2E_GROUPS).map(([name, { workers }]) => {
     const { include, exclude } = patternsOf(name, 'e2e');

@@ -45,7 +45,7 @@ const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';
 const { npm_command: npmCommand, npm_package_resolved: packedFolder } = process.env;
 const isInstallation = ['ci', 'install'].includes(npmCommand) && packedFolder === undefined;
 if (!process.argv.includes('--prepare') || !isInstallation) {
-  await buildPage({ emptyOutDir: true });
+  await buildPage();
   await buildModules();
 }
 

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { reportCpuTimes } from './testing/cpu-times.mjs';
 import { describeFailure, playwrightFailures, vitestFailures } from './testing/failures.mjs';
-import { build, ROOT, setUp } from './setup/setup.mjs';
+import { ROOT, setUp } from './setup/setup.mjs';
 import { GROUPS, groupsIn, QUICK_GROUPS } from './testing/groups.mjs';
 
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
@@ -132,7 +132,6 @@ async function main(suites, needsBrowser) {
       const { findOrInstallBrowser } = await import('./browser.mjs');
       findOrInstallBrowser();
     }
-    if ('e2e' in suites) await build();
     // The suites run in turn. In parallel they take longer, because the clusters of waiting tests also use the CPU.
     for (const [name, args] of Object.entries(suites)) {
       const counts = await runSuite(name, args);
@@ -157,8 +156,8 @@ async function runSuite(name, extraArgs) {
   const { cli, args, env, report, count, failures } = SUITES[name];
   const reportFile = join(ROOT, report);
   rmSync(reportFile, { force: true });
-  // The build sets NODE_ENV to production, in which Vitest cannot load the tests for jsdom. `--rest` has none of them.
-  const mode = name === 'unit' && option !== '--rest' ? { NODE_ENV: 'test' } : {};
+  // In production mode, Vitest cannot load the tests for jsdom. `--rest` has none of them.
+  const mode = { NODE_ENV: name === 'unit' && option !== '--rest' ? 'test' : 'production' };
   const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], { ...env, ...mode });
   if (statSync(reportFile, { throwIfNoEntry: false }) === undefined) {
     console.error(`${cli} left no report (exit code ${code}, signal ${signal})`);

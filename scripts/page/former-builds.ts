@@ -1,15 +1,17 @@
 import { existsSync } from 'node:fs';
-import { readdir, readFile, rm, stat, utimes } from 'node:fs/promises';
+import { readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Plugin } from 'vite';
 
 /** Tabs that were opened before a build load some of their files only later. */
 const KEPT_MS = 7 * 24 * 3_600_000;
 const KEPT_FILES = 200;
+const NPM_IGNORE = '.npmignore';
 
 /**
  * Keeps the hashed files of `assets/` that tabs of former builds may still load. Each stays for a week after the first
- * build without it. The folder is never emptied, so that nothing is missing while a build is being written.
+ * build without it. The folder is never emptied, so that nothing is missing while a build is being written. An
+ * `.npmignore` keeps those files out of the package.
  */
 export function keepFormerBuilds(): Plugin {
   return {
@@ -23,12 +25,13 @@ export function keepFormerBuilds(): Plugin {
         if (dir === undefined) throw new Error('The build has no folder');
         const assets = join(dir, 'assets');
         const isOld = (name: string): boolean => !Object.hasOwn(bundle, `assets/${name}`);
-        const old = (await readdir(assets)).filter(isOld);
+        const old = (await readdir(assets)).filter((name) => name !== NPM_IGNORE && isOld(name));
         await retire(
           assets,
           (await lastBuild(dir)).filter((name) => old.includes(name)),
         );
         await removeLongRetired(assets, old);
+        await writeFile(join(assets, NPM_IGNORE), old.map((name) => `/${name}\n`).join(''));
       },
     },
   };

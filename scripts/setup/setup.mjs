@@ -34,12 +34,12 @@ export function setUp() {
 }
 
 /**
- * Builds `dist/` with Vite, in this process, so that no child process remains when it is stopped. `emptyOutDir`:
- * deletes the files of former builds.
+ * Builds `dist/` with Vite, in this process, so that no child process remains when it is stopped. It never
+ * empties the folder, because a running lab may be serving it.
  */
-export async function build({ emptyOutDir = false } = {}) {
+export async function build() {
   const vite = await import('vite');
-  await vite.build({ root: ROOT, logLevel: 'warn', build: { emptyOutDir } });
+  await vite.build({ root: ROOT, logLevel: 'warn' });
 }
 
 /** Whether a person has run npm since the lock file last changed. Then nothing needs to be installed. */

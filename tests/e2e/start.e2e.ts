@@ -1,26 +1,13 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, symlink, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { runSource } from './support/command.ts';
-import { expect, ROOT, Tab, test } from './support/fixtures.ts';
+import { expect, Tab, test } from './support/fixtures.ts';
+import { copyProject } from './support/copy-project.ts';
 import { endAll, LOCAL_URL, start } from './support/started.ts';
 import { visit } from './support/visit.ts';
-
-const LEFT_BEHIND = ['.git', 'node_modules', 'dist', 'logs', 'test-results'];
-
-/** The commands build, and other tests load what is built here. */
-async function copyProject(directory: string): Promise<string> {
-  const copy = join(directory, 'project');
-  await cp(ROOT, copy, {
-    recursive: true,
-    preserveTimestamps: true,
-    filter: (file) => !LEFT_BEHIND.some((name) => file === join(ROOT, name)),
-  });
-  await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
-  return copy;
-}
 
 async function npmStart(
   directory: string,

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
 import { changedCommandLine, commandLine, installedCommand, runCommand } from '../common/start-options.mjs';
 import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
-import { PACKAGE_ASSETS, PAGE_DIR } from './home/package.ts';
+import { loadCheckout, PACKAGE_ASSETS, PAGE_DIR } from './home/package.ts';
 
 // The `tabraft` command of the installed package: it runs a tool, or else the server. scripts/build-package.mjs builds
 // lib/command.js from it.
@@ -49,6 +49,7 @@ const TOOLS: readonly Tool[] = [
 ];
 
 const command = installedCommand(process.env);
+const checkout = await loadCheckout();
 const first = process.argv[2];
 if (first === undefined || first.startsWith('-')) await runServer();
 else await runTool(first);
@@ -58,6 +59,7 @@ async function runServer(): Promise<void> {
   await runCommand(
     command,
     async (options) => {
+      if (options.appDir === null) await checkout?.buildPage();
       const { serve } = await import('../../../signaling/main.ts');
       await serve({
         ...options,
@@ -81,5 +83,5 @@ async function runTool(name: string): Promise<void> {
   }
   // The tool gets the same arguments as from its npm script.
   process.argv.splice(2, 1);
-  await tool.run();
+  await (checkout === null ? tool.run() : checkout.runTool(name));
 }

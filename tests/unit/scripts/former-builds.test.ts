@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -34,7 +34,7 @@ async function build(...names: string[]): Promise<string[]> {
     join(dir, 'build.json'),
     JSON.stringify({ files: Object.fromEntries(paths.map((path) => [path, 'hash'])) }),
   );
-  return (await readdir(join(dir, 'assets'))).sort();
+  return (await readdir(join(dir, 'assets'))).filter((name) => name !== '.npmignore').sort();
 }
 
 test('what tabs of a former build may still load stays for a week from its end', async () => {
@@ -52,4 +52,11 @@ test('what tabs of a former build may still load stays for a week from its end',
   await writeFile(join(dir, 'build.json'), '{"files":{"assets/worker-3.js":"hash","assets/sa');
   await write('worker-1.js', 8 * DAY_MS);
   expect(await build('worker-3.js', 'same.js')).toEqual(['same.js', 'worker-2.js', 'worker-3.js']);
+});
+
+test('the package leaves out the files of former builds', async () => {
+  await build('worker-1.js', 'same.js');
+  await build('worker-2.js', 'same.js');
+  await build('worker-1.js', 'same.js');
+  expect(await readFile(join(dir, 'assets/.npmignore'), 'utf8')).toBe('/worker-2.js\n');
 });

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { findChromium } from '../../common/system-browsers.mjs';
 import { commandLine, installedCommand } from '../../common/start-options.mjs';
 import { loadPlaywright } from '../../drive/playwright.ts';
@@ -10,6 +12,19 @@ import type { Home, TimelineFiles, ToolAssets } from './home.ts';
 const ROOT = dirname(createRequire(import.meta.url).resolve('tabraft/package.json'));
 
 export const PAGE_DIR = join(ROOT, 'dist');
+
+interface Checkout {
+  buildPage(): Promise<void>;
+  runTool(name: string): Promise<void>;
+}
+
+/** The sources, if the user has typed `npx tabraft` in tabraft's own checkout. Null: the built package runs. */
+export async function loadCheckout(): Promise<Checkout | null> {
+  const { npm_command: npmCommand, npm_config_local_prefix: project } = process.env;
+  const file = join(ROOT, 'scripts/tools/from-source.mjs');
+  if (npmCommand !== 'exec' || project !== ROOT || !existsSync(file)) return null;
+  return (await import(pathToFileURL(file).href)) as Checkout;
+}
 
 const typed = (args = ''): string => commandLine(installedCommand(process.env), args).trimEnd();
 
