@@ -60,13 +60,15 @@ export class RoomBackups {
   async add(text: string): Promise<string> {
     const { folder, count } = this.policy;
     const ending = hasAppKeys(text) ? (this.isStopping ? LAST : '.jsonl') : EMPTY;
-    const older = (await this.#names()).filter((name) => name.endsWith(`Z${ending}`));
     const file = join(folder, this.#stemAt(this.now()) + ending);
+    // The new file replaces one of the same millisecond.
+    const older = (await this.#names()).filter(
+      (name) => name.endsWith(`Z${ending}`) && name !== basename(file),
+    );
     // The next backup removes what a killed command has left of this one.
     await writePrivateFile(file, text, this.#partFile);
-    // An older file of the same millisecond has the new file's name, and must stay.
     for (const surplus of this.isRoomReplaced ? [] : older.slice(ending === LAST ? 0 : count - 1))
-      if (join(folder, surplus) !== file) await rm(join(folder, surplus), { force: true });
+      await rm(join(folder, surplus), { force: true });
     return file;
   }
 

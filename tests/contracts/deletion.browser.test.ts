@@ -1,0 +1,42 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { erase } from '../../src/cluster/browser/deletion.ts';
+import { listStoredMembers, openIndexedDbStorage } from '../../src/storage/indexeddb/indexeddb.ts';
+import { ROOT } from '../../src/storage/opfs.ts';
+
+const MEMBER = 'member-000000001';
+const keyOf = (clusterId: string): string => `tabraft/${clusterId}/note`;
+
+async function store(clusterId: string): Promise<void> {
+  const storage = await openIndexedDbStorage({ clusterId, memberId: MEMBER }, () => undefined);
+  await storage.close();
+  let folder = await navigator.storage.getDirectory();
+  for (const name of [ROOT, clusterId, MEMBER])
+    folder = await folder.getDirectoryHandle(name, { create: true });
+  for (const area of [localStorage, sessionStorage]) area.setItem(keyOf(clusterId), MEMBER);
+}
+
+async function storedOf(clusterId: string): Promise<string[]> {
+  const notes = [localStorage, sessionStorage].flatMap((area) => area.getItem(keyOf(clusterId)) ?? []);
+  const logs = await (await navigator.storage.getDirectory()).getDirectoryHandle(ROOT);
+  const folders = await logs.getDirectoryHandle(clusterId).then(
+    ({ name }) => [name],
+    () => [],
+  );
+  return [...(await listStoredMembers(clusterId)), ...folders, ...notes];
+}
+
+it('erasing a room deletes all of its data, and none of a room with a similar id', async () => {
+  const ids = fc.uniqueArray(fc.stringMatching(/^a?erased[a-]{0,2}$/), { minLength: 3, maxLength: 4 });
+  await fc.assert(
+    fc.asyncProperty(ids, async (rooms) => {
+      for (const room of rooms) await store(room);
+      for (const room of rooms) {
+        expect(await storedOf(room)).toHaveLength(4);
+        await erase(room);
+        expect(await storedOf(room)).toEqual([]);
+      }
+    }),
+    { seed: 1, numRuns: 10 },
+  );
+});
