@@ -200,10 +200,10 @@ module.exports = {
     {
       name: 'server-stands-alone',
       comment:
-        'The signaling server knows the configuration schema, how to read its file, and nothing else of the project.',
+        'The signaling server knows the configuration schema, how to read its file, the backoff helper, and nothing else of the project.',
       severity: 'error',
       from: { path: '^signaling/' },
-      to: { path: '^(src|scripts|tests)/', pathNot: ['^src/config/', TEXT] },
+      to: { path: '^(src|scripts|tests)/', pathNot: ['^src/config/', TEXT, '^src/base/backoff\\.ts$'] },
     },
     {
       name: 'protocol-is-for-both-ends',

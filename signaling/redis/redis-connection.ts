@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type * as Redis from '@redis/client';
+import { backoffMs } from '../../src/base/backoff.ts';
 
 const PING_MS = 5000;
 /** A connection is dead once this many pings have no reply. Unlike a deadline, a count survives a pause of this process. */
@@ -116,7 +117,7 @@ function createClient(redis: typeof Redis, url: string) {
       connectTimeout: PING_MS,
       // Ends a handshake that gets no reply. Nothing else is written during it.
       socketTimeout: SILENCE_MS,
-      reconnectStrategy: (retries: number) => Math.min(RECONNECT_MS.first * 2 ** retries, RECONNECT_MS.most),
+      reconnectStrategy: (retries: number) => backoffMs(RECONNECT_MS, retries),
     },
   });
 }

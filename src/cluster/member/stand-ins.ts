@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/backoff.ts';
 import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { AppHandle } from './app-handle.ts';
@@ -289,7 +290,7 @@ export class StandIns {
   #noteFailure(member: string, canRestart: boolean): void {
     const { clock } = this.deps;
     const count = (this.#failures.get(member)?.count ?? 0) + 1;
-    const pauseMs = Math.min(RETRY_MS.first * 2 ** (count - 1), RETRY_MS.most);
+    const pauseMs = backoffMs(RETRY_MS, count - 1);
     this.#failures.set(member, { count, retryAt: clock.now() + pauseMs, canRestart });
     clock.soon(() => this.deps.onFailure());
   }

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/backoff.ts';
 import { readCircuitFrame, writeCircuitFrame } from '../../../signaling/protocol/circuit-frames.ts';
 import {
   parseServerMessage,
@@ -84,7 +85,7 @@ export class SignalingClient {
   #askedAt: number | null = null;
   #roundTripMs = 0;
   #isClosed = false;
-  #pauseMs: number;
+  #retries = 0;
   #cancelTimer: (() => void) | null = null;
   #lastRejection: string | null = null;
   /** The server has rejected the join. */
@@ -100,7 +101,6 @@ export class SignalingClient {
     private readonly options: SignalingClientOptions,
     private readonly handlers: SignalingHandlers,
   ) {
-    this.#pauseMs = options.reconnectMs[0];
     this.#stopListening = web.listen('online', () => this.check());
     const { socket } = options;
     if (socket !== undefined && socket.readyState <= OPEN) this.#use(socket);
@@ -144,7 +144,7 @@ export class SignalingClient {
 
   #dialAtOnce(): void {
     if (this.#socket !== null || this.#isClosed) return;
-    this.#pauseMs = this.options.reconnectMs[0];
+    this.#retries = 0;
     this.#dial();
   }
 
@@ -219,8 +219,9 @@ export class SignalingClient {
       this.#dialAtOnce();
       return;
     }
-    this.#setTimer(this.#pauseMs, () => this.#dial());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, this.options.reconnectMs[1]);
+    const [first, most] = this.options.reconnectMs;
+    this.#setTimer(backoffMs({ first, most }, this.#retries), () => this.#dial());
+    this.#retries += 1;
   }
 
   #onFrame(data: unknown): void {
@@ -241,7 +242,7 @@ export class SignalingClient {
       case 'joined':
         this.#joinedAt = this.web.clock.now();
         this.#onResponse();
-        this.#pauseMs = this.options.reconnectMs[0];
+        this.#retries = 0;
         this.#openTimeoutMs = JOIN_TIMEOUT_MS;
         this.#onIce(message.ice);
         this.handlers.onState({

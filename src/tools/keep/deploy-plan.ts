@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/backoff.ts';
 import type { DeployWatch, LoadedPage } from './page/deploys.ts';
 import type { PageTiming } from './poll-page.ts';
 import { causeOf, type KeptState } from './room-state.ts';
@@ -7,8 +8,7 @@ export interface DeployPlanDeps extends PageTiming {
 }
 
 /** A failed trial is repeated with a backoff, because the deploy may have been only half uploaded. */
-const FIRST_RETRY_MS = 60_000;
-const MAX_RETRY_MS = 900_000;
+const RETRY_MS = { first: 60_000, most: 900_000 };
 /** The pause between trials for missing or outdated actions, which a new page may not cure. */
 const RELOAD_MS = 300_000;
 /** The state mentions failed checks once this many have failed in a row. */
@@ -24,7 +24,7 @@ export class DeployPlan {
   #newCode: readonly string[] = [];
   /** `#newCode` at the end of the last trial. If a fresh page still lacks this code, a further trial would not help. */
   #triedCode: readonly string[] = [];
-  #failure: { readonly cause: string; readonly retryMs: number; readonly retryAt: number } | null = null;
+  #failure: { readonly cause: string; readonly retries: number; readonly retryAt: number } | null = null;
   #failedChecks = { count: 0, cause: '' };
   #checkedAt: number;
   #reloadAt = -Infinity;
@@ -80,11 +80,11 @@ export class DeployPlan {
    */
   onTrialEnd(cause: string | null): void {
     const now = this.deps.clock.now();
-    const lastMs = this.#hasUntriedCode ? undefined : this.#failure?.retryMs;
-    const retryMs = lastMs === undefined ? FIRST_RETRY_MS : Math.min(2 * lastMs, MAX_RETRY_MS);
+    const retries = this.#failure === null || this.#hasUntriedCode ? 0 : this.#failure.retries + 1;
+    const retryAt = now + backoffMs(RETRY_MS, retries);
     // A trial without new code was for the actions. Its failure is no bad deploy, and `#reloadAt` times its repetition.
     const isDeploy = this.#newCode.length > 0;
-    this.#failure = cause !== null && isDeploy ? { cause, retryMs, retryAt: now + retryMs } : null;
+    this.#failure = cause !== null && isDeploy ? { cause, retries, retryAt } : null;
     this.#triedCode = this.#newCode;
     this.#reloadAt = now + RELOAD_MS;
   }

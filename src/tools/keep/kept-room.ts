@@ -1,3 +1,4 @@
+import { backoffMs } from '../../base/backoff.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Diagnosis } from '../../cluster/index.ts';
 import type { RoomBackups } from './backups.ts';
@@ -24,8 +25,7 @@ export interface KeptRoomDeps extends DeployPlanDeps {
 
 type BackupPath = Awaited<ReturnType<RoomBackups['add']>>;
 
-const FIRST_RETRY_MS = 500;
-const MAX_RETRY_MS = 30_000;
+const RETRY_MS = { first: 500, most: 30_000 };
 const BACKUP_RETRY_MS = 60_000;
 const STARTING: KeptState = { state: 'starting', message: null };
 /** The limit on simultaneous trials holds for all rooms of the process, because they share one browser. */
@@ -52,7 +52,7 @@ export class KeptRoom {
   /** A page has failed, and no later one has opened the room yet. */
   #hasFailed = false;
   #isStopped = false;
-  #retryMs = FIRST_RETRY_MS;
+  #retries = 0;
   #failedBackup: { readonly at: number; readonly message: string } | null = null;
   readonly #errors: ErrorLog;
 
@@ -79,8 +79,8 @@ export class KeptRoom {
       }
       await this.#closePages();
       await this.#trial;
-      await sleep(this.deps.clock, this.#retryMs);
-      this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS);
+      await sleep(this.deps.clock, backoffMs(RETRY_MS, this.#retries));
+      this.#retries += 1;
     }
   }
 
@@ -185,7 +185,7 @@ export class KeptRoom {
       this.#hasFailed = false;
       // Only a page that has lasted resets the backoff, so one that fails soon after each start is retried ever more
       // slowly.
-      if (clock.now() - since >= MAX_RETRY_MS) this.#retryMs = FIRST_RETRY_MS;
+      if (clock.now() - since >= RETRY_MS.most) this.#retries = 0;
       if (pageState.diagnosis.phase === 'ready') await this.#backUpIfDue(page);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
       this.#report(plan.withDeployState(failed ? { state: 'no-backup', message: failed.message } : state));

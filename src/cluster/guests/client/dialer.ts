@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../base/backoff.ts';
 import type { DeviceClock } from '../../../base/clock.ts';
 import type { ListeningMember, MemberSearch } from '../network/network.ts';
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
@@ -20,8 +21,7 @@ const ATTEMPT_MS = 7000;
 /** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
 const SLEPT_MS = 7000;
 /** The pause before a member is dialled again doubles with each failure. */
-const MIN_RETRY_MS = 1000;
-const MAX_RETRY_MS = 8000;
+const RETRY_MS = { first: 1000, most: 8000 };
 /** While another member serves the guest, that pause is so many times as long. */
 const SERVED_FACTOR = 8;
 /** A member that was lost after this long counts as having worked. */
@@ -217,7 +217,7 @@ export class Dialer {
 
   #pauseOf(candidate: Candidate): number {
     const { failures, rejections, rank } = candidate;
-    const retryMs = failures === 0 ? 0 : Math.min(MIN_RETRY_MS * 2 ** (failures - 1), MAX_RETRY_MS);
+    const retryMs = failures === 0 ? 0 : backoffMs(RETRY_MS, failures - 1);
     if (this.#serving === null) return retryMs;
     if (!mayBeBetter(candidate, this.#serving)) return Infinity;
     // The low digits of the rank are random, even for the best one.

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../base/backoff.ts';
 import { createId } from '../../../base/base64url.ts';
 import { Circuit, isOpening } from '../paths/circuit.ts';
 import { Connection } from '../paths/connection.ts';
@@ -310,7 +311,7 @@ export class Remote {
 
   #pauseMs(): number {
     if (this.isConnected && this.#connection === null) return UPGRADE_MS;
-    return backoffMs(this.#dials ? REDIAL_MS.first : PATIENCE_MS, this.#failures);
+    return backoffMs(this.#dials ? REDIAL_MS : { ...REDIAL_MS, first: PATIENCE_MS }, this.#failures);
   }
 
   #try(): void {
@@ -512,7 +513,7 @@ export class Remote {
     if (path === this.#replaced) this.#replaced = null;
     if (path === this.#circuit) {
       this.#circuit = null;
-      this.#setTimer('fallback', backoffMs(REDIAL_MS.first, this.#fallbacks), () => this.#fallBackAgain());
+      this.#setTimer('fallback', backoffMs(REDIAL_MS, this.#fallbacks), () => this.#fallBackAgain());
     }
     if (path === this.#attempt) {
       this.#failedIce = this.#attempt.ice;
@@ -529,8 +530,4 @@ export class Remote {
     if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);
     this.context.onChange();
   }
-}
-
-function backoffMs(firstMs: number, failures: number): number {
-  return Math.min(firstMs * 2 ** failures, REDIAL_MS.most);
 }
