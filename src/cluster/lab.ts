@@ -45,7 +45,7 @@ export {
 
 // Connections between pages
 export { Mesh, type MeshHandlers } from './mesh/mesh.ts';
-export { ID_PATTERN } from './mesh/messages/messages.ts';
+export { Id } from './mesh/messages/messages.ts';
 export { CONNECT_TIMEOUT_MS, type Connection } from './mesh/paths/connection.ts';
 export { WITHOUT_NODE } from './mesh/remote/remote-context.ts';
 export type { KnownPeer } from './mesh/topology/control-router.ts';

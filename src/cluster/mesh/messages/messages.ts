@@ -9,8 +9,7 @@ import { FRAME_VERSIONS } from '../../../transport/framing.ts';
  * cluster's secret can send them. They are still parsed, because another tab may run another version or have a bug.
  */
 
-export const ID_PATTERN = /^[A-Za-z0-9_-]{16,64}$/;
-export const Id = v.pipe(v.string(), v.regex(ID_PATTERN));
+export const Id = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{16,64}$/));
 const Payload = v.pipe(v.string(), v.maxLength(48 * 1024));
 
 const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Id } from './id.ts';
+import { Id } from '../../../cluster/lab.ts';
 import { parseFaultRule } from '../../../config/schema.ts';
 import type { FaultRule } from '../../../faults/rule.ts';
 import type { LinkTraffic, NodeAction } from '../../model/api.ts';
