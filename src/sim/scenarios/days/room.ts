@@ -1,12 +1,5 @@
 import { ClusterError, type Cluster, type Quorum } from '../../../cluster/index.ts';
 import { APP_DEFAULTS } from '../../../config/node-config.ts';
-import {
-  createRandom,
-  drawOne,
-  nextFraction,
-  nextInteger,
-  type Random,
-} from '../../../core/common/random.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import { hasUnevenLinks } from '../../common/schedule.ts';
 import { SimBrowser } from '../../platform/device/browser.ts';
@@ -17,6 +10,7 @@ import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
 import { Referee } from '../../workload/referee.ts';
 import { checkIdleTabs } from '../../workload/idle-tabs.ts';
+import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
@@ -47,7 +41,7 @@ export interface Visit {
 }
 
 /** The people of one run, their tabs, and their acknowledged writes. */
-export class DayRoom {
+export class DayRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: Referee;
   readonly people: DayPerson[] = [];
@@ -63,8 +57,6 @@ export class DayRoom {
   readonly acknowledged = new Map<string, { readonly invitation: string; readonly revision: number }>();
   /** The person behind each member of the first cluster, by the member's name. */
   readonly owners = new Map<string, DayPerson>();
-  /** The script draws from this, so that a change of the library's timing changes fewer of its events. */
-  readonly #random: Random;
   #nodes: { readonly replica: Replica; readonly worker: Thread }[] = [];
   /** Each cluster that a tab has had. */
   readonly #invitations = new Set<string>();
@@ -78,7 +70,7 @@ export class DayRoom {
     trustsDisks = true,
     roundTripsMs: readonly number[] = ROUND_TRIPS_MS,
   ) {
-    this.#random = createRandom(seed ^ 0xda75);
+    super(seed ^ 0xda75);
     const size = this.pick(SIZES);
     const hasFive = voters === null ? size >= 4 && this.chance(0.5) : voters === 5;
     this.policy = { quorum: this.chance(0.4) ? 'dynamic' : 'fixed', voters: hasFive ? 5 : 3 };
@@ -145,35 +137,7 @@ export class DayRoom {
     return this.people.find(({ browser }) => browser.storage.members.includes(member));
   }
 
-  // ── Chance and time ───────────────────────────────────────────────────────────────────────────
-
-  chance(share: number): boolean {
-    return nextFraction(this.#random) < share;
-  }
-
-  draw([min, max]: DurationRange): number {
-    return nextInteger(this.#random, min, max);
-  }
-
-  pick<T>(items: readonly T[]): T {
-    const item = drawOne(this.#random, items);
-    if (item === undefined) throw new Error('There is nothing to pick from.');
-    return item;
-  }
-
-  /** Returns `count` of the items, in a random order. */
-  some<T>(items: readonly T[], count: number): T[] {
-    const left = [...items];
-    return items.slice(0, count).flatMap(() => left.splice(this.draw([0, left.length - 1]), 1));
-  }
-
-  get now(): number {
-    return this.network.time.now;
-  }
-
-  sleep(delayMs: number): Promise<void> {
-    return this.network.time.sleep(delayMs);
-  }
+  // ── Waiting ───────────────────────────────────────────────────────────────────────────────────
 
   /** Resolves with whether the condition has held for `forMs` without a break, within `limitMs`. */
   async until(holds: () => boolean, limitMs: number, forMs = 0): Promise<boolean> {

@@ -71,10 +71,6 @@ export class RestRoom extends SeededRoom {
     const votes = new VoteChecks(this.referee);
   }
 
-  get now(): number {
-    return this.network.time.now;
-  }
-
   /** The longest round trip between two tabs. */
   get roundTripMs(): number {
     const extras = this.browsers.size > 1 ? [...this.browsers].map(({ extraDelayMs }) => extraDelayMs) : [];

@@ -1,5 +1,11 @@
 import { assert } from '../../../core/common/assert.ts';
-import { createRandom, drawOne, nextInteger, type Random } from '../../../core/common/random.ts';
+import {
+  createRandom,
+  drawOne,
+  nextFraction,
+  nextInteger,
+  type Random,
+} from '../../../core/common/random.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import type { TabNetwork } from '../../platform/network.ts';
 
@@ -20,6 +26,20 @@ export abstract class SeededRoom {
     const item = drawOne(this.#random, items);
     assert(item !== undefined, 'there is something to pick');
     return item;
+  }
+
+  chance(share: number): boolean {
+    return nextFraction(this.#random) < share;
+  }
+
+  /** Returns `count` of the items, in a random order. */
+  some<T>(items: readonly T[], count: number): T[] {
+    const left = [...items];
+    return items.slice(0, count).flatMap(() => left.splice(this.draw([0, left.length - 1]), 1));
+  }
+
+  get now(): number {
+    return this.network.time.now;
   }
 
   sleep(forMs: number): Promise<void> {
