@@ -21,8 +21,6 @@ export interface LocalHandlers {
 export class LocalNetwork {
   readonly #channel: BroadcastChannel;
   readonly #release = new AbortController();
-  /** Pending requests for the locks of other pages. */
-  readonly #watching = new Set<AbortController>();
 
   constructor(
     private readonly web: Web,
@@ -49,20 +47,12 @@ export class LocalNetwork {
 
   /** Calls back when the page is gone. */
   onGone(page: string, callback: () => void): void {
-    const controller = new AbortController();
-    this.#watching.add(controller);
-    this.web
-      .withLock(lockName(page), controller.signal, () => {
-        this.#watching.delete(controller);
-        callback();
-      })
-      .catch(ignoreAbort);
+    this.web.withLock(lockName(page), this.#release.signal, () => callback()).catch(ignoreAbort);
   }
 
   close(): void {
     this.#channel.close();
     this.#release.abort();
-    for (const controller of this.#watching) controller.abort();
   }
 
   async #holdLock(): Promise<void> {
