@@ -28,6 +28,9 @@ jobs:
           fetch-depth: 0
       - name: Let git read a checkout that another user owns
         run: git config --system --add safe.directory '*'
+      # Firefox refuses to run as root if another user owns the home directory.
+      - name: Give root its home directory
+        run: chown root "$HOME"
       # The gate finds both versions on PATH.
       - uses: actions/setup-node@v4
         with:
