@@ -66,6 +66,8 @@ export class LinkFile {
     try {
       await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
       await (await open(this.path, mayCreate ? 'a' : 'r+', 0o600)).close();
+      // Windows can open a directory for writing. Reading one fails there too.
+      await readFile(this.path);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       throw new Error(`${this.path} cannot be written (${code}), so nothing was changed.`, { cause: error });

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync } from 'node:fs';
 import type * as Files from 'node:fs/promises';
 import { expect, test, vi } from 'vitest';
 import { runTask } from '../../../../src/tools/keep-commands/room-tasks.ts';
@@ -11,7 +11,10 @@ vi.mock('node:fs/promises', async (original) => {
     if (String(to).endsWith('links.txt')) throw Object.assign(new Error('busy'), { code: 'EBUSY' });
     await real.rename(from, to);
   };
-  return { ...real, rename };
+  // As on Windows, opening a directory succeeds with any flags.
+  const open: typeof real.open = (path, flags, mode) =>
+    real.open(path, statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? 'r' : flags, mode);
+  return { ...real, open, rename };
 });
 
 test('a command changes a file that is mounted in place, and refuses one that cannot be written', async () => {
