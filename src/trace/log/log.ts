@@ -158,21 +158,24 @@ export class TraceLog {
     }
   }
 
-  /** The next page of stored events after event `after`, oldest first. */
+  /**
+   * The next page of stored events after event `after`, oldest first. It spans blocks, because a quiet node stores four
+   * small ones a second, and a reader with a longer round trip would never catch up.
+   */
   page(after: number): TracePage {
-    const chunk = this.store.next(after);
-    if (chunk === null) return { lines: '', next: null };
-    // Skip only this block, so that the later ones can still be read.
-    if (!isReadable(chunk.bytes)) return { lines: '', next: chunk.last };
-    if (this.#opened?.chunk.last !== chunk.last) this.#opened = { chunk, events: readBlock(chunk.bytes) };
-    let next = after;
+    let next: number | null = null;
     let lines = '';
-    for (const event of this.#opened.events) {
-      if (event.seq <= after) continue;
-      const line = `${formatEvent(event)}\n`;
-      if (lines.length > 0 && lines.length + line.length > MAX_PAGE_LENGTH) break;
-      lines += line;
-      next = event.seq;
+    for (let chunk = this.store.next(after); chunk !== null; chunk = this.store.next(chunk.last)) {
+      // Skip only this block, so that the later ones can still be read.
+      if (!isReadable(chunk.bytes)) return { lines, next: chunk.last };
+      if (this.#opened?.chunk.last !== chunk.last) this.#opened = { chunk, events: readBlock(chunk.bytes) };
+      for (const event of this.#opened.events) {
+        if (event.seq <= after) continue;
+        const line = `${formatEvent(event)}\n`;
+        if (lines.length > 0 && lines.length + line.length > MAX_PAGE_LENGTH) return { lines, next };
+        lines += line;
+        next = event.seq;
+      }
     }
     return { lines, next };
   }

@@ -264,6 +264,16 @@ describe('the log', () => {
     expect(events.map(({ seq }) => countOf(seq))).toEqual(Array.from({ length: 5000 }, (_, at) => at + 1));
   });
 
+  it('joins small blocks into one page', () => {
+    const tracer = new Scene().tracer('A');
+    for (let count = 0; count < 3; count += 1) {
+      tracer.record({ kind: 'campaign' });
+      tracer.log.flush();
+    }
+    const { lines, next } = tracer.log.page(RUN_LENGTH + 1);
+    expect([lines.trim().split('\n').length, next]).toEqual([2, RUN_LENGTH + 3]);
+  });
+
   it('goes on behind a block that it cannot read, as another release may have written it', () => {
     const scene = new Scene();
     const store = new MemoryTrace(MAX_BYTES);
