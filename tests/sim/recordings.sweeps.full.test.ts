@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { DurabilityChecker } from '../../src/check/traces/durability.ts';
 import { TraceInvariants, type TraceInvariant } from '../../src/check/traces/trace-invariants.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { TraceEvent } from '../../src/trace/events/event.ts';
@@ -105,6 +106,15 @@ function expectSameEffects({ files }: Recorded): void {
 describe('what simulated nodes record', () => {
   it('the traces of healthy nodes break no invariant', async () => {
     for (const { files } of await healthyRuns()) expect(brokenIn(files)).toEqual([]);
+  });
+
+  it('the traces of healthy nodes break no durability rule', async () => {
+    for (const { files } of await healthyRuns()) {
+      const checker = new DurabilityChecker();
+      const traces = files.filter(({ name }) => name.endsWith('.trace.jsonl'));
+      const events = traces.flatMap(({ text }) => parseTrace(text).events);
+      expect(events.flatMap((event) => checker.feed(event) ?? [])).toEqual([]);
+    }
   });
 
   it.each<[string, TraceInvariant, number]>([
