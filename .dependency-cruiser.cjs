@@ -50,7 +50,7 @@ const LAYERS = {
   ].join(' '),
   'src/lab/classroom': 'texts',
   'src/lab/common': 'texts look',
-  'src/lab/consistency': 'common library tests',
+  'src/lab/consistency': 'common library scenarios tests',
   'src/lab/diagram': 'layout findings texts stage',
   'src/lab/diagram/stage': 'common top rows menus traffic client below',
   'src/lab/inspect': 'common texts logs faults curves timeline tests',

@@ -3,6 +3,8 @@ export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
 }
 
+export const BROKEN_INVARIANT = 'Broken invariant';
+
 export function assert(condition: boolean, claim: string): asserts condition {
   if (!condition) broken(claim);
 }
@@ -12,7 +14,7 @@ export function assert(condition: boolean, claim: string): asserts condition {
  * build.
  */
 export function broken(claim: string): never {
-  throw new InvariantViolation(`Broken invariant: ${claim}`);
+  throw new InvariantViolation(`${BROKEN_INVARIANT}: ${claim}`);
 }
 
 /** Marks the end of an exhaustive switch. */

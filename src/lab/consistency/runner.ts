@@ -9,6 +9,7 @@ import {
   Cancelled,
   Inconclusive,
   Overdue,
+  PropertyViolated,
   TestFailure,
   TestRun,
   type TestOptions,
@@ -38,6 +39,7 @@ export interface RunnerDeps extends Omit<TestRunDeps, 'random' | 'onFault' | 'on
 
 const CHECK_LIMIT_MS = 60_000;
 const LOOK_MS = 200;
+const TRACE_PERIOD_MS = 1000;
 
 /** Runs one test to its end, heals what it broke, and judges what its clients were told. */
 export async function runTest(
@@ -61,9 +63,13 @@ export async function runTest(
     onFault: (kind, member) => port.onFault(kind, member),
     onRepaired: () => port.onRepaired(),
   });
+  const eventsBefore = deps.traces?.eventCount ?? 0;
   const watching = failureOf(() => watch(port, deps, ending));
   const thrown = await failureOf(async () => {
     await run.settle(voters);
+    await run.readTraces();
+    // Reading traces would distort the measurements. They are still checked at the end.
+    if (name !== 'performance') void followTraces(run);
     await RUNS[name](run);
   });
   const isCancelled = thrown instanceof Cancelled && deps.signal.aborted;
@@ -71,14 +77,19 @@ export async function runTest(
   ending.abort();
   const unwatched = await watching;
   const { obstacles, chart } = port;
+  const unread = isCancelled ? [] : await run.readTraces();
   const uncleaned = await failureOf(() => run.cleanUp());
   // The answers of two clusters make no history.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
   const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
   if (check !== null) run.step(`the checker: ${check.operations} operations, ${check.verdict}`);
+  const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;
+  const violated = (deps.traces?.takeViolations() ?? []).map((violation) => new PropertyViolated(violation));
+  if (deps.traces !== undefined) run.step(describeTraces(traceEvents, violated, unread));
+  const judged = errorOf(check, options.algorithm, thrown);
   const errors = isMixed
     ? [new Inconclusive(describeObstacles(obstacles))]
-    : [thrown, errorOf(check), run.sideFailure, uncleaned, unwatched].filter((error) => error !== null);
+    : [...violated, thrown, judged, run.sideFailure, uncleaned, unwatched].filter((error) => error !== null);
   const report: TestReport = {
     name,
     algorithm: options.algorithm,
@@ -89,6 +100,7 @@ export async function runTest(
     durationMs: performance.now() - start,
     steps,
     seed: options.seed,
+    traceEvents,
     completed: run.completed,
     verdict: check?.verdict ?? null,
     faults: run.faults,
@@ -100,7 +112,27 @@ export async function runTest(
   return { report, history, historyBegin: performance.timeOrigin, openWrites, check, chart };
 }
 
-/** Ends the run when it is cancelled or blocked. Looks a last time after its end, to find the cause of a sudden error. */
+/** Reads the traces during the run, so that a violation ends it early and a long run loses no events. */
+async function followTraces(run: TestRun): Promise<void> {
+  for (await run.nap(TRACE_PERIOD_MS); !run.signal.aborted; await run.nap(TRACE_PERIOD_MS))
+    await run.readTraces();
+}
+
+function describeTraces(
+  events: number,
+  violated: readonly PropertyViolated[],
+  unread: readonly string[],
+): string {
+  if (events === 0) return 'the traces: unavailable, so no invariant was checked';
+  const properties = violated.map(({ violation }) => violation.property).join(', ');
+  const missing = unread.length === 0 ? '' : `; the last events of ${unread.join(', ')} are missing`;
+  return `the traces: ${events} events, ${violated.length === 0 ? 'no violation' : `which violate ${properties}`}${missing}`;
+}
+
+/**
+ * Ends the run when it is cancelled or blocked, or has violated an invariant. Looks a last time after its end, to find the
+ * cause of a sudden error.
+ */
 async function watch(port: WatchedPort, deps: RunnerDeps, ending: AbortController): Promise<void> {
   let told = '[]';
   const look = async (): Promise<void> => {
@@ -113,7 +145,7 @@ async function watch(port: WatchedPort, deps: RunnerDeps, ending: AbortControlle
   deps.signal.addEventListener('abort', () => ending.abort(), { signal: ending.signal });
   while (!ending.signal.aborted) {
     await look();
-    if (deps.signal.aborted || port.isBlocked) ending.abort();
+    if (deps.signal.aborted || port.isBlocked || deps.traces?.hasViolations === true) ending.abort();
     await sleep(LOOK_MS, ending.signal);
   }
   await look();
@@ -123,9 +155,14 @@ async function watch(port: WatchedPort, deps: RunnerDeps, ending: AbortControlle
 function conclude(
   errors: readonly Error[],
   obstacles: readonly TestObstacle[],
-): Pick<TestReport, 'passed' | 'error' | 'inconclusive'> {
+): Pick<TestReport, 'passed' | 'error' | 'inconclusive' | 'violations'> {
   const [first] = errors;
   if (first === undefined) return { passed: true };
+  const violated = errors.filter((error) => error instanceof PropertyViolated);
+  if (violated.length > 0) {
+    const error = violated.map(({ message }) => message).join(' ');
+    return { passed: false, error, violations: violated.map(({ violation }) => violation) };
+  }
   const isUndisturbed = obstacles.length === 0;
   const broken =
     errors.find((error): boolean => error instanceof TestFailure) ??
@@ -139,11 +176,20 @@ function conclude(
   };
 }
 
-/** A checker that has reached its limits has found no broken guarantee. */
-export function errorOf(check: CheckResult | null): Error | null {
+/** A checker that has reached its limits has found no broken guarantee. `thrown` may name the wrong response. */
+export function errorOf(
+  check: CheckResult | null,
+  algorithm: TestOptions['algorithm'],
+  thrown: Error | null = null,
+): Error | null {
   if (check === null || check.verdict === 'linearizable') return null;
-  const message = `The history is judged ${check.verdict}.`;
-  return check.verdict === 'unknown' ? new Inconclusive(message) : new TestFailure(message);
+  if (check.verdict === 'unknown') return new Inconclusive('The history is judged unknown.');
+  const isNamed = thrown instanceof TestFailure && !(thrown instanceof PropertyViolated);
+  return new PropertyViolated({
+    property: 'linearizability',
+    section: algorithm === 'raft' ? '§8' : null,
+    detail: isNamed ? thrown.message : 'the history is judged not linearizable',
+  });
 }
 
 async function failureOf(work: () => Promise<void>): Promise<Error | null> {

@@ -1,8 +1,13 @@
 import * as Comlink from 'comlink';
+import type { Failure, TracePage } from '../model/api.ts';
+import type { ClusterPort } from '../model/cluster-port.ts';
+import { TraceMonitor } from './common/trace-monitor.ts';
 import { runTest } from './runner.ts';
 import type { TestWorkerApi } from './test-contract.ts';
 
 // This runs in a worker: a hidden page's timers fire once a second, and the checker's search would freeze the page.
+
+const TRACE_TIMEOUT_MS = 2000;
 
 let cancelling = new AbortController();
 
@@ -12,6 +17,7 @@ const api: TestWorkerApi = {
     return runTest(test, options, {
       port,
       actions,
+      traces: new TraceMonitor({ from: 'now', page: (member, after) => tracePage(port, member, after) }),
       signal: cancelling.signal,
       onStep: (text) => listener.onStep(text),
       onProgress: (progress) => listener.onProgress(progress),
@@ -21,5 +27,12 @@ const api: TestWorkerApi = {
   },
   cancel: () => cancelling.abort(),
 };
+
+async function tracePage(port: ClusterPort, member: string, after: number): Promise<TracePage | null> {
+  const call = port.call(member, 'trace.page', [after, { timeoutMs: TRACE_TIMEOUT_MS }]);
+  // The call rejects if the node has stopped, or keeps no trace.
+  const response = (await call.catch(() => null)) as TracePage | Failure | null;
+  return response !== null && 'lines' in response ? response : null;
+}
 
 Comlink.expose(api);

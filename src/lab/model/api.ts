@@ -122,6 +122,14 @@ export interface TestObstacle {
   member: string | null;
 }
 
+/** A safety property that a test has found violated. */
+export interface TestViolation {
+  property: string;
+  /** Where the Raft paper states it. Null: the paper does not. */
+  section: string | null;
+  detail: string;
+}
+
 /** The result of a consistency test. `operations` counts all that ended, whatever their outcome. */
 export interface TestReport {
   name: string;
@@ -139,6 +147,10 @@ export interface TestReport {
   obstacles?: TestObstacle[];
   /** The operations that the checker has judged, including the library's calls. Absent: it has judged none. */
   checked?: number;
+  /** The trace events on which Raft's invariants were checked. 0: tracing is off. */
+  traceEvents?: number;
+  /** Absent: the test has found none. */
+  violations?: TestViolation[];
   seed: number;
   /** The operations that succeeded. */
   completed: number;

@@ -18,6 +18,7 @@ export type Method =
   | 'abd.get'
   | 'abd.put'
   | 'ping'
+  | 'trace.page'
   | 'tests.agent';
 
 /** Carries a call to a member's tab, and the answer back. Expected failures are values. */

@@ -6,7 +6,7 @@ import { formatHistory } from '../../check/history/history.ts';
 import type { Algorithm } from '../../lab/model/endpoint.ts';
 import { countOf, endOf } from '../../lab/consistency/report.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
-import { findTest, TESTS } from '../../lab/consistency/common/catalog.ts';
+import { findTest, SCENARIOS, TESTS } from '../../lab/consistency/common/catalog.ts';
 import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
@@ -30,7 +30,8 @@ CHROMIUM_PATH names, else Playwright's own, else the system's.
   --url URL          the address of a running server (${HOME.serverCommand})
   --tabs N           the number of tabs, from 1 to 9 (default: 3)
   --algorithm NAME   raft, abd or both (default: both)
-  --test NAME        run only this test; may be repeated (default: all tests that N tabs can run):
+  --test NAME        run only this test; may be repeated (default: all tests that N tabs can run, until one
+                     finds a safety violation):
 ${TESTS.map(({ name, about }) => `                     ${name}:\n                       ${about}`).join('\n')}
   --seed N           the seed for the random choices of the tests (default: a random one)
   --duration TIME    how long the nemesis causes faults, such as 30s or 2m (default: 30s)
@@ -198,11 +199,7 @@ async function run(assets: ToolAssets, options: Options): Promise<number> {
       onLine: (name, line) => log.write(name, line),
       onTrace: (name, lines) => log.writeTrace(name, lines),
     });
-    const reports: TestReport[] = [];
-    for (const planned of plan) {
-      if (interrupt.signal.aborted) break;
-      reports.push(await runOne(options, cluster, planned, `test ${reports.length + 1} of ${plan.length}`));
-    }
+    const reports = await runAll(options, cluster, plan);
     for (const { name, text } of await cluster.recordings()) log.writeRecording(name, text);
     if (!options.json) summarize(reports);
     if (interrupt.signal.aborted) return 130;
@@ -233,6 +230,34 @@ async function serve(assets: ToolAssets, configFile = assets.configFile): Promis
   return startServer({ port: 0, host: null, distDir: await assets.page(), configFile });
 }
 
+async function runAll(
+  options: Options,
+  cluster: DrivenCluster,
+  plan: readonly Planned[],
+): Promise<TestReport[]> {
+  const isDefault = options.tests === null;
+  const reports: TestReport[] = [];
+  for (const [at, planned] of plan.entries()) {
+    if (interrupt.signal.aborted) break;
+    const { name } = planned.test;
+    if (
+      isDefault &&
+      cluster.traces.eventCount === 0 &&
+      SCENARIOS.some((scenario) => scenario.name === name)
+    ) {
+      console.error(`Skipping ${name}, because tracing is off.`);
+      continue;
+    }
+    const report = await runOne(options, cluster, planned, `test ${at + 1} of ${plan.length}`);
+    reports.push(report);
+    if (isDefault && report.violations !== undefined && at + 1 < plan.length) {
+      console.error('Skipping the remaining tests, because the violation may have corrupted the cluster.');
+      break;
+    }
+  }
+  return reports;
+}
+
 async function runOne(
   options: Options,
   cluster: DrivenCluster,
@@ -250,6 +275,8 @@ async function runOne(
     {
       port: cluster,
       actions: DRIVEN_ACTIONS,
+      traces: cluster.traces,
+      addVoter: () => cluster.addVoter(),
       signal: interrupt.signal,
       onStep: (text) => {
         progress.clear();
@@ -292,14 +319,16 @@ function summarize(reports: readonly TestReport[]): void {
   const ends = reports.map(endOf);
   const width = Math.max(...ends.map((end) => end.length));
   for (const report of reports) {
-    const { name, algorithm, durationMs, verdict } = report;
+    const { name, algorithm, durationMs, verdict, violations } = report;
     const columns = [
       ENDS[endOf(report)].padEnd(width),
       algorithm.padEnd(4),
       name.padEnd(31),
       `${countOf(report)} operations`.padStart(16),
       `${(durationMs / 1000).toFixed(1)} s`.padStart(8),
-      verdict ?? '',
+      violations === undefined
+        ? (verdict ?? '')
+        : `violates ${violations.map(({ property }) => property).join(', ')}`,
     ];
     console.log(columns.join('  ').trimEnd());
   }

@@ -1,10 +1,20 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConsoleMessage, Page } from 'playwright';
-import type { FaultRule, LinkCounters, NodeAction, Status, Tabraft } from '../../lab/model/api.ts';
+import type {
+  FaultRule,
+  LinkCounters,
+  NodeAction,
+  Status,
+  Tabraft,
+  TracePage,
+  WriteResult,
+} from '../../lab/model/api.ts';
 import type { ClusterPort, MemberAction } from '../../lab/model/cluster-port.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../lab/model/endpoint.ts';
+import { TraceMonitor } from '../../lab/consistency/common/trace-monitor.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
 
@@ -41,6 +51,7 @@ const RESPONSE_TIMEOUT_MS = 5000;
  * opened again.
  */
 const TRACE_PERIOD_MS = 500;
+const CHANGE_RETRY_MS = 100;
 
 interface Tab {
   /** Null: the tab was killed and not opened again. */
@@ -58,10 +69,12 @@ const newTab = (): Tab => ({ page: null, name: null, isFrozen: false, unnamed: [
  */
 export class DrivenCluster implements ClusterPort {
   readonly #tabs: Tab[] = [];
-  /** The number of the last collected event of each member. */
-  readonly #traced = new Map<string, number>();
-  #collecting: Promise<void> = Promise.resolve();
-  #collector: ReturnType<typeof setInterval> | null = null;
+  readonly traces = new TraceMonitor({
+    from: 'start',
+    page: (name, after) => this.#tracePage(name, after),
+    onLines: (name, lines) => this.options.onTrace(name, lines),
+  });
+  #isClosed = false;
 
   private constructor(
     private readonly options: DrivenOptions,
@@ -81,27 +94,32 @@ export class DrivenCluster implements ClusterPort {
       await cluster.close();
       throw error;
     }
-    cluster.#collector = setInterval(() => {
-      void cluster.collectTraces();
-    }, TRACE_PERIOD_MS);
+    void cluster.#collectTraces();
     return cluster;
   }
 
   async close(): Promise<void> {
-    if (this.#collector !== null) clearInterval(this.#collector);
-    await this.collectTraces();
+    this.#isClosed = true;
+    await this.traces.read(this.#names());
     await this.browser.kill();
     for (const { unnamed } of this.#tabs)
       for (const line of unnamed.splice(0)) this.options.onLine(null, line);
     await rm(this.profile, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  /** Passes on the events that the nodes have recorded since the last call. */
-  async collectTraces(): Promise<void> {
-    this.#collecting = this.#collecting.then(async () => {
-      await Promise.all(this.#tabs.map((tab) => this.#collectTrace(tab)));
-    });
-    await this.#collecting;
+  /** Opens another tab and promotes it. Returns the function that removes the member and closes its tab. */
+  async addVoter(): Promise<() => Promise<void>> {
+    const tab = newTab();
+    this.#tabs.push(tab);
+    await this.#reopen(tab);
+    const name = tab.name ?? '';
+    await this.#changeMember('promote', name, 'voter');
+    return async () => {
+      await this.traces.read([name]);
+      this.#tabs.splice(this.#tabs.indexOf(tab), 1);
+      await tab.page?.close();
+      await this.#changeMember('removeMember', name, undefined);
+    };
   }
 
   /** The recorded inputs of the cores, from each member whose tab answers. */
@@ -218,21 +236,42 @@ export class DrivenCluster implements ClusterPort {
     await Promise.all(opened.map(({ tab, page }) => this.#settle(tab, page)));
   }
 
-  async #collectTrace({ name, page, isFrozen }: Tab): Promise<void> {
-    if (name === null || page === null || isFrozen) return;
-    let end = Number.POSITIVE_INFINITY;
-    for (;;) {
-      const after = this.#traced.get(name) ?? 0;
-      if (after >= end) return;
-      // A stopped node or a loading page has no answer. The next call asks again.
-      const asked = page.evaluate((seq) => window.tabraft.trace.page(seq), after).catch(() => null);
-      const response = await withTimeout(asked, RESPONSE_TIMEOUT_MS);
-      const next = response?.next ?? null;
-      if (response === null || next === null) return;
-      end = Math.min(end, response.newest ?? end);
-      this.#traced.set(name, next);
-      this.options.onTrace(name, response.lines);
+  /** The leader refuses a change while a learner catches up, or another change is in progress. */
+  async #changeMember(
+    change: 'promote' | 'removeMember',
+    name: string,
+    wanted: 'voter' | undefined,
+  ): Promise<void> {
+    const deadline = performance.now() + READY_TIMEOUT_MS;
+    while ((await this.status()).members.find((member) => member.name === name)?.kind !== wanted) {
+      if (performance.now() > deadline) throw new Error(`${change}("${name}") did not succeed in time.`);
+      await this.#tabs[0]?.page?.evaluate(
+        ([call, member]): Promise<WriteResult> => window.tabraft.raft[call](member),
+        [change, name] as const,
+      );
+      await sleep(CHANGE_RETRY_MS);
     }
+  }
+
+  async #collectTraces(): Promise<void> {
+    while (!this.#isClosed) {
+      await this.traces.read(this.#names());
+      await sleep(TRACE_PERIOD_MS, undefined, { ref: false });
+    }
+  }
+
+  async #tracePage(member: string, after: number): Promise<TracePage | null> {
+    const { page = null, isFrozen = false } = this.#tabs.find(({ name }) => name === member) ?? {};
+    if (page === null || isFrozen) return null;
+    // A stopped node or a loading page has no answer. The next call asks again.
+    return withTimeout(
+      page.evaluate(joinTracePages, after).catch(() => null),
+      RESPONSE_TIMEOUT_MS,
+    );
+  }
+
+  #names(): string[] {
+    return this.#tabs.flatMap(({ name }) => name ?? []);
   }
 
   #onLine(tab: Tab, message: ConsoleMessage): void {
@@ -272,6 +311,19 @@ async function callInPage([method, args]: readonly [string, readonly unknown[]])
   } catch (error) {
     return { threw: String(error) };
   }
+}
+
+/** Runs in the page. A call from outside costs more than a page does, so it joins pages for a quarter of a second. */
+async function joinTracePages(after: number): Promise<TracePage> {
+  const deadline = performance.now() + 250;
+  const joined = await window.tabraft.trace.page(after);
+  while (joined.next !== null && joined.next < (joined.newest ?? 0) && performance.now() < deadline) {
+    const { lines, next } = await window.tabraft.trace.page(joined.next);
+    if (next === null) break;
+    joined.lines += lines;
+    joined.next = next;
+  }
+  return joined;
 }
 
 async function withTimeout<T>(work: Promise<T>, timeoutMs: number): Promise<T | null> {

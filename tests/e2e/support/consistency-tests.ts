@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { SCENARIOS } from '../../../src/lab/consistency/common/catalog.ts';
 import type { TestReport, TestRunOptions } from '../../../src/lab/model/api.ts';
 import type { RealBrowser } from '../../../src/tools/drive/browser.ts';
 import { expect, openTabs, ROOT, test, TestServer, type Tab } from './fixtures.ts';
@@ -20,7 +21,7 @@ async function serverFor(voters: number, directory: string): Promise<TestServer>
   return server;
 }
 
-/** Runs the lab's consistency tests, except the nemesis, on so many tabs. */
+/** Runs the lab's consistency tests, except the nemesis, on so many tabs. Three tabs run only one scenario, to stay quick. */
 export async function expectConsistency(
   voters: 3 | 5,
   realBrowser: RealBrowser,
@@ -39,6 +40,11 @@ export async function expectConsistency(
         expect(report.error ?? 'it passed', `${name}, ${algorithm}`).toBe('it passed');
         expect(report).toMatchObject({ name, algorithm, passed: true, verdict: 'linearizable' });
       }
+    }
+    for (const name of voters === 3 ? ['figure-8'] : SCENARIOS.map((scenario) => scenario.name)) {
+      const report = await run(runner, name, { seed: voters });
+      expect(report.error ?? 'it passed', name).toBe('it passed');
+      expect(report.traceEvents).toBeGreaterThan(0);
     }
     const machine = await run(runner, 'state-machine', {});
     expect(machine.error ?? 'it passed').toBe('it passed');

@@ -12,7 +12,6 @@ import type { Thread } from '../../../src/sim/platform/device/thread.ts';
 import { SimTab } from '../../../src/sim/platform/tab.ts';
 import { inRealm, type Realm } from './globals.ts';
 
-const CONFIG = quietConfig();
 const NO_COMPONENT = {
   addController: () => undefined,
   removeController: () => undefined,
@@ -22,6 +21,8 @@ const NO_COMPONENT = {
 
 /** A simulated tab with the lab's own controller and worker. Only the components are missing. */
 export class LabTab extends SimTab {
+  /** Takes effect with the next `load`. */
+  config = quietConfig();
   #controller: LabController | null = null;
   #realm = this.#realmOf(this.page);
   #node: { readonly realm: Realm; readonly api: LabNodeApi } | null = null;
@@ -46,7 +47,7 @@ export class LabTab extends SimTab {
     };
     const platform = this.hook().simulated?.platform;
     await inRealm(this.#realm, () =>
-      LabController.open(CONFIG, 'wss://app.test/signaling', copy, onCreated, platform),
+      LabController.open(this.config, 'wss://app.test/signaling', copy, onCreated, platform),
     );
   }
 
@@ -90,8 +91,8 @@ export class LabTab extends SimTab {
 }
 
 /** The lab's configuration without traces. The stage's claims follow from reports alone. */
-function quietConfig(): PageConfig {
-  const servers = json.servers.map(({ name }) => ({ name, logLevel: 'silent' }));
+export function quietConfig(names = json.servers.map(({ name }) => name)): PageConfig {
+  const servers = names.map((name) => ({ name, logLevel: 'silent' }));
   const parsed = parseConfig({ ...json, servers, trace: { ...json.trace, enabled: false } });
   const checked = parsed.ok ? applyUrlOverrides(parsed.config, new URLSearchParams()) : parsed;
   if (!checked.ok) throw new Error(checked.problems.join('; '));

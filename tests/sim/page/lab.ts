@@ -21,8 +21,9 @@ export class Lab extends TabNetwork {
     return lab.time.run(body(lab), 1_800_000);
   }
 
-  async open(): Promise<LabTab> {
+  async open(config?: LabTab['config']): Promise<LabTab> {
     const tab = new LabTab(this, this.browser);
+    if (config !== undefined) tab.config = config;
     this.tabs.push(tab);
     await tab.load();
     await this.time.sleep(500);

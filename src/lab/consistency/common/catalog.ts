@@ -12,6 +12,47 @@ export interface TestDescription {
 /** Tells the fault rules of a test from those of a person. */
 export const RULE_PREFIX = 'test:';
 
+const RAFT_SCENARIO = { algorithms: ['raft'], voters: 3 } as const;
+
+/** Each stages the ordering of messages that one safety rule exists for. They need traces. */
+export const SCENARIOS = [
+  {
+    name: 'competing-candidates',
+    about: 'a second candidate requests votes in a term that has a winner (§5.2)',
+    ...RAFT_SCENARIO,
+  },
+  {
+    name: 'stale-candidate',
+    about: 'candidates that lack a committed entry campaign, with a shorter and a longer log (§5.4.1)',
+    ...RAFT_SCENARIO,
+  },
+  {
+    name: 'conflicting-tails',
+    about: 'a new leader overwrites the uncommitted entries of its predecessor (§5.3)',
+    ...RAFT_SCENARIO,
+  },
+  {
+    name: 'figure-8',
+    about: 'an entry of an earlier term reaches a majority, and is then overwritten (§5.4.2)',
+    ...RAFT_SCENARIO,
+  },
+  {
+    name: 'deposed-leader',
+    about: 'reads at a leader whose successor has overwritten the key (§8)',
+    ...RAFT_SCENARIO,
+  },
+  {
+    name: 'new-leader',
+    about: 'reads at a new leader that has not learned the commit index yet (§8)',
+    ...RAFT_SCENARIO,
+  },
+  {
+    name: 'duplicated-replies',
+    about: 'delivers a heartbeat late, and a write and a vote twice (Figure 2, §5.2)',
+    ...RAFT_SCENARIO,
+  },
+] as const;
+
 /** In a good order to run them. `runs.ts` has their code, so that a page need not load it. */
 export const TESTS = [
   {
@@ -20,6 +61,7 @@ export const TESTS = [
     algorithms: ['raft', 'abd'],
     voters: 1,
   },
+  ...SCENARIOS,
   {
     name: 'fault-tolerant-linearizability',
     about:
@@ -41,18 +83,18 @@ export const TESTS = [
     voters: 1,
   },
   {
-    name: 'performance',
-    about:
-      '100 pings, writes and reads in sequence at random nodes, and with 64 in flight: rate, median, p99',
-    algorithms: ['raft', 'abd'],
-    voters: 1,
-  },
-  {
     name: 'nemesis',
     about:
       'clients use keys, with Raft also transactions, watches and locks, while every fault strikes; the checker judges',
     algorithms: ['raft', 'abd'],
     voters: 3,
+  },
+  {
+    name: 'performance',
+    about:
+      '100 pings, writes and reads in sequence at random nodes, and with 64 in flight: rate, median, p99',
+    algorithms: ['raft', 'abd'],
+    voters: 1,
   },
 ] as const satisfies readonly TestDescription[];
 

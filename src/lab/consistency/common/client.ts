@@ -72,6 +72,12 @@ export class TestClient {
     this.#recorder = history === null ? null : new Recorder(name, history, () => performance.now());
   }
 
+  /** For Raft only. Opens the session before the first write, with the default timeouts. False: that failed. */
+  async connect(): Promise<boolean> {
+    this.#session ??= await this.#openSession(DEFAULT_PATIENCE);
+    return this.#session !== null;
+  }
+
   async get(key: string, consistency: Consistency = 'linearizable'): Promise<ReadResult> {
     const { algorithm } = this.parts;
     // A local read may be stale, so it says nothing about the register.
@@ -154,8 +160,13 @@ export class TestClient {
     return result;
   }
 
-  async #openSession(): Promise<ClientSession | null> {
-    const result = await this.#try(true, ({ raft }, timeoutMs) => raft.openSession({ timeoutMs }));
+  async #openSession(patience = this.#patience): Promise<ClientSession | null> {
+    const result = await this.#try(
+      true,
+      ({ raft }, timeoutMs) => raft.openSession({ timeoutMs }),
+      [],
+      patience,
+    );
     return result.outcome === 'ok' ? new ClientSession(result.session) : null;
   }
 
@@ -172,9 +183,9 @@ export class TestClient {
     isRepeatable: boolean,
     ask: Attempt<R>,
     tries: Try[] = [],
+    { attemptMs, totalMs, backoffMs } = this.#patience,
   ): Promise<Exclude<R, Failure> | Failure> {
     const { cluster, random, signal } = this.parts;
-    const { attemptMs, totalMs, backoffMs } = this.#patience;
     const [firstPauseMs, longestPauseMs] = backoffMs;
     const deadline = performance.now() + totalMs;
     let pauseMs = firstPauseMs;

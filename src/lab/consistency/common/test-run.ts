@@ -1,10 +1,11 @@
-import type { FaultRule, TestFigure, WriteResult } from '../../model/api.ts';
+import type { FaultRule, TestFigure, TestViolation, WriteResult } from '../../model/api.ts';
 import type { HistoryEvent } from '../../../check/history/history.ts';
 import { nextInteger, type Random } from '../../../core/common/random.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { FaultsInForce } from '../../../faults/faults-in-force.ts';
 import type { Undo } from '../../../faults/kinds.ts';
 import { presetRules } from '../../../faults/presets.ts';
+import type { TraceEvent } from '../../../trace/events/event.ts';
 import { TestClient, type Patience } from './client.ts';
 import {
   ClusterUnderTest,
@@ -17,9 +18,18 @@ import type { Algorithm } from '../../model/endpoint.ts';
 import type { OpenWrite } from '../../model/open-write.ts';
 import { RULE_PREFIX } from './catalog.ts';
 import { sleep } from './time.ts';
+import type { TraceMonitor } from './trace-monitor.ts';
 
 /** The cluster has broken a guarantee. */
 export class TestFailure extends Error {}
+
+/** The cluster has violated a named safety property. */
+export class PropertyViolated extends TestFailure {
+  constructor(readonly violation: TestViolation) {
+    const { property, section, detail } = violation;
+    super(`Violation of ${property}${section === null ? '' : ` (${section})`}: ${detail}.`);
+  }
+}
 
 /** The cluster has not recovered in time. That breaks a guarantee only if no other fault was on. */
 export class Overdue extends Error {}
@@ -55,6 +65,10 @@ export interface TestRunDeps {
   onProgress(progress: TestProgress): void;
   /** Absent: only the test can cause faults in this cluster. */
   condition?(): Promise<ClusterCondition>;
+  /** Absent: the cluster has no traces. */
+  readonly traces?: TraceMonitor;
+  /** Opens another tab and promotes it. Returns the function that removes it again. Absent: the test cannot open tabs. */
+  addVoter?(): Promise<Undo>;
   onFault?(kind: string, member: string): void;
   onRepaired?(): void;
 }
@@ -245,6 +259,30 @@ export class TestRun {
     return (await this.deps.port.status()).leader;
   }
 
+  /** Checks the new trace events. Returns the members whose traces were unavailable. */
+  async readTraces(): Promise<readonly string[]> {
+    return (await this.deps.traces?.read(this.members)) ?? this.members;
+  }
+
+  /** Calls the listener for each event that is read, until the run ends. */
+  onTraceEvent(listener: (event: TraceEvent) => void): void {
+    const unsubscribe = this.deps.traces?.subscribe(listener);
+    this.onEnd(() => Promise.resolve(unsubscribe?.()));
+  }
+
+  /** Adds a voter until the run ends, if the test can open tabs. */
+  async addVoter(): Promise<void> {
+    if (this.deps.addVoter === undefined) return;
+    const remove = await this.deps.addVoter();
+    const { members } = this;
+    this.onEnd(async () => {
+      this.members = members;
+      await remove();
+    });
+    await this.settle(this.voters.length + 1);
+    this.step(`opened another tab for this test; the voters are ${this.voters.join(', ')}`);
+  }
+
   async links(): ReturnType<ClusterPort['links']> {
     return this.deps.port.links();
   }
@@ -290,12 +328,18 @@ export class TestRun {
     this.faultsInForce.add(() => this.clearRules(ids));
     this.onFault('isolate', member);
     await work();
+    await this.needRules(`${member} was healed while the test needed it cut off.`);
+    await this.repair();
+  }
+
+  /** The test is inconclusive if the user has cleared one of its rules. */
+  async needRules(claim = 'A fault rule was cleared while the test needed it.'): Promise<void> {
+    const ids = this.#rules;
     const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;
     this.need(
       ids.every((id) => inForce.includes(id)),
-      `${member} was healed while the test needed it cut off.`,
+      claim,
     );
-    await this.repair();
   }
 
   /** The rules of a preset, with ids of this run. */

@@ -3,7 +3,7 @@ import type { TestRun } from '../common/test-run.ts';
 const COUNT = 100;
 const IN_FLIGHT = 64;
 /** With many in flight, so many times more operations run: otherwise the measurement would be over too soon. */
-const ROUNDS = 10;
+const ROUNDS = 3;
 
 type Ask = (member: string, number: number) => Promise<boolean>;
 

@@ -1,5 +1,10 @@
 import type { TestRun } from '../common/test-run.ts';
 import type { TestName } from '../common/catalog.ts';
+import { duplicatedReplies } from '../scenarios/duplicates.ts';
+import { competingCandidates, staleCandidate } from '../scenarios/elections.ts';
+import { deposedLeader, newLeader } from '../scenarios/reads.ts';
+import { conflictingTails, figure8 } from '../scenarios/replication.ts';
+import { scenario } from '../scenarios/scenario.ts';
 import { eventualConsistency } from './eventual-consistency.ts';
 import { faultTolerance } from './fault-tolerance.ts';
 import { nemesis } from './nemesis.ts';
@@ -10,6 +15,13 @@ import { stateMachine } from './state-machine.ts';
 /** The code of each test. It throws if a claim does not hold. */
 export const RUNS: Readonly<Record<TestName, (run: TestRun) => Promise<void>>> = {
   'read-after-write': readAfterWrite,
+  'competing-candidates': scenario(competingCandidates),
+  'stale-candidate': scenario(staleCandidate),
+  'conflicting-tails': scenario(conflictingTails),
+  'figure-8': scenario(figure8),
+  'deposed-leader': scenario(deposedLeader),
+  'new-leader': scenario(newLeader),
+  'duplicated-replies': duplicatedReplies,
   'fault-tolerant-linearizability': faultTolerance,
   'eventual-consistency': eventualConsistency,
   'state-machine': stateMachine,

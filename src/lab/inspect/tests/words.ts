@@ -20,6 +20,7 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
   const kind = endOf(report);
   const error = sentence((report.error ?? '').replace(/^./, (first) => first.toUpperCase()));
   const count = countOf(report);
+  const traces = report.traceEvents === undefined ? [] : [text.invariants(report.traceEvents)];
   switch (kind) {
     case 'cancelled':
       return { kind, sentences: [subject] };
@@ -31,7 +32,11 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
       if (report.figures.length > 0) return { kind: 'measured', sentences: [subject, text.answered(count)] };
       return {
         kind,
-        sentences: [subject, report.verdict === null ? text.correct(count) : text.linearizable(count)],
+        sentences: [
+          subject,
+          report.verdict === null ? text.correct(count) : text.linearizable(count),
+          ...traces,
+        ],
       };
   }
 }

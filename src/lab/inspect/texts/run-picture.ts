@@ -18,6 +18,7 @@ export const faults: Readonly<Record<string, (member: string) => string>> = {
   crash: (member) => `${member} has crashed`,
   restart: (member) => `${member} restarts`,
   campaign: () => 'Forced election',
+  scenario: () => 'Staged faults',
   rule: () => 'A fault rule is on',
   asleep: (member) => `${member} is asleep`,
   closed: (member) => `${member} is not heard`,

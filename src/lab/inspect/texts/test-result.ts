@@ -29,6 +29,11 @@ export function linearizable(operations: number): string {
   return `Its ${plural(operations, 'operation')} are linearizable.`;
 }
 
+export function invariants(events: number): string {
+  if (events === 0) return 'Tracing is off, so Raft’s invariants were not checked.';
+  return `Raft’s invariants hold in ${plural(events, 'trace event')}.`;
+}
+
 export function answered(operations: number): string {
   return `Its ${plural(operations, 'operation')} were answered.`;
 }

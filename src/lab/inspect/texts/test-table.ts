@@ -9,6 +9,13 @@ export const raftOnly = 'Raft only';
 
 export const titles: Readonly<Record<string, string>> = {
   'read-after-write': 'Read after write',
+  'competing-candidates': 'Competing candidates',
+  'stale-candidate': 'A candidate with a stale log',
+  'conflicting-tails': 'Conflicting tails',
+  'figure-8': 'Figure 8',
+  'deposed-leader': 'A deposed leader reads',
+  'new-leader': 'A new leader reads',
+  'duplicated-replies': 'Late and duplicated replies',
   'fault-tolerant-linearizability': 'A member fails',
   'eventual-consistency': 'Copies agree in the end',
   'state-machine': 'Racing transactions',
@@ -18,6 +25,13 @@ export const titles: Readonly<Record<string, string>> = {
 
 export const claims = {
   'read-after-write': 'Every member reads what one has just written.',
+  'competing-candidates': 'No member votes twice in a term (§5.2).',
+  'stale-candidate': 'It cannot win without every committed entry (§5.4.1).',
+  'conflicting-tails': 'A conflict removes all later entries (§5.3).',
+  'figure-8': 'A majority alone commits no entry of an earlier term (§5.4.2).',
+  'deposed-leader': 'It does not return an overwritten value (§8).',
+  'new-leader': 'It waits until it knows what is committed (§8).',
+  'duplicated-replies': 'Old messages change nothing (Figure 2).',
   'fault-tolerant-linearizability': 'The others still answer like one server.',
   'eventual-consistency': 'A member that was cut off catches up.',
   'state-machine': 'None is lost, and none is applied twice.',

@@ -215,7 +215,11 @@ describe('the tests', () => {
     ['read-after-write', staleReads(), /C read .* after .* was acknowledged/],
     ['fault-tolerant-linearizability', staleReads(), /an overwritten value/],
     ['state-machine', lostWrites(), /refused to the only client|given twice|another (count|number)/],
-    ['nemesis', staleReads(), /^The history is judged not linearizable\.$/],
+    [
+      'nemesis',
+      staleReads(),
+      /^Violation of linearizability \(§8\): the history is judged not linearizable\.$/,
+    ],
   ])('%s fails on one that is not', async (name, bug, error) => {
     const { report, rules } = await run(name, bug);
     expect(endOf(report)).toBe('failed');

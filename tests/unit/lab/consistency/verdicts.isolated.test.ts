@@ -5,8 +5,8 @@ import type { ClusterCondition, ClusterPort } from '../../../../src/lab/model/cl
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { errorOf, runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
-import { Inconclusive, TestFailure } from '../../../../src/lab/consistency/common/test-run.ts';
-import { TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
+import { Inconclusive, PropertyViolated } from '../../../../src/lab/consistency/common/test-run.ts';
+import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
 import { sleep } from '../../../../src/lab/consistency/common/time.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 
@@ -91,7 +91,12 @@ const FAULTS: [TestObstacle['kind'], string | null, (cluster: UsedCluster) => un
   ['closed', 'C', ({ states }) => states.set('C', 'gone')],
 ];
 
-describe.each(TESTS.map(({ name }) => name))('%s', (name) => {
+/** The scenarios need real nodes, so they have their own test file. */
+const NAMES = TESTS.map(({ name }) => name).filter(
+  (name) => !SCENARIOS.some((scenario) => scenario.name === name),
+);
+
+describe.each(NAMES)('%s', (name) => {
   describe.each(['before', 'during'])('with a fault of the user %s the run', (when) => {
     it.each(FAULTS)('ends soon, is inconclusive, and names the fault: %s', async (kind, member, cause) => {
       const cluster = new UsedCluster();
@@ -156,7 +161,10 @@ it('a wrong answer fails a test that a fault of the user has stopped', async () 
   );
   setTimeout(() => cluster.states.set('B', 'paused'), 100);
   const { report } = await cluster.run('nemesis');
-  expect([endOf(report), report.error]).toEqual(['failed', 'The history is judged not linearizable.']);
+  expect([endOf(report), report.error]).toEqual([
+    'failed',
+    'Violation of linearizability: the history is judged not linearizable.',
+  ]);
 });
 
 it('a copy that never catches up fails a test only if no other fault is on', async () => {
@@ -245,9 +253,9 @@ it('a restart by the test excuses a member only until shortly after its return',
 
 it.each([
   ['unknown', Inconclusive],
-  ['not linearizable', TestFailure],
+  ['not linearizable', PropertyViolated],
 ] as const)('the checker’s verdict %s has its own kind of error', (verdict, kind) => {
-  expect(errorOf({ verdict, operations: 1, keys: [] })?.constructor).toBe(kind);
+  expect(errorOf({ verdict, operations: 1, keys: [] }, 'raft')?.constructor).toBe(kind);
 });
 
 it('a slow restart of its own node by the test blames no other member', async () => {

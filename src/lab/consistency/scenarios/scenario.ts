@@ -1,0 +1,237 @@
+import type { MessageType } from '../../../core/message.ts';
+import type { FaultRule } from '../../model/api.ts';
+import type { TestClient } from '../common/client.ts';
+import type { TestRun } from '../common/test-run.ts';
+import { reasonOf, shown } from '../common/words.ts';
+import { ScenarioLog } from './event-log.ts';
+
+/** The voters at the start of a scenario. `others` form a majority with either `leader` or `rival`. */
+export interface Roles {
+  readonly leader: string;
+  readonly rival: string;
+  readonly others: readonly string[];
+}
+
+type Heal = () => Promise<void>;
+type Links = Pick<FaultRule, 'from' | 'to'>;
+
+const STEP_TIMEOUT_MS = 20_000;
+const POLL_MS = 25;
+/** A candidate whose votes are slow times out and campaigns again, at most this often. */
+export const MAX_CAMPAIGNS = 5;
+/** For an operation that a correct cluster cannot complete. */
+const ONE_ATTEMPT = { attemptMs: 500, totalMs: 0 };
+
+/** Turns a script into a test. The script starts with equal logs, and the test ends with reads at all members. */
+export function scenario(
+  script: (stage: Scenario, roles: Roles) => Promise<void>,
+): (run: TestRun) => Promise<void> {
+  return async (run) => {
+    const stage = new Scenario(run);
+    await script(stage, await stage.begin());
+    await stage.finish();
+  };
+}
+
+/**
+ * Stages one ordering of messages. Pre-votes are dropped, so only the script starts elections. Each step waits for trace
+ * events, and the test is inconclusive if they do not come. The trace monitor and the checker give the verdict.
+ */
+export class Scenario {
+  readonly log = new ScenarioLog();
+  readonly key: string;
+  #ruleCount = 0;
+  #writeCount = 0;
+  readonly #clients = new Map<string, TestClient>();
+
+  constructor(readonly run: TestRun) {
+    this.key = run.key('x');
+  }
+
+  async begin(): Promise<Roles> {
+    const { run, log } = this;
+    const unread = await run.readTraces();
+    this.need(unread.length === 0, `it needs the trace of ${unread.join(', ')}`);
+    run.onTraceEvent((event) => log.add(event));
+    // Sessions and retries take log entries. So the clients connect now, and wait long before they retry.
+    for (const member of run.members)
+      this.#clients.set(
+        member,
+        run.client(`client at ${member}`, { at: [member], patience: { attemptMs: STEP_TIMEOUT_MS / 2 } }),
+      );
+    await Promise.all([...this.#clients.values()].map((client) => this.#connect(client)));
+    await this.untilCommitted(run.voters, await this.write(run.pick(run.voters)));
+    await this.fault('drop', ['preVoteRequest']);
+    await run.readTraces();
+    const leader = run.pick(run.voters.filter((voter) => !log.isLeader(voter)));
+    run.onFault('scenario', leader);
+    await this.elect(leader);
+    await this.untilCommitted(run.voters, log.lastIndex(leader));
+    const rival = run.pick(this.votersBut(leader));
+    run.progress(0.3, 'staging the scenario');
+    return { leader, rival, others: this.votersBut(leader, rival) };
+  }
+
+  async finish(): Promise<void> {
+    const run: TestRun = this.run;
+    run.progress(0.8, 'healing the faults');
+    await run.needRules();
+    await run.clearRules();
+    await run.repair();
+    const reads = [...this.#clients].map(async ([member, client]) => {
+      const read = await client.get(this.key);
+      run.expectInTime(read.outcome === 'ok', `${member} cannot read although all faults have ended`);
+    });
+    await Promise.all(reads);
+    run.step('healed: all members read the key');
+    await run.settle(run.voters.length);
+  }
+
+  votersBut(...excluded: readonly string[]): string[] {
+    return this.run.voters.filter((voter) => !excluded.includes(voter));
+  }
+
+  need(holds: boolean, reason: string): asserts holds {
+    this.run.need(holds, `The scenario could not be staged: ${reason}.`);
+  }
+
+  /** Reads the traces until `find` returns something other than false or undefined. */
+  async until<T>(what: string, find: () => T | false | undefined): Promise<T> {
+    const deadline = performance.now() + STEP_TIMEOUT_MS;
+    for (;;) {
+      await this.run.readTraces();
+      const found = find();
+      if (found !== false && found !== undefined) return found;
+      await this.run.needRules();
+      this.need(performance.now() < deadline, `it waited ${STEP_TIMEOUT_MS / 1000} s for ${what}`);
+      await this.run.pause(POLL_MS);
+    }
+  }
+
+  async untilCommitted(members: readonly string[], index: number): Promise<void> {
+    await this.until(`${members.join(', ')} to commit entry ${index}`, () =>
+      members.every((member) => this.log.commitIndex(member) >= index),
+    );
+  }
+
+  /** Sets a fault rule until the returned function is called, or the scenario ends. */
+  async fault(kind: FaultRule['kind'], types: MessageType[] | 'all', links: Links = {}): Promise<Heal> {
+    this.run.checkCancelled();
+    this.#ruleCount += 1;
+    const messages = types === 'all' ? {} : { messages: types };
+    const ids = await this.run.setRules([{ id: `scenario:${this.#ruleCount}`, kind, ...messages, ...links }]);
+    return async () => {
+      await this.run.needRules();
+      await this.run.clearRules(ids);
+    };
+  }
+
+  /** A paused leader's timers stand still, so it does not step down however long the next steps take. */
+  async pause(member: string): Promise<Heal> {
+    this.run.checkCancelled();
+    const resume = (): Promise<void> => this.run.act('resume', member);
+    this.run.faultsInForce.add(resume);
+    await this.run.act('pause', member);
+    return resume;
+  }
+
+  /** Makes the member a candidate. Returns its new term, and the number of that event. */
+  async nominate(candidate: string): Promise<{ readonly term: number; readonly seq: number }> {
+    await this.run.readTraces();
+    const before = this.log.lastSeq(candidate);
+    await this.run.act('campaign', candidate);
+    const { facts, seq } = await this.until(`${candidate} to request votes`, () =>
+      this.log.of(candidate, 'send', before).find(({ message }) => message === 'voteRequest'),
+    );
+    return { term: Number(facts['term']), seq };
+  }
+
+  async untilVoted(voters: readonly string[], term: number): Promise<void> {
+    await this.until(`${voters.join(', ')} to respond to the vote request of term ${term}`, () =>
+      voters.every((voter) => this.log.messages(voter, 'send', 'voteResponse', term).length > 0),
+    );
+  }
+
+  /** Runs an election to its end. Returns the candidate's term, or null if `voters` have rejected it. */
+  async campaign(candidate: string, voters = this.votersBut(candidate)): Promise<number | null> {
+    for (let attempt = 1; ; attempt += 1) {
+      const { term, seq } = await this.nominate(candidate);
+      await this.untilVoted(voters, term);
+      const { role } = await this.until(`the election of term ${term} to end`, () =>
+        this.log.of(candidate, 'role', seq).at(0),
+      );
+      if (role !== 'preCandidate') return role === 'leader' ? term : null;
+      this.need(attempt < MAX_CAMPAIGNS, `${attempt} elections of ${candidate} timed out`);
+    }
+  }
+
+  async elect(candidate: string, voters?: string[]): Promise<number> {
+    const term = await this.campaign(candidate, voters);
+    this.need(term !== null, `${candidate} was not elected`);
+    this.run.step(`${candidate} leads term ${term}`);
+    return term;
+  }
+
+  /** Writes a new value, and returns the index of its entry. */
+  async write(member: string): Promise<number> {
+    const result = await this.#clientAt(member).put(this.key, this.#nextValue());
+    this.need(result.outcome === 'ok', `${member} could not write (${reasonOf(result)})`);
+    return result.index;
+  }
+
+  /**
+   * Gives the leader entries that no other member has. Its append requests are dropped until the returned function is
+   * called. `write` appends one entry.
+   */
+  async writeAlone(
+    leader: string,
+    count: number,
+    write = (client: TestClient): Promise<unknown> => client.put(this.key, this.#nextValue()),
+  ): Promise<Heal> {
+    const { run, log } = this;
+    const clients = Array.from({ length: count }, (_, at) =>
+      run.client(`writer ${at + 1} at ${leader}`, { at: [leader], patience: ONE_ATTEMPT }),
+    );
+    await Promise.all(clients.map((client) => this.#connect(client)));
+    await run.readTraces();
+    const shared = log.lastIndex(leader);
+    await this.untilCommitted(run.voters, shared);
+    const heal = await this.fault('drop', ['appendRequest'], { from: leader });
+    await Promise.all(clients.map(write));
+    await this.until(`${leader} to append ${count} entries`, () => log.lastIndex(leader) >= shared + count);
+    run.step(`only ${leader} has entries ${shared + 1} to ${log.lastIndex(leader)}`);
+    return heal;
+  }
+
+  /** Reads at a leader that must not respond yet. If it does, the checker judges the value. */
+  async readAtLeader(leader: string): Promise<void> {
+    const { run, log } = this;
+    const before = log.lastSeq(leader);
+    const read = await run
+      .client(`reader at ${leader}`, { at: [leader], patience: ONE_ATTEMPT })
+      .get(this.key);
+    const call = await this.until(`the read to reach ${leader}`, () =>
+      log.of(leader, 'invoke', before).at(0),
+    );
+    const role = log.of(leader, 'role').findLast(({ seq }) => seq < call.seq)?.role;
+    this.need(role === 'leader', `${leader} stepped down before the read`);
+    run.step(
+      read.outcome === 'ok' ? `${leader} read ${shown(read.value)}` : `${leader} did not serve the read`,
+    );
+  }
+
+  #clientAt(member: string): TestClient {
+    const client = this.#clients.get(member);
+    this.need(client !== undefined, `${member} is unreachable`);
+    return client;
+  }
+
+  #nextValue(): string {
+    this.#writeCount += 1;
+    return String(this.#writeCount);
+  }
+
+  async #connect(client: TestClient): Promise<void> {
+    this.need(await client.connect(), 'a client could not open its session');
+  }
+}

@@ -1,0 +1,92 @@
+import { expect, it } from 'vitest';
+import {
+  TraceMonitor,
+  type TraceMonitorOptions,
+} from '../../../../src/lab/consistency/common/trace-monitor.ts';
+import { formatEvent, type TraceDetail } from '../../../../src/trace/events/event.ts';
+import { id } from '../../../support/core-cluster.ts';
+
+const LEADS: TraceDetail = { kind: 'role', role: 'leader', term: 2 };
+const OTHER: TraceDetail = { kind: 'campaign' };
+
+/** Each page has one event. The tab `a` returns the trace of A. */
+function monitorOf(
+  traces: Record<string, TraceDetail[]>,
+  options: Partial<TraceMonitorOptions> = {},
+): TraceMonitor {
+  const page: TraceMonitorOptions['page'] = (tab, after) => {
+    const name = tab.toUpperCase();
+    const trace = traces[name];
+    const detail = trace?.[after];
+    if (trace === undefined) return Promise.resolve(null);
+    if (detail === undefined) return Promise.resolve({ lines: '', next: null, newest: trace.length });
+    const seq = after + 1;
+    const lines = formatEvent({
+      ...detail,
+      seq,
+      node: id(name),
+      name,
+      time: seq,
+      clock: { [id(name)]: seq },
+    });
+    return Promise.resolve({ lines, next: seq, newest: trace.length });
+  };
+  return new TraceMonitor({ from: 'start', page, ...options });
+}
+
+it('the first violation of a property counts against one test only', async () => {
+  const monitor = monitorOf({ A: [LEADS], B: [OTHER, LEADS], C: [OTHER, OTHER, LEADS] });
+  await monitor.read(['A']);
+  expect(monitor.takeViolations()).toEqual([]);
+  await monitor.read(['C', 'B']);
+  expect(monitor.takeViolations()).toEqual([
+    { property: 'election safety', section: '§5.2', detail: 'B and A both lead term 2' },
+  ]);
+  await monitor.read(['A', 'B']);
+  expect(monitor.hasViolations).toBe(false);
+});
+
+it('a failed assertion is a violation, but another stop is not', async () => {
+  const monitor = monitorOf({
+    A: [{ kind: 'stop', reason: 'The disk is full.' }],
+    B: [{ kind: 'stop', reason: 'Broken invariant: x' }],
+  });
+  await monitor.read(['A', 'B']);
+  expect(monitor.takeViolations()).toEqual([
+    { property: 'an assertion', section: null, detail: 'B stopped. Broken invariant: x' },
+  ]);
+});
+
+it.each([
+  ['start', 2],
+  ['now', 1],
+] as const)(
+  'from %s, the monitor checks %i events, and names the unavailable member',
+  async (from, count) => {
+    const A = [OTHER];
+    const monitor = monitorOf({ A }, { from });
+    expect(await monitor.read(['A', 'B'])).toEqual(['B']);
+    A.push(OTHER);
+    await monitor.read(['A']);
+    expect(await monitor.read(['A'])).toEqual([]);
+    expect(monitor.eventCount).toBe(count);
+  },
+);
+
+it('an event is checked once, although two tabs return it', async () => {
+  const monitor = monitorOf({ A: [OTHER, OTHER] });
+  await monitor.read(['a', 'A']);
+  expect(monitor.eventCount).toBe(2);
+});
+
+it('reads take turns, and each ends although the node keeps recording', async () => {
+  const A = [OTHER, OTHER];
+  const monitor = monitorOf({ A }, { onLines: () => A.length < 100 && A.push(OTHER) });
+  const seen: number[] = [];
+  const unsubscribe = monitor.subscribe(({ seq }) => seen.push(seq));
+  await Promise.all([monitor.read(['A']), monitor.read(['A'])]);
+  unsubscribe();
+  await monitor.read(['A']);
+  expect(seen).toEqual([1, 2, 3, 4]);
+  expect(A).toHaveLength(8);
+});
