@@ -33,7 +33,7 @@ for (const { name, file = 'rules.ts', edits, property } of STORY_BUGS)
           join(profile, 'logs'),
         ]);
         const last = reports.at(-1);
-        console.log(`${name}: ${last?.name}: ${last?.error}`);
+        test.info().annotations.push({ type: 'measured', description: `${last?.name}: ${last?.error}` });
         expect(last?.violations, err).toContainEqual(expect.objectContaining({ property }));
         expect(status).toBe(1);
       }

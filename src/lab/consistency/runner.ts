@@ -114,8 +114,11 @@ export async function runTest(
 
 /** Reads the traces during the run, so that a violation ends it early and a long run loses no events. */
 async function followTraces(run: TestRun): Promise<void> {
-  for (await run.nap(TRACE_PERIOD_MS); !run.signal.aborted; await run.nap(TRACE_PERIOD_MS))
+  for (;;) {
+    await run.nap(TRACE_PERIOD_MS);
+    if (run.signal.aborted) return;
     await run.readTraces();
+  }
 }
 
 function describeTraces(
