@@ -12,7 +12,7 @@ type FaultKind = (typeof FAULT_KINDS)[number];
 const CLIENTS = 10;
 const KEYS = 5;
 const THINK_MS = 25;
-/** Every kind must strike, but the run does not wait for ever: some kinds wait until the cluster has recovered. */
+/** Every kind must strike. These limit the time since a kind last struck for the first time, so a slow machine can finish. */
 const MAX_OVERTIME = 4;
 const MIN_LIMIT_PER_KIND_MS = 10_000;
 /** Over the whole run. A cluster that recovers now and then reaches this easily. */
@@ -85,7 +85,7 @@ async function strikeAll(
   const elapsed = (): number => performance.now() - start;
   await runNemesis(run, {
     isOver: () => {
-      if (elapsed() >= limitMs) seen.expectAll(kinds);
+      if (performance.now() - seen.newKindAtMs >= limitMs) seen.expectAll(kinds);
       return elapsed() >= durationMs && seen.missing(kinds).length === 0;
     },
     nextKinds: () =>
@@ -102,12 +102,14 @@ async function strikeAll(
 
 /** Which faults have struck, and what the proxies have counted. */
 class FaultsSeen {
+  newKindAtMs = performance.now();
   readonly #counts = new Map<string, number>();
   readonly #effects = new Set<Effect>();
 
   constructor(private readonly run: TestRun) {}
 
   add(kind: string): void {
+    if (!this.#counts.has(kind)) this.newKindAtMs = performance.now();
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
     this.run.faults[kind] = this.#counts.get(kind) ?? 0;
   }

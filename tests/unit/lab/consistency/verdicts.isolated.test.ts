@@ -120,6 +120,14 @@ describe.each(NAMES)('%s', (name) => {
   });
 });
 
+it('the nemesis injects every kind of fault on a slow machine', async () => {
+  const cluster = new UsedCluster();
+  vi.spyOn(cluster.port, 'links').mockImplementation(() => sleep(20_000).then(() => cluster.fake.links()));
+  const kinds = ['bridge', 'isolate', 'majorities-ring', 'one-way', 'split'];
+  const { report } = await cluster.run('nemesis', kinds);
+  expect([report.error, Object.keys(report.faults).sort()]).toEqual([undefined, kinds]);
+});
+
 it('a test goes on when the user heals the fault in time', async () => {
   const cluster = new UsedCluster();
   cluster.states.set('C', 'paused');
