@@ -37,13 +37,16 @@ export async function installPackage() {
       return last;
     }
     const packed = pack(repository, folder);
-    const [tarball, fromTarball, tutorial, fromGit, olderTools] = await Promise.all([
+    const steps = [
       packed,
       packed.then((file) => install(file, join(folder, 'from-tarball'))),
       packed.then((file) => installTutorial(file, join(folder, 'potluck'))),
       install(`git+${pathToFileURL(repository)}`, join(folder, 'from-git')),
       installOlderTools(join(folder, 'older-tools')),
-    ]);
+    ];
+    // A step that is still writing would make the cleanup fail, which would hide the first error.
+    await Promise.allSettled(steps);
+    const [tarball, fromTarball, tutorial, fromGit, olderTools] = await Promise.all(steps);
     const record = { state, folder, tarball, fromTarball, fromGit, olderTools, tutorial };
     await mkdir(join(ROOT, 'logs'), { recursive: true });
     await writeFile(RECORD_FILE, JSON.stringify(record, null, 2));
