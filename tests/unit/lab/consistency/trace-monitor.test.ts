@@ -81,7 +81,10 @@ it('an event is checked once, although two tabs return it', async () => {
 
 it('reads take turns, and each ends although the node keeps recording', async () => {
   const A = [OTHER, OTHER];
-  const monitor = monitorOf({ A }, { onLines: () => A.length < 100 && A.push(OTHER) });
+  const monitor = monitorOf(
+    { A },
+    { onLines: (member) => member === 'A' && A.length < 100 && A.push(OTHER) },
+  );
   const seen: number[] = [];
   const unsubscribe = monitor.subscribe(({ seq }) => seen.push(seq));
   await Promise.all([monitor.read(['A']), monitor.read(['A'])]);
