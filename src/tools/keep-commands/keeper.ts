@@ -61,10 +61,10 @@ export class Keeper {
     return this.deps.file.expectWritable(this.#rooms.size === 0);
   }
 
-  /** The room's next backup is its last, because a restore replaces it. */
-  markReplaced(id: string): void {
+  /** Suspends the pruning of the room's backups while a restore replaces it, or resumes it. */
+  setReplaced(id: string, isReplaced: boolean): void {
     const open = this.#rooms.get(id);
-    if (open !== undefined) open.backups.isRoomReplaced = true;
+    if (open !== undefined) open.backups.isRoomReplaced = isReplaced;
   }
 
   async health(): Promise<HealthReport[]> {

@@ -161,6 +161,7 @@ async function restoreRoom(
     const room = await keeper
       .exclusively(FOUNDING, () => withLendingPage(keeper, link, found))
       .catch(async (error: unknown) => {
+        keeper.setReplaced(id, false);
         await finishTask(keeper, id);
         throw error;
       });
@@ -177,7 +178,7 @@ async function restoreRoom(
  */
 async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | null> {
   if (keeper.roomOf(link.id) === null) keeper.open(link, true);
-  keeper.markReplaced(link.id);
+  keeper.setReplaced(link.id, true);
   const room = await openedRoom(keeper, link);
   return room.backUp().then(
     () => null,

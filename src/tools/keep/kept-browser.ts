@@ -68,14 +68,21 @@ export class KeptBrowser {
 
   /**
    * Closes the browser for good, or kills it if it hangs. Then deletes its history, whose addresses contain the rooms'
-   * secrets. If no browser runs, any history stays until the next launch.
+   * secrets, even if the browser has already ended.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
     const running = await this.#running?.catch(() => null);
-    if (!running) return;
-    await withTimeout('browser', CLOSE_TIMEOUT_MS, running.context.close()).catch(running.kill);
-    await deleteHistory(this.#folder);
+    if (running) await withTimeout('browser', CLOSE_TIMEOUT_MS, running.context.close()).catch(running.kill);
+    // A browser that is still exiting could write its history again. If the folder stays in use, the next launch cleans up.
+    await endFormerBrowser(this.#pidFile, this.#folder, systemClock).then(
+      () => deleteHistory(this.#folder),
+      () => undefined,
+    );
+  }
+
+  get #pidFile(): string {
+    return join(this.setup.profile, 'browser.pid');
   }
 
   get #folder(): string {
@@ -88,8 +95,7 @@ export class KeptBrowser {
    */
   async #launch(): Promise<Running> {
     const folder = this.#folder;
-    const pidFile = join(this.setup.profile, 'browser.pid');
-    await endFormerBrowser(pidFile, folder, systemClock);
+    await endFormerBrowser(this.#pidFile, folder, systemClock);
     // A browser that ended without `close` has left its history, with the rooms' secrets.
     await deleteHistory(folder);
     const context = await this.#openContext(folder);
@@ -103,7 +109,7 @@ export class KeptBrowser {
     try {
       const session = await withTimeout('browser', START_TIMEOUT_MS, prepare(context));
       const pid = await withTimeout('browser', START_TIMEOUT_MS, pidOf(session));
-      await writeFile(pidFile, String(pid));
+      await writeFile(this.#pidFile, String(pid));
       if (state === 'ended') throw new Error('It has ended at once.');
       state = 'running';
       const kill = (): void => {

@@ -13,8 +13,8 @@ const POLL_MS = 100;
 const LOCK_FILES = ['SingletonLock', 'SingletonSocket', 'SingletonCookie'];
 
 /**
- * Called before `tabraft keep` starts its browser. The browser of a killed command may still be closing, or hang. This
- * waits for it, kills it if necessary, and removes its stale lock. The caller holds the profile's lock, so no other
+ * Called before `tabraft keep` starts its browser, and after it closes it. The last one may still be closing, or hang.
+ * This waits for it, kills it if necessary, and removes its stale lock. The caller holds the profile's lock, so no other
  * command starts one.
  */
 export async function endFormerBrowser(pidFile: string, folder: string, clock: Clock): Promise<void> {

@@ -235,6 +235,19 @@ describe('a restore', () => {
     expect(machine.backups).toEqual([...before, expect.stringContaining(LINK.id)]);
   });
 
+  test('that fails after its backup of the old room lets pruning resume', async () => {
+    const machine = machineWithRooms();
+    machine.backupCount = 1;
+    const { keeper } = await running(machine);
+    const { journal } = keeper.deps;
+    const write = journal.write.bind(journal);
+    journal.write = (id, task) =>
+      task?.step === 'unlist' ? Promise.reject(new Error('ENOSPC')) : write(id, task);
+    await expect(runTask(keeper, restoreOf(machine))).rejects.toThrow('The disk is full.');
+    await runTask(keeper, { kind: 'backup-now', room: LINK.id });
+    expect(machine.backups.filter((name) => name.includes(LINK.id))).toHaveLength(1);
+  });
+
   test('goes on if the replaced copy cannot be backed up, and says so', async () => {
     const machine = machineWithRooms();
     machine.failing.add('export');

@@ -76,6 +76,16 @@ test('a browser that ends while it starts is replaced, and so is the next one', 
   expect(chromium.launch).toHaveBeenCalledOnce();
 });
 
+test.each([false, true])('closing deletes the history (the browser ended first: %s)', async (hasEnded) => {
+  const { kept, contexts, folder } = rig();
+  await kept.newPage(SITE);
+  mkdirSync(join(folder, 'Default'), { recursive: true });
+  for (const name of ['History', 'IndexedDB']) writeFileSync(join(folder, 'Default', name), '');
+  if (hasEnded) contexts[0]?.emit('close');
+  await kept.close();
+  expect(readdirSync(join(folder, 'Default'))).toEqual(['IndexedDB']);
+});
+
 /** A process that stands for a browser, and runs until it is ended. */
 function startProcess(...args: string[]) {
   const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)', '--', ...args]);
