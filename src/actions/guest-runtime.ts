@@ -69,6 +69,7 @@ export class GuestRuntime implements ActionContext {
     this.caller.recentRevision.renew();
     // A later `withActions` may have changed this tab's version.
     reviewVersion(this);
+    this.caller.announceNewerVersion();
     if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', describeOlderMembers(this));
     if (this.caller.pending.size > 0) this.caller.ask();
   }

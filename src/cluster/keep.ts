@@ -4,7 +4,7 @@ export { isGuestLink } from './api/guest-link.ts';
 export { DAMAGED_LINK, parseFragment } from './net/fragment.ts';
 export { deriveKeys } from './net/secret.ts';
 export { KEEPER_HOOK, type KeeperHook, type RoomOpening } from './open/keeper-hook.ts';
-export { VERSION_KEY } from './seam/action-protocol.ts';
+export { REQUEST_TOPIC, VERSION_KEY, type CallRequest } from './seam/action-protocol.ts';
 export { SEAM, type MemberSeam } from './seam/seam.ts';
 export { SILENT_NODE } from './status/diagnosis.ts';
 export { redact } from './status/logger.ts';

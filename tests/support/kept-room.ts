@@ -6,7 +6,7 @@ import { onTestFinished, vi } from 'vitest';
 import type { Diagnosis } from '../../src/cluster/index.ts';
 import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
 import type { RoomActions } from '../../src/tools/keep/page/page-actions.ts';
-import type { PageState } from '../../src/tools/keep/page/page-agent.ts';
+import type { OpenRoom } from '../../src/tools/keep/page/page-agent.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
 
@@ -27,7 +27,7 @@ export function keepersFolder(): string {
 }
 
 /** The room of a healthy keeper, with changes. */
-export function openRoom(changes: object = {}, roomActions: RoomActions = 'none'): PageState {
+export function openRoom(changes: object = {}, roomActions: RoomActions = 'none'): OpenRoom {
   const members = [
     { name: 'A', kind: 'learner', isKeeper: false },
     { name: 'B', kind: 'voter', isKeeper: true },
@@ -43,6 +43,7 @@ export function openRoom(changes: object = {}, roomActions: RoomActions = 'none'
   return {
     kind: 'open',
     roomActions,
+    newerRequests: 0,
     diagnosis: {
       ...status,
       actions: null,

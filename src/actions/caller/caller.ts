@@ -44,6 +44,8 @@ export class ActionCaller {
   #lastNumber = 0;
   /** Null: this tab knows of no executor yet, so it has sent nothing. */
   #executorPage: string | null = null;
+  /** The executor that was last told of this guest's newer version. */
+  #announcedTo: string | null = null;
   /** The calls up to this number were sent to that page. 0: the next request has them all. */
   #sentUpTo = 0;
   #isSendPlanned = false;
@@ -110,6 +112,17 @@ export class ActionCaller {
     this.#send({ wantsResponse: true });
   }
 
+  /**
+   * A guest that is newer than the room rejects its calls locally, so the executor would never see its version. This sends
+   * the version in a request, which makes a keeper check for a deploy. Call it each tick: it sends once for each executor,
+   * and again after a rejected call.
+   */
+  announceNewerVersion(): void {
+    if (this.#announcedTo === this.#executorPage || standingOf(this.context) !== 'newer') return;
+    this.#announcedTo = this.#executorPage;
+    this.#send({ wantsResponse: false });
+  }
+
   /** The way to the executor has changed, so requests may be lost. */
   resend(): void {
     this.#sentUpTo = 0;
@@ -160,6 +173,7 @@ export class ActionCaller {
     if (refusal !== null) return refusal;
     // A member with a newer version becomes the executor. A guest cannot.
     const isNewer = mirror.items.has(VERSION_KEY) && standingOf(this.context) === 'newer';
+    if (isNewer) this.#announcedTo = null;
     // An outdated guest needs new code in any case, and is told that.
     const isStalled = seam.lacksExecutor() && standingOf(this.context) === 'current';
     return isNewer || isStalled ? failed('older-tabs', describeOlderMembers(this.context)) : null;

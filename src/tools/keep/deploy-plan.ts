@@ -1,4 +1,5 @@
 import { backoffMs } from '../../base/backoff.ts';
+import { EarlyChecks } from './early-checks.ts';
 import type { DeployWatch, LoadedPage } from './page/deploys.ts';
 import type { PageTiming } from './poll-page.ts';
 import { causeOf, type KeptState } from './room-state.ts';
@@ -20,6 +21,7 @@ const REPORTED_FAILURES = 3;
  * page lacks.
  */
 export class DeployPlan {
+  readonly early: EarlyChecks;
   /** The digests of the code that the server has, and the serving page lacks. */
   #newCode: readonly string[] = [];
   /** `#newCode` at the end of the last trial. If a fresh page still lacks this code, a further trial would not help. */
@@ -30,16 +32,18 @@ export class DeployPlan {
   #reloadAt = -Infinity;
 
   constructor(private readonly deps: DeployPlanDeps) {
+    this.early = new EarlyChecks(deps.clock);
     this.#checkedAt = deps.clock.now();
   }
 
   /**
-   * Called after polls of the serving page. Asks the app's server for new code, at most once in `deployEveryMs`. It never
-   * rejects.
+   * Called after polls of the serving page. Asks the app's server for new code, once in `deployEveryMs` unless an early
+   * check is due. It never rejects.
    */
   async check(page: LoadedPage): Promise<void> {
     const { clock, deploys, deployEveryMs } = this.deps;
-    if (clock.now() - this.#checkedAt < deployEveryMs) return;
+    if (clock.now() - this.#checkedAt < Math.min(deployEveryMs, this.early.maxGapMs)) return;
+    this.early.onCheck();
     try {
       const found = await deploys.findNewCode(page);
       this.#failedChecks.count = 0;

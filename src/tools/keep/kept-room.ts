@@ -171,7 +171,7 @@ export class KeptRoom {
   async #watch(page: RoomPage, plan: DeployPlan): Promise<void> {
     const { clock } = this.deps;
     const since = clock.now();
-    for await (const pageState of pollPage(page, this.deps)) {
+    for await (const pageState of pollPage(page, this.deps, () => plan.early.maxPollMs)) {
       if (page !== this.#page) return;
       this.diagnosis = pageState.kind === 'open' ? pageState.diagnosis : null;
       if (pageState.kind !== 'open') {
@@ -189,6 +189,7 @@ export class KeptRoom {
       if (pageState.diagnosis.phase === 'ready') await this.#backUpIfDue(page);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
       this.#report(plan.withDeployState(failed ? { state: 'no-backup', message: failed.message } : state));
+      plan.early.onPoll(pageState);
       if (this.#trial !== null || page !== this.#page) continue;
       if (plan.isTrialDue(state) && this.slots.take()) this.#trial = this.#runTrial(page, plan);
       else await plan.check(page);

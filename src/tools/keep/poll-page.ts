@@ -31,19 +31,20 @@ const OVERDUE = {
 };
 
 /**
- * Yields the state of a loaded page after a change, or after `idleMs` without one. Quick changes yield one state.
- * Callers watch a room with it, or wait for a state. Throws if the page has failed, or has had no open room with a
+ * Yields the state of a loaded page after a change, or after at most `maxWaitMs` without one. Quick changes yield one
+ * state. Callers watch a room with it, or wait for a state. Throws if the page has failed, or has had no open room with a
  * responding worker for too long.
  */
 export async function* pollPage(
   page: RoomPage,
   { clock, timeoutMs, deployEveryMs }: PageTiming,
-  idleMs = Math.min(IDLE_POLL_MS, deployEveryMs),
+  maxWaitMs = (): number => Infinity,
 ): AsyncGenerator<PageState, never> {
   let troubleSince: number | null = clock.now();
+  const idleMs = Math.min(IDLE_POLL_MS, deployEveryMs);
   let waitMs = idleMs;
   for (;;) {
-    const pageState = await page.poll(waitMs);
+    const pageState = await page.poll(Math.min(waitMs, maxWaitMs()));
     const awaitsActions = pageState.kind === 'open' && isAwaitingActions(pageState);
     waitMs = awaitsActions ? Math.min(idleMs, ACTIONS_POLL_MS) : idleMs;
     if (pageState.kind === 'failed') throw new Error(pageState.reason);

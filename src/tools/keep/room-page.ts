@@ -1,6 +1,6 @@
 import type { CDPSession, ConsoleMessage, Page } from 'playwright';
 import type { Consistency } from '../../cluster/index.ts';
-import { KEEPER_HOOK, SEAM, VERSION_KEY } from '../../cluster/keep.ts';
+import { KEEPER_HOOK, REQUEST_TOPIC, SEAM, VERSION_KEY } from '../../cluster/keep.ts';
 import { withTimeout } from './deadline.ts';
 import type { CodeFile, LoadedPage, ServedFile } from './page/deploys.ts';
 import type { RoomLink } from './links.ts';
@@ -118,7 +118,11 @@ export class ChromiumPage implements RoomPage {
   async #prepare(options: AgentOptions): Promise<void> {
     const { page } = this;
     await page.addInitScript(installAgent, options);
-    await page.addInitScript(installActionsAgent, { seam: SEAM.description ?? '', versionKey: VERSION_KEY });
+    await page.addInitScript(installActionsAgent, {
+      seam: SEAM.description ?? '',
+      versionKey: VERSION_KEY,
+      requestTopic: REQUEST_TOPIC,
+    });
     for (const script of [stopOlderLibrary, muteConsole, fakeServiceWorker, countDownloads])
       await page.addInitScript<undefined>(script);
     const session = await page.context().newCDPSession(page);

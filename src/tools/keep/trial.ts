@@ -45,7 +45,7 @@ export async function verifyTrialPage(
   const loadedAt = clock.now();
   let joinedAt = loadedAt;
   let worksSince: number | null = null;
-  const states = pollPage(page, timing, POLL_MS);
+  const states = pollPage(page, timing, () => POLL_MS);
   for (;;) {
     const { value: state } = await states.next();
     const now = clock.now();

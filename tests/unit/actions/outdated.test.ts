@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Executor } from '../../../src/actions/executor/executor.ts';
 import { withActions } from '../../../src/actions/index.ts';
 import { GuestServer } from '../../../src/cluster/guests/server/guest-server.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
@@ -170,3 +171,27 @@ describe('`diagnose()`', () => {
     }),
   );
 });
+
+it(
+  'a newer guest tells the executor its version once, and again after refused calls, which never run',
+  inTabs(async (tabs) => {
+    const host = await openWith(tabs, OLD);
+    await host.run('add', 'n');
+    const link = await host.cluster.invite(RIGHTS);
+    const onRequest = vi.spyOn(Executor.prototype, 'onRequest');
+    const requests = () => onRequest.mock.calls.map(([request]) => request);
+    const announcement = { version: 2, calls: [], wantsResponse: false };
+    await visitWith(tabs, link, OLD);
+    const { run } = await visitWith(tabs, link, NEW);
+    await tabs.sleep(20_000);
+    expect(requests()).toMatchObject([announcement]);
+
+    for (let count = 0; count < 10; count += 1) await expect(run('add', 'n')).rejects.toMatchObject(REFUSED);
+    await tabs.sleep(20_000);
+    expect(requests()).toMatchObject([announcement, announcement]);
+
+    await openWith(tabs, NEW);
+    await tabs.sleep(10_000);
+    expect(await run('add', 'n')).toBe(2);
+  }),
+);

@@ -1,5 +1,5 @@
 import type { Diagnosis } from '../../../cluster/index.ts';
-import type { MemberSeam } from '../../../cluster/keep.ts';
+import type { CallRequest, MemberSeam } from '../../../cluster/keep.ts';
 
 // The part of `tabraft keep` that watches a room's *actions* from inside the app's page. Actions are functions of the
 // app, which one tab, the *executor*, runs for all tabs. They reach the room through its *seam*, an internal interface.
@@ -12,6 +12,8 @@ export interface ActionsAgentOptions {
   readonly seam: string;
   /** The key that holds the highest version of the actions. The room's first executor creates it. */
   readonly versionKey: string;
+  /** The topic of the requests that callers send to the executor. */
+  readonly requestTopic: string;
 }
 
 export interface ActionsAgent {
@@ -21,6 +23,8 @@ export interface ActionsAgent {
    */
   hold(room: object): void;
   release(): void;
+  /** Reports the caller's version for each request that reaches this page. Call it before the app calls `withActions`. */
+  watchCallers(room: object, onRequest: (version: number) => void): void;
   /**
    * Finds out whether the room has ever had actions, which this page must then have too. Each poll of an open room
    * calls it, also if the app has not called `withActions`. If the room cannot be read, it returns the last result.
@@ -37,7 +41,7 @@ declare global {
  * uses only parts of the seam that release 0.5.0 has too, because the app may be built with that.
  */
 export function installActionsAgent(
-  { seam: name, versionKey }: ActionsAgentOptions,
+  { seam: name, versionKey, requestTopic }: ActionsAgentOptions,
   scope = globalThis,
 ): void {
   let known: RoomActions = 'unknown';
@@ -52,6 +56,15 @@ export function installActionsAgent(
     },
     release() {
       release?.();
+    },
+    watchCallers(room, onRequest) {
+      const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
+      const listen = seam.listen.bind(seam);
+      seam.listen = (topic, listener) =>
+        listen(topic, (body, page) => {
+          listener(body, page);
+          if (topic === requestTopic) onRequest((body as CallRequest).version);
+        });
     },
     async find(room, { phase, actions }) {
       // `highestVersion` is the value of `versionKey`. Only a page with actions reports it.

@@ -22,6 +22,8 @@ export interface OpenRoom {
   readonly kind: 'open';
   readonly diagnosis: Diagnosis;
   readonly roomActions: RoomActions;
+  /** How many requests have come from clients with a higher version of the actions than this page's. */
+  readonly newerRequests: number;
 }
 
 /** How far the page has come with its room. `opening`: the app has asked for it. */
@@ -59,6 +61,8 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
   let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
   let pendingOpening: RoomOpening<unknown> | null = null;
   let hasChanged = false;
+  let ownVersion = Infinity;
+  let newerRequests = 0;
   let wake: (() => void) | null = null;
 
   const page = {
@@ -104,6 +108,11 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
         // Actions are functions of the app that one tab runs for all. Those of a new deploy must not commit before its
         // page has shown that it works.
         if (purpose === 'trial') scope.tabraftActions.hold(room);
+        scope.tabraftActions.watchCallers(room, (version) => {
+          if (version <= ownVersion) return;
+          newerRequests += 1;
+          page.onChange();
+        });
         room.addEventListener('change', () => page.onChange());
         // `poll` ignores this state while the room is open, and reports it once the app has closed the room.
         page.set({ kind: 'no-room' });
@@ -132,7 +141,9 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       const room = page.current();
       if (room === undefined) return pageState;
       const diagnosis = await room.diagnose();
-      return { kind: 'open', diagnosis, roomActions: await scope.tabraftActions.find(room, diagnosis) };
+      ownVersion = diagnosis.actions?.version ?? Infinity;
+      const roomActions = await scope.tabraftActions.find(room, diagnosis);
+      return { kind: 'open', diagnosis, roomActions, newerRequests };
     },
     room() {
       const room = page.current();

@@ -5,7 +5,7 @@ import { installActionsAgent } from '../../../../src/tools/keep/page/page-action
 
 function pageWithRoom() {
   const scope = {} as typeof globalThis;
-  installActionsAgent({ seam: 'seam', versionKey: 'version' }, scope);
+  installActionsAgent({ seam: 'seam', versionKey: 'version', requestTopic: 'calls' }, scope);
   const seam = { commit: vi.fn().mockResolvedValue('applied'), read: vi.fn().mockResolvedValue([]) };
   const room = { [Symbol.for('seam')]: seam };
   const agent = scope.tabraftActions;
@@ -41,4 +41,18 @@ test('a page whose actions know a version reads nothing', async () => {
   const { seam, find } = pageWithRoom();
   expect(await find('ready', { highestVersion: 0 })).toBe('some');
   expect(seam.read).not.toHaveBeenCalled();
+});
+
+test('the versions of callers are reported, and all messages still reach their listeners', () => {
+  const listeners = new Map<string, (body: unknown, page: string) => void>();
+  const seam = { listen: listeners.set.bind(listeners) };
+  const onRequest = vi.fn();
+  pageWithRoom().agent.watchCallers({ [Symbol.for('seam')]: seam }, onRequest);
+  for (const topic of ['calls', 'other']) {
+    const listener = vi.fn();
+    seam.listen(topic, listener);
+    listeners.get(topic)?.({ version: topic === 'calls' ? 2 : 3 }, 'page');
+    expect(listener).toHaveBeenCalledExactlyOnceWith(expect.any(Object), 'page');
+  }
+  expect(onRequest.mock.calls).toEqual([[2]]);
 });

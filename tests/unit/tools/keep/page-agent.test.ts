@@ -6,11 +6,12 @@ import { OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 const origin = 'https://app.test';
 
 function pageWith(changes: object = {}) {
+  const watchCallers = vi.fn<typeof tabraftActions.watchCallers>();
   const scope = {
     location: { origin },
     isSecureContext: true,
     BroadcastChannel: EventTarget,
-    tabraftActions: { find: () => 'none' },
+    tabraftActions: { find: () => 'none', watchCallers },
     ...changes,
   } as unknown as typeof globalThis;
   installAgent({ hook: KEEPER_HOOK, origin, secret: SECRET, purpose: 'keep' }, scope);
@@ -25,6 +26,7 @@ function pageWith(changes: object = {}) {
     scope,
     room,
     ways,
+    watchCallers,
     agent: scope.tabraftKeeper,
     open: (secret: string | null) => hook.open({ ...ways, secret }),
   };
@@ -36,7 +38,12 @@ test('a page becomes the keeper of its link’s room only', async () => {
   expect([await open(null), await open(OTHER_SECRET)]).toEqual(['ordinary', 'ordinary']);
   expect(await agent.poll(0)).toEqual({ kind: 'other-room' });
   expect(await open(SECRET)).toBe(room);
-  expect(await agent.poll(0)).toEqual({ kind: 'open', diagnosis: 'healthy', roomActions: 'none' });
+  expect(await agent.poll(0)).toEqual({
+    kind: 'open',
+    diagnosis: 'healthy',
+    roomActions: 'none',
+    newerRequests: 0,
+  });
   room.status.phase = 'closed';
   expect(await agent.poll(0)).toEqual({ kind: 'no-room' });
 });
@@ -58,4 +65,14 @@ test('only a library that has not called the hook is stopped as an older one', a
   expect(() => new scope.BroadcastChannel('tabraft/1/pages')).toThrow('older tabraft');
   await open(SECRET);
   expect(new scope.BroadcastChannel('tabraft/1/pages')).toBeInstanceOf(EventTarget);
+});
+
+test('only the request of a newer client is counted, and it ends a waiting poll', async () => {
+  const { agent, room, open, watchCallers } = pageWith();
+  Object.assign(room, { diagnose: () => ({ actions: { version: 2 } }) });
+  await open(SECRET);
+  await agent.poll(0);
+  const polling = agent.poll(3_600_000);
+  for (const version of [1, 2, 3]) watchCallers.mock.lastCall?.[1](version);
+  expect(await polling).toMatchObject({ newerRequests: 1 });
 });
