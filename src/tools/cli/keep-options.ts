@@ -36,7 +36,7 @@ These commands work whether the keeper runs or not, except --health. They use th
   --release ID         give a room back to its members, of whom one must have it open
   --forget ID          delete a room's copy, backups and line, and ask no member
   --restore FILE       replace a room by its backup, and write the new link into the links
-  --room ID            the room to check, or to replace (default: the start of the backup's name)
+  --room ID            the room to check, or to replace (default: the backup's room)
   --site URL           the address of the app's page, if the links lack the room of the backup
 
 See ${HOME.doc('keepers.md')}.`;
@@ -152,10 +152,7 @@ function taskOf(values: GivenFlags): KeepCommand['task'] {
   if (kind !== 'restore') return { kind, room: idOf(`--${kind}`, values[kind]) };
   const file = pathOf('--restore', values.restore);
   const site = values.site === undefined ? null : addressOf('--site', values.site).href;
-  const named = room ?? roomOfBackup(file);
-  if (named === undefined && site === null)
-    throw new UsageError('--restore: the file’s name does not say which room it replaces. Add --room ID.');
-  return { kind, file, site, room: named ?? null };
+  return { kind, file, site, room: room ?? roomOfBackup(file) ?? null };
 }
 
 function pathOf(option: string, text = ''): string {

@@ -1,8 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { sleep } from '../../base/clock.ts';
 import type { Keeper } from './keeper.ts';
-import { roomOfBackup } from '../keep/backups.ts';
+import { keptRoomsOf, readBackupFile, type BackupFile } from './backup-file.ts';
 import type { KeptRoom } from '../keep/kept-room.ts';
 import { parseLink, refusalOf, roomIdOf, withSecret, type RoomLink } from '../keep/links.ts';
 import { causeOf, withoutSecrets } from '../keep/room-state.ts';
@@ -23,6 +22,7 @@ export type RoomTask =
   | {
       readonly kind: 'restore';
       readonly file: string;
+      /** From `--room`, or else from the file's name. Null: the file's content decides. */
       readonly room: string | null;
       readonly site: string | null;
     };
@@ -34,6 +34,9 @@ export interface TaskResult {
 }
 
 const POLL_MS = 100;
+const NO_BACKUP = '--restore: the file is damaged, or is not a backup.';
+const UNKNOWN_ROOM =
+  '--restore: the file does not name its room. Add --room ID to replace a kept room, or add --site with the address of the app’s page.';
 
 /** Carries a command out, whether or not the keeper has its rooms open. The caller syncs afterwards. */
 export async function runTask(keeper: Keeper, task: RoomTask): Promise<TaskResult> {
@@ -129,18 +132,20 @@ async function restoreRoom(
   task: Extract<RoomTask, { kind: 'restore' }>,
 ): Promise<TaskResult> {
   const { file, journal } = keeper.deps;
-  const backup = await readFile(task.file).catch((error: unknown) => {
-    throw new Error(`--restore: ${causeOf(error)}`);
-  });
-  const named = roomOfBackup(task.file);
-  if (named !== undefined && named !== task.room && (await file.find(named)) !== null)
-    throw new Error(
-      `The file is a backup of room ${named}, which is kept too. A second room from it would be a fork.`,
-    );
+  const backup = await readBackupFile(task.file);
+  const named = task.room ?? backup.roomId;
   // A backup of an unknown room must not be restored twice either.
-  const id = task.room ?? createHash('sha256').update(backup).digest('hex').slice(0, 8);
+  const id = named ?? createHash('sha256').update(backup.bytes).digest('hex').slice(0, 8);
   return afterEarlierTask(keeper, id, async () => {
     const former = await file.find(id);
+    if (former === null) await expectNotRestored(keeper, id);
+    await expectNoFork(keeper, backup, id);
+    if (named === null && task.site === null)
+      throw new Error(backup.records.length === 0 ? NO_BACKUP : UNKNOWN_ROOM);
+    if (former !== null && task.room === null && !backup.hasInvitations)
+      throw new Error(
+        `The file is a rollback or an export of room ${id} without invitations, so the guests’ links would stop working. To replace the room anyway, add --room ${id}.`,
+      );
     const link = former ?? (await linkAtSite(keeper, id, task.site));
     await keeper.expectWritableFile();
     let unsaved: string | null = null;
@@ -148,7 +153,7 @@ async function restoreRoom(
       // If the page fails to list its rooms, the restore goes on, but this step is not in the journal.
       const stored = await page.storedRooms().catch(() => null);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
-      const secret = (await page.restore(backup)).slice('#c='.length);
+      const secret = (await page.restore(backup.bytes)).slice('#c='.length);
       if (former !== null && stored?.includes(former.secret) !== false)
         unsaved = await saveNewerData(keeper, former);
       const retirement = {
@@ -165,11 +170,27 @@ async function restoreRoom(
         await finishTask(keeper, id);
         throw error;
       });
-    const subject = task.room === null ? 'The backup' : `Room ${id}`;
+    const subject = named === null ? 'The backup' : `Room ${id}`;
     const restored = `${subject} is restored as ${room}. Its new member’s link is in ${file.path}.`;
     const message = withLeftover(restored, unsaved);
     return { room, state: 'restored', message: withLeftover(message, await finishTask(keeper, id)) };
   });
+}
+
+async function expectNotRestored(keeper: Keeper, id: string): Promise<void> {
+  const note = await keeper.deps.file.noteOf(id);
+  if (note?.text.includes('restored') === true)
+    throw await noSuchRoom(keeper, id, ' To replace a later room by this backup, name it with --room.');
+}
+
+/** Throws if the backup belongs to a kept room other than the one that it replaces. */
+async function expectNoFork(keeper: Keeper, backup: BackupFile, replaced: string): Promise<void> {
+  const rooms = await keptRoomsOf(backup, keeper.deps);
+  const [room] = rooms;
+  if (room === undefined || rooms.includes(replaced)) return;
+  throw new Error(
+    `The file is a backup of the kept room ${room}. A second room from it would be a fork. To replace that room, use --room ${room}.`,
+  );
 }
 
 /**
@@ -190,9 +211,6 @@ async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | n
 /** The link of a room that does not exist. It only makes the site's page call `openCluster`. */
 async function linkAtSite(keeper: Keeper, id: string, site: string | null): Promise<RoomLink> {
   const { file, limits } = keeper.deps;
-  const note = await file.noteOf(id);
-  if (note?.text.includes('restored') === true)
-    throw await noSuchRoom(keeper, id, ' To replace a later room by this backup, name it with --room.');
   if (site === null)
     throw await noSuchRoom(
       keeper,

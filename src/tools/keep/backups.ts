@@ -1,4 +1,4 @@
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import { writePrivateFile } from './private-file.ts';
@@ -54,6 +54,15 @@ export class RoomBackups {
     const names = await this.#names();
     const name = names.find((each) => !each.endsWith(EMPTY)) ?? names[0];
     return name === undefined ? null : join(this.policy.folder, name);
+  }
+
+  /** Whether one of the room's backups has exactly this content. */
+  async includes(content: Buffer): Promise<boolean> {
+    for (const name of await this.#names()) {
+      const file = join(this.policy.folder, name);
+      if ((await stat(file)).size === content.length && content.equals(await readFile(file))) return true;
+    }
+    return false;
   }
 
   /** Writes a backup, and returns its path. Deletes the surplus of its kind only once the new file is durable. */

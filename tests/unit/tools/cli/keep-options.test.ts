@@ -15,6 +15,10 @@ test('a backup’s name says which room it restores, and backups are outside the
   });
 });
 
+test('the room of a renamed backup is left to its content', () => {
+  expect(parse('--restore mine.jsonl')?.task).toMatchObject({ room: null, site: null });
+});
+
 test('a backup of any name can be restored at a site', () => {
   const task = { kind: 'restore', room: null, site: 'https://app.test/list' };
   expect(parse('--restore mine.jsonl --site https://app.test/list')?.task).toMatchObject(task);
@@ -49,7 +53,6 @@ test.each([
   ['--forget 1', '--forget: expected the id'],
   ['--max-rooms 0', 'from 1 on'],
   ['--release 1', '--release: expected the id'],
-  ['--restore mine.jsonl', 'Add --room ID'],
   ['--forget 3fa9c1d2 --forget 3fa9c1d3', '--forget: expected one room'],
   ['--room 3fa9c1d2', '--room needs --restore'],
   ['--health --release 3fa9c1d2', 'only one of'],

@@ -198,7 +198,7 @@ describe('a restore', () => {
     rmSync(machine.linksFile);
     const keeper = machine.start();
     await expect(runTask(keeper, { ...task, site: null } as RoomTask)).rejects.toThrow(
-      /has no room \w{8}\. .*add --site/,
+      room === null ? /Add --room ID.*add --site/ : /has no room \w{8}\. .*add --site/,
     );
     await expect(runTask(keeper, { ...task, site: 'https://other.test/' } as RoomTask)).rejects.toThrow(
       '--origin',
