@@ -6,6 +6,7 @@ import { RoomBackups } from '../../src/tools/keep/backups.ts';
 import { Keeper } from '../../src/tools/keep-commands/keeper.ts';
 import { LinkFile } from '../../src/tools/keep-commands/link-file.ts';
 import type { LinkLimits, RoomLink } from '../../src/tools/keep/links.ts';
+import type { PageRollback } from '../../src/tools/keep/page/page-rollbacks.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { serve } from '../../src/tools/keep-commands/serve.ts';
 import { TaskJournal } from '../../src/tools/keep-commands/task-journal.ts';
@@ -36,6 +37,8 @@ export class FakeMachine {
   /** The secrets of the open pages that keep a room. */
   readonly pages: string[] = [];
   readonly log: string[] = [];
+  /** The rollbacks of each stored room. */
+  readonly rollbacks: PageRollback[] = [];
   backupCount = 24;
   limits: LinkLimits = { origins: [], maxRooms: null };
   isSiteDown = false;
@@ -123,6 +126,8 @@ export class FakeMachine {
         return Promise.resolve(purpose === 'restore' ? { kind: 'opening' } : this.#stateOf(secret));
       },
       export: () => unlessFailing('export', () => BACKUP),
+      withRollbacks: (use) =>
+        unlessFailing('rollbacks', () => (this.stored.has(secret) ? this.rollbacks : [])).then(use),
       storedRooms: () => unlessFailing('storedRooms', () => [...this.stored]),
       erase: (room) => unlessFailing('erase', () => void this.stored.delete(room)),
       restore: () =>

@@ -7,6 +7,7 @@ import type { Diagnosis } from '../../src/cluster/index.ts';
 import type { KeptRoomDeps } from '../../src/tools/keep/kept-room.ts';
 import type { RoomActions } from '../../src/tools/keep/page/page-actions.ts';
 import type { OpenRoom } from '../../src/tools/keep/page/page-agent.ts';
+import type { PageRollback } from '../../src/tools/keep/page/page-rollbacks.ts';
 import type { RoomPage } from '../../src/tools/keep/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
 
@@ -57,7 +58,10 @@ export function openRoom(changes: object = {}, roomActions: RoomActions = 'none'
 
 /** A page that has a healthy room. */
 export function fakePage() {
+  const rollbacks = vi.fn<() => Promise<PageRollback[]>>().mockResolvedValue([]);
   return {
+    rollbacks,
+    withRollbacks: <T>(use: (all: PageRollback[]) => Promise<T>) => rollbacks().then(use),
     code: [],
     lastError: null as string | null,
     onError: ((): void => undefined) as RoomPage['onError'],
@@ -88,6 +92,7 @@ export function keptRoomRig() {
     backups: {
       isDue: vi.fn().mockResolvedValue(false),
       add: vi.fn().mockResolvedValue(undefined),
+      addRollbacks: vi.fn<KeptRoomDeps['backups']['addRollbacks']>().mockResolvedValue(),
       newest: vi.fn().mockResolvedValue(null),
     },
     deploys: { findNewCode: vi.fn<KeptRoomDeps['deploys']['findNewCode']>().mockResolvedValue([]) },

@@ -60,7 +60,10 @@ export async function takeLeaveStep(keeper: Keeper, link: RoomLink): Promise<voi
       // A keeper that has left has no copy.
       return hasBegun && state.diagnosis.name === null ? undefined : refuse(obstacle);
     }
-    await keeper.deps.backupsOf(id).add(await page.export());
+    const backups = keeper.deps.backupsOf(id);
+    await backups.add(await page.export());
+    // Leaving erases the browser's rollbacks.
+    await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
     await journal.write(id, { step: 'leave', url });
     await page.leave().catch((error: unknown) => {
       if (hasBegun) return refuse(causeOf(error));

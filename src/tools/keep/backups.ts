@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { RESERVED } from '../../core/kv/reserved.ts';
+import type { PageRollback } from './page/page-rollbacks.ts';
 import { writePrivateFile } from './private-file.ts';
 
 export interface BackupPolicy {
@@ -10,6 +11,8 @@ export interface BackupPolicy {
 }
 
 const NAME = /^([\da-f]{8})-\d{8}T\d{9}Z(?:-empty|-last)?\.jsonl$/;
+const ROLLBACK_NAME = /^([\da-f]{8})-\d{8}T\d{9}Z-rollback-[\da-f]{8}\.jsonl$/;
+const MAX_ROLLBACK_FILES = 10;
 const EMPTY = '-empty.jsonl';
 const LAST = '-last.jsonl';
 
@@ -22,6 +25,8 @@ export function roomOfBackup(file: string): string | undefined {
  * The backup files that `tabraft keep` writes for one room, named by the room's id and the time. There are three kinds:
  * regular ones, `-last` from a stop of the keeper, and `-empty` without any key of the app. A new file pushes out only
  * older ones of its kind, so neither restarts nor an emptied room can displace good backups. Other files are left alone.
+ *
+ * Rollbacks share the folder, but never count as backups, because they have data that the room has discarded.
  */
 export class RoomBackups {
   /** The keeper is stopping, so a backup with data is of the kind `-last`. Only one of those is kept. */
@@ -81,9 +86,29 @@ export class RoomBackups {
     return file;
   }
 
+  /** Takes all rollbacks that the browser has, and writes those that the folder lacks. Calls `onSaved` for each new file. */
+  async addRollbacks(rollbacks: readonly PageRollback[], onSaved?: (file: string) => void): Promise<void> {
+    if (rollbacks.length === 0) return;
+    const { folder } = this.policy;
+    const stored = await this.#names(ROLLBACK_NAME);
+    const current = new Map(
+      rollbacks.map((each) => [`${this.#stemAt(each.savedAt)}-rollback-${each.digest}.jsonl`, each]),
+    );
+    for (const [name, rollback] of current) {
+      if (stored.includes(name)) continue;
+      await writePrivateFile(join(folder, name), await rollback.text(), this.#partFile);
+      onSaved?.(join(folder, name));
+    }
+    // The browser's rollbacks stay whatever their dates, because the clock may have been set back.
+    const earlier = stored.filter((name) => !current.has(name));
+    for (const surplus of earlier.slice(MAX_ROLLBACK_FILES - current.size))
+      await rm(join(folder, surplus), { force: true });
+  }
+
   /** Called for `--forget`, which deletes all that the keeper has of a room. */
   async deleteAll(): Promise<void> {
-    for (const name of await this.#names()) await rm(join(this.policy.folder, name), { force: true });
+    const names = [...(await this.#names(ROLLBACK_NAME)), ...(await this.#names())];
+    for (const name of names) await rm(join(this.policy.folder, name), { force: true });
     await rm(this.#partFile, { force: true });
   }
 
@@ -97,12 +122,12 @@ export class RoomBackups {
     return `${this.room}-${new Date(time).toISOString().replaceAll(/[-:.]/g, '')}`;
   }
 
-  /** The names of this room's backups, newest first. Creates the folder if it is missing. */
-  async #names(): Promise<string[]> {
+  /** The names of this room's backups or rollbacks, newest first. Creates the folder if it is missing. */
+  async #names(pattern = NAME): Promise<string[]> {
     await mkdir(this.policy.folder, { recursive: true, mode: 0o700 });
     const names = await readdir(this.policy.folder);
     return names
-      .filter((name) => roomOfBackup(name) === this.room)
+      .filter((name) => pattern.exec(name)?.[1] === this.room)
       .sort()
       .reverse();
   }

@@ -15,7 +15,7 @@ import { verifyTrialPage, TrialSlots } from './trial.ts';
 
 export interface KeptRoomDeps extends DeployPlanDeps {
   readonly link: RoomLink;
-  readonly backups: Pick<RoomBackups, 'isDue' | 'add' | 'newest'>;
+  readonly backups: Pick<RoomBackups, 'isDue' | 'add' | 'addRollbacks' | 'newest'>;
   newPage(): Promise<RoomPage>;
   diskSpace(): DiskSpace;
   onChange(state: KeptState): void;
@@ -54,6 +54,8 @@ export class KeptRoom {
   #isStopped = false;
   #retries = 0;
   #failedBackup: { readonly at: number; readonly message: string } | null = null;
+  /** The page and its `recoveryMarkOf` when a poll last saved the rollbacks. */
+  #rollbacksSaved: { readonly page: RoomPage; readonly mark: string } | null = null;
   readonly #errors: ErrorLog;
 
   constructor(
@@ -91,19 +93,42 @@ export class KeptRoom {
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#closePages();
+    // A file that is being written must not appear after `--forget` has deleted the others.
+    await this.#lastBackup;
     // Report now how many errors the rate limit has left out, because the process may end before the log's timer fires.
     this.#errors.flush();
   }
 
   /**
-   * Writes a backup, and returns its path. Called when one is due, for `--backup-now`, when the keeper stops, and
-   * before a restore replaces the room. Without a quorum, the backup has this browser's own data.
+   * Writes a backup and any new rollbacks, and returns the backup's path. If one fails, it still writes the other. Called
+   * when a backup is due, for `--backup-now`, when the keeper stops, and before a restore replaces the room.
    */
   backUp(): Promise<BackupPath> {
-    // Backups run one at a time, because they share the room's temporary file.
-    const backup = this.#lastBackup.then(async () => this.deps.backups.add(await this.#export()));
-    this.#lastBackup = backup.catch(() => undefined);
-    return backup;
+    return this.#inTurn(() =>
+      this.#export()
+        .then((text) => this.deps.backups.add(text))
+        .finally(() => this.#saveRollbacks()),
+    );
+  }
+
+  /** Backups and rollbacks are written one at a time, because they share the room's temporary file. */
+  #inTurn<T>(write: () => Promise<T>): Promise<T> {
+    const result = this.#lastBackup.then(write);
+    this.#lastBackup = result.catch(() => undefined);
+    return result;
+  }
+
+  async #saveRollbacks(): Promise<void> {
+    const { deps } = this;
+    if (this.#page === null || this.diagnosis === null) return;
+    // This bypasses the rate limit, so that the app's errors cannot hide it.
+    const report = (file: string): void =>
+      deps.onError(`Recovery has discarded data that the room may lack. It is saved in ${file}`);
+    try {
+      await this.#page.withRollbacks((rollbacks) => deps.backups.addRollbacks(rollbacks, report));
+    } catch (error) {
+      throw new Error(`A rollback could not be saved: ${causeOf(error)}`, { cause: error });
+    }
   }
 
   /**
@@ -186,7 +211,7 @@ export class KeptRoom {
       // Only a page that has lasted resets the backoff, so one that fails soon after each start is retried ever more
       // slowly.
       if (clock.now() - since >= RETRY_MS.most) this.#retries = 0;
-      if (pageState.diagnosis.phase === 'ready') await this.#backUpIfDue(page);
+      await this.#backUpIfDue(page, pageState.diagnosis);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
       this.#report(plan.withDeployState(failed ? { state: 'no-backup', message: failed.message } : state));
       plan.early.onPoll(pageState);
@@ -234,14 +259,19 @@ export class KeptRoom {
   }
 
   /**
-   * Called after each poll that finds the room writable. A failed backup is noted for the room's state, and retried
-   * after `BACKUP_RETRY_MS`.
+   * Called after each poll. Writes a due backup if the room is writable, and looks for rollbacks if it may have
+   * recovered. A failure is noted for the room's state, and retried after `BACKUP_RETRY_MS`.
    */
-  async #backUpIfDue(page: RoomPage): Promise<void> {
+  async #backUpIfDue(page: RoomPage, diagnosis: Diagnosis): Promise<void> {
     const { clock, backups } = this.deps;
     if (this.#failedBackup && clock.now() - this.#failedBackup.at < BACKUP_RETRY_MS) return;
     try {
-      if (await backups.isDue()) await this.backUp();
+      const mark = recoveryMarkOf(diagnosis);
+      const saved = this.#rollbacksSaved;
+      if (diagnosis.phase === 'ready' && (await backups.isDue())) await this.backUp();
+      else if (this.#failedBackup || saved?.page !== page || saved.mark !== mark)
+        await this.#inTurn(() => this.#saveRollbacks());
+      this.#rollbacksSaved = { page, mark };
       this.#failedBackup = null;
     } catch (error) {
       // This throws if the page itself has failed. The next page then makes the backup at once.
@@ -258,4 +288,12 @@ export class KeptRoom {
     this.#state = { state, message };
     this.deps.onChange(this.#state);
   }
+}
+
+/**
+ * Changes when the tab moves or replaces its replica, which can leave a rollback. Listing rollbacks loads them, so it is too
+ * expensive for every poll. The next backup finds any that this misses.
+ */
+function recoveryMarkOf({ phase, name, isForked, node }: Diagnosis): string {
+  return [phase, name, isForked, node?.term].join();
 }

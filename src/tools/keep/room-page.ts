@@ -2,12 +2,14 @@ import type { CDPSession, ConsoleMessage, Page } from 'playwright';
 import type { Consistency } from '../../cluster/index.ts';
 import { KEEPER_HOOK, REQUEST_TOPIC, SEAM, VERSION_KEY } from '../../cluster/keep.ts';
 import { withTimeout } from './deadline.ts';
+import { takeText } from './page/blob-text.ts';
 import type { CodeFile, LoadedPage, ServedFile } from './page/deploys.ts';
 import type { RoomLink } from './links.ts';
 import { installActionsAgent } from './page/page-actions.ts';
 import { installAgent, stopOlderLibrary, type AgentOptions, type PageState } from './page/page-agent.ts';
 import { PageCode } from './page/page-code.ts';
 import { collectGarbageIfDue, countDownloads, freeDebugData } from './page/page-memory.ts';
+import { withRollbacks, type PageRollback } from './page/page-rollbacks.ts';
 import { fakeServiceWorker, muteConsole } from './page/page-shims.ts';
 import { causeOf } from './room-state.ts';
 import { eraseRoom, listRooms } from './page/stored-rooms.ts';
@@ -33,6 +35,8 @@ export interface RoomPage extends LoadedPage {
   poll(waitMs: number): Promise<PageState>;
   /** Returns the text of a backup. `local` needs no quorum. */
   export(consistency?: Consistency): Promise<string>;
+  /** Loads the room's rollbacks in the page. They can be read until `use` has finished. */
+  withRollbacks<T>(use: (rollbacks: PageRollback[]) => Promise<T>): Promise<T>;
   /** Founds a new room from a backup, and returns its invitation. It needs the purpose `restore`. */
   restore(backup: Buffer): Promise<string>;
   /** Deletes this browser's copies of a room of the app, and asks no member. It needs the purpose `restore`. */
@@ -174,24 +178,14 @@ export class ChromiumPage implements RoomPage {
     return this.#withDeadline(this.#export(consistency), BULK_FACTOR * this.timeoutMs);
   }
 
-  /** A backup travels in chunks, because the size of a message to or from the browser is limited. */
   async #export(consistency: Consistency): Promise<string> {
     // With the invitations, the guests' links still work after a restore.
     const options = { invitations: true, consistency, timeoutMs: this.timeoutMs };
-    const reader = await this.page.evaluateHandle(async (given) => {
-      const backup = await tabraftKeeper.room().export(given);
-      return backup.stream().pipeThrough(new TextDecoderStream()).getReader();
-    }, options);
-    try {
-      let text = '';
-      for (;;) {
-        const chunk = await reader.evaluate((stream) => stream.read());
-        if (chunk.done) return text;
-        text += chunk.value;
-      }
-    } finally {
-      await reader.dispose();
-    }
+    return takeText(await this.page.evaluateHandle((given) => tabraftKeeper.room().export(given), options));
+  }
+
+  withRollbacks<T>(use: (rollbacks: PageRollback[]) => Promise<T>): Promise<T> {
+    return this.#withDeadline(withRollbacks(this.page, use), BULK_FACTOR * this.timeoutMs);
   }
 
   restore(backup: Buffer): Promise<string> {

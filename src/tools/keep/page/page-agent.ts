@@ -43,7 +43,10 @@ export interface KeeperAgent {
   /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
   /** Throws if the page has not opened the room, or has closed it. */
-  room(): Pick<Cluster, 'export' | 'leave' | 'close'>;
+  room(): Pick<Cluster, 'export' | 'leave' | 'close'> & {
+    /** Absent in release 0.6.0 and older. */
+    rollbacks?(): Promise<{ readonly savedAt: number; readonly backup: Blob }[]>;
+  };
   /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
   pendingOpening(): RoomOpening<unknown>;
 }

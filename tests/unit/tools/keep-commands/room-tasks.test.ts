@@ -326,6 +326,35 @@ describe('a release', () => {
   });
 });
 
+describe('a rollback that the keeper has not noticed yet', () => {
+  const rollback = { savedAt: 1000, digest: 'abcdef01', text: () => Promise.resolve(BACKUP) };
+
+  test.each([
+    ['release', () => RELEASE, ''],
+    ['restore', restoreOf, ''],
+    ['restore whose backup fails', restoreOf, 'export'],
+  ])('is saved before a %s deletes the copy, and stays until --forget', async (_, taskOf, failing) => {
+    const { machine, keeper } = await running();
+    const saved = () => machine.backups.filter((name) => name.includes('rollback'));
+    machine.rollbacks.push(rollback);
+    machine.failing.add(failing);
+    const { room } = await runTask(keeper, taskOf(machine));
+    expect(machine.stored.has(SECRET)).toBe(false);
+    expect(saved()).toContainEqual(expect.stringContaining(LINK.id));
+    await runTask(keeper, { kind: 'forget', room });
+    expect(saved()).toEqual([]);
+  });
+
+  test('and cannot save stops a release, and is reported by a restore', async () => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    machine.failing.add('rollbacks');
+    await expect(runTask(keeper, RELEASE)).rejects.toThrow('rollbacks has failed');
+    expect(machine.stored.has(SECRET)).toBe(true);
+    expect((await runTask(keeper, restoreOf(machine))).message).toContain('A rollback could not be saved');
+  });
+});
+
 test('a command leaves the bytes of comments in an older encoding alone', async () => {
   const machine = new FakeMachine('');
   const comment = Buffer.from(`# Büro \x80, paused: ${OTHER_URL}\n`, 'latin1');
