@@ -1,4 +1,4 @@
-import type { Advice, Diagnosis, Phase } from '../../cluster/index.ts';
+import type { Diagnosis, Phase } from '../../cluster/index.ts';
 import { redact } from '../../cluster/keep.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { RoomActions } from './page/page-actions.ts';
@@ -42,22 +42,18 @@ export interface KeptReport {
 
 const NO_COPY =
   'This profile has no copy of the room yet. Open the room in its members’ browsers, or use --restore if its keeper’s profile is lost.';
-const STARTED_ANEW =
-  'A member has started the room anew. Pass the new member’s link to --add. Once that room is ready, pass this room’s id to --forget.';
 const NO_VOTES = 'The keepers do not have the votes yet. If this lasts, reload the members’ tabs.';
 const FORKED = 'The room exists twice. Changes in one version do not reach the other.';
-const MOVE = 'Pass this room’s id to --forget, and then a member’s link of the other version to --add.';
-const KEEP_BACKUP = 'Copy a backup of this version first: --forget deletes its backups.';
-/** What the owner of a keeper does for each advice about a fork (docs/guarantees.md). */
-const FORK_STEPS: Partial<Record<Advice, string>> = {
-  wait: 'The tabs of the other version are asked to join this one.',
-  'join-other-side': `This version has to give way, and the other one may lack its last changes. ${KEEP_BACKUP} ${MOVE}`,
-  'drop-writes': `This version has to give way, and loses its own changes. ${KEEP_BACKUP} ${MOVE}`,
-  'ask-owner':
-    'A restored room is open beside its original. Delete one of them, with --forget on its keepers, and with deleteCluster() in its members’ browsers.',
-  'dismiss-fork':
-    'The other version is closed now. If nobody needs it, call dismissFork() in any member’s tab.',
-};
+const REPLACED = 'This version of the room cannot write, and the members use another one.';
+/** Unlike `joinOtherSide()`, `--forget` neither checks for writes nor saves a rollback. */
+const MOVE =
+  'Run --backup-now, and copy the room’s files out of the backup folder. Then pass this room’s id to --forget, which deletes them, and a member’s link of the other version to --add.';
+const MOVE_WITHOUT_DATA =
+  'Pass a member’s link of the other version to --add. Once that room is ready, pass this room’s id to --forget, which deletes its backups.';
+const JOIN = `This version should join the other one, which may lack its last changes. ${MOVE}`;
+const DROP = `This version should join the other one, and loses its own changes. ${MOVE}`;
+const STAY =
+  'Only this version has new changes, so keep it. Bring its missing voters back, or call startAnew() in a member’s tab of this version.';
 export const NO_ACTIONS = 'The room has actions, but the page has not called withActions.';
 const MAX_MESSAGE_LENGTH = 500;
 
@@ -69,13 +65,14 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   const { phase, message, signaling, members, name, actions } = diagnosis;
   if (phase === 'stopped' || phase === 'closed') return { state: 'failed', message };
   if (diagnosis.isForked) {
-    const step = diagnosis.advice && FORK_STEPS[diagnosis.advice];
-    return { state: 'forked', message: step ? `${FORKED} ${step}` : FORKED };
+    const step = forkStepOf(diagnosis);
+    return { state: 'forked', message: step === null ? FORKED : `${FORKED} ${step}` };
   }
   if (signaling === 'none') return { state: 'offline', message: 'The app names no signaling server.' };
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
-  if (phase !== 'ready' && diagnosis.hasSuccessor) return { state: phase, message: STARTED_ANEW };
+  if (phase !== 'ready' && diagnosis.hasSuccessor)
+    return { state: phase, message: `${REPLACED} ${successorStepOf(diagnosis)}` };
   // A tab without a name is no member yet, and without a peer link it cannot become one. The library gives a message
   // once the tab has had time to find the others.
   if (phase === 'joining' && name === null && message !== null && diagnosis.links.length === 0)
@@ -90,6 +87,28 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   if (isLoading) return { state: 'starting', message: null };
   const outdated = outdatedMessage(diagnosis);
   return outdated === null ? { state: 'ready', message } : { state: 'outdated', message: outdated };
+}
+
+/** Translates the library's advice about a fork for a keeper's owner. Other advice keeps the library's message. */
+function forkStepOf(diagnosis: Diagnosis): string | null {
+  const { advice, phase, fork, message } = diagnosis;
+  if (diagnosis.hasSuccessor || advice === 'join-other-side' || advice === 'drop-writes')
+    return successorStepOf(diagnosis);
+  if (advice === 'dismiss-fork')
+    return 'The other version is closed now. If nobody needs it, call dismissFork() in any member’s tab.';
+  // During an outage, `wait` and `ask-owner` can be about the missing voters.
+  if (advice === 'wait' && phase === 'ready')
+    return 'The tabs of the other version are asked to join this one.';
+  if (advice === 'ask-owner' && (phase === 'ready' || fork?.kind === 'restored-backup'))
+    return 'A restored room is open alongside its original. Delete one of them, with --forget on its keepers, and with deleteCluster() in its members’ browsers.';
+  return message;
+}
+
+/** The step for a keeper that could move to another version, which may be older. A page of 0.5.0 gives no advice. */
+function successorStepOf({ advice = 'join-other-side', node }: Partial<Diagnosis>): string {
+  if (node?.lastIndex === 0) return MOVE_WITHOUT_DATA;
+  if (advice === 'join-other-side') return JOIN;
+  return advice === 'drop-writes' ? DROP : STAY;
 }
 
 /** The message for a page whose actions are older than the room's. Null: they are not, or the page has none. */

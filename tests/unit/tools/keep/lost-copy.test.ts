@@ -43,7 +43,9 @@ test('the keeper names a loss that other members have made up for', async () => 
 });
 
 test('the keeper advises no restore of a room that was started anew', async () => {
-  expect(await lineFor({ ...EMPTY, ...LOST, hasSuccessor: true })).toMatch(/^joining: A member has started/);
+  expect(await lineFor({ ...EMPTY, ...LOST, hasSuccessor: true })).toMatch(
+    /^joining(?!.*--restore).*use another one. Pass a member’s link/,
+  );
 });
 
 test('an empty profile names the backup that is left', async () => {
