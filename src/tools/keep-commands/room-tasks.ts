@@ -149,7 +149,9 @@ async function restoreRoom(
     const link = former ?? (await linkAtSite(keeper, id, task.site));
     await keeper.expectWritableFile();
     let unsaved: string | null = null;
+    let hasPage = false;
     const found = async (page: RoomPage): Promise<string> => {
+      hasPage = true;
       // If the page fails to list its rooms, the restore goes on, but this step is not in the journal.
       const stored = await page.storedRooms().catch(() => null);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
@@ -168,7 +170,12 @@ async function restoreRoom(
       .catch(async (error: unknown) => {
         keeper.setReplaced(id, false);
         await finishTask(keeper, id);
-        throw error;
+        if (hasPage || former !== null) throw error;
+        const { origin, pathname } = new URL(link.url);
+        throw new Error(
+          `--site: ${origin}${pathname} opened no room, so nothing was restored. ${causeOf(error)}`,
+          { cause: error },
+        );
       });
     const subject = named === null ? 'The backup' : `Room ${id}`;
     const restored = `${subject} is restored as ${room}. Its new member’s link is in ${file.path}.`;

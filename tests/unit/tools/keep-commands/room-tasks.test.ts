@@ -211,6 +211,18 @@ describe('a restore', () => {
     await expect(runTask(keeper, task)).rejects.toThrow('was restored as');
   });
 
+  test('blames --site only if its page opens no room', async () => {
+    const machine = new FakeMachine('');
+    const keeper = machine.start();
+    const task = restoreOf(machine, { site: 'https://app.test/list?token=1' });
+    machine.failing.add('restore');
+    await expect(runTask(keeper, task)).rejects.toThrow(/^restore has failed/);
+    machine.isSiteDown = true;
+    await expect(runTask(keeper, task)).rejects.toThrow(
+      '--site: https://app.test/list opened no room, so nothing was restored. The page cannot be loaded.',
+    );
+  });
+
   test('that fails leaves the links and the room alone, and quotes no link', async () => {
     const { machine, keeper } = await running();
     const before = machine.links;
