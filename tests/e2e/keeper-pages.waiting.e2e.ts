@@ -176,7 +176,10 @@ test('a keeper’s actions go on through broken deploys and a good one', async (
 });
 
 for (const release of ['this release', '0.5.0', '0.6.0'] as const)
-  test(`a page of ${release} lists the stored rooms, and erases one`, async ({ otherBrowser, profile }) => {
+  test(`a page of ${release} lists its rooms and rollbacks, and erases a room`, async ({
+    otherBrowser,
+    profile,
+  }) => {
     test.skip(release !== 'this release' && !hasReleases(), 'It needs the git history.');
     test.setTimeout(300_000);
     const library = join(profile, 'lib');
@@ -198,4 +201,26 @@ for (const release of ['this release', '0.5.0', '0.6.0'] as const)
     await page.erase(other);
     expect(await page.storedRooms()).toEqual([kept.secret]);
     expect(await copiesIn(browser)).toEqual(copies);
+
+    const serving = await newPage(browser);
+    await serving.load(kept, 'keep');
+    for await (const { kind } of pollPage(serving, TIMING)) if (kind === 'open') break;
+    const rollbacks = () =>
+      serving.withRollbacks((all) =>
+        Promise.all(all.map(async (each) => [each.savedAt, each.digest, await each.text()])),
+      );
+    expect(await rollbacks()).toEqual([]);
+    // These stand for the library's rollbacks. The second one needs several chunks.
+    const texts = ['abc', '€'.repeat(800_000)];
+    await browser
+      .pages()
+      .at(-1)
+      ?.evaluate((all) => {
+        const files = all.map((text, savedAt) => ({ savedAt, backup: new Blob([text]) }));
+        tabraftKeeper.room().rollbacks = () => Promise.resolve(files);
+      }, texts);
+    expect(await rollbacks()).toEqual([
+      [0, 'ba7816bf', 'abc'],
+      [1, expect.any(String), texts[1]],
+    ]);
   });
