@@ -7,6 +7,12 @@ import type { CallRequest, MemberSeam } from '../../../cluster/keep.ts';
 /** Whether the room has ever had an executor of actions. `unknown`: the page has not found out yet. */
 export type RoomActions = 'unknown' | 'none' | 'some';
 
+export interface ActionsFindings {
+  readonly roomActions: RoomActions;
+  /** How many requests have come from clients with a higher version of the actions than this page's. */
+  readonly newerRequests: number;
+}
+
 export interface ActionsAgentOptions {
   /** The name of the symbol under which a room has its seam. */
   readonly seam: string;
@@ -23,13 +29,13 @@ export interface ActionsAgent {
    */
   hold(room: object): void;
   release(): void;
-  /** Reports the caller's version for each request that reaches this page. Call it before the app calls `withActions`. */
-  watchCallers(room: object, onRequest: (version: number) => void): void;
+  /** Counts and reports the requests of newer clients. Call it before the app calls `withActions`. */
+  watchCallers(room: object, onNewer: () => void): void;
   /**
    * Finds out whether the room has ever had actions, which this page must then have too. Each poll of an open room
    * calls it, also if the app has not called `withActions`. If the room cannot be read, it returns the last result.
    */
-  find(room: object, diagnosis: Diagnosis): Promise<RoomActions>;
+  find(room: object, diagnosis: Diagnosis): Promise<ActionsFindings>;
 }
 
 declare global {
@@ -45,6 +51,8 @@ export function installActionsAgent(
   scope = globalThis,
 ): void {
   let known: RoomActions = 'unknown';
+  let ownVersion = Infinity;
+  let newerRequests = 0;
   let release: (() => void) | null = null;
   const released = new Promise<void>((resolve) => (release = resolve));
 
@@ -57,27 +65,30 @@ export function installActionsAgent(
     release() {
       release?.();
     },
-    watchCallers(room, onRequest) {
+    watchCallers(room, onNewer) {
       const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
       const listen = seam.listen.bind(seam);
       seam.listen = (topic, listener) =>
         listen(topic, (body, page) => {
           listener(body, page);
-          if (topic === requestTopic) onRequest((body as CallRequest).version);
+          if (topic !== requestTopic || (body as CallRequest).version <= ownVersion) return;
+          newerRequests += 1;
+          onNewer();
         });
     },
     async find(room, { phase, actions }) {
+      ownVersion = actions?.version ?? Infinity;
       // `highestVersion` is the value of `versionKey`. Only a page with actions reports it.
       if (typeof actions?.highestVersion === 'number') known = 'some';
       // `some` is final. `none` is checked at each poll, because a member may add actions. The first read needs a
       // quorum.
-      if (known === 'some' || phase !== 'ready') return known;
+      if (known === 'some' || phase !== 'ready') return { roomActions: known, newerRequests };
       const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
       // After the first read, this tab's copy is recent enough.
       const consistency = known === 'unknown' ? 'linearizable' : 'local';
       const items = await seam.read([versionKey], { consistency, timeoutMs: 2000 }).catch(() => null);
       if (items !== null) known = items.length > 0 ? 'some' : 'none';
-      return known;
+      return { roomActions: known, newerRequests };
     },
   };
 }

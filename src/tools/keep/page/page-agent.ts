@@ -1,6 +1,6 @@
 import type { Cluster, Diagnosis } from '../../../cluster/index.ts';
 import type { KeeperHook, RoomOpening } from '../../../cluster/keep.ts';
-import type { RoomActions } from './page-actions.ts';
+import type { ActionsFindings } from './page-actions.ts';
 
 // The *agent* is the script that `tabraft keep` injects into an app's page. It sets a hook that the library calls for
 // each `openCluster`. The hook opens the wanted room as a *keeper*: a member that stays open and takes the votes. The
@@ -18,12 +18,9 @@ export interface AgentOptions {
   readonly purpose: 'keep' | 'trial' | 'restore';
 }
 
-export interface OpenRoom {
+export interface OpenRoom extends ActionsFindings {
   readonly kind: 'open';
   readonly diagnosis: Diagnosis;
-  readonly roomActions: RoomActions;
-  /** How many requests have come from clients with a higher version of the actions than this page's. */
-  readonly newerRequests: number;
 }
 
 /** How far the page has come with its room. `opening`: the app has asked for it. */
@@ -64,8 +61,6 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
   let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
   let pendingOpening: RoomOpening<unknown> | null = null;
   let hasChanged = false;
-  let ownVersion = Infinity;
-  let newerRequests = 0;
   let wake: (() => void) | null = null;
 
   const page = {
@@ -111,11 +106,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
         // Actions are functions of the app that one tab runs for all. Those of a new deploy must not commit before its
         // page has shown that it works.
         if (purpose === 'trial') scope.tabraftActions.hold(room);
-        scope.tabraftActions.watchCallers(room, (version) => {
-          if (version <= ownVersion) return;
-          newerRequests += 1;
-          page.onChange();
-        });
+        scope.tabraftActions.watchCallers(room, () => page.onChange());
         room.addEventListener('change', () => page.onChange());
         // `poll` ignores this state while the room is open, and reports it once the app has closed the room.
         page.set({ kind: 'no-room' });
@@ -144,9 +135,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       const room = page.current();
       if (room === undefined) return pageState;
       const diagnosis = await room.diagnose();
-      ownVersion = diagnosis.actions?.version ?? Infinity;
-      const roomActions = await scope.tabraftActions.find(room, diagnosis);
-      return { kind: 'open', diagnosis, roomActions, newerRequests };
+      return { kind: 'open', diagnosis, ...(await scope.tabraftActions.find(room, diagnosis)) };
     },
     room() {
       const room = page.current();

@@ -10,7 +10,7 @@ function pageWithRoom() {
   const room = { [Symbol.for('seam')]: seam };
   const agent = scope.tabraftActions;
   const find = (phase: string, actions: object | null = null) =>
-    agent.find(room, { phase, actions } as Diagnosis);
+    agent.find(room, { phase, actions } as Diagnosis).then(({ roomActions }) => roomActions);
   return { agent, room, seam, find };
 }
 
@@ -43,16 +43,22 @@ test('a page whose actions know a version reads nothing', async () => {
   expect(seam.read).not.toHaveBeenCalled();
 });
 
-test('the versions of callers are reported, and all messages still reach their listeners', () => {
+test('only requests of newer clients are counted, and all messages still reach their listeners', async () => {
+  const { agent } = pageWithRoom();
   const listeners = new Map<string, (body: unknown, page: string) => void>();
   const seam = { listen: listeners.set.bind(listeners) };
-  const onRequest = vi.fn();
-  pageWithRoom().agent.watchCallers({ [Symbol.for('seam')]: seam }, onRequest);
+  const room = { [Symbol.for('seam')]: seam };
+  const find = () => agent.find(room, { actions: { version: 2, highestVersion: 2 } } as Diagnosis);
+  const onNewer = vi.fn();
+  agent.watchCallers(room, onNewer);
+  await find();
+  const messages = [1, 2, 3].map((version) => [{ version }, 'page'] as const);
   for (const topic of ['calls', 'other']) {
     const listener = vi.fn();
     seam.listen(topic, listener);
-    listeners.get(topic)?.({ version: topic === 'calls' ? 2 : 3 }, 'page');
-    expect(listener).toHaveBeenCalledExactlyOnceWith(expect.any(Object), 'page');
+    for (const message of messages) listeners.get(topic)?.(...message);
+    expect(listener.mock.calls).toEqual(messages);
   }
-  expect(onRequest.mock.calls).toEqual([[2]]);
+  expect(onNewer).toHaveBeenCalledOnce();
+  expect(await find()).toMatchObject({ newerRequests: 1 });
 });

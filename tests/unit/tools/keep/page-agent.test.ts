@@ -11,7 +11,7 @@ function pageWith(changes: object = {}) {
     location: { origin },
     isSecureContext: true,
     BroadcastChannel: EventTarget,
-    tabraftActions: { find: () => 'none', watchCallers },
+    tabraftActions: { find: () => ({ roomActions: 'none', newerRequests: 0 }), watchCallers },
     ...changes,
   } as unknown as typeof globalThis;
   installAgent({ hook: KEEPER_HOOK, origin, secret: SECRET, purpose: 'keep' }, scope);
@@ -67,12 +67,11 @@ test('only a library that has not called the hook is stopped as an older one', a
   expect(new scope.BroadcastChannel('tabraft/1/pages')).toBeInstanceOf(EventTarget);
 });
 
-test('only the request of a newer client is counted, and it ends a waiting poll', async () => {
-  const { agent, room, open, watchCallers } = pageWith();
-  Object.assign(room, { diagnose: () => ({ actions: { version: 2 } }) });
+test('the request of a newer client ends a waiting poll', async () => {
+  const { agent, open, watchCallers } = pageWith();
   await open(SECRET);
   await agent.poll(0);
   const polling = agent.poll(3_600_000);
-  for (const version of [1, 2, 3]) watchCallers.mock.lastCall?.[1](version);
-  expect(await polling).toMatchObject({ newerRequests: 1 });
+  watchCallers.mock.lastCall?.[1]();
+  expect(await polling).toMatchObject({ kind: 'open' });
 });
