@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { GUEST_KEYS_KEY } from '../../../../src/core/kv/reserved.ts';
 import { runTask } from '../../../../src/tools/keep-commands/room-tasks.ts';
+import { roomIdOf, withSecret } from '../../../../src/tools/keep/links.ts';
 import { FakeMachine } from '../../../support/fake-keeper.ts';
-import { LINK, SECRET } from '../../../support/kept-room.ts';
+import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 const FORK = `would be a fork. To replace that room, use --room ${LINK.id}.`;
 
@@ -29,7 +30,7 @@ function keptRoom() {
     return runTask(keeper, { kind: 'restore', file, room: null, site: 'https://app.test/', ...flags });
   };
   const rooms = async () => (await keeper.deps.file.rooms()).map(({ id }) => id);
-  return { restore, rooms, backups: keeper.deps.backupsOf(LINK.id) };
+  return { machine, restore, rooms, backups: keeper.deps.backupsOf(LINK.id) };
 }
 
 describe.each<[string, (text: string) => string | Buffer]>([
@@ -93,4 +94,19 @@ test('a rollback replaces a kept room only with --room', async () => {
 
 test.each(['', '<html>', '[{"format":'])('the file %j is reported as damaged', async (text) => {
   await expect(keptRoom().restore(text, { site: null })).rejects.toThrow('is damaged');
+});
+
+test('a backup that is named after another kept room does not replace that room', async () => {
+  const { machine, restore } = keptRoom();
+  writeFileSync(machine.linksFile, `${withSecret(LINK, OTHER_SECRET)}\n${LINK.url}`);
+  const room = roomIdOf(OTHER_SECRET);
+  await expect(
+    restore(backupOf({ roomId: LINK.id }), { room }, `${room}-20260504T180002114Z.jsonl`),
+  ).rejects.toThrow(FORK);
+});
+
+test('an unreadable backup folder does not prevent a restore', async () => {
+  const { machine, restore } = keptRoom();
+  writeFileSync(join(machine.folder, 'backups'), '');
+  expect(await restore(backupOf({}))).toMatchObject({ state: 'restored' });
 });
