@@ -19,16 +19,29 @@ export const TIMERS_PREFIX = `${BACKED_UP_PREFIX}timers/`;
 export const FAILURES_KEY = `${TRANSIENT_PREFIX}failures`;
 /** Names the timers that an executor has begun to run alone, and has not ended. */
 export const TRIALS_KEY = `${TRANSIENT_PREFIX}trials`;
+/** Lists the last calls that were in progress when their executor's page became blocked. */
+export const BLOCKS_KEY = `${TRANSIENT_PREFIX}blocks`;
 
 /** The value of `EXECUTOR_KEY`. Each commit of actions has its revision as a condition, so a former executor commits nothing. */
 export interface ExecutorRecord {
   readonly page: string;
   /** The highest revision of a receipt that was deleted. It never falls. */
   readonly collected: number;
-  /** The previous executor's page was blocked, perhaps by an action. */
+  /** The previous executor's page was blocked and had no watchdog, so any of its calls may be the cause. */
   readonly wasBlocked: boolean;
+  /** This executor records a blocking call in `BLOCKS_KEY`. Absent in 0.6.0 and older. */
+  readonly hasWatchdog?: true;
   /** The cluster's time of the takeover. Absent: the executor is of 0.5.0 or older. */
   readonly since?: number;
+}
+
+/** `running`: the action's code has the thread. `waiting`: it awaits something, so other code can block the page. */
+export type CallPhase = 'running' | 'waiting';
+
+export interface BlockRecord {
+  readonly runId: string;
+  readonly page: string;
+  readonly phase: CallPhase;
 }
 
 /** How a call has ended. It has neither field if the action has returned nothing. */
@@ -96,6 +109,10 @@ export function trialsIn(item: ItemView | undefined): readonly string[] {
   return item === undefined ? [] : (parse(item) as string[]);
 }
 
+export function blocksIn(item: ItemView | undefined): readonly BlockRecord[] {
+  return item === undefined ? [] : (parse(item) as BlockRecord[]);
+}
+
 export function receiptIn(item: ItemView | undefined): Receipt {
   return item === undefined ? NO_RECEIPT : (parse(item) as Receipt);
 }
@@ -120,7 +137,10 @@ export function failuresIn(item: ItemView | undefined): FailedTimer[] {
   return encoded.map(([number, timer, action, error]) => ({ number, timer, action, error }));
 }
 
-export function writeOf(key: string, value: ExecutorRecord | Receipt | number | string[]): Write {
+export function writeOf(
+  key: string,
+  value: ExecutorRecord | Receipt | number | string[] | BlockRecord[],
+): Write {
   return { op: 'SET', key, val: JSON.stringify(value) };
 }
 

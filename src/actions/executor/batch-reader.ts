@@ -59,7 +59,11 @@ export class BatchReader implements Source {
   /** The first key of each trip of the running action. */
   #tripKeys: string[] = [];
 
-  constructor(private readonly seam: Pick<MemberSeam, 'read' | 'clock' | 'limits'>) {}
+  constructor(
+    private readonly seam: Pick<MemberSeam, 'read' | 'clock' | 'limits'>,
+    /** Called when `isReading` changes. */
+    private readonly onReading?: (isReading: boolean) => void,
+  ) {}
 
   get isReading(): boolean {
     return this.#openTrips > 0;
@@ -167,6 +171,7 @@ export class BatchReader implements Source {
     if (this.#openTrips === 0) {
       this.#waitingSince = clock.now();
       this.trips += 1;
+      this.onReading?.(true);
     }
     this.#openTrips += 1;
     try {
@@ -176,7 +181,10 @@ export class BatchReader implements Source {
       throw error;
     } finally {
       this.#openTrips -= 1;
-      if (this.#openTrips === 0) this.waitedMs += clock.now() - this.#waitingSince;
+      if (this.#openTrips === 0) {
+        this.waitedMs += clock.now() - this.#waitingSince;
+        this.onReading?.(false);
+      }
     }
   }
 }

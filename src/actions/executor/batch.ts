@@ -25,6 +25,7 @@ import { BatchTimers, type TimerPlace } from '../common/timers.ts';
 import { BatchNumbers } from './batch-numbers.ts';
 import { BatchReader } from './batch-reader.ts';
 import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
+import type { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
 import type { LostRuns } from './lost-runs.ts';
@@ -50,6 +51,7 @@ export interface ExecutorState {
   readonly quota: ReceiptQuota;
   readonly lostRuns: LostRuns;
   readonly suspects: TimerSuspects;
+  readonly watchdog: CallWatchdog;
   /** The writes of earlier batches whose commits have not ended. */
   readonly inFlight: ReadonlyMap<string, Write>;
 }
@@ -111,7 +113,9 @@ export class ActionBatch {
     const { seam } = context;
     const inFlight = new Map(executor.inFlight);
     this.#inFlight = inFlight;
-    this.#reader = new BatchReader(seam);
+    this.#reader = new BatchReader(seam, (isReading) =>
+      executor.watchdog.report(isReading ? 'waiting' : 'running'),
+    );
     this.#reads = seam.readSet(this.#reader, inFlight);
     this.conditions = this.#reads.conditions;
     this.#layer = seam.layer(this.#reads);
@@ -167,7 +171,7 @@ export class ActionBatch {
     }
     const { clock } = this.context.seam;
     const startedAt = clock.now();
-    const run = await this.#attempt(`${receiptKeyOf(queue)} ${call.number}`, call.invocation, facts);
+    const run = await this.#attemptCall(`${receiptKeyOf(queue)} ${call.number}`, call.invocation, facts);
     if (run === null) {
       if (delaysTimer) this.executor.schedule.notePostponed(next, startedAt);
       return;
@@ -187,6 +191,18 @@ export class ActionBatch {
     this.#chars += receipt.chars - charsBefore;
     queue.continueAfter(call.number);
     this.served.set(queue, call.number);
+  }
+
+  /** Null: the call has to wait for a later batch. */
+  async #attemptCall(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const { watchdog } = this.executor;
+    if (watchdog.hasBlocked(id)) return blockingRun(invocation.action);
+    watchdog.beginCall(id);
+    try {
+      return await this.#attempt(id, invocation, facts);
+    } finally {
+      watchdog.endCall();
+    }
   }
 
   /** The read of a grant becomes a condition of the commit. So no call of a guest takes effect after its revocation. */
@@ -238,6 +254,8 @@ export class ActionBatch {
 
   /** A timer is deleted even if its action fails, so that it does not fire again. */
   async #fire({ key, at }: TimerPlace): Promise<void> {
+    // The previous call must not be blamed for this timer.
+    this.executor.watchdog.disarm();
     const reader = this.#reader;
     const upcoming = reader.hasRead(key) ? [] : this.#timers.dueKeys(timeOf(this.context), READ_TOGETHER);
     const [item] = await Promise.all([this.#layer.item(key), ...upcoming.map((each) => reader.item(each))]);
@@ -362,6 +380,11 @@ export class ActionBatch {
     this.writes.set(write.key, write);
     this.#timers.noteWrite(write);
   }
+}
+
+function blockingRun(action: string): ActionRun {
+  const message = `The tab that executed the action "${action}" has stopped responding. The action may have an endless loop.`;
+  return failedRun(failed('timed-out', message));
 }
 
 function guiltyRun(action: string): ActionRun {

@@ -121,13 +121,14 @@ export class ExecutorElection {
     const isUnchanged = (key: string): Instruction => unchangedIn(context.mirror.items, key);
     const stale = this.#staleReceipts();
     const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
+    const wasBlocked = reason === 'blocked' && executorOf(context)?.hasWatchdog !== true;
     const instructions = [
       // This fails in a cluster whose version would show reserved keys to apps.
       HIDES_KEYS,
       isUnchanged(EXECUTOR_KEY),
       isUnchanged(VERSION_KEY),
       ...stale.flatMap(({ key }) => [isUnchanged(key), deletionOf(key)]),
-      writeOf(EXECUTOR_KEY, { page, collected, wasBlocked: reason === 'blocked', since: timeOf(context) }),
+      writeOf(EXECUTOR_KEY, { page, collected, wasBlocked, hasWatchdog: true, since: timeOf(context) }),
     ];
     if (standingOf(context) === 'newer') instructions.push(writeOf(VERSION_KEY, context.options.version));
     return instructions;

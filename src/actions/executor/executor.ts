@@ -16,6 +16,7 @@ import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
 import type { ExecutorRecord } from '../common/stored-state.ts';
 import { ActionBatch } from './batch.ts';
+import { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { LostRuns } from './lost-runs.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
@@ -55,6 +56,7 @@ export class Executor {
   readonly #quota: ReceiptQuota;
   readonly #lostRuns: LostRuns;
   readonly #suspects: TimerSuspects;
+  readonly #watchdog: CallWatchdog;
   readonly #commits = new Set<Promise<void>>();
   /** It is 1 while an action waits for the commits to end. */
   #maxCommits: number;
@@ -75,6 +77,7 @@ export class Executor {
     this.#quota = new ReceiptQuota(context);
     this.#lostRuns = new LostRuns(context);
     this.#suspects = new TimerSuspects(context);
+    this.#watchdog = new CallWatchdog(context);
     this.#maxCommits = context.seam.limits.commitsInFlight;
   }
 
@@ -176,10 +179,12 @@ export class Executor {
       quota: this.#quota,
       lostRuns: this.#lostRuns,
       suspects: this.#suspects,
+      watchdog: this.#watchdog,
       inFlight: this.#inFlight,
     };
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);
+    this.#watchdog.disarm();
     this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
     for (const queue of batch.rejected) this.#tellRejected(queue);
 

@@ -78,6 +78,7 @@ export function createMemberSeam<V>(
       const member = peerAt(page)?.memberId;
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
     },
+    commitIfBlocked: (instructions) => data.calls.node?.post({ type: 'watchdog', instructions }),
 
     // The browser notes the cluster time up to which its pages have begun to run timers, which are scheduled actions.
     timersBegunUpTo: () => Number(platform.browserStorage.getItem(timersKey())) || 0,

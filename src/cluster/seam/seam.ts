@@ -37,7 +37,7 @@ import type { PageLimits } from '../supervisor/page-limits.ts';
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
 /** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
-export const SEAM_ADDITIONS = 4;
+export const SEAM_ADDITIONS = 5;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -128,6 +128,8 @@ export interface MemberSeam extends CommonSeam {
   takeClaim(): Claim;
   /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
   pushCommitTo(page: string): void;
+  /** The worker commits the transaction unless the page calls this again within two seconds. Null cancels it. */
+  commitIfBlocked(instructions: readonly Instruction[] | null): void;
 
   /** A page of this browser has begun to run the timers up to this cluster time. It is a hint. 0: none is known. */
   timersBegunUpTo(): number;

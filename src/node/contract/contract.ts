@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { SessionPlace } from '../../core/session/client.ts';
@@ -405,6 +406,8 @@ export type PageRequest =
   | { readonly type: 'wake' }
   /** The tab of this member waits for what this node has committed. */
   | { readonly type: 'supply'; readonly member: MemberId }
+  /** The worker commits this transaction unless another such request follows soon. Null cancels it. */
+  | { readonly type: 'watchdog'; readonly instructions: readonly Instruction[] | null }
   /** `port` carries `WatchMessage` and `WatchResponse`. `isResumed`: an earlier node has already fed this watch. */
   | {
       readonly type: 'watch';

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { LockMessage, Release } from '../../runtime/calls/held-locks.ts';
 import type { CopyStanding, NodeEvent, PageRequest, SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
+import { PageWatchdog } from './page-watchdog.ts';
 import { Watches, type MarkAt, type ServedWatch } from './watches.ts';
 
 /** How long the first state of a watch may wait for a majority to confirm it. */
@@ -24,6 +25,7 @@ export class Subscriptions {
   /** Tells the page of a write, in one message with the responses of this task. */
   postSeen: (write: SeenWrite) => void = () => undefined;
   readonly watches: Watches;
+  readonly #watchdog: PageWatchdog;
   readonly #releases = new Map<number, Release>();
   /** Their readers take an early copy, and this node has none yet. */
   readonly #withoutCopy = new Set<StartingWatch>();
@@ -38,6 +40,7 @@ export class Subscriptions {
     markAt?: MarkAt,
   ) {
     this.watches = new Watches(replica.values, clock, markAt);
+    this.#watchdog = new PageWatchdog(replica, clock);
     replica.values.listener = this.watches;
     replica.lease.onTerm = (term, session) => this.post({ type: 'lease', session, term });
   }
@@ -49,6 +52,9 @@ export class Subscriptions {
         return;
       case 'supply':
         this.replica.driver.supply(request.member);
+        return;
+      case 'watchdog':
+        this.#watchdog.set(request.instructions);
         return;
       case 'date':
         this.post({ ...request, date: this.replica.lease.date() });

@@ -92,3 +92,31 @@ it.runIf(hasReleases())(
     })();
   },
 );
+
+it.runIf(hasReleases())(
+  'a call with an endless loop blocks one page, in a room with tabs of 0.6.0',
+  async () => {
+    const earlier = await addOnOf('0.6.0');
+    for (const [first, second] of [
+      [earlier, withActions],
+      [withActions, earlier],
+    ] as const)
+      await inTabs(async (tabs) => {
+        let blocks = 0;
+        const open = async (addOn: typeof withActions) => {
+          const { cluster, tab } = await tabs.open(tabs.openTab());
+          const loop = (): Promise<never> => {
+            blocks += 1;
+            tab.page.freeze();
+            return new Promise(() => undefined);
+          };
+          return addOn(cluster, { version: 1, actions: { ...COUNTER.actions, loop } });
+        };
+        await open(first);
+        const { run } = await open(second);
+        await tabs.sleep(5000);
+        await expect(run('loop')).rejects.toMatchObject({ code: 'timed-out', outcome: 'unknown' });
+        expect([await run('add', 'n'), blocks]).toEqual([1, 1]);
+      })();
+  },
+);

@@ -414,17 +414,12 @@ describe('the executor', () => {
   );
 
   it(
-    'is replaced while its page is blocked, and the calls that it had are not repeated',
+    'is replaced while its page does not respond, and the next one runs the waiting calls',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, where);
       const { topics } = partsOf(a.cluster);
       const receive = topics.receive.bind(topics);
       topics.receive = () => undefined;
-      await expect(b.run('where')).rejects.toMatchObject({
-        code: 'timed-out',
-        outcome: 'unknown',
-        message: /stopped responding/,
-      });
       expect(await b.run('where')).toBe(1);
       topics.receive = receive;
       await tabs.until(async () => (await b.run('where')) === 0);

@@ -40,7 +40,7 @@ describe('a blocked executor', () => {
       block(a.cluster);
       const start = tabs.time.now;
       let endedAt = 0;
-      void b.run('where').catch(() => (endedAt = tabs.time.now));
+      void b.run('where').then(() => (endedAt = tabs.time.now));
       for (let count = 0; count < 40; count += 1)
         await Promise.all([b.cluster.put('busy', count), tabs.sleep(250)]);
       expect(endedAt - start).toBeGreaterThan(4000);
@@ -53,7 +53,7 @@ describe('a blocked executor', () => {
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, where);
       const unblock = block(a.cluster);
-      await expect(b.run('where')).rejects.toMatchObject({ code: 'timed-out' });
+      expect(await b.run('where')).toBe(1);
       unblock();
       const seconds = await secondsUntil(tabs, async () => (await b.run('where')) === 0);
       expect(seconds).toBeGreaterThan(1);
@@ -66,7 +66,7 @@ describe('a blocked executor', () => {
     inTabs(async (tabs) => {
       const [a, b, c] = await threeWith(tabs, where);
       const unblock = block(a.cluster);
-      await expect(b.run('where')).rejects.toMatchObject({ code: 'timed-out' });
+      expect(await b.run('where')).toBe(1);
       unblock();
       await b.cluster.close();
       expect(await secondsUntil(tabs, async () => (await c.run('where')) === 0)).toBeLessThan(0.5);

@@ -192,7 +192,7 @@ describe('a guest’s call', () => {
     inTabs(async (tabs) => {
       const block = vi.fn(() => {
         // The page responds to nothing from now on, and its node goes on.
-        partsOf(executor.cluster).topics.receive = () => undefined;
+        executor.tab.page.freeze();
         return new Promise(() => undefined);
       });
       const { run, executor, other } = await meet(tabs, { who: () => undefined, block }, false);
@@ -201,7 +201,7 @@ describe('a guest’s call', () => {
         actions: { who: () => undefined, block },
         deadlineMs: 600_000,
       });
-      await expect(run('block')).rejects.toMatchObject({ code: 'timed-out', outcome: 'unknown' });
+      await expect(run('block')).rejects.toMatchObject({ code: 'timed-out', outcome: 'failed' });
       await tabs.sleep(1000);
       expect(other.cluster.status.phase).toBe('ready');
       expect(block).toHaveBeenCalledOnce();
