@@ -42,7 +42,10 @@ const ofVersion = (subject: string): string => `tabraft/version/${subject}`;
 export const STORAGE_KEYS = {
   // ── Which room and member a tab opens ─────────────────────────────────────────────────────────
 
-  /** The link that `takeLink` removed from the address. `tabraft/vite` reads it too. If lost, a guest needs its link again. */
+  /**
+   * The link that `takeLink` removed from the address, and the app that opened it. It stays until the tab leaves that
+   * room. `tabraft/vite` reads it too. If lost, a guest needs its link again.
+   */
   takenLink: define('sessionStorage', 'tab', () => 'tabraft/link'),
   /** The id of the tab's last room. If lost, a reload opens the browser's last room. */
   tabRoom: define('sessionStorage', 'tab', (app: string) => `tabraft/room/${app}`),

@@ -2,13 +2,33 @@
 
 import type { ReactNode } from 'react';
 import { isGuestLink, openGuest, type GuestStatus } from '../cluster/guest.ts';
-import type { ClusterStatus } from '../cluster/index.ts';
+import type { Cluster, ClusterError, ClusterStatus } from '../cluster/index.ts';
+import { hintStorage, linkUseOf } from '../cluster/link-target.ts';
 import { bindHooks, type CreateHooks } from './react/create-hooks.ts';
 import { useProvider, type ClusterProviderProps } from './react/provider.ts';
-import { commonOf, openMember, type Open } from './react/shared-openings.ts';
+import { commonOf, openMember, type AnyOptions, type Library, type Open } from './react/shared-openings.ts';
 import { useStatus as useAnyStatus } from './react/views.ts';
 
 export * from './react/common.ts';
+
+/** Null: the options name a guest. Like a member's link, a guest's link yields to `roomId` once the tab has opened it. */
+async function openIfMember(
+  members: () => Library | Promise<Library>,
+  options: AnyOptions,
+  isNew: boolean,
+): Promise<Cluster<unknown> | null> {
+  const open = async (): Promise<Cluster<unknown>> => openMember(await members(), options, isNew);
+  if (isNew || !isGuestLink(options.invitation ?? '')) return open();
+  const tabStorage = hintStorage('sessionStorage', () => undefined);
+  const use = linkUseOf(tabStorage, options);
+  if (use === 'other-app') return open();
+  if (use === 'new' || !options.roomId) return null;
+  return open().catch((error: unknown) => {
+    // The browser does not have that room. A link that was built from the host's address contains the host's id.
+    if ((error as Partial<ClusterError>).code === 'bad-invitation') return null;
+    throw error;
+  });
+}
 
 /** Gives its children a guest. With `members`, it gives them a member unless the link is a guest's. */
 export function ClusterProvider(props: ClusterProviderProps<'any'>): ReactNode {
@@ -17,8 +37,8 @@ export function ClusterProvider(props: ClusterProviderProps<'any'>): ReactNode {
     throw new TypeError("ClusterProvider: members: expected a function, as in () => import('tabraft')");
   const open: Open = async (options, isNew) => {
     const { invitation = '' } = options;
-    if (members !== undefined && (isNew || !isGuestLink(invitation)))
-      return openMember(await members(), options, isNew);
+    const member = members === undefined ? null : await openIfMember(members, options, isNew);
+    if (member !== null) return member;
     if (isNew)
       throw new TypeError(
         "ClusterProvider: a guest creates no cluster. Add members: () => import('tabraft')",

@@ -109,7 +109,8 @@ test('the guide’s page follows a pasted link, a step back from it, and its pla
   const link = await host.evaluate(() => opened.invitation);
   expect(await roomAfter(() => page.evaluate((hash) => (location.hash = hash), link))).toBe(theirs.roomId);
   expect(await roomAfter(() => page.evaluate(() => history.back()))).toBe(own.roomId);
-  expect(await roomAfter(() => page.goto(url))).toBe(own.roomId);
+  // The tab has not left the link's room, and this address names no other.
+  expect(await roomAfter(() => page.goto(url))).toBe(theirs.roomId);
 });
 
 test('a guest that signs out closes in all tabs, and the next one gets a new id', async ({
@@ -128,6 +129,8 @@ test('a guest that signs out closes in all tabs, and the next one gets a new id'
   const { id } = await ready(page);
   await page.reload();
   expect([page.url(), (await ready(page)).id]).toEqual([url, id]);
+  await page.goto(`${url}?page=2`);
+  expect((await ready(page)).id).toBe(id);
   await closed.evaluate(() => opened.close());
   const heard = await closed.evaluateHandle(() => ({
     notice: new Promise(

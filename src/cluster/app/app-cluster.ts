@@ -280,6 +280,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const ended = { result: 'failed' as LeaveResult };
     this.#forgetInTab();
     await this.#close(async (run) => (ended.result = await run.leave()));
+    await new TabRoom(this.#setup.platform, this.#setup.app).forgetEarlierLinks(supervisor.keys);
     const { result } = ended;
     if (result === 'removed' && !hasSiblings) await catalog.forget(supervisor.keys.secret);
     if (result === 'failed' || result === 'unknown')
@@ -303,12 +304,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Removes the tab's notes that would lead a reload to this room, before `leave` or a deletion. That includes any link
-   * that the app's `takeLink` has stored, because a link with a predecessor's secret leads here too.
+   * Removes the tab's notes that would lead a reload to this room, before `leave` or a deletion. That includes the link
+   * with which the room was opened, which may have a predecessor's secret.
    */
   #forgetInTab(): void {
-    const { platform, app } = this.#setup;
-    forgetTakenLink(platform.tabStorage);
+    const { platform, app, secret } = this.#setup;
+    if (secret !== null) forgetTakenLink(platform.tabStorage, secret);
     new TabRoom(platform, app).forget(this.#tab.supervisor.keys);
   }
 

@@ -3,7 +3,7 @@ import { badInvitation } from '../api/cluster-error.ts';
 import type { ParsedOptions } from '../api/options.ts';
 import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import type { Platform } from '../supervisor/platform.ts';
+import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
 import { setCopyFlags } from './copy-flags.ts';
 
 const UNKNOWN_ROOM =
@@ -53,7 +53,7 @@ export class TabRoom {
     tabStorage.setItem(this.#key, roomId);
     // If this browser's id in the room is in `localStorage` now, the tab keeps
     // the link for reloads only until it is gone. So another tab's deletion of the room drops the link too.
-    if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId));
+    if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
   }
 
   /**
@@ -67,6 +67,14 @@ export class TabRoom {
     // This is the highest version of the app's actions that the tab has seen. Its next room may have a lower one.
     tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
+  }
+
+  /** A link to a room's predecessor leads to the room too, so leaving must remove it. */
+  async forgetEarlierLinks({ secret }: ClusterKeys): Promise<void> {
+    const known = await this.platform.openCatalog(this.app).list();
+    for (const entry of known)
+      if (lastSuccessor(known, entry.secret) === secret)
+        forgetTakenLink(this.platform.tabStorage, entry.secret);
   }
 
   /**

@@ -1,10 +1,12 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
+import { isGuestLink } from '../api/guest-link.ts';
+import { hintStorage } from '../browser/hint-storage.ts';
 import { findMissingNeed } from '../net/needs.ts';
-import { ClusterError } from '../api/cluster-error.ts';
+import { badInvitation, ClusterError } from '../api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
 import { deleteRoom, listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
-import { forgetTakenLink } from '../api/taken-link.ts';
+import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
 import { browserWeb } from '../browser/web.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
@@ -16,10 +18,13 @@ import { testHook } from './test-hook.ts';
 import type { Cluster } from '../api/types.ts';
 import { browserPlatform } from '../browser/platform.ts';
 
+const GUEST_TAB =
+  'This tab has a guest’s link, so it creates no room. Open this page in a new tab to create one.';
+
 /** Each call opens one more cluster: a page may have several, of one app or of many. */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
-  const [parsed, platform] = await prepare<V>(options, call);
+  const [parsed, platform] = await prepareOpening<V>(options, call);
   const isNew = call === 'createCluster';
   const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
@@ -47,8 +52,25 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     erase: (other) => deleteRoom(platform, parsed.app, other),
   };
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
-  if (isNew) forgetTakenLink(platform.tabStorage);
+  if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
   return cluster;
+}
+
+/**
+ * A tab carries its link to every page of the origin. A member's page ignores the link of another app. It also ignores one
+ * that the tab has opened as a guest, but then opens only a room that the browser already has.
+ */
+async function prepareOpening<V>(options: unknown, call: OpeningCall): Promise<[ParsedOptions<V>, Platform]> {
+  const given = Object(options) as { readonly invitation?: string };
+  const tabStorage =
+    testHook()?.simulated?.platform.tabStorage ?? hintStorage('sessionStorage', () => undefined);
+  const use = linkUseOf(tabStorage, given);
+  const isGuest = use === 'used' && isGuestLink(given.invitation ?? '');
+  const ignoresLink = isGuest || use === 'other-app';
+  const [parsed, platform] = await prepare<V>(ignoresLink ? { ...given, invitation: '' } : options, call);
+  if (isGuest && parsed.roomId === undefined && (await listRooms(platform, parsed.app)).length === 0)
+    throw badInvitation(GUEST_TAB);
+  return [parsed, platform];
 }
 
 /** Throws if no cluster can be opened, or if the options are invalid. */

@@ -6,10 +6,10 @@ import { findMissingPage } from '../net/needs.ts';
 import { hintStorage, type OwnHints } from '../browser/hint-storage.ts';
 import { withEarlySocket } from '../browser/early-socket.ts';
 import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
-import { forgetTakenLink, onLinkOpened } from '../api/taken-link.ts';
+import { forgetTakenLink, linkUseOf, onLinkOpened } from '../api/taken-link.ts';
 import { hasServiceWorker, onPageEvent } from '../browser/page.ts';
 import { browserWeb } from '../browser/web.ts';
-import { ClusterError } from '../api/cluster-error.ts';
+import { badInvitation, ClusterError } from '../api/cluster-error.ts';
 import { openNetwork, warn } from './open-network.ts';
 import { parseGuestOptions } from '../api/options.ts';
 import { testHook } from './test-hook.ts';
@@ -48,6 +48,8 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     tabStorage: hintStorage('sessionStorage', () => undefined),
     browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
   };
+  if (linkUseOf(platform.tabStorage, { app: parsed.app, invitation }) === 'other-app')
+    throw badInvitation('This tab’s link belongs to another app. Open a guest’s link to this one.');
   const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
   // The guest keeps its id under each invitation to this cluster.
@@ -55,7 +57,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
   platform.browserStorage.setItem(secretKey, secret);
-  onLinkOpened(platform.tabStorage, address, secretKey);
+  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
   const paths = openNetwork(parsed, simulated !== undefined);
   const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
   const grant = { invitation: id, guest: guestIdOf(digest) };

@@ -4,8 +4,9 @@ import { expect, test, vi } from 'vitest';
 import { withActions } from '../../../src/actions/index.ts';
 import { ClusterProvider, createHooks, useClient } from '../../../src/bindings/guest-react.ts';
 import * as forMembers from '../../../src/bindings/react.ts';
-import { openGuest } from '../../../src/cluster/guest.ts';
+import { openGuest, takeLink } from '../../../src/cluster/guest.ts';
 import * as library from '../../../src/cluster/index.ts';
+import { testHook } from '../../../src/cluster/open/test-hook.ts';
 import { FORBIDDEN } from '../../support/sim-guests.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
@@ -54,6 +55,27 @@ test('a provider opens what its link names, and loads the library only for a mem
   expect([guest.status.phase, second.status]).toMatchObject(['closed', { invitation: { label: 'Second' } }]);
   expect(members).not.toHaveBeenCalled();
   expect(await open(host.invitation)).toMatchObject({ invitation: host.invitation });
+});
+
+test('a guest’s link decides once, and then yields to the id of a room that the browser has', async () => {
+  const { hooks, host, link, settle, show } = await setUp();
+  const own = await library.createCluster(options);
+  const platform = testHook()?.simulated?.platform;
+  vi.stubGlobal('sessionStorage', platform?.tabStorage);
+  vi.stubGlobal('localStorage', platform?.browserStorage);
+  location.hash = link;
+  const { Probe, last } = probe(() => hooks.useClient());
+  const open = async (roomId: string | null, app = 'a') => {
+    show(h(hooks.ClusterProvider, { options: { app, invitation: takeLink(), roomId } }, h(Probe)));
+    await settle();
+    return last();
+  };
+  const guest = { status: { phase: 'ready', invitation: RIGHTS } };
+  expect(await open(own.roomId)).toMatchObject(guest);
+  expect(await open(host.roomId)).toMatchObject(guest);
+  expect(await open(own.roomId)).toMatchObject({ roomId: own.roomId });
+  expect(await open(null, 'other')).toMatchObject({ status: { role: 'leader' } });
+  expect(await open(null)).toMatchObject(guest);
 });
 
 test.each(['guest', 'member'])('an anchor or a route leaves a %s in its room', async (kind) => {

@@ -30,7 +30,10 @@ function failIn(method: 'getItem' | 'setItem'): void {
   };
 }
 
+const unloadPage = () => Reflect.deleteProperty(globalThis, Symbol.for('tabraft/link'));
+
 beforeEach(() => {
+  unloadPage();
   stored.clear();
   vi.stubGlobal('sessionStorage', hintStorage(stored));
 });
@@ -91,23 +94,35 @@ describe('takeLink', () => {
     expect([takeLink(), address()]).toEqual([GUEST, `/${GUEST}`]);
   });
 
-  it.each([
-    ['reload', MEMBER],
-    ['back_forward', MEMBER],
-    ['navigate', ''],
-  ])('after a load of the type %s, returns "%s"', (type, link) => {
-    const load = (timeOrigin: number, how: string) =>
-      vi.stubGlobal('performance', {
-        timeOrigin,
-        getEntriesByType: (of: string) => (of === 'navigation' ? [{ type: how }] : []),
-      });
-    load(1, 'navigate');
-    visit(`/${MEMBER}`);
-    expect([takeLink(), takeLink()]).toEqual([MEMBER, MEMBER]);
-    load(2, type);
-    expect(takeLink()).toBe(link);
-    load(3, 'reload');
-    expect(takeLink()).toBe(link);
+  it.each(['reload', 'back_forward', 'navigate'])(
+    'keeps the link through a sleep and a load of the type %s',
+    (type) => {
+      const load = (timeOrigin: number, how: string) =>
+        vi.stubGlobal('performance', {
+          timeOrigin,
+          getEntriesByType: (of: string) => (of === 'navigation' ? [{ type: how }] : []),
+        });
+      load(1, 'navigate');
+      visit(`/${MEMBER}`);
+      expect([takeLink(), takeLink()]).toEqual([MEMBER, MEMBER]);
+      // WebKit's `timeOrigin` moves during a sleep.
+      load(60_001, 'navigate');
+      expect(takeLink()).toBe(MEMBER);
+      load(2, type);
+      expect(takeLink()).toBe(MEMBER);
+      load(3, 'reload');
+      expect(takeLink()).toBe(MEMBER);
+    },
+  );
+
+  it.each(['#c=x', GUEST.slice(0, 60)])('keeps the damaged link %s until a navigation', (link) => {
+    const load = (type: string) => {
+      unloadPage();
+      vi.stubGlobal('performance', { getEntriesByType: () => [{ type }] });
+      return [takeLink(), takeLink()];
+    };
+    visit(`/${link}`);
+    expect(['navigate', 'reload', 'navigate'].flatMap(load)).toEqual([link, link, link, link, '', '']);
   });
 
   it('forgets a link once the browser has signed out of its room, unless that left no trace before', () => {
@@ -115,9 +130,9 @@ describe('takeLink', () => {
     vi.stubGlobal('localStorage', hintStorage(shared));
     visit(`/${MEMBER}`);
     takeLink();
-    onLinkOpened(sessionStorage, SECRET, 'never stored');
+    onLinkOpened(sessionStorage, SECRET, 'never stored', 'app');
     expect(takeLink()).toBe(MEMBER);
-    onLinkOpened(sessionStorage, SECRET, 'signed in');
+    onLinkOpened(sessionStorage, SECRET, 'signed in', 'app');
     expect(takeLink()).toBe(MEMBER);
     shared.clear();
     expect([takeLink(), stored.size]).toEqual(['', 0]);

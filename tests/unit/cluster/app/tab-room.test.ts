@@ -13,8 +13,14 @@ const UNKNOWN = { code: 'bad-invitation', message: expect.stringContaining('its 
 
 const storageOf = (tab: SimTab) => (tab.hook().simulated?.platform ?? expect.unreachable()).tabStorage;
 
-const take = (tab: SimTab, link: string) =>
-  storageOf(tab).setItem(TAKEN_LINK_KEY, JSON.stringify({ link, page: 0 }));
+function take(tab: SimTab, link: string): void {
+  storageOf(tab).setItem(TAKEN_LINK_KEY, JSON.stringify({ link }));
+  // A taken link looks for its room in the real storage, of which Node warns.
+  vi.stubGlobal('localStorage', undefined);
+  onTestFinished(() => void vi.unstubAllGlobals());
+}
+
+const hasLink = (tab: SimTab) => storageOf(tab).getItem(TAKEN_LINK_KEY) !== null;
 
 /** The id of the room that the tab opens after a reload. */
 async function roomAfterReload(tab: SimTab, options: Partial<ClusterOptions> = {}): Promise<string> {
@@ -77,9 +83,6 @@ it(
     const tab = tabs.openTab();
     const own = await tab.createCluster(OPTIONS);
     take(tab, invitation);
-    // A taken link looks for its room in the real storage, of which Node warns.
-    vi.stubGlobal('localStorage', undefined);
-    onTestFinished(() => void vi.unstubAllGlobals());
     expect(await roomAfterReload(tab, { invitation, roomId: own.roomId })).toBe(roomId);
     // The tab has reached no member, so its browser does not know the room yet.
     expect(await roomAfterReload(tab, { invitation, roomId })).toBe(roomId);
@@ -125,13 +128,63 @@ it(
     const closed = tabs.openTab(deleter.tab.browser);
     const all = [creator.tab, leaver.tab, sibling.tab, closed];
     for (const tab of all) take(tab, tabs.invitation);
-    const kept = () => all.map((tab) => storageOf(tab).getItem(TAKEN_LINK_KEY) !== null);
+    const kept = () => all.map(hasLink);
     await closed.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
     expect(kept()).toEqual([true, true, true, true]);
     await creator.tab.createCluster(OPTIONS);
     await leaver.cluster.leave();
     await closed.deleteCluster({ ...OPTIONS, invitation: tabs.invitation });
     expect(kept()).toEqual([false, false, false, false]);
+  }),
+);
+
+it(
+  'a tab keeps its link when it leaves or deletes another room, and another app ignores it',
+  inTabs(async (tabs) => {
+    const { invitation } = await tabs.openTab().createCluster(OPTIONS);
+    const tab = tabs.openTab();
+    const left = await tab.createCluster(OPTIONS);
+    const deleted = await tab.createCluster(OPTIONS);
+    take(tab, invitation);
+    await tab.openCluster({ ...OPTIONS, invitation });
+    await left.leave();
+    await tab.deleteCluster({ ...OPTIONS, invitation: deleted.invitation });
+    const { roomId } = await tab.createCluster({ ...OPTIONS, app: 'other' });
+    expect(await roomAfterReload(tab, { app: 'other', invitation })).toBe(roomId);
+    expect(hasLink(tab)).toBe(true);
+  }),
+);
+
+it(
+  'leaving a room forgets the link to its predecessor',
+  inTabs(async (tabs) => {
+    const [first, { tab, cluster }] = await tabs.gather('AB');
+    take(tab, cluster.invitation);
+    first.tab.close();
+    await tabs.sleep(20_000);
+    await cluster.startAnew();
+    tab.closeWithGoodbye();
+    const successor = await tab.openCluster({ ...OPTIONS, roomId: cluster.roomId });
+    await successor.ready();
+    expect(hasLink(tab)).toBe(true);
+    await successor.leave();
+    expect(hasLink(tab)).toBe(false);
+  }),
+);
+
+it(
+  'a member’s page in a guest’s tab opens the browser’s own room, and never creates one',
+  inTabs(async (tabs) => {
+    const host = await tabs.openTab().createCluster(OPTIONS);
+    const options = { ...OPTIONS, invitation: await host.invite({ read: [''] }) };
+    const tab = tabs.openTab();
+    take(tab, options.invitation);
+    await tab.openGuest(options);
+    await expect(tab.openGuest({ ...options, app: 'other' })).rejects.toThrow('another app');
+    await expect(tab.openCluster(options)).rejects.toThrow('creates no room');
+    expect(await tab.listClusters(OPTIONS)).toEqual([]);
+    const { roomId } = await tabs.openTab(tab.browser).createCluster(OPTIONS);
+    expect(await roomAfterReload(tab, options)).toBe(roomId);
   }),
 );
 
