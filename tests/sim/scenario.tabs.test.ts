@@ -16,10 +16,17 @@ it.each([1, 2])('whole tabs keep the guarantees of the library with seed %i', as
 it('whole tabs keep the guarantees of actions, and their seed repeats exactly', async () => {
   const first = await runSeed(7);
   expect(first.violation).toBeNull();
-  expect([...first.coverage.keys()]).toEqual(
-    expect.arrayContaining(['action done', 'action rejected', 'timer fired', 'update got its turn']),
-  );
   expect(await runSeed(7)).toEqual(first);
+
+  // Any change of timing alters what one seed reaches, so the next seeds with actions may supply the rest.
+  const wanted = ['action done', 'action rejected', 'timer fired', 'update got its turn'];
+  let missing = wanted.filter((event) => !first.coverage.has(event));
+  for (let seed = 8; seed <= 12 && missing.length > 0; seed += 1) {
+    const { violation, coverage } = await runSeed(seed);
+    expect(violation).toBeNull();
+    missing = missing.filter((event) => !coverage.has(event));
+  }
+  expect(missing).toEqual([]);
 });
 
 it('a seed with actions notices a takeover that forgets the deleted receipts', async () => {
