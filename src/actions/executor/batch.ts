@@ -197,7 +197,7 @@ export class ActionBatch {
   async #attemptCall(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
     const { watchdog } = this.executor;
     if (watchdog.hasBlocked(id)) return blockingRun(invocation.action);
-    watchdog.beginCall(id);
+    watchdog.beginCall(id, invocation.action);
     try {
       return await this.#attempt(id, invocation, facts);
     } finally {

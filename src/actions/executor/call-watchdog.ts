@@ -5,13 +5,21 @@ import { BLOCKS_KEY, blocksIn, writeOf, type BlockRecord, type CallPhase } from 
 /** While an action waits, the page shows its worker this often that it is responsive. */
 const RENEW_MS = 500;
 const MAX_RECORDS = 4;
+/** A message costs about as much as a small action, so a batch reports only the first calls of each action. */
+const WATCHED_CALLS = 4;
+/** An unreported call may have caused a takeover. So the next executor reports every call for this long. */
+const WATCH_ALL_MS = 30_000;
 
 /**
  * Identifies the call that blocks its executor, so that all other calls can be retried (docs/decisions/0088). The page
  * tells its worker which call it is about to run. If the page then falls silent, the worker commits a record of that call.
  */
 export class CallWatchdog {
-  /** Null between calls. */
+  /** The number of calls in this batch, by action. */
+  readonly #counts = new Map<string, number>();
+  /** Null until this tab knows of an executor. */
+  #watchesAllUntil: number | null = null;
+  /** Null outside of a watched call. */
   #runId: string | null = null;
   /** What the worker was last told. */
   #phase: CallPhase | 'idle' = 'idle';
@@ -26,14 +34,27 @@ export class CallWatchdog {
     return records.length > 1 || records[0]?.phase === 'running';
   }
 
-  beginCall(runId: string): void {
-    this.#runId = runId;
+  onNewExecutor(): void {
+    const isTakeover = this.#watchesAllUntil !== null;
+    this.#watchesAllUntil = isTakeover ? this.context.seam.clock.now() + WATCH_ALL_MS : 0;
+  }
+
+  beginCall(runId: string, action: string): void {
+    const count = (this.#counts.get(action) ?? 0) + 1;
+    this.#counts.set(action, count);
+    const isWatched = count <= WATCHED_CALLS || this.context.seam.clock.now() < (this.#watchesAllUntil ?? 0);
+    this.#runId = isWatched ? runId : null;
     this.report('running');
   }
 
   /** Another call usually follows at once, so this saves a message. Otherwise, `report` or `disarm` must follow in this task. */
   endCall(): void {
     this.#runId = null;
+  }
+
+  endBatch(): void {
+    this.#counts.clear();
+    this.disarm();
   }
 
   /** Call this when the batch starts or stops waiting for the worker. */

@@ -107,6 +107,7 @@ export class Executor {
 
   onNewExecutor(executor: ExecutorRecord | null): void {
     this.#suspects.onNewExecutor();
+    this.#watchdog.onNewExecutor();
     // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former executor.
     // Callers that still want theirs send them again.
     if (executor?.wasBlocked === true) this.#schedule.forgetAll();
@@ -184,7 +185,7 @@ export class Executor {
     };
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);
-    this.#watchdog.disarm();
+    this.#watchdog.endBatch();
     this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
     for (const queue of batch.rejected) this.#tellRejected(queue);
 

@@ -23,6 +23,7 @@ async function openRoom(tabs: SimTabs, size: number) {
     const actions = {
       add,
       loop,
+      addOrLoop: (tx: Tx, loops: boolean) => (loops ? loop() : add(tx, 'n')),
       readAndLoop: (tx: Tx) => tx.get('unread').then(loop),
       waitAndLoop: () => tab.page.sleep(100).then(loop),
       async slow(tx: Tx, waitMs: number) {
@@ -41,7 +42,7 @@ async function openRoom(tabs: SimTabs, size: number) {
   };
   const open = (tab = tabs.openTab()) => openWith(tabs, optionsFor(tab), tab);
   const executor = await open();
-  const link = await executor.cluster.invite({ actions: ['add', 'loop'] });
+  const link = await executor.cluster.invite({ actions: ['add', 'loop', 'addOrLoop'] });
   // The guest joins first, so the executor's tab serves it.
   const guestTab = tabs.openTab();
   const guest = await visitWith(tabs, link, optionsFor(guestTab), guestTab);
@@ -120,6 +121,21 @@ describe('a call is retried', () => {
 });
 
 describe('an endless loop', () => {
+  it.each([
+    ['add', 1],
+    ['addOrLoop', 2],
+  ] as const)('behind a burst of %s blocks %i pages, and no other call fails', (action, pages) =>
+    inTabs(async (tabs) => {
+      const { guest, looping } = await openRoom(tabs, 3);
+      for (let count = 0; count < 5; count += 1) await guest.run('addOrLoop', false);
+      const burst = Array.from({ length: 10 }, () =>
+        action === 'add' ? guest.run('add', 'n') : guest.run('addOrLoop', false),
+      );
+      await expect(guest.run('addOrLoop', true)).rejects.toMatchObject(BLAMED);
+      expect([(await Promise.all(burst)).at(-1), looping.length]).toEqual([15, pages]);
+    })(),
+  );
+
   it(
     'blocks two pages if it follows a wait for something other than a read',
     inTabs(async (tabs) => {
