@@ -137,6 +137,8 @@ export const STORAGE_KEYS = {
   labNewCluster: define('sessionStorage', 'tab', () => 'tabraft.founds'),
   /** The last known state of each node. If lost, the logs of unreachable nodes are unknown after a reload. */
   labLastSeen: define('sessionStorage', 'tab', () => 'tabraft.seen'),
+  /** The user's fault rules. If lost, a reload of all tabs heals them. */
+  labFaults: define('sessionStorage', 'tab', () => 'tabraft.faults'),
   /** The running consistency test. If lost, a reload does not report it as interrupted. */
   labRunningTest: define('sessionStorage', 'tab', () => 'tabraft.interrupted-test'),
   /** A component's inputs. If lost, a reload resets them. */

@@ -16,6 +16,7 @@ export type PageCommand =
   | { kind: 'clear-rule'; id: string }
   /** Clears the rules, and brings back the nodes that do not run. */
   | { kind: 'clear-all-rules' | 'split-vote' }
+  | { kind: 'start-over' }
   | { kind: 'new-cluster' | 'start-anew' | 'cancel-test' | 'save-history' }
   /** Wipes a removed member without asking, because what it has stored is of no use. */
   | { kind: 'rejoin' };
@@ -26,6 +27,7 @@ const ASKED = [
   'remove',
   'wipe',
   'new-cluster',
+  'start-over',
   'start-anew',
 ] as const satisfies readonly PageCommand['kind'][];
 export type Asked = (typeof ASKED)[number];

@@ -56,7 +56,26 @@ export function writeLabel(key: string, value: string | null): string {
 /** Keys often share a prefix, so their ends tell them apart. */
 export function shortKey(stored: string): string {
   const key = stored.startsWith(LESSON_KEY) ? LESSON_MARK + stored.slice(LESSON_KEY.length) : stored;
-  return key.length <= KEY_ROOM ? key : `…${key.slice(1 - KEY_ROOM).replace(/^[\udc00-\udfff]/, '')}`;
+  return endOf(key, KEY_ROOM);
+}
+
+/** The result does not start within a surrogate pair. */
+export function endOf(key: string, room: number): string {
+  return key.length <= room ? key : `…${key.slice(key.length + 1 - room).replace(/^[\udc00-\udfff]/, '')}`;
+}
+
+/** How many of `room` characters a key may take. Its value keeps up to 60% of them. */
+export function keyRoomBeside(value: string, room: number): number {
+  return room - Math.min(value.length, Math.floor(0.6 * room));
+}
+
+/** Shortens a label to `room` characters. An assignment shows both its key and its value. */
+export function fitLabel(label: string, room: number): string {
+  const at = label.indexOf('=');
+  if (at < 0) return startOf(label, room);
+  const value = label.slice(at);
+  const key = endOf(label.slice(0, at), keyRoomBeside(value, room));
+  return startOf(key + value, room);
 }
 
 export function shortValue(value: string): string {

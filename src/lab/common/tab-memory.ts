@@ -1,5 +1,6 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { areInputsForgotten } from '../model/forget-inputs.ts';
 
 /** The member's own name is in the same storage, and must always find room. */
 const MAX_CHARACTERS = 100_000;
@@ -39,6 +40,7 @@ export class TabMemory<T extends object> implements ReactiveController {
   };
 
   readonly #save = (): void => {
+    if (areInputsForgotten()) return;
     const text = JSON.stringify(this.read());
     try {
       sessionStorage.removeItem(this.#key);

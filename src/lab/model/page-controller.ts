@@ -27,6 +27,8 @@ export interface PageController {
   readonly callMember?: ClusterPort['call'];
   /** Reloads this tab, and all others that would come back with their data. Absent: the nodes are simulated. */
   reloadAll?(): void;
+  /** Moves this tab and all connected ones to a new, empty cluster. Absent: the nodes are simulated. */
+  startOver?(): void;
   /** Leaves this cluster, and creates another one. */
   newCluster(): Promise<void>;
   /** Asks the browser to keep what this tab has stored. The view shows the answer. */

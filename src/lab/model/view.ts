@@ -302,8 +302,15 @@ export interface PageView {
   rules: FaultRule[];
   /** Every directed link between members. */
   links: LinkCounters[];
-  /** The state of each member's node. `paths` has those of its links that are not direct, by member. */
-  nodes: { name: string; state: ShownNodeState; paths?: Readonly<Record<string, IndirectPath>> }[];
+  /** The state of each member's node. */
+  nodes: {
+    name: string;
+    state: ShownNodeState;
+    /** The paths of its links that are not direct, by member id. */
+    paths?: Readonly<Record<string, IndirectPath>>;
+    /** The ids of the members to which it has a direct link. Null: its browser has no WebRTC. */
+    direct?: readonly string[] | null | undefined;
+  }[];
   /** The device of each member's page. `text` is what the page says itself; null: it has not said. */
   devices: { memberId: string; text: string | null; isThisBrowser: boolean }[];
   /** The page's address with the cluster's secret in its fragment. */

@@ -1,7 +1,7 @@
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { Classroom } from '../model/classroom.ts';
 import type { PageController } from '../model/page-controller.ts';
-import { pathTo, replaceFragment } from '../site/address-bar.ts';
+import { pathTo, replaceFragment, replaceView } from '../site/address-bar.ts';
 import type { Pairing } from './pairing/pairing.ts';
 import {
   DAMAGED_LINK,
@@ -17,8 +17,9 @@ import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { Tabraft } from '../model/api.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
+import { forgetInputs } from '../model/forget-inputs.ts';
 import { LabCallLog } from './call-log.ts';
-import { takeFounding } from './viewers/founding.ts';
+import { foundNext, takeFounding } from './viewers/founding.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { InterruptedTest } from '../consistency/interrupted-test.ts';
 import { Tests } from '../consistency/page-tests.ts';
@@ -59,6 +60,7 @@ export class LabController implements PageController {
   readonly #keeping = new StoragePersistence(() => this.#changed());
   readonly #calls = new LabCallLog(() => this.#changed());
   #showsHeartbeats = false;
+  #isStartingOver = false;
   readonly #listeners = new Set<() => void>();
   /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
   readonly #awaiting = new Set<() => void>();
@@ -160,8 +162,34 @@ export class LabController implements PageController {
 
   /** The page must load again, and its node must find its data. */
   get #canReload(): boolean {
-    const loads = this.copy.view.state === 'ready' || this.#member?.signaling.state !== 'lost';
-    return loads && this.config.storage.kind !== 'memory';
+    return this.#canLoad && this.config.storage.kind !== 'memory';
+  }
+
+  get #canLoad(): boolean {
+    return this.copy.view.state === 'ready' || this.#member?.signaling.state !== 'lost';
+  }
+
+  startOver(): void {
+    if (!this.#canLoad)
+      throw new Error('The page cannot reload: the server is unreachable, and there is no offline copy.');
+    if (this.#isStartingOver) return;
+    const secret = this.tab.setup.platform.createSecret();
+    foundNext(secret);
+    this.#member?.startOthersOver(secret);
+    this.#startOverIn(secret);
+  }
+
+  /** Reloads the page in another cluster, without the calls, inputs and test of this one. */
+  #startOverIn(secret: string): void {
+    if (!this.#canLoad || this.#isStartingOver) return;
+    this.#isStartingOver = true;
+    setTimeout(() => {
+      removeEventListener('pagehide', this.#tests.onPageHide);
+      forgetInputs();
+      replaceView(null);
+      replaceFragment(fragmentOf(secret));
+      location.reload();
+    }, RELOAD_DELAY_MS);
   }
 
   async keepData(): Promise<void> {
@@ -216,6 +244,7 @@ export class LabController implements PageController {
           sight: () => this.#sight.now,
           canReload: () => this.#canReload,
           onReload: () => this.#reload(),
+          onStartOver: (secret) => this.#startOverIn(secret),
           onTestAbandoned: () => this.#healAfterTest(),
         });
         handle.setWatching(this.#isWatching);

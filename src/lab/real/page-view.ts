@@ -142,7 +142,7 @@ function nodesOf(member: LabHandle | null): PageView['nodes'] {
     const reachable = wasReached && member?.stoppedReason === null;
     if (!reachable && member?.isAsleep(id) === true) return { name, state: 'asleep' };
     const told = member?.stateOf(id) ?? null;
-    return { name, state: told ?? (reachable ? 'running' : 'gone'), paths: member?.pathsOf(id) ?? {} };
+    return { name, state: told ?? (reachable ? 'running' : 'gone'), ...member?.pathsOf(id) };
   });
 }
 

@@ -180,8 +180,9 @@ export class PageActions implements ReactiveController {
 
   async #isConfirmed(command: PageCommand): Promise<boolean> {
     if (!isAsked(command)) return true;
-    const { confirmationOf } = await this.#loadLater();
-    return this.deps.ask(confirmationOf(command));
+    const { confirmationOf, startOver } = await this.#loadLater();
+    // An older translation's `confirmationOf` has no text for this command.
+    return this.deps.ask(command.kind === 'start-over' ? startOver : confirmationOf(command));
   }
 
   async #perform(command: PageCommand, controller: PageController): Promise<BarReport | null> {

@@ -41,6 +41,9 @@ export async function perform(command: PageCommand, controller: PageController):
     case 'reload-all':
       controller.reloadAll?.();
       return null;
+    case 'start-over':
+      controller.startOver?.();
+      return null;
     case 'keep-data':
       await controller.keepData();
       return null;

@@ -3,9 +3,10 @@ import { customElement, property, query } from 'lit/decorators.js';
 import type { Algorithm } from '../model/api.ts';
 import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
+import { endOf } from '../common/entry-label.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';
-import { TONES } from '../use/outcome.ts';
+import { storeOfRead, TONES } from '../use/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { formatMs } from '../model/texts/format.ts';
 import { meanings } from '../common/texts/outcome.ts';
@@ -17,7 +18,9 @@ import * as text from './texts/client.ts';
 
 const SHOWN_CALLS = 3;
 /** The line of a read has room for so many characters of its call and its value. */
-const LINE_ROOM = 20;
+const LINE_ROOM = 24;
+/** A longer key would push its value out of the line. */
+const KEY_ROOM = 9;
 const FIRST_KEY = 'x';
 const FIRST_VALUE = 'hello';
 
@@ -107,10 +110,12 @@ export class ClientPanel extends LitElement {
     const long =
       record === undefined
         ? null
-        : longValueOf(newest, Math.max(0, LINE_ROOM - describeOperation(record.operation).length));
+        : longValueOf(newest, Math.max(0, LINE_ROOM - briefly(record.operation).length));
     // A reason or a long value takes the room of the older calls.
     const reason = newest === undefined || newest.outcome === 'ok' ? null : newest.reason;
-    const shown = this.records.slice(0, reason === null && long === null ? SHOWN_CALLS : 1);
+    const store = record === undefined || long !== null ? null : storeOfRead(record);
+    const lines = store === null ? SHOWN_CALLS : SHOWN_CALLS - 1;
+    const shown = this.records.slice(0, reason === null && long === null ? lines : 1);
     return html`<section aria-labelledby="heading">
       <h2 id="heading">${this.heading}</h2>
       <form autocomplete="off" autocapitalize="off" spellcheck="false" @submit=${this.#submit}>
@@ -134,7 +139,7 @@ export class ClientPanel extends LitElement {
               </ol>`
         }
         ${reason === null ? nothing : html`<p class="reason soft" title=${reason}>${reason}</p>`}
-        ${wholeValue(long)}
+        ${store === null ? nothing : html`<p class="soft">${store}</p>`} ${wholeValue(long)}
       </div>
     </section>`;
   }
@@ -156,9 +161,15 @@ function callRow({ operation, result }: OperationRecord, showsValue: boolean): u
   const found =
     showsValue && outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;
   return html`<li aria-atomic="true">
-    <span class="call">${describeOperation(operation)} ${found}</span>
+    <span class="call" title=${describeOperation(operation)}>${briefly(operation)} ${found}</span>
     ${result === null ? html`<span class="soft">${text.waits}</span>` : resultView(result)}
   </li>`;
+}
+
+function briefly(operation: PageOperation): string {
+  return describeOperation(
+    'key' in operation ? { ...operation, key: endOf(operation.key, KEY_ROOM) } : operation,
+  );
 }
 
 function resultView({ outcome, durationMs }: NonNullable<OperationRecord['result']>): unknown {

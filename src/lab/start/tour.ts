@@ -145,7 +145,8 @@ export class Tour extends LitElement {
       ></tabraft-check>`;
     if (!isCurrent) return nothing;
     const button = BUTTONS[step];
-    return html`<p class="hint">${text.hints[step]}</p>
+    const hints = this.algorithm === 'abd' ? { ...text.hints, ...text.abdHints } : text.hints;
+    return html`<p class="hint">${hints[step]}</p>
       ${
         button === undefined
           ? nothing

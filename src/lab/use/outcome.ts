@@ -51,10 +51,19 @@ export function whyView(record: OperationRecord): unknown {
     }`;
 }
 
+/** Names the store that has answered a read. Otherwise a write with the other algorithm would make it look stale. */
+export function storeOfRead({ operation, result }: OperationRecord): string | null {
+  return operation.kind === 'get' && result?.outcome.outcome === 'ok'
+    ? text.readFrom[operation.algorithm]
+    : null;
+}
+
 /** The outcome of the last operation, which screen readers announce. Its place stays while there is none. */
 export function latestOutcome(record: OperationRecord | null, hint: string): TemplateResult {
+  const store = record && storeOfRead(record);
   return html`<p class="latest small" role="status" aria-label=${text.latest} aria-atomic="true">
     ${record === null ? html`<span class="soft">${hint}</span>` : outcomeView(record)}
+    ${store === null ? nothing : html`<span class="soft">${store}</span>`}
     ${
       record?.result?.outcome.outcome === 'unknown' && record.operation.kind !== 'get'
         ? html`<span class="soft">${text.readKeys}</span>`

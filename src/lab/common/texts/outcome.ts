@@ -16,3 +16,8 @@ export const readKeys = 'Read the keys to find out.';
 export function whyOf(operation: string): string {
   return `Why? ${operation}`;
 }
+
+export const readFrom = {
+  raft: 'Read from Raft. ABD has separate keys.',
+  abd: 'Read from ABD. Raft has separate keys.',
+} as const;

@@ -12,7 +12,7 @@ export async function faultTolerance(run: TestRun): Promise<void> {
 async function isolateOne(run: TestRun, isolated: string): Promise<void> {
   const key = run.key(`without-${isolated}`);
   const rest = run.members.filter((name) => name !== isolated);
-  const hasLed = (await run.leader()) === isolated;
+  const hasLed = run.options.algorithm === 'raft' && (await run.leader()) === isolated;
   const before = await run.client('first writer').put(key, 'before');
   run.need(before.outcome === 'ok', `the first write came to nothing: ${reasonOf(before)}`);
   await run.whileIsolated(isolated, async () => {

@@ -158,6 +158,11 @@ function entryWidth(index: number, boxes: readonly Box[], room: number): number 
   );
 }
 
+/** How many characters of a label fit into the cells of a column. */
+export function charactersIn({ width, boxes }: LogColumn & { kind: 'entry' }): number {
+  return Math.round((width - PADDING - (conflict(boxes) ? TERM : 0)) / CHARACTER);
+}
+
 function foldWidth(from: number, to: number, { scripts }: Folded): number {
   return Math.max(
     LEAST_WIDTH[scripts.length === 0 ? 'fold' : 'script'],

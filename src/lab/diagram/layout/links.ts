@@ -12,8 +12,8 @@ export interface DrawnLink {
   readonly a: Point;
   readonly b: Point;
   readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
-  /** Null: the link is direct, or absent. */
-  readonly path: IndirectPath | null;
+  /** Null: the link is simulated or absent, or neither end has reported it. */
+  readonly path: IndirectPath | 'direct' | null;
 }
 
 /** So many members have all their links drawn. */
@@ -24,7 +24,11 @@ const MAX_FULLY_LINKED = 6;
  * entries, and those to other voters that rules disturb.
  */
 export function drawnLinks({ states, rules, leader }: Moment, figures: readonly Figure[]): DrawnLink[] {
-  const paths = new Map(states.map((node) => [node.name, node.paths]));
+  const reports = new Map(states.map((node) => [node.name, node]));
+  const indirect = (from: Figure, to: Figure): IndirectPath | undefined =>
+    reports.get(from.name)?.paths?.[to.id];
+  const isDirect = (from: Figure, to: Figure): boolean =>
+    reports.get(from.name)?.direct?.includes(to.id) === true;
   return figures.flatMap((one, at) =>
     figures.slice(at + 1).flatMap((other): DrawnLink[] => {
       const learners =
@@ -34,7 +38,8 @@ export function drawnLinks({ states, rules, leader }: Moment, figures: readonly 
       const state = isAway(one.state) || isAway(other.state) ? 'absent' : stateBetween(rules, ...ends);
       const isLess = learners === 1 && (state === 'open' || state === 'absent');
       if (isLess && !ends.some((name) => name === leader)) return [];
-      const told = paths.get(one.name)?.[other.id] ?? paths.get(other.name)?.[one.id] ?? null;
+      const direct = isDirect(one, other) || isDirect(other, one) ? 'direct' : null;
+      const told = indirect(one, other) ?? indirect(other, one) ?? direct;
       const path = state === 'absent' ? null : told;
       return [{ ends, a: edgeOf(one.place, other.place), b: edgeOf(other.place, one.place), state, path }];
     }),

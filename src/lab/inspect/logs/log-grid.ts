@@ -3,7 +3,7 @@ import { customElement, property, query, state } from 'lit/decorators.js';
 import { guard } from 'lit/directives/guard.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { LogEntryView } from '../../model/api.ts';
-import { labelsOf } from '../../common/entry-label.ts';
+import { fitLabel, labelsOf } from '../../common/entry-label.ts';
 import { controls } from '../../common/look/controls.ts';
 import { cellAt } from '../../model/cells.ts';
 import { formatCount } from '../../model/texts/format.ts';
@@ -15,6 +15,8 @@ import { baseOf, columnsInSight, lastIndexOf, type LogRow } from './grid.ts';
 import { gridStyles } from './styles.ts';
 import { cellText, foldText, unknownText, withContent } from '../texts/logs/grid.ts';
 import * as text from '../texts/logs/log-grid.ts';
+
+const CELL_CHARACTERS = 12;
 
 const FOLD_MARK = '⋯';
 const PAGE_COLUMNS = 20;
@@ -210,7 +212,7 @@ export class LogGrid extends LitElement {
       data-index=${index}
     >
       <span>${term ?? (kind === 'none' || kind === 'compacted' ? nothing : '?')}</span>
-      <bdi>${content}</bdi>
+      <bdi>${fitLabel(content, CELL_CHARACTERS)}</bdi>
     </div>`;
   }
 

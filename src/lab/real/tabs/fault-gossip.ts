@@ -1,6 +1,7 @@
 import type { FaultRule } from '../../model/api.ts';
 import { MAX_RULE_ENTRIES, type RuleEntry } from './messages.ts';
 import { RollCall } from './roll-call.ts';
+import type { SavedFaults } from './saved-faults.ts';
 import { isTransient } from '../../model/transient-rules.ts';
 
 /** How long a tab may take to confirm that new rules are in force. A frozen tab never does. */
@@ -8,6 +9,7 @@ const CONFIRM_TIMEOUT_MS = 3000;
 
 export interface GossipDeps {
   readonly self: string;
+  readonly saved: Pick<SavedFaults, 'load' | 'save'>;
   connectedPages(): readonly string[];
   /** Also those that `send` reaches through others. */
   allPages(): readonly string[];
@@ -39,6 +41,7 @@ export class FaultGossip {
     for (const rule of initial) {
       this.#entries.set(rule.id, { id: rule.id, version: 0, author: '0'.repeat(16), rule });
     }
+    this.#merge(deps.saved.load());
   }
 
   rules(): FaultRule[] {
@@ -117,6 +120,7 @@ export class FaultGossip {
   }
 
   #apply(): void {
+    this.deps.saved.save([...this.#entries.values()]);
     this.#applied = this.deps.apply(this.rules());
     this.#applied.catch(() => undefined); // the caller that awaits it gets the error
   }

@@ -1,4 +1,5 @@
 import {
+  hasWebRtc,
   NodeHandle,
   type PageMessages,
   Mesh,
@@ -19,6 +20,7 @@ import type { TabSight } from './visibility.ts';
 import { FaultGossip } from './fault-gossip.ts';
 import { LastSeen } from './last-seen.ts';
 import { LiveFeed } from './live.ts';
+import { SavedFaults } from './saved-faults.ts';
 import { observedMembers } from './observed.ts';
 import {
   isLabMessage,
@@ -50,7 +52,10 @@ export interface LabHandlers {
   /** This page would come back from a reload with its data. */
   canReload(): boolean;
   onReload(): void;
+  onStartOver(secret: string): void;
 }
+
+type ReportedPaths = Pick<RemoteNodeReport, 'paths' | 'direct'>;
 
 /** If the worker is busy for longer, the page keeps the last report. */
 const WATCH_TIMEOUT_MS = 1000;
@@ -165,9 +170,11 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.mesh !== null;
   }
 
-  /** The paths of the member's links that are not direct, as far as its tab has told. */
-  pathsOf(memberId: string): RemoteNodeReport['paths'] {
-    return this.#isOwn(memberId) ? this.#paths : (this.#remotes?.reportOf(memberId)?.paths ?? {});
+  /** The paths of the member's links, as far as its tab has reported them. */
+  pathsOf(memberId: string): ReportedPaths {
+    if (this.#isOwn(memberId)) return this.#paths;
+    const report = this.#remotes?.reportOf(memberId);
+    return { paths: report?.paths ?? {}, direct: report?.direct };
   }
 
   /** The member's tab sleeps, as far as this page can know. */
@@ -223,13 +230,20 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     this.#remotes?.tell();
   }
 
-  /** Without the signaling server, the tabs of other devices would not find this one again. So they stay. */
   reloadOthers(): void {
-    for (const { page, memberId, isLocal } of this.#knownPeers) {
+    for (const { page, memberId } of this.#findablePeers) {
       const canReload = memberId !== null && this.#remotes?.reportOf(memberId)?.canReload === true;
-      if (canReload && (isLocal || this.signaling.state === 'connected'))
-        this.mesh?.send(page, { type: 'reload' });
+      if (canReload) this.mesh?.send(page, { type: 'reload' });
     }
+  }
+
+  startOthersOver(secret: string): void {
+    for (const { page } of this.#findablePeers) this.mesh?.send(page, { type: 'start-over', secret });
+  }
+
+  /** The tabs that would find this one again after a reload. Other devices need the signaling server for that. */
+  get #findablePeers(): KnownPeer[] {
+    return this.#knownPeers.filter(({ isLocal }) => isLocal || this.signaling.state === 'connected');
   }
 
   /** This page watches all nodes only while somebody looks at it or a lesson runs. */
@@ -342,6 +356,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const say = (page: string, message: LabMessage): boolean => mesh.send(page, message);
     this.#gossip = new FaultGossip(this.options.config.proxy.rules, {
       self: mesh.self,
+      saved: new SavedFaults(this.options.platform.tabStorage, this.options.keys.clusterId),
       connectedPages: () => mesh.connectedPages(),
       allPages: () => mesh.knownPeers().map(({ page }) => page),
       send: (page, entries, token) => say(page, { type: 'rules', token, entries: [...entries] }),
@@ -371,6 +386,9 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
         return;
       case 'reload':
         this.handlers.onReload();
+        return;
+      case 'start-over':
+        this.handlers.onStartOver(message.secret);
         return;
       case 'ask':
         void this.#remotes?.onAsk(page);
@@ -471,16 +489,19 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       device,
       sight,
       canReload,
-      paths: this.#paths,
+      ...this.#paths,
     };
   }
 
-  get #paths(): RemoteNodeReport['paths'] {
-    return Object.fromEntries(
-      this.peers().flatMap(({ memberId, link }) =>
-        memberId === null || link === null || link.path === 'direct' ? [] : [[memberId, link.path]],
-      ),
-    );
+  get #paths(): ReportedPaths {
+    const paths: ReportedPaths['paths'] = {};
+    const direct: string[] = [];
+    for (const { memberId, link } of this.peers()) {
+      if (memberId === null || link === null) continue;
+      if (link.path === 'direct') direct.push(memberId);
+      else paths[memberId] = link.path;
+    }
+    return { paths, direct: hasWebRtc() ? direct : null };
   }
 
   get #state(): RemoteNodeReport['state'] {

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { Id } from '../../../cluster/lab.ts';
+import { fragmentOf, parseFragment } from '../../../cluster/lab.ts';
 import { parseFaultRule } from '../../../config/schema.ts';
 import type { FaultRule } from '../../../faults/rule.ts';
 import type { LinkTraffic, NodeAction } from '../../model/api.ts';
@@ -21,10 +22,15 @@ const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 export const Time = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
 export const MAX_RULE_ENTRIES = 1024;
 
+const Secret = v.pipe(
+  v.string(),
+  v.check((secret) => parseFragment(fragmentOf(secret)).kind === 'secret'),
+);
+
 export const Rule = v.custom<FaultRule>((input) => parseFaultRule(input).ok, 'expected a fault rule');
 
 /** One rule in the replicated set. Null: it was cleared. The higher version wins, then the higher author. */
-const RuleEntrySchema = v.pipe(
+export const RuleEntrySchema = v.pipe(
   v.object({
     id: v.pipe(v.string(), v.maxLength(64)),
     version: Version,
@@ -213,6 +219,8 @@ const LabMessageSchema = v.variant('type', [
   v.object({ type: v.literal('rules-ack'), token: Version }),
   /** Asks the receiver to reload its page. */
   v.object({ type: v.literal('reload') }),
+  /** Asks the receiver to join the empty cluster that the sender is about to create. */
+  v.object({ type: v.literal('start-over'), secret: Secret }),
   /** Asks for a report. */
   v.object({ type: v.literal('ask') }),
   /** How the sender's node is, and what happened to its messages. */
@@ -230,6 +238,8 @@ const LabMessageSchema = v.variant('type', [
     canReload: v.optional(v.boolean()),
     /** The paths of the sender's links that are not direct, by member. */
     paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
+    /** The members to which the sender has a direct WebRTC link. Null: its browser has no WebRTC. Absent: it runs an earlier version. */
+    direct: v.optional(v.nullable(v.array(Id))),
   }),
   /** The sender wants to see for a while what the receiver's node does. */
   v.object({

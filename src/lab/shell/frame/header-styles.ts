@@ -83,7 +83,7 @@ export const styles = css`
     outline: 1px solid transparent;
   }
   .more,
-  .present {
+  .item {
     flex: none;
     block-size: var(--control);
     border-radius: var(--radius-small);
@@ -96,7 +96,7 @@ export const styles = css`
   .more .icon {
     stroke-width: 2.2;
   }
-  :is(.more, .present):hover {
+  :is(.more, .item):hover {
     background: var(--sunken);
   }
   #menu:popover-open {
@@ -105,7 +105,7 @@ export const styles = css`
     min-inline-size: 14rem;
     padding: var(--gap-2);
   }
-  #menu .present {
+  #menu .item {
     color: var(--ink);
     text-align: start;
   }

@@ -35,7 +35,8 @@ export class Header extends LitElement {
       <button class="more" popovertarget="menu" aria-label=${text.menu}>${icon('menu')}</button>
       <div id="menu" popover role="group" aria-label=${text.menu}>
         ${this.#kinds(isSimulated)}
-        ${isSimulated ? nothing : html`<button class="present" @click=${this.#present}>${text.present}</button>`}
+        ${isSimulated ? nothing : html`<button class="item" @click=${this.#present}>${text.present}</button>`}
+        ${isSimulated ? nothing : html`<button class="item" @click=${this.#startOver}>${text.startOver}</button>`}
         <tabraft-theme-switch></tabraft-theme-switch>
       </div>
     `;
@@ -73,6 +74,11 @@ export class Header extends LitElement {
     };
     return html`<button @click=${show}>${label}</button>`;
   }
+
+  readonly #startOver = (): void => {
+    this.menu?.hidePopover();
+    this.dispatchEvent(new ActionEvent({ kind: 'start-over' }));
+  };
 
   readonly #present = (): void => {
     this.menu?.hidePopover();

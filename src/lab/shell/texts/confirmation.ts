@@ -6,8 +6,14 @@ export interface Confirmation {
   confirmLabel: string;
 }
 
+export const startOver: Confirmation = {
+  title: 'Start over in all tabs?',
+  text: 'All connected tabs, including those on other devices, reload and form a new cluster without data or faults. The tour starts again. The old cluster stays stored, so keep its link if you want to return to it.',
+  confirmLabel: 'Yes, start over',
+};
+
 /** The question to ask before an action that cannot simply be undone. */
-export function confirmationOf(command: PageCommand & { kind: Asked }): Confirmation {
+export function confirmationOf(command: PageCommand & { kind: Exclude<Asked, 'start-over'> }): Confirmation {
   switch (command.kind) {
     case 'promote':
       return {

@@ -1,6 +1,7 @@
 export const views = 'Views';
 export const shown = ', shown';
 export const present = 'Present';
+export const startOver = 'Start over';
 export const menu = 'Menu';
 
 export const kind = 'Kind of cluster';

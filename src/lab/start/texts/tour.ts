@@ -16,6 +16,12 @@ export const hints = {
   reload: 'It returns with its data, even without the server.',
 } as const;
 
+/** ABD has neither a log nor a leader. */
+export const abdHints = {
+  write: 'Press Put, and watch the value reach each replica.',
+  fault: 'Click any member, and choose Crash.',
+} as const;
+
 export const openTab = 'Open a tab';
 export const reload = 'Reload this tab';
 export const finished = 'That was the tour.';

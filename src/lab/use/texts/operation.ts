@@ -3,7 +3,7 @@ import { formatCount, formatValue, plural } from '../../model/texts/format.ts';
 
 /** The operation in a line: `cas x: "1" → "2"`. */
 export function describeOperation(operation: PageOperation): string {
-  const prefix = 'algorithm' in operation && operation.algorithm === 'abd' ? 'abd ' : '';
+  const prefix = 'algorithm' in operation ? `${operation.algorithm} ` : '';
   return `${prefix}${describeRequest(operation)}`;
 }
 

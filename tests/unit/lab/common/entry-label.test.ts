@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import type { LogEntryView } from '../../../../src/lab/model/api.ts';
-import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
+import { fitLabel, labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { briefEntry } from '../../../../src/lab/node/brief-entries.ts';
 import { describeEntry } from '../../../../src/lab/node/log-view.ts';
 
@@ -39,4 +39,15 @@ it('a brief entry stays short, and a long command is not decoded', () => {
   const many = Array.from({ length: 50 }, () => set('k'.repeat(100), 'v'.repeat(100)));
   expect(JSON.stringify(viewOf(many)).length).toBeLessThan(300);
   expect(labelsOf([viewOf([set('x', 'v'.repeat(20_000))])])(5, 2).kind).toBe('unknown');
+});
+
+it.each([
+  ['colour=red', 'colour=red'],
+  ['settings/colour=1', '…/colour=1'],
+  ['settings/colour=turquoise', '…our=turq…'],
+  ['x=dark turquoise', 'x=dark tu…'],
+  ['lock the-printer', 'lock the-…'],
+  ['😀😀😀😀😀=1', '…😀😀😀=1'],
+])('the label %s fits into ten characters as %s', (label, fitted) => {
+  expect(fitLabel(label, 10)).toBe(fitted);
 });

@@ -1,25 +1,32 @@
 import { html, nothing, svg } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { icon } from '../../../common/look/icons.ts';
-import { shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
+import { fitLabel, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { ClientCall } from '../../../model/view.ts';
 import { edgeOf, positionOf } from '../../layout/places.ts';
 import type { Sight } from '../common/sight.ts';
-import { CLIENT } from '../traffic/tokens.ts';
+import { CLIENT, pillLabel } from '../traffic/tokens.ts';
 import * as text from '../../texts/ring/client.ts';
 import { asksFor, slowMotion } from '../../texts/stage/messages.ts';
 
 const PERSON = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1.8a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6zM2.6 14.2c0-3 2.2-4.6 5.4-4.6s5.4 1.6 5.4 4.6" /></svg>`;
 const SHOWN_CALLS = 4;
+/** The characters of a write's label: the least, and for each em that the rest of the line leaves. */
+const LABEL = { least: 12, perEm: 2, besideEm: 22 };
 const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' };
 
 /** The client, with what it has asked and what it was told. */
-export function client({ calls, named, picture, isSlowed }: Sight): unknown {
+export function client({ calls, named, picture, isSlowed, host }: Sight): unknown {
   const setup = picture.simulated?.setup;
   const areOthers =
     setup !== undefined && (setup.kind === 'seed' || (setup.kind === 'free' && setup.load !== 'none'));
+  const room = Math.max(LABEL.least, Math.floor(LABEL.perEm * (host.room.width - LABEL.besideEm)));
+  const usesBoth = picture.live.nodes.some(({ detail }) => (detail.registers?.held.length ?? 0) > 0);
   // The newest call comes first, so that the oldest ones leave a line that is full.
-  const lines = calls.slice(-SHOWN_CALLS).reverse().map(lineOf);
+  const lines = calls
+    .slice(-SHOWN_CALLS)
+    .reverse()
+    .map((call) => lineOf(call, room, usesBoth));
   return html`<div class="calls" role="group" aria-label=${text.client}>
     <strong class=${named.isClient ? 'named' : ''} aria-hidden="true"
       >${PERSON} <span>${text.client}</span></strong
@@ -38,9 +45,11 @@ export function client({ calls, named, picture, isSlowed }: Sight): unknown {
   </div>`;
 }
 
-function lineOf(call: ClientCall): unknown {
+/** `usesBoth`: ABD holds values too, so a read says that it has asked Raft. */
+function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   const { kind, key, value, answer } = call;
-  const what = kind === 'write' ? writeLabel(key, value) : shortKey(key);
+  const what = kind === 'write' ? fitLabel(writeLabel(key, value), room) : shortKey(key);
+  const asked = text.asked(call, what);
   const isValue = kind !== 'write' && answer?.outcome === 'ok';
   const told =
     answer === null
@@ -51,17 +60,20 @@ function lineOf(call: ClientCall): unknown {
           : shortValue(value)
         : answer.outcome;
   return html`<li>
-    <span>${text.asked(call, what)}</span>
+    <span>${usesBoth && call.algorithm === 'raft' && kind !== 'write' ? text.withRaft(asked) : asked}</span>
     <b class=${answer === null ? 'soft' : isValue ? '' : TONES[answer.outcome]}>${text.told(told)}</b>
   </li>`;
 }
 
 /** The call that the client has just made travels to its member, once. */
-export function request({ calls, figures }: Sight): unknown {
+export function request({ calls, figures, host }: Sight): unknown {
   const call = calls.at(-1);
   const place = figures.find(({ name }) => name === call?.at)?.place;
   if (call?.answer !== null || place === undefined) return nothing;
-  const label = call.kind === 'write' ? writeLabel(call.key, call.value) : asksFor(shortKey(call.key));
+  const label =
+    call.kind === 'write'
+      ? pillLabel(writeLabel(call.key, call.value), host.room)
+      : asksFor(shortKey(call.key));
   const style = `${positionOf(edgeOf(place, CLIENT))}; --from-x: ${CLIENT.x}; --from-y: ${CLIENT.y}`;
   return keyed(
     call.askedAt,

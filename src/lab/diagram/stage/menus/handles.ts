@@ -26,6 +26,8 @@ const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><p
 const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.4, heal: 3.1 };
 /** A large ring has room for the words of so many broken links. */
 const MAX_WORDS = 10;
+/** With more links, only a footnote says that they use WebRTC. */
+const MAX_DIRECT_CAPTIONS = 3;
 
 /** What a person can do to both directions of a link. The links of the section Faults use the same ids for `drop`. */
 const FAULTS = {
@@ -132,7 +134,8 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
   const there = linkState(moment.rules, one, other).state;
   const back = linkState(moment.rules, other, one).state;
   const said = linkText(moment.rules, one, other, there, back);
-  const name = path === null ? said : withPath(said, path);
+  const hasCaption = path !== null && (path !== 'direct' || sight.links.length <= MAX_DIRECT_CAPTIONS);
+  const name = path === null || path === 'direct' ? said : withPath(said, path);
   const isChosen = choice.isChosen(about);
   const remedy = isMendable && heal !== null ? { ...heal, spoken: text.healLink(heal.label, ...ends) } : null;
   return html`<div class="handle ${state}" style=${positionOf(area)}>
@@ -148,7 +151,7 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
         ${keyed(words, html`<span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>`)}
       </button>
       ${remedy === null ? nothing : buttonOf(sight, about, remedy)}
-      ${path === null ? nothing : html`<span class="path" aria-hidden="true">${paths[path]}</span>`}
+      ${hasCaption ? html`<span class="path" aria-hidden="true">${paths[path]}</span>` : nothing}
     </div>
     ${isChosen ? linkMenu(sight, ends, area, heal) : nothing}`;
 }

@@ -16,10 +16,10 @@ export const cardFactsStyles = css`
     font: 600 1.1em/1.3 var(--mono);
     text-overflow: ellipsis;
   }
-  /* A long key leaves room for its value. */
+  /* A key of wide characters also leaves room for its value. */
   .value bdi:first-child {
     display: inline-block;
-    max-inline-size: 55%;
+    max-inline-size: calc((var(--key-room) + 0.5) * 1ch);
     overflow: clip visible;
     text-overflow: ellipsis;
   }

@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { shortKey, shortValue } from '../../../common/entry-label.ts';
+import { endOf, keyRoomBeside, shortKey, shortValue } from '../../../common/entry-label.ts';
 import type { NodeDetail } from '../../../node/contract.ts';
 import { isAway, type LiveNode } from '../../../model/view.ts';
 import type { CardFacts } from '../common/card.ts';
@@ -17,6 +17,8 @@ import * as text from '../../texts/stage/card.ts';
 
 /** Heartbeats keep an election timer below this percentage. Such a timer is not drawn, so that a healthy cluster is still. */
 const QUIET_TIMER = 25;
+/** How many characters a key and its value share on a card. */
+const CHARACTERS = { full: 14, snug: 12 };
 
 /** The member's term, its own value of the last key written, and its election timer. */
 export function factsOf(sight: Sight, figure: Figure): CardFacts {
@@ -67,17 +69,21 @@ export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNod
   return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
 }
 
-function valueOf(sight: Sight, { live }: Figure, { copy, knowledge }: CopyClaim): unknown {
+function valueOf(sight: Sight, { live, place }: Figure, { copy, knowledge }: CopyClaim): unknown {
   if (live === null || (knowledge !== 'seen' && (copy?.value ?? null) === null))
     return html`<span class="value soft">${text.unknownValue}</span>`;
   if (copy === undefined)
     return html`<span class="value none">${hasNoData(sight, live.detail) ? text.noData : nothing}</span>`;
   const key = shortKey(copy.key);
   if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
+  const keyRoom = keyRoomBeside(copy.value, place.card === 'full' ? CHARACTERS.full : CHARACTERS.snug);
+  const shownKey = endOf(key, keyRoom);
   // Another key gets new nodes. Otherwise the browser takes the value after it for one that has moved.
   return keyed(
-    key,
-    html`<span class="value"><bdi>${key}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span>`,
+    shownKey,
+    html`<span class="value" style="--key-room: ${keyRoom}"
+      ><bdi>${shownKey}</bdi> = <bdi>${shortValue(copy.value)}</bdi></span
+    >`,
   );
 }
 

@@ -3,20 +3,49 @@ import { keyed } from 'lit/directives/keyed.js';
 import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../base/script-keys.ts';
 import { abd } from '../../../model/texts/algorithms.ts';
+import { extensionIn } from '../../findings/extensions.ts';
+import { summaryOf } from '../../findings/summary.ts';
+import { transportOf, type LinkTransport } from '../../findings/transport.ts';
 import { FOLDED } from './logs.ts';
 import type { Sight } from '../common/sight.ts';
 import * as text from '../../texts/stage/footnotes.ts';
 
-/** One line below the rows that explains their signs. */
-export function footnotes({ algorithm, figures, calls }: Sight): unknown {
+type Remark = readonly [label: string, fact: string, reason: string];
+
+/** One line below the rows. It starts with what may surprise at this moment, and then explains the signs. */
+export function footnotes(sight: Sight): unknown {
+  const { algorithm, figures, calls, links, moment } = sight;
   const shown = [...calls.slice(-1), ...figures.flatMap(({ live }) => live?.detail.copy ?? [])];
   const hasLessonKey = shown.some(({ key }) => scriptOf(key) === 'lesson');
+  const transport = transportOf(links, moment.states);
+  const remark = aboutPaper(sight) ?? aboutTransport(transport);
   const note = (sign: string, meaning: string): unknown => html`<span><b>${sign}</b> ${meaning}</span>`;
   return keyed(
-    hasLessonKey,
+    String([hasLessonKey, remark]),
     html`<p class="footnotes">
+      ${remark === null ? nothing : remarkView(remark)}
       ${hasLessonKey ? note(LESSON_MARK, text.lessonKey) : nothing}
       ${algorithm === 'abd' ? note(abd, text.aboutAbd) : [note(FOLDED, text.folded), note(text.term, text.aboutTerm)]}
+      ${transport?.kind === 'webrtc' ? note(text.links, text.overWebRtc) : nothing}
     </p>`,
   );
+}
+
+function remarkView([label, fact, reason]: Remark): unknown {
+  return html`<span class="remark" title=${reason}><b>${label}</b> ${fact}</span> <span>${reason}</span>`;
+}
+
+function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: Sight): Remark | null {
+  if (algorithm === 'abd') return null;
+  const { lead } = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
+  // In stories and challenges, no timer expires by itself.
+  const isStranded = lead.kind === 'stranded' && picture.simulated?.setup.kind !== 'plain';
+  const extension = extensionIn({ figures, newestCall: calls.at(-1), isStranded });
+  return extension && [text.notInPaper, ...text.extensions[extension.kind](extension.name)];
+}
+
+function aboutTransport(transport: LinkTransport | null): Remark | null {
+  if (transport === null || transport.kind === 'webrtc') return null;
+  const subject = transport.kind === 'unsupported' ? transport.name : transport.ends.join('–');
+  return [text.noWebRtc, ...text.whyNoWebRtc[transport.kind](subject)];
 }

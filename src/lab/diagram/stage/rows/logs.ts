@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from 'lit/directives/repeat.js';
-import { isAmong, startOf, type EntryLabel } from '../../../common/entry-label.ts';
+import { fitLabel, isAmong, type EntryLabel } from '../../../common/entry-label.ts';
 import { internal } from '../../../common/texts/entry-label.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import { committedUpTo } from '../../../model/seen-commits.ts';
@@ -11,6 +11,7 @@ import { isCommitKnown, knowledgeOf, writeClaimOf } from '../../findings/claims.
 import {
   bandsOf,
   boxAt,
+  charactersIn,
   columnsOf,
   conflict,
   rangeOf,
@@ -177,7 +178,7 @@ function boxOf(
     isNamed ? 'named' : '',
   ];
   const caption = term !== null && conflict(boxes) ? termText(term) : null;
-  const shown = kind === 'compacted' || !isSpelled ? FOLDED : label.text;
+  const shown = kind === 'compacted' || !isSpelled ? FOLDED : fitLabel(label.text, charactersIn(column));
   return html`<i
     class="box ${looks.join(' ')}"
     style="--term: ${term ?? 0}"
@@ -202,7 +203,7 @@ function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: n
   const claim = writeClaimOf(figures, picture.live, labelOf);
   if (claim === null) return text.noWrites;
   const { commit, stored, unseen } = claim;
-  const label = startOf(claim.label, Math.max(NOTED.least, Math.floor(NOTED.perEm * room)));
+  const label = fitLabel(claim.label, Math.max(NOTED.least, Math.floor(NOTED.perEm * room)));
   const where = { label, disks: stored.length, members: figures.length };
   if (unseen.length > 0 || commit === 'unknown')
     return text.partlySeenWrite({ ...where, commit, isExact: unseen.length === 0 });

@@ -33,6 +33,12 @@ export const rowStyles = css`
     font-size: 0.78em;
     line-height: 1.3;
   }
+  .remark {
+    padding-inline: 0.4em;
+    border-radius: 0.3em;
+    background: color-mix(in oklab, var(--accent) 16%, var(--surface));
+    color: var(--ink);
+  }
   .table {
     white-space: nowrap;
   }

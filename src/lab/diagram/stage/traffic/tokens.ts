@@ -4,6 +4,7 @@ import { boxAt } from '../../findings/columns.ts';
 import type { FollowedWrite } from '../../findings/followed-write.ts';
 import type { Sight } from '../common/sight.ts';
 import * as text from '../../texts/stage/messages.ts';
+import { fitLabel } from '../../../common/entry-label.ts';
 
 /** A dropped message ends in a cross, before the handle in the middle of the link would hide it. */
 const DROPPED_AT = 0.28;
@@ -108,4 +109,9 @@ function wordsOf({ type, facts }: Flight): string {
   if (type !== 'voteResponse' && type !== 'preVoteResponse') return '';
   if (facts === undefined) return '';
   return facts['granted'] === true ? text.grants : text.denies;
+}
+
+/** Fits the label of a write into its pill, which takes at most 40% of the stage's width (in em). */
+export function pillLabel(label: string, { width }: { readonly width: number }): string {
+  return fitLabel(label, Math.floor(0.55 * width));
 }

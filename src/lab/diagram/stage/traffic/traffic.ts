@@ -8,7 +8,7 @@ import type { StageHost } from '../common/host.ts';
 import { createLayer } from './layer.ts';
 import type { Sight } from '../common/sight.ts';
 import type { SlowMotion } from './slow-motion.ts';
-import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token } from './tokens.ts';
+import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token, pillLabel } from './tokens.ts';
 
 /** How often cards and rows are updated during playback or slow motion, in milliseconds. */
 const RENEW_MS = 60;
@@ -158,6 +158,6 @@ function elementOf(sight: Sight, token: Token): unknown {
     class="token ${look} ${label === '' ? 'shape' : 'pill'} ${isChosen(sight, token) ? 'chosen' : ''} ${choose === null ? '' : 'choosable'}"
     style="${positionOf(token)}; --term: ${term}"
     @pointerdown=${choose ?? nothing}
-    >${label === '' ? nothing : html`<bdi>${label}</bdi>`}</span
+    >${label === '' ? nothing : html`<bdi>${look.includes('write') ? pillLabel(label, host.room) : label}</bdi>`}</span
   >`;
 }

@@ -16,3 +16,8 @@ export function asked({ kind, algorithm, at }: ClientCall, what: string): string
 export function told(answer: string): string {
   return `→ ${answer}`;
 }
+
+/** `call` is a result of `asked`. */
+export function withRaft(call: string): string {
+  return `Raft ${call}`;
+}

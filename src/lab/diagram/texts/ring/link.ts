@@ -10,8 +10,8 @@ const STATES: Readonly<Record<LinkFaultState, string>> = {
   shuffled: 'mixes messages up',
 };
 
-/** The caption of a link that is not direct. */
-export const paths = { turn: 'TURN', server: 'server', local: 'local' } as const;
+/** The caption of a link. */
+export const paths = { direct: 'WebRTC', turn: 'TURN', server: 'server', local: 'local' } as const;
 
 const WAYS = {
   turn: 'through a TURN server',

@@ -46,6 +46,7 @@ class Tabs {
       this.connected.filter((other) => other !== name && !this.#areApart(name, other)).map(page);
     const gossip = new FaultGossip(initial, {
       self: page(name),
+      saved: { load: () => [], save: () => undefined },
       connectedPages,
       allPages: connectedPages,
       send: (to, entries, token) => {

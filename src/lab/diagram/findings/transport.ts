@@ -1,0 +1,19 @@
+import type { PageView } from '../../model/view.ts';
+import type { DrawnLink } from '../layout/links.ts';
+
+export type LinkTransport =
+  | { readonly kind: 'webrtc' }
+  /** This member's browser lacks WebRTC, or has it turned off. */
+  | { readonly kind: 'unsupported'; readonly name: string }
+  /** Both ends may have WebRTC, but it has not connected them. */
+  | { readonly kind: 'local' | 'server'; readonly ends: DrawnLink['ends'] };
+
+/** Whether all links use WebRTC, or else why the first other one does not. Null: no link has a known path. */
+export function transportOf(links: readonly DrawnLink[], states: PageView['nodes']): LinkTransport | null {
+  for (const { path, ends } of links) {
+    if (path !== 'local' && path !== 'server') continue;
+    const lacking = states.find(({ name, direct }) => direct === null && ends.includes(name));
+    return lacking === undefined ? { kind: path, ends } : { kind: 'unsupported', name: lacking.name };
+  }
+  return links.some(({ path }) => path !== null) ? { kind: 'webrtc' } : null;
+}

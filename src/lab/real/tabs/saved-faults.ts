@@ -1,0 +1,39 @@
+import * as v from 'valibot';
+import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
+import { RULE_PREFIX } from '../../consistency/common/catalog.ts';
+import { isOfLesson } from '../../model/rule-prefix.ts';
+import { isTransient } from '../../model/transient-rules.ts';
+import { RuleEntrySchema, type RuleEntry } from './messages.ts';
+
+const KEY = STORAGE_KEYS.labFaults.key();
+
+const SavedSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ clusterId: v.string(), entries: v.array(RuleEntrySchema) }),
+);
+
+/** Keeps the user's fault rules across a reload. It includes cleared rules, so that an outdated tab cannot revive them. */
+export class SavedFaults {
+  constructor(
+    private readonly storage: Pick<Storage, 'getItem' | 'setItem'>,
+    private readonly clusterId: string,
+  ) {}
+
+  load(): RuleEntry[] {
+    const parsed = v.safeParse(SavedSchema, this.storage.getItem(KEY));
+    return parsed.success && parsed.output.clusterId === this.clusterId ? parsed.output.entries : [];
+  }
+
+  save(entries: readonly RuleEntry[]): void {
+    this.storage.setItem(
+      KEY,
+      JSON.stringify({ clusterId: this.clusterId, entries: entries.filter(isOfUser) }),
+    );
+  }
+}
+
+/** Version 0 comes from the configuration, which may change. Tests and lessons end with their page, and so must their rules. */
+function isOfUser({ id, version }: RuleEntry): boolean {
+  return version > 0 && !isTransient(id) && !isOfLesson({ id }) && !id.startsWith(RULE_PREFIX);
+}

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { page } from 'vitest/browser';
+import { clusterOf, withLog, withReport, written } from './cluster-of.ts';
+import { all, button, openPageForEachTest, resize, show, textsOf } from './stage-page.ts';
+
+openPageForEachTest();
+
+const calls = () => page.getByRole('log', { name: 'Newest calls' });
+
+test('each read names the algorithm that has answered it', async () => {
+  await button('Get').click();
+  await expect.element(calls()).toHaveTextContent(/^raft get x.*Read from Raft\. ABD has separate keys/);
+  await button('ABD').click();
+  await button('Get').click();
+  await expect.element(calls()).toHaveTextContent(/^abd get x.*Read from ABD/);
+});
+
+test('the tour mentions no leader under ABD', async () => {
+  const tour = page.getByRole('region', { name: 'Tour' });
+  await expect.element(tour).toHaveTextContent('Click the leader');
+  await button('ABD').click();
+  await expect.element(tour).toHaveTextContent('Click any member');
+  expect(tour.element().textContent).not.toMatch(/leader/i);
+});
+
+test.each([1280, 390])('a long key leaves room for its value at %i px', async (width) => {
+  const key = 'users/1234567890/settings/colour';
+  const cluster = withReport(clusterOf(3), 0, {}, { copy: { key, value: 'hello' } });
+  await resize(width, 800);
+  await show({ live: { ...cluster.live, entries: [written(8, 3, key, 'hello')] } });
+  await page.getByRole('textbox', { name: 'Key', exact: true }).fill(key);
+  await button('Put').click();
+  await expect.element(calls()).toHaveTextContent('ok');
+  const parts = [
+    ...all('[data-name="A"] .value, .box.write bdi, .note'),
+    ...calls().element().querySelectorAll('.call'),
+  ];
+  expect(parts).toHaveLength(4);
+  for (const part of parts) {
+    expect(part.textContent).toMatch(/colour ?= ?"?hello/);
+    if (!part.matches('.note')) expect(part.scrollWidth).toBeLessThanOrEqual(part.clientWidth);
+  }
+});
+
+test('the remark about a commit offer fits on a phone, and does not apply to ABD', async () => {
+  await resize(390, 800);
+  await show(withReport(withLog(clusterOf(4), 3, { commitIndex: 8 }), 3, { at: 0 }));
+  expect(textsOf('.remark')).toEqual(['Not in the paper: D commits first, on a commit offer.']);
+  expect(all('.remark')[0]?.offsetHeight).toBe(all('.footnotes')[0]?.offsetHeight);
+  await button('ABD').click();
+  await expect.poll(() => textsOf('.remark')).toEqual([]);
+});
