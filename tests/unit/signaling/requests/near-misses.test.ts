@@ -1,4 +1,5 @@
-import type { IncomingMessage } from 'node:http';
+import { IncomingMessage } from 'node:http';
+import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -14,7 +15,8 @@ const admission = new Admission({
   advice: (origin) => `list ${origin}`,
   log: { ...console, error: () => undefined },
 });
-const request = (headers: Record<string, string>) => ({ url: '/signaling', headers }) as IncomingMessage;
+const request = (headers: Record<string, string>) =>
+  Object.assign(new IncomingMessage(new Socket()), { url: '/signaling', headers });
 const pageVerdict = (origin: string, host = SERVER) =>
   admission.judgePage(request({ origin, host }))?.code ?? 'admitted';
 const hostVerdict = (host: string) => admission.judgeHost(request({ host }))?.code ?? 'admitted';

@@ -48,16 +48,19 @@ class Session {
         return tabs.sleep(step.ms);
       case 'put':
         this.#model.set(step.key, text);
-        return this.#track(own.put(step.key, text));
+        this.#track(own.put(step.key, text));
+        return;
       case 'delete':
         this.#model.delete(step.key);
-        return this.#track(own.delete(step.key));
+        this.#track(own.delete(step.key));
+        return;
       case 'update': {
         // Updates have keys of their own, because a later put may overtake one.
         const counter = `${step.key}/count`;
         const increment = (count = '0'): string => `${Number(count) + 1}`;
         this.#model.set(counter, increment(this.#model.get(counter)));
-        return this.#track(own.update(counter, increment));
+        this.#track(own.update(counter, increment));
+        return;
       }
       case 'put elsewhere':
         await Promise.all(this.#pending);
