@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
+import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Plugin } from 'vite';
 
@@ -53,11 +53,14 @@ async function retire(folder: string, names: readonly string[]): Promise<void> {
 }
 
 async function removeLongRetired(folder: string, names: readonly string[]): Promise<void> {
-  const files = await Promise.all(
-    names.map(async (name) => ({ name, retiredAt: (await stat(join(folder, name))).mtimeMs })),
-  );
+  // Another build that runs at the same time may have removed a file already.
+  const files = names.map((name) => ({
+    name,
+    retiredAt: statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0,
+  }));
   files.sort((a, b) => b.retiredAt - a.retiredAt);
   const isKept = ({ name, retiredAt }: (typeof files)[number], at: number): boolean =>
     !name.endsWith('.map') && at < KEPT_FILES && Date.now() - retiredAt < KEPT_MS;
-  for (const [at, file] of files.entries()) if (!isKept(file, at)) await rm(join(folder, file.name));
+  for (const [at, file] of files.entries())
+    if (!isKept(file, at)) await rm(join(folder, file.name), { force: true });
 }

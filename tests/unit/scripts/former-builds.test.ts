@@ -60,3 +60,8 @@ test('the package leaves out the files of former builds', async () => {
   await build('worker-1.js', 'same.js');
   expect(await readFile(join(dir, 'assets/.npmignore'), 'utf8')).toBe('/worker-2.js\n');
 });
+
+test('two builds can remove the same old files at the same time', async () => {
+  for (let number = 0; number < 30; number += 1) await write(`old-${number}.js.map`);
+  expect(await Promise.all([build('new.js'), build('new.js')])).toEqual([['new.js'], ['new.js']]);
+});
