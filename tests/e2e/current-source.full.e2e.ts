@@ -36,5 +36,5 @@ test('npx tabraft in a checkout keeps the files of a running lab, and runs the c
 
   const { output: packed } = await runAsUser(copy, 'npm', 'pack', '--dry-run', '--json', '--ignore-scripts');
   expect(packed).toContain('dist/assets/');
-  expect(packed).not.toMatch(/of-an-open-tab|\.js\.map/);
+  expect(packed).not.toMatch(/of-an-open-tab|dist\/.*\.map/);
 });
