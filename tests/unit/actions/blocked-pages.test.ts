@@ -87,6 +87,21 @@ describe.each([2, 3])('in a room of %i', (size) => {
 
 describe('a call is retried', () => {
   it(
+    'if two dialogs in one page interrupt it',
+    inTabs(async (tabs) => {
+      const { executor, caller, started } = await openRoom(tabs, 2);
+      const call = caller.run('slow', 8000);
+      await tabs.sleep(300);
+      executor.tab.page.freeze();
+      await tabs.sleep(2500);
+      executor.tab.page.thaw();
+      await tabs.sleep(1000);
+      executor.tab.page.freeze();
+      expect([await call, started.length]).toEqual([1, 2]);
+    }),
+  );
+
+  it(
     'if a dialog opens during its read',
     inTabs(async (tabs) => {
       const { caller, started } = await openRoom(tabs, 2);
