@@ -49,6 +49,8 @@ interface Call {
 export class ActionClient {
   readonly version: number;
   readonly #calls: Call[] = [];
+  /** This tab's increments in call order. Each has the value that its function last returned. */
+  readonly #updates: { value?: string }[] = [];
   readonly #pages = new Set<string>();
   readonly #timeoutMs: number;
   readonly #timerErrors: TimerErrors;
@@ -142,15 +144,24 @@ export class ActionClient {
     const { app } = this;
     const { cluster, referee } = app;
     const from = referee.oracle.latest.revision;
-    const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), {
-      timeoutMs: TIMEOUT_MS,
-    });
+    const call: { value?: string } = {};
+    const index = this.#updates.push(call) - 1;
+    const increment = (count = '0'): string => (call.value = String(Number(count) + 1));
+    const update = cluster.update(COUNTER, increment, { timeoutMs: TIMEOUT_MS });
     const updated = await app.call('update', update, TIMEOUT_MS);
     if (updated instanceof ClusterError) return;
     const { revision, value } = updated;
     const [change] = referee.oracle.between(COUNTER, revision, revision);
+    // Queued updates share a commit. Each step of the counter must then come from one of them, in call order.
+    const previous = Number(change?.previous);
+    const steps = Array.from({ length: Number(change?.value) - previous }, (_, at) =>
+      String(previous + at + 1),
+    );
+    const first = index - steps.indexOf(String(value));
     const isNext =
-      revision > from && change?.value === value && Number(value) === Number(change.previous) + 1;
+      revision > from &&
+      first <= index &&
+      steps.every((step, at) => this.#updates[first + at]?.value === step);
     referee.check(
       isNext,
       'linearizable',
