@@ -153,12 +153,8 @@ module.exports = {
     ),
     only(
       'bindings',
-      [
-        '^src/(cluster|actions)/index\\.ts$',
-        '^src/cluster/(guest|link-target)\\.ts$',
-        '^signaling/index\\.ts$',
-      ],
-      'Adapters use only what apps can use, and the parser of links.',
+      ['^src/(cluster|actions)/index\\.ts$', '^src/cluster/(guest|binding)\\.ts$', '^signaling/index\\.ts$'],
+      'Adapters use only what apps can use, and what binding.ts exports.',
     ),
     {
       name: 'one-seam',
@@ -171,7 +167,7 @@ module.exports = {
       },
       to: {
         path: '^src/cluster/',
-        pathNot: '^src/cluster/(index|guest|link-target|addon|platform|lab|keep)\\.ts$',
+        pathNot: '^src/cluster/(index|guest|binding|addon|platform|lab|keep)\\.ts$',
       },
     },
     seam(

@@ -4,7 +4,7 @@ import { SEAM, SEAM_ADDITIONS, type Seam } from '../cluster/addon.ts';
 import type { Guest } from '../cluster/guest.ts';
 import type { Cluster, Schemas } from '../cluster/index.ts';
 import type { AnyActionsOptions, MemberContext } from './common/context.ts';
-import type { ActionMap, Actions, ActionsOptions } from './common/types.ts';
+import type { ActionMap, Actions, ActionsOptions, WithArguments } from './common/types.ts';
 import { GuestRuntime } from './guest-runtime.ts';
 import { MemberRuntime } from './member-runtime.ts';
 import { problemOf } from './options.ts';
@@ -24,6 +24,11 @@ type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?:
  * Gives a cluster or a guest its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
  * returns the same object. Throws a `TypeError` for invalid options.
  */
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G>(
+  cluster: Cluster<V, S> | Guest<V, S>,
+  options: ActionsOptions<A> & { readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>> },
+): Actions<WithArguments<A, G>, V, S>;
+/** Gives a cluster or a guest its actions. Without `args`, their parameters alone type the calls. */
 export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A>,

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { isGuestLink, openGuest, type GuestStatus } from '../cluster/guest.ts';
 import type { Cluster, ClusterError, ClusterStatus } from '../cluster/index.ts';
-import { hintStorage, linkUseOf } from '../cluster/link-target.ts';
+import { hintStorage, linkUseOf } from '../cluster/binding.ts';
 import { bindHooks, type CreateHooks } from './react/create-hooks.ts';
 import { useProvider, type ClusterProviderProps } from './react/provider.ts';
 import { commonOf, openMember, type AnyOptions, type Library, type Open } from './react/shared-openings.ts';

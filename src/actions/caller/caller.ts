@@ -64,13 +64,17 @@ export class ActionCaller {
   run(action: string, args: readonly unknown[]): Promise<unknown> {
     const { context } = this;
     const { seam } = context;
+    const endWait = seam.beginWait();
+    let endWrite: (() => void) | undefined;
     return new Promise((resolve, reject) => {
       const invocation = invocationOf(context, action, args);
       this.#checkCanCall(action);
+      endWrite = seam.openWrites.begin();
       const timeoutMs = context.options.timeoutMs ?? seam.defaultTimeoutMs();
       this.#lastNumber += 1;
       const call: PendingCall = {
         number: this.#lastNumber,
+        order: seam.kind === 'member' ? seam.pendingWrites.nextOrder() : 0,
         invocation,
         calledAt: timeOf(context),
         deadline: seam.clock.now() + timeoutMs,
@@ -85,7 +89,10 @@ export class ActionCaller {
       this.recentRevision.renew();
       void this.showChange('call-added');
       this.#planSend();
-    }).finally(seam.beginWait());
+    }).finally(() => {
+      endWait();
+      endWrite?.();
+    });
   }
 
   /** Call this when the mirror has changed. */

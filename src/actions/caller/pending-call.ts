@@ -4,6 +4,8 @@ import type { Invocation, Write } from '../../cluster/addon.ts';
 export interface PendingCall {
   /** It does not change once the call is sent. */
   number: number;
+  /** Its position among this tab's writes and actions. 0 in a guest, which has only actions. */
+  readonly order: number;
   readonly invocation: Invocation;
   /** The cluster's time when the app has made the call. */
   readonly calledAt: number;

@@ -3,6 +3,7 @@ import {
   scopeId,
   type KeyRange,
   type KeyScope,
+  type MemberSeam,
   type Mirror,
   type Source,
   type Write,
@@ -18,10 +19,15 @@ const MAX_GUEST_READ_SCOPES = 60;
 /** Reads of the mirror take no time, so a prediction must end before the next timer. */
 const PREDICTION_MS = 0;
 
+/** The predicted writes of actions by key, each with the `order` of its call. */
+export type PredictedWrites = Map<string, Write & { readonly order: number }>;
+
 /** Runs this tab's pending calls on its mirror, to learn what they will probably write. Nothing of that is stored. */
 export class Predictor {
   /** The scopes that predictions have read outside the views, by `scopeId`. The mirror should have them. */
   readonly readScopes = new Map<string, KeyScope>();
+  /** Actions also read this tab's earlier puts and updates. Null: no view of actions shows those. */
+  pendingWrites: MemberSeam['pendingWrites'] | null = null;
 
   constructor(
     private readonly context: ActionContext,
@@ -29,12 +35,12 @@ export class Predictor {
   ) {}
 
   /** Renews the call's prediction. `earlier` has the predicted writes of the calls before it. */
-  async predict(call: PendingCall, earlier: Map<string, Write>, basis: number): Promise<void> {
-    const { seam, mirror } = this.context;
+  async predict(call: PendingCall, earlier: PredictedWrites, basis: number): Promise<void> {
+    const { seam } = this.context;
     const facts = this.#factsOf(call);
     if (facts === null) return;
     const missing: KeyScope[] = [];
-    const source = seam.layer(sourceOf(mirror, missing), earlier);
+    const source = this.#sourceFor(call, earlier, missing);
     const result = await invoke(this.context, call.invocation, facts, { source, limitMs: PREDICTION_MS });
 
     if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
@@ -46,6 +52,33 @@ export class Predictor {
     // An action that waits for anything but its reads would hold up the views. One that reads too much would add scopes for ever.
     const isFinal = result.kind === 'late' || !fitsMirror;
     call.prediction = { writes: writesOf(result, call, missing), basis: isFinal ? 'final' : basis };
+  }
+
+  /** Reads the mirror, with the predictions of everything that was called before `call` on top. */
+  #sourceFor(call: PendingCall, earlier: PredictedWrites, missing: KeyScope[]): Source {
+    const { seam, mirror } = this.context;
+    const { pendingWrites } = this;
+    const withActions = seam.layer(sourceOf(mirror, missing), earlier);
+    if (pendingWrites === null) return withActions;
+    const withWrites = (keys: readonly string[]): Source => {
+      const writes = new Map<string, Write>();
+      for (const key of keys) {
+        // An update cannot be predicted until the mirror has its key.
+        if (!earlier.has(key) && mirror.index.containing({ key }).size === 0) continue;
+        const stored = mirror.items.get(key)?.value ?? null;
+        const val = pendingWrites.predict(key, stored, mirror.revision, earlier.get(key), call.order);
+        if (val !== undefined) writes.set(key, { op: 'SET', key, val });
+      }
+      return seam.layer(withActions, writes);
+    };
+    return {
+      item: (key) => withWrites([key]).item(key),
+      range: (range) => {
+        const scope = { prefix: prefixAround(range) };
+        const keys = pendingWrites.keysIn(scope, (deleted) => [...mirror.keysIn(deleted), ...earlier.keys()]);
+        return withWrites(keys).range(range);
+      },
+    };
   }
 
   /** False: they are more than the mirror may keep. */

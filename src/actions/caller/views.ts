@@ -5,7 +5,6 @@ import type {
   MemberSeam,
   ScopeIndex,
   ViewParts,
-  Write,
 } from '../../cluster/addon.ts';
 import type { LiveOptions } from '../../cluster/index.ts';
 import type { ActionContext } from '../common/context.ts';
@@ -13,7 +12,7 @@ import { failed } from '../common/errors.ts';
 import type { ActionView } from '../common/types.ts';
 import { MirrorConfirmation } from './confirmation.ts';
 import type { PendingCall } from './pending-call.ts';
-import { Predictor } from './predictor.ts';
+import { Predictor, type PredictedWrites } from './predictor.ts';
 
 const MAX_GUEST_VIEWS = 64;
 /** The views that close within this time share one update of the mirror's scopes. */
@@ -39,7 +38,12 @@ export class ActionViews {
   readonly #unsettled = new Set<OpenView>();
   readonly #predictor: Predictor;
   /** The predicted writes that the views show. */
-  #predicted: ReadonlyMap<string, Write> = new Map();
+  #predicted: PredictedWrites = new Map();
+  /** The `order` of the newest call that has been predicted. 0: none is pending. */
+  #newestOrder = 0;
+  /** How many open views also show puts and updates. */
+  #mixedViews = 0;
+  #stopFollowingWrites: (() => void) | undefined;
   /** A view has opened or closed since the mirror was told its scopes. */
   #areScopesOutdated = false;
   /** Grows when the mirror changes or a call ends. A prediction from an earlier generation is made again. */
@@ -59,6 +63,7 @@ export class ActionViews {
     this.#index = context.seam.createScopeIndex();
     this.#predictor = new Predictor(context, () => this.updateScopes());
     this.confirmation = new MirrorConfirmation(context, () => void this.refresh('confirmed'));
+    context.seam.onSchemas(() => this.#reparse());
   }
 
   open(options: LiveOptions): ActionView<unknown> {
@@ -84,15 +89,16 @@ export class ActionViews {
     if (seam.kind === 'guest') this.updateScopes();
     else void Promise.resolve().then(() => this.#updateOutdatedScopes());
     view.round = this.confirmation.request();
-    view.stopListening = view.pendingWrites?.listen(scope, (written) => this.#onWrite(view, written));
+    if (view.pendingWrites !== null) view.stopListening = this.#followWrites(view, view.pendingWrites);
     return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close: () => this.#close(view) };
   }
 
-  /** Resolves once the views are current. The end of a call and a change of the mirror make the earlier predictions invalid. */
+  /** Resolves once the views are current. A change of anything that actions read makes their predictions invalid. */
   refresh(
-    change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'write-changed' | 'confirmed',
+    change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'input-changed' | 'write-changed' | 'confirmed',
   ): Promise<void> {
-    if (change === 'calls-ended' || change === 'mirror-changed') this.#generation += 1;
+    if (change === 'calls-ended' || change === 'mirror-changed' || change === 'input-changed')
+      this.#generation += 1;
     if (change === 'mirror-changed') this.#touchAll(this.context.mirror.changed.keys());
     this.#isDirty = true;
     this.#refreshing ??= Promise.resolve().then(() => this.#refreshUntilCurrent());
@@ -150,11 +156,40 @@ export class ActionViews {
     view.stopListening?.();
   }
 
+  /** Lets the view show this tab's puts and updates, and lets predicted actions read them. Returns a function that ends this. */
+  #followWrites(view: OpenView, pendingWrites: MemberSeam['pendingWrites']): () => void {
+    this.#mixedViews += 1;
+    if (this.#mixedViews === 1) {
+      this.#predictor.pendingWrites = pendingWrites;
+      this.#stopFollowingWrites = pendingWrites.listen({ prefix: '' }, (_, { order }) => {
+        if (order < this.#newestOrder) void this.refresh('input-changed');
+      });
+    }
+    const stopListening = pendingWrites.listen(view.scope, (written, { isNew }) => {
+      this.#touch(view, written);
+      view.invalidate(() => this.#showWrites(view), isNew);
+    });
+    return () => {
+      stopListening();
+      this.#mixedViews -= 1;
+      if (this.#mixedViews > 0) return;
+      this.#predictor.pendingWrites = null;
+      this.#stopFollowingWrites?.();
+      if (this.#newestOrder > 0) void this.refresh('input-changed');
+    };
+  }
+
   /** During a refresh, the predictions of the actions may not fit the mirror. */
-  #onWrite(view: OpenView, written: KeyScope): void {
-    this.#touch(view, written);
-    if (this.#refreshing === null) this.#show(view);
-    else void this.refresh('write-changed');
+  #showWrites(view: OpenView): void {
+    if (this.#refreshing !== null) void this.refresh('write-changed');
+    else if (this.#open.has(view)) this.#show(view);
+  }
+
+  #reparse(): void {
+    for (const view of this.#open) {
+      const changes = view.entries.reparse(view.items.shown);
+      if (changes !== null) view.publish({ ...changes, error: this.#error ?? changes.error });
+    }
   }
 
   #touchAll(keys: Iterable<string>): void {
@@ -171,11 +206,15 @@ export class ActionViews {
       this.#isDirty = false;
       if (this.#open.size === 0) continue;
       const generation = this.#generation;
-      const writes = new Map<string, Write>();
+      const writes: PredictedWrites = new Map();
+      let order = 0;
       for (const call of this.pendingCalls()) {
+        order = call.order;
+        this.#newestOrder = Math.max(this.#newestOrder, order);
         if (needsPrediction(call, generation)) await this.#predictor.predict(call, writes, generation);
-        for (const write of call.prediction?.writes ?? []) writes.set(write.key, write);
+        for (const write of call.prediction?.writes ?? []) writes.set(write.key, { ...write, order });
       }
+      this.#newestOrder = order;
       // If the generation has changed meanwhile, these predictions are stale. The next round makes them again.
       if (generation !== this.#generation) continue;
       this.#touchAll([...this.#predicted.keys(), ...writes.keys()]);
@@ -216,11 +255,10 @@ export class ActionViews {
     view.publish({ loaded, stale, revision: mirror.revision, pending, entries, error: this.#error ?? error });
   }
 
-  /** An action takes longer than a plain write, so its prediction goes on top. */
   #predict(view: OpenView, key: string, stored: string | null): string | null | undefined {
     const write = this.#predicted.get(key);
-    if (write !== undefined) return write.val;
-    return view.pendingWrites?.predict(key, stored, this.context.mirror.revision);
+    if (view.pendingWrites === null) return write?.val;
+    return view.pendingWrites.predict(key, stored, this.context.mirror.revision, write);
   }
 }
 

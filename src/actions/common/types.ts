@@ -1,4 +1,5 @@
 import type {
+  EntryKey,
   Json,
   LiveOptions,
   NoSchemas,
@@ -56,6 +57,38 @@ export type ActionMap<V = Json, S extends Schemas = NoSchemas> = Readonly<
 export type ArgumentsOf<F> = F extends (tx: never, ...args: infer A) => unknown ? A : never;
 export type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
 
+/** What a Standard Schema accepts. */
+export type SchemaInput<T> = T extends {
+  readonly '~standard': { readonly types?: { readonly input: infer I } | undefined };
+}
+  ? I
+  : unknown;
+
+/**
+ * The parameters `P` of an action, as its caller passes them to the schemas `L`. A parameter without a type gets its schema's
+ * input type. One with a type also accepts the input of a transform.
+ */
+export type CallArguments<P extends readonly unknown[], L> = {
+  [I in keyof P]: I extends keyof L & string
+    ? unknown extends SchemaInput<L[I]>
+      ? P[I]
+      : 0 extends 1 & P[I]
+        ? SchemaInput<L[I]>
+        : P[I] | SchemaInput<L[I]>
+    : P[I];
+};
+
+/** The actions `A` as their callers see them, given the option `args`. */
+export type WithArguments<A, G> = [keyof G] extends [never]
+  ? A
+  : {
+      [N in keyof A]: N extends keyof G
+        ? A[N] extends (tx: infer T, ...args: infer P) => infer R
+          ? (tx: T, ...args: CallArguments<P, G[N]>) => R
+          : never
+        : A[N];
+    };
+
 export interface TimerFailure {
   /** The timer's id. */
   readonly timer: string;
@@ -77,14 +110,16 @@ export interface ActionsOptions<A> {
   readonly onTimerError?: (error: Error, failure: TimerFailure) => void;
 }
 
-export type ActionEntry<V> = PredictedEntry<V>;
-export type ActionSnapshot<V> = PredictedSnapshot<V>;
-export type ActionView<V> = PredictingView<V>;
+export type ActionEntry<V, K extends string = string> = PredictedEntry<V, K>;
+export type ActionSnapshot<V, K extends string = string> = PredictedSnapshot<V, K>;
+export type ActionView<V, K extends string = string> = PredictingView<V, K>;
 
 /** The actions of a cluster. They end when it closes. The functions need no `this`. */
 export interface Actions<A, V = Json, S extends Schemas = NoSchemas> {
   /** Resolves with the action's result once its writes are committed. Rejects with its error, or a `ClusterError`. */
   readonly run: <N extends keyof A & string>(name: N, ...args: ArgumentsOf<A[N]>) => Promise<ResultOf<A[N]>>;
   /** A live view that also shows the predicted writes of this tab's pending actions, and with `predict` its other writes. */
-  readonly live: <P extends string>(options: LiveOptions<P>) => ActionView<ValueUnder<V, S, P>>;
+  readonly live: <P extends string>(
+    options: LiveOptions<P>,
+  ) => ActionView<ValueUnder<V, S, P>, EntryKey<S, P>>;
 }

@@ -2,6 +2,7 @@ import { useContext, useMemo, useSyncExternalStore } from 'react';
 import type { ActionMap, Actions } from '../../actions/index.ts';
 import type { Json, NoSchemas, Schemas } from '../../cluster/index.ts';
 import { ActionsContext, useClient } from './context.ts';
+import { logIfUnseen } from './unseen-errors.ts';
 
 /** The calls that one component has made of one action. */
 export interface ActionState<Arguments extends readonly unknown[], Result> {
@@ -26,12 +27,12 @@ export function useActions<A = ActionMap, V = Json, S extends Schemas = NoSchema
 
 export function useAction(name: string): ActionState<unknown[], unknown> {
   const { run } = useActions();
-  const { subscribe, read } = useMemo(() => trackCalls((...args) => run(name, ...args)), [run, name]);
+  const { subscribe, read } = useMemo(() => trackCalls(name, (...args) => run(name, ...args)), [run, name]);
   return useSyncExternalStore(subscribe, read, read);
 }
 
 /** A store, because React renders a store's change in the same frame as that of a view. */
-function trackCalls(call: (...args: unknown[]) => Promise<unknown>) {
+function trackCalls(name: string, call: (...args: unknown[]) => Promise<unknown>) {
   const listeners = new Set<() => void>();
   let calls = 0;
   const publish = (added: number, changes: Partial<typeof state>): void => {
@@ -44,7 +45,10 @@ function trackCalls(call: (...args: unknown[]) => Promise<unknown>) {
     publish(1, { result: undefined, error: null });
     ended.then(
       (result) => publish(-1, { result }),
-      (error: unknown) => publish(-1, { error: error as Error }),
+      (error: unknown) => {
+        logIfUnseen(`the action "${name}" has failed.`, error, listeners.size > 0);
+        publish(-1, { error: error as Error });
+      },
     );
     return ended;
   };

@@ -1,4 +1,5 @@
 import { createContext, useContext } from 'react';
+import { SEAM, type CommonSeam } from '../../cluster/binding.ts';
 import type { Guest } from '../../cluster/guest.ts';
 import type { Cluster, Json, NoSchemas, Schemas } from '../../cluster/index.ts';
 
@@ -29,6 +30,11 @@ export function useCluster<V = Json, S extends Schemas = NoSchemas>(): Cluster<V
       'useCluster is for members, and this page is a guest. Use useClient, and write with actions.',
     );
   return client;
+}
+
+/** The library's internal interface. It is empty for the mock that an app's test may give the provider. */
+export function seamOf(client: object): Partial<CommonSeam> {
+  return (client as { readonly [SEAM]?: CommonSeam })[SEAM] ?? {};
 }
 
 /** An app's test may give the provider an object without a status. */

@@ -6,6 +6,7 @@ import type {
   ClusterOptions,
   Codec,
   CreateOptions,
+  EntryKey,
   Json,
   LiveScope,
   NoSchemas,
@@ -20,7 +21,9 @@ import { useAction, useActions, type ActionState } from './actions.ts';
 import { useCheckedChannel, type Send } from './channel.ts';
 import { useCountdown, useNow } from './clock.ts';
 import { useClient, useCluster, type Client, type ClientKind } from './context.ts';
-import { useField } from './field.ts';
+import type { SaveText } from './drafts.ts';
+import { useField, type FieldOptions, type FieldState } from './field.ts';
+import type { TextPath } from './text-path.ts';
 import type { ClusterProviderProps, KindSettings, ProviderSettings } from './provider.ts';
 import {
   useEntries,
@@ -59,7 +62,9 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
   readonly useCluster: () => Cluster<V, S>;
   readonly useClient: () => Client<V, S, Kind>;
   readonly useStatus: () => Client<V, S, Kind>['status'];
-  readonly useEntries: <P extends string>(scope: P | LiveScope<P>) => Snapshot<ValueUnder<V, S, P>>;
+  readonly useEntries: <P extends string>(
+    scope: P | LiveScope<P>,
+  ) => Snapshot<ValueUnder<V, S, P>, EntryKey<S, P>>;
   readonly useKey: <K extends string>(key: K) => KeyState<ValueAt<V, S, K>>;
   readonly usePresence: <N extends string>(
     name: N,
@@ -70,9 +75,12 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
   readonly useAction: <N extends keyof A & string>(name: N) => ActionState<ArgumentsOf<A[N]>, ResultOf<A[N]>>;
   readonly usePredictedEntries: <P extends string>(
     scope: P | LiveScope<P>,
-  ) => ActionSnapshot<ValueUnder<V, S, P>>;
+  ) => ActionSnapshot<ValueUnder<V, S, P>, EntryKey<S, P>>;
   readonly usePredictedKey: <K extends string>(key: K) => PredictedKeyState<ValueAt<V, S, K>>;
-  readonly useField: typeof useField;
+  readonly useField: <K extends string>(
+    key: K,
+    options?: SaveText | FieldOptions<TextPath<ValueAt<V, S, K>>>,
+  ) => FieldState;
   readonly useChannel: <N extends string>(
     name: N,
     listener?: (message: ChannelMessage<ChannelValue<C, N>>) => void,

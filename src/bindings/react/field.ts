@@ -1,8 +1,16 @@
-import { useCallback, useSyncExternalStore } from 'react';
-import { isGuest, useClient, type Client } from './context.ts';
-import { draftOf, type SaveText } from './drafts.ts';
+import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react';
+import { isGuest, seamOf, useClient, type Client } from './context.ts';
+import { draftOf, type SaveDraft, type SaveText } from './drafts.ts';
 import { useLatest } from './latest.ts';
+import { textAt, withText } from './text-path.ts';
 import { usePredictedKey } from './views.ts';
+
+export interface FieldOptions<Path extends string = string> {
+  /** The property to edit, such as `title` or `address.city`. Absent: the key's whole value is the text. */
+  readonly path?: Path | undefined;
+  /** Replaces the field's own write. It must return the promise of its write. */
+  readonly save?: SaveText | undefined;
+}
 
 /** The part of a `change` event of an `input`, a `textarea` or a `select` that a field reads. */
 export interface FieldEvent {
@@ -11,13 +19,13 @@ export interface FieldEvent {
 }
 
 export interface FieldState {
-  /** The typed text until its writes have ended, and then the stored one. Empty: the key has no text. */
+  /** The user's draft, or else the stored text. Empty: the key has no text. */
   readonly value: string;
   /** Takes the element's event, or the new text. */
   readonly onChange: (change: FieldEvent | string) => void;
   /** The text is not stored yet. */
   readonly pending: boolean;
-  /** Why the last write has failed, or the view of the key. */
+  /** Why the text was not saved, or why the key has no text to show. */
   readonly error: Error | null;
   /** False: the key may have a text that this tab does not know yet. */
   readonly loaded: boolean;
@@ -26,43 +34,93 @@ export interface FieldState {
 /** As long as an action may take, so that typed text outlasts an election. */
 const SAVE_TIMEOUT_MS = 30_000;
 
-/** Binds a text field to a key. `save` replaces `put`, and must return the promise of its write. The last writer wins. */
-export function useField(key: string, save?: SaveText): FieldState {
-  if (save !== undefined && typeof save !== 'function')
-    throw new TypeError('useField: expected a function that saves the text');
-  const client = useClient<string>();
-  const stored = usePredictedKey(key);
-  const draft = draftOf(client, key);
-  const { text, pending, error } = useSyncExternalStore(draft.subscribe, draft.read, draft.read);
-  const latestSave = useLatest(save);
+/** Binds a text field to a key, or to a property of its value. A function stands for `{ save }`. The last writer wins. */
+export function useField(key: string, options: SaveText | FieldOptions = {}): FieldState {
+  const { path, save } = parseOptions(options);
+  const client = useClient<unknown>();
+  const stored = usePredictedKey<unknown>(key);
+  const found = useMemo(() => textAt(key, stored.value, path), [key, stored.value, path]);
+  const storedText = typeof found === 'string' ? found : '';
+  const typeError = typeof found === 'string' ? null : found;
+  const draft = draftOf(client, key, path);
+  const state = useSyncExternalStore(draft.subscribe, draft.read, draft.read);
+  useEffect(() => {
+    if (stored.loaded) draft.onStored(state, storedText);
+  }, [draft, state, stored.loaded, storedText]);
+  const latest = useLatest({ save, typeError, exists: stored.value !== undefined });
   const onChange = useCallback(
     (change: FieldEvent | string): void => {
-      const type = (typed: string, isComposing = false): void =>
-        draft.type(typed, latestSave.current ?? ((newest) => put(client, key, newest)), isComposing);
+      const { save: ownSave, typeError: refusal, exists } = latest.current;
+      // The field cannot show the stored value, so typing would overwrite data that the user has not seen.
+      if (refusal !== null) return;
+      const saveDraft: SaveDraft = async (text) => {
+        if (ownSave === undefined) return store(client, { key, path, exists }, text);
+        await ownSave(text);
+        return null;
+      };
       if (typeof change === 'string') {
-        type(change);
+        draft.type(change, saveDraft, false);
         return;
       }
       const { target, nativeEvent } = change;
       const isComposing = (nativeEvent as Partial<InputEvent> | undefined)?.isComposing === true;
       // Some browsers report the composed word only after this event.
-      const onComposed = (): void => (draft.isNews(target.value) ? type(target.value) : draft.endComposing());
+      const onComposed = (): void =>
+        draft.isNews(target.value) ? draft.type(target.value, saveDraft, false) : draft.endComposing();
       if (isComposing) target.addEventListener?.('compositionend', onComposed, { once: true });
-      type(target.value, isComposing);
+      target.addEventListener?.('blur', draft.endEditing, { once: true });
+      draft.type(target.value, saveDraft, isComposing);
     },
-    [client, key, draft],
+    [client, key, path, draft],
   );
   return {
-    value: text ?? (typeof stored.value === 'string' ? stored.value : ''),
+    value: state.kind === 'none' ? storedText : state.text,
     onChange,
-    pending: pending || stored.pending,
-    error: error ?? stored.error,
+    pending: state.kind === 'saving' || stored.pending,
+    error: typeError ?? state.error ?? stored.error,
     loaded: stored.loaded,
   };
 }
 
-function put(client: Client<string>, key: string, text: string): Promise<unknown> {
-  if (isGuest(client))
-    throw new Error('A guest writes only through actions. Pass useField a function that runs one.');
-  return client.put(key, text, { timeoutMs: SAVE_TIMEOUT_MS });
+function parseOptions(options: unknown): FieldOptions {
+  if (typeof options === 'function') return { save: options as SaveText };
+  if (typeof options !== 'object' || options === null)
+    throw new TypeError('useField: expected a function that saves the text, or { path, save }');
+  const { path, save, ...rest } = options as Record<string, unknown>;
+  const [unknown] = Object.keys(rest);
+  if (unknown !== undefined) throw new TypeError(`useField: expected path and save, received ${unknown}`);
+  if (save !== undefined && typeof save !== 'function')
+    throw new TypeError('useField: save: expected a function that saves the text');
+  if (path !== undefined && (typeof path !== 'string' || path.split('.').includes('')))
+    throw new TypeError('useField: path: expected property names separated by dots, such as "address.city"');
+  return options;
+}
+
+interface Target {
+  readonly key: string;
+  readonly path: string | undefined;
+  /** The key existed when the user typed. The write must not bring back an object that was deleted since. */
+  readonly exists: boolean;
+}
+
+/** The field's own write. Resolves with the text as the schema has transformed it. */
+async function store(
+  client: Client<unknown>,
+  { key, path, exists }: Target,
+  text: string,
+): Promise<string | null> {
+  if (isGuest(client)) {
+    const error = new Error('A guest writes only through actions. Pass useField a function that runs one.');
+    throw Object.assign(error, { code: 'forbidden', outcome: 'failed' });
+  }
+  const change = (value: unknown): unknown => {
+    if (exists && value === undefined) throw new Error(`The key "${key}" was deleted.`);
+    return withText(key, value, path, text);
+  };
+  const seam = seamOf(client);
+  let written: unknown = text;
+  if (path === undefined) await client.put(key, text, { timeoutMs: SAVE_TIMEOUT_MS });
+  else written = (await client.update(key, change)).value;
+  const parsed = textAt(key, seam.parse?.(key, written) ?? written, path);
+  return typeof parsed === 'string' ? parsed : null;
 }

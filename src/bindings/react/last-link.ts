@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { targetOf } from '../../cluster/link-target.ts';
+import { targetOf } from '../../cluster/binding.ts';
 import type { AnyOptions } from './shared-openings.ts';
 
 interface LastLink {

@@ -4,6 +4,7 @@ import type { ClusterOptions, CreateOptions, Json, NoSchemas, Schemas } from '..
 import { ActionsContext, ClusterContext, type Client, type ClientKind } from './context.ts';
 import { useLastLink } from './last-link.ts';
 import { useOpening } from './opening.ts';
+import { useSchemas } from './schemas.ts';
 import type { Library, Open } from './shared-openings.ts';
 
 export interface ProviderSettings {
@@ -56,6 +57,7 @@ export function useProvider(props: ClusterProviderProps, open: Open): ReactNode 
     children,
   } = props;
   const { cluster = props.cluster, error } = useOpening(open, useLastLink(options, create), create, onCreate);
+  useSchemas(options && cluster, options?.schemas);
   // `withActions` may be called any number of times, so a render that is discarded does no harm.
   const actions = useMemo(
     () => cluster && setUp?.(cluster as Client<Json, NoSchemas, 'member'>),

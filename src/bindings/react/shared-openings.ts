@@ -6,9 +6,8 @@ import type {
   openCluster,
   Schemas,
 } from '../../cluster/index.ts';
-import { targetOf } from '../../cluster/link-target.ts';
-import { isGuest, type Client } from './context.ts';
-import { untilSaved } from './drafts.ts';
+import { targetOf } from '../../cluster/binding.ts';
+import { isGuest, seamOf, type Client } from './context.ts';
 
 export type AnyOptions = ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
 export type Open = (options: AnyOptions, isNew: boolean) => Promise<Client<unknown>>;
@@ -29,6 +28,8 @@ interface Opening {
 
 /** StrictMode and hot reload unmount a component and mount it again. The cluster stays open for this long. */
 const LINGER_MS = 1000;
+/** Long enough for the default timeouts of a field's write in flight, and of the text that waits for it. */
+const MAX_SAVING_MS = 60_000;
 
 /** Hot reload may evaluate this module again, so the page keeps the openings. */
 const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
@@ -101,9 +102,9 @@ export function acquire(
   return [opening.opened, hold(), hold];
 }
 
-/** A field may have unmounted with text that is not stored yet. */
+/** No caller waits for this close, so the last writes get longer than `close` itself gives them. */
 async function closeWhenSaved(client: Client<unknown>): Promise<void> {
-  await untilSaved(client);
+  await seamOf(client).openWrites?.untilIdle(MAX_SAVING_MS);
   await client.close();
 }
 

@@ -63,7 +63,7 @@ export interface Guest<V = string, S extends Schemas = NoSchemas>
   readonly status: GuestStatus;
   /** Resolves once a member serves this guest. Rejects if it is revoked or closed first, or with the signal's reason. */
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
-  /** Ends the guest's presences, views and calls. Actions in flight end as `unknown`. */
+  /** Waits for pending actions as a member's `close` does, and then ends the guest's presences, views and calls. */
   close(): Promise<void>;
   /** Signs out: closes this guest in all tabs of the browser, and erases its id and its cache. The next guest gets a new id. */
   forget(): Promise<void>;
@@ -82,4 +82,24 @@ export interface Guest<V = string, S extends Schemas = NoSchemas>
     options?: boolean | EventListenerOptions,
   ): void;
   removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
+}
+
+/** A member's or a guest's room with any codec and schemas, for code that only handles its status. A guest lacks the optional calls. */
+export interface AnyRoom
+  extends
+    Pick<Cluster, 'self' | 'ready' | 'close'>,
+    Partial<Pick<Cluster, 'startAnew' | 'joinOtherSide' | 'dismissFork'>> {
+  /** The current state. The event `change` reports each new one. */
+  readonly status: Cluster['status'] | GuestStatus;
+  /** `change` fires with each new `status`. */
+  addEventListener(
+    type: 'change',
+    listener: (event: Event & Pick<AnyRoom, 'status'>) => void,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  removeEventListener(
+    type: 'change',
+    listener: (event: Event & Pick<AnyRoom, 'status'>) => void,
+    options?: boolean | EventListenerOptions,
+  ): void;
 }

@@ -254,7 +254,7 @@ function parseCodec(codec: unknown): Codec<unknown> {
   throw new TypeError('codec: expected "json", "bytes", or an object with the functions encode and decode');
 }
 
-function parseSchemas(schemas: unknown): Schemas {
+export function parseSchemas(schemas: unknown): Schemas {
   const isSchema = (given: unknown): boolean => '~standard' in Object(given);
   if (
     typeof schemas === 'object' &&

@@ -42,11 +42,33 @@ export type LongestPrefix<P extends string, All extends string = P> = P extends 
     : never
   : never;
 
+/**
+ * A key that starts with `P`. Calls find its schema by the optional mark, which exists only in the type. A template literal
+ * type would reject working code, such as looking up a plain string in a `Map` of these keys.
+ */
+export type KeyUnder<P extends string> = string & Partial<Readonly<Record<`prefix:${P}`, never>>>;
+
+/** The prefix with which `KeyUnder` has marked a key type, or else `never`. */
+export type MarkedPrefix<K, Name = K extends unknown ? keyof K : never> = Name extends `prefix:${infer P}`
+  ? P
+  : never;
+
+/** The type of the keys under `P`. It is a plain string unless a schema covers them. */
+export type EntryKey<S extends Schemas, P extends string> = [keyof S] extends [never]
+  ? string
+  : string extends P | keyof S
+    ? string
+    : [PrefixesOf<P, keyof S>] extends [never]
+      ? string
+      : KeyUnder<P>;
+
 /** The type of the value of the key `K`: the type of its schema, or else `V`. */
 export type ValueAt<V, S extends Schemas, K extends string> = [keyof S] extends [never]
   ? V
   : string extends K
-    ? V | SchemaValue<S, keyof S>
+    ? [MarkedPrefix<K>] extends [never]
+      ? V | SchemaValue<S, keyof S>
+      : ValueAt<V, S, MarkedPrefix<K>> | SchemaValue<S, Extract<keyof S, `${MarkedPrefix<K>}${string}`>>
     : K extends unknown
       ? [PrefixesOf<K, keyof S>] extends [never]
         ? V
@@ -70,11 +92,16 @@ export function readValue<V>(key: string, text: string, codec: Codec<V>, schemas
   return schemas === undefined ? value : validate(schemas, key, value);
 }
 
+/** The prefix whose schema applies to the key, if any. */
+export function prefixOf(schemas: Schemas | undefined, key: string): string | undefined {
+  return Object.keys(schemas ?? {})
+    .filter((each) => key.startsWith(each))
+    .sort((a, b) => b.length - a.length)[0];
+}
+
 /** Returns the value as its schema parses it. Throws a `TypeError` with the first issue. */
 export function validate<V>(schemas: Schemas, key: string, value: V): V {
-  const [prefix] = Object.keys(schemas)
-    .filter((each) => key.startsWith(each))
-    .sort((a, b) => b.length - a.length);
+  const prefix = prefixOf(schemas, key);
   const result = prefix === undefined ? undefined : schemas[prefix]?.['~standard'].validate(value);
   if (result === undefined) return value;
   if ('then' in result) {

@@ -2,13 +2,13 @@ import type { Consistency } from '../../base/results.ts';
 import type { LockMode } from '../../core/kv/lock-mode.ts';
 import type { ClusterError } from './cluster-error.ts';
 import type { Json } from './codec.ts';
-import type { NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './schemas.ts';
+import type { EntryKey, NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './schemas.ts';
 import type { Diagnosis } from '../status/diagnosis.ts';
 import type { ClusterStatus } from '../status/status.ts';
 
 /** A key with its value. */
-export interface Entry<V> {
-  readonly key: string;
+export interface Entry<V, K extends string = string> {
+  readonly key: K;
   readonly value: V;
   /** The revision of the newest change. */
   readonly revision: number;
@@ -54,8 +54,8 @@ export interface TransactionResult extends Written {
 }
 
 /** A change of a key. A null value means that the key does not exist. */
-export interface KeyChange<V> {
-  readonly key: string;
+export interface KeyChange<V, K extends string = string> {
+  readonly key: K;
   readonly value: V | null;
   readonly revision: number;
   /** The previous value, if the watch has the option `previous`. */
@@ -123,14 +123,14 @@ export interface WatchOptions {
 }
 
 /** What a watch with `batch: true` yields. After each batch, a mirror has the state at `revision`. */
-export interface WatchBatch<V> {
+export interface WatchBatch<V, K extends string = string> {
   /**
    * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has the
    * changes of one transaction.
    */
   readonly type: 'state' | 'changes';
   readonly revision: number;
-  readonly changes: readonly KeyChange<V>[];
+  readonly changes: readonly KeyChange<V, K>[];
 }
 
 /** A lock that this tab holds. */
@@ -196,7 +196,7 @@ export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
   /** Reads a key. Null: there is no such key. */
   get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
   /** Reads a range. The transaction also conflicts with a key that appears in the range meanwhile. */
-  entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
   /** Writes a key when the transaction commits. */
   put<K extends string>(
     key: K,
@@ -208,7 +208,7 @@ export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
 }
 
 /** The keys of a view after one whole revision. It is frozen, and so are its plain values. */
-export interface Snapshot<V> {
+export interface Snapshot<V, K extends string = string> {
   /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
   readonly loaded: boolean;
   /**
@@ -218,38 +218,38 @@ export interface Snapshot<V> {
   readonly stale: boolean;
   readonly revision: number;
   /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
-  readonly entries: readonly Entry<V>[];
+  readonly entries: readonly Entry<V, K>[];
   /** An entry is left out because it is `undecodable`, or the view has ended because the node has stopped. */
   readonly error: ClusterError | null;
 }
 
 /** A store for React's `useSyncExternalStore`, Svelte and others. Its functions need no `this`. */
-export interface LiveView<V> {
+export interface LiveView<V, K extends string = string> {
   /** Returns the same object until a key, `loaded`, `stale` or `error` changes. */
-  readonly getSnapshot: () => Snapshot<V>;
+  readonly getSnapshot: () => Snapshot<V, K>;
   /** Calls the listener now and after each change. Returns a function that unsubscribes. */
-  readonly subscribe: (listener: (snapshot: Snapshot<V>) => void) => () => void;
+  readonly subscribe: (listener: (snapshot: Snapshot<V, K>) => void) => () => void;
   /** Stops the updates. They also stop when the cluster closes. */
   readonly close: () => void;
 }
 
-export interface PredictedEntry<V> extends Entry<V> {
+export interface PredictedEntry<V, K extends string = string> extends Entry<V, K> {
   /** The entry is predicted. Its revisions and its version are 0. */
   readonly pending?: true;
 }
 
-export interface PredictedSnapshot<V> extends Snapshot<V> {
-  readonly entries: readonly PredictedEntry<V>[];
+export interface PredictedSnapshot<V, K extends string = string> extends Snapshot<V, K> {
+  readonly entries: readonly PredictedEntry<V, K>[];
   /** A pending call of this tab sets or deletes a key of this view. */
   readonly pending: boolean;
 }
 
 /** A live view that also shows this tab's pending calls. Its functions need no `this`. */
-export interface PredictingView<V> {
+export interface PredictingView<V, K extends string = string> {
   /** Returns the same object until a key or a flag changes. */
-  readonly getSnapshot: () => PredictedSnapshot<V>;
+  readonly getSnapshot: () => PredictedSnapshot<V, K>;
   /** Calls the listener now and after each change. Returns a function that unsubscribes. */
-  readonly subscribe: (listener: (snapshot: PredictedSnapshot<V>) => void) => () => void;
+  readonly subscribe: (listener: (snapshot: PredictedSnapshot<V, K>) => void) => () => void;
   /** Stops the updates. */
   readonly close: () => void;
 }
@@ -293,7 +293,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   entries<P extends string = ''>(
     range?: Range<P>,
     options?: ReadOptions,
-  ): Promise<Entry<ValueUnder<V, S, P>>[]>;
+  ): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
   /** Writes a key, whatever its value was. Resolves once a majority has stored it. */
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
   /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
@@ -307,7 +307,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   watch<P extends string>(
     scope: Watched<P>,
     options: WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>>>;
+  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /**
    * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
    * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
@@ -315,7 +315,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   watch<P extends string>(
     scope: Watched<P>,
     options?: WatchOptions,
-  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>>>;
+  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /** Locks across browsers and devices, like `navigator.locks`. */
   readonly locks: LockManager;
 }
@@ -424,9 +424,9 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   /** Mirrors keys, and shows this tab's `put`, `delete` and `update` before the call returns. A write that fails is withdrawn. */
   live<P extends string>(
     options: LiveScope<P> & { readonly predict: true },
-  ): PredictingView<ValueUnder<V, S, P>>;
+  ): PredictingView<ValueUnder<V, S, P>, EntryKey<S, P>>;
   /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
-  live<P extends string>(options: LiveOptions<P>): LiveView<ValueUnder<V, S, P>>;
+  live<P extends string>(options: LiveOptions<P>): LiveView<ValueUnder<V, S, P>, EntryKey<S, P>>;
   /**
    * The tabs that are present. The entries are ephemeral keys under `name/`. Each call with one name returns the same
    * object, which stays open until each caller has closed it.
@@ -445,6 +445,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
     readonly id: string;
     /** `tabraft keep` or the option `keeper` has opened the room in this tab. Such a page should take no person's place. */
     readonly isKeeper: boolean;
+    /** `openGuest` has opened the room in this tab. */
+    readonly isGuest: boolean;
   };
   /** Makes a guest's link, `#g=…`, with only these rights. Append it to your page's URL. `openGuest` opens it. */
   invite(options: InviteOptions): Promise<string>;
@@ -506,7 +508,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   dismissFork(): Promise<void>;
   /**
    * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
-   * the next time that the cluster is opened. Calls in flight end as `unknown`.
+   * the next time that the cluster is opened. It first waits for pending writes, at most for the default timeout of a `put`.
    */
   close(): Promise<void>;
   /**

@@ -265,7 +265,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     }
   }
 
+  /** Without pending writes, the tab begins to close within this call. */
   async close(): Promise<void> {
+    const { data } = this.#tab;
+    if (!data.openWrites.isIdle) await data.openWrites.drain(data.defaultTimeoutMs);
     await this.#close();
   }
 
@@ -274,7 +277,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * that of another tab, or this one if it was not removed. The room's last member is never removed, which is no error.
    */
   async leave(): Promise<void> {
-    const { supervisor, catalog } = this.#tab;
+    const { supervisor, catalog, data } = this.#tab;
+    if (!data.openWrites.isIdle) await data.openWrites.drain(data.defaultTimeoutMs);
     if (supervisor.isClosed) throw closed();
     const hasSiblings = (supervisor.run?.status?.voting?.siblings?.stored.length ?? 0) > 1;
     const ended = { result: 'failed' as LeaveResult };

@@ -51,7 +51,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#app = setup.app;
     this.#transactions = new Transactions(deps.data);
     this.identity = new Identity(deps, selfId);
-    this.self = Object.freeze({ id: this.identity.id, isKeeper: deps.setup.keeper === true });
+    this.self = Object.freeze({ id: this.identity.id, isKeeper: deps.setup.keeper === true, isGuest: false });
     this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
     this.#presences = new Presences({
       data: deps.data,

@@ -1,6 +1,8 @@
 import { checkValue } from '../../base/text-checks.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import { ScopeIndex } from '../../node/contract/scope-index.ts';
+import { parseSchemas } from '../api/options.ts';
+import { validate } from '../api/schemas.ts';
 import { toJson } from '../api/to-json.ts';
 import { liveScopeOf } from '../data/reads/live.ts';
 import { Mirror } from '../data/reads/mirror.ts';
@@ -37,6 +39,7 @@ export function createCommonSeam(
     clusterTime: () => sharedClock.estimate(),
     failure: () => data.failure,
     defaultTimeoutMs: () => data.longTimeoutMs,
+    openWrites: data.openWrites,
     beginWait: () => data.waits.begin('executor'),
 
     page: () => topics.page,
@@ -58,6 +61,10 @@ export function createCommonSeam(
       };
     },
     createScopeIndex: () => new ScopeIndex(),
+
+    parse: (key, value) => validate(data.schemas ?? {}, key, value),
+    replaceSchemas: (schemas) => data.replaceSchemas(parseSchemas(schemas)),
+    onSchemas: (listener) => void data.schemaListeners.add(listener),
 
     layer: (below, writes) => new Layer(below, writes),
     openScope: (source) => openScope(data, source),

@@ -19,6 +19,7 @@ import type {
   TransactionResult,
 } from '../api/types.ts';
 import type { Claim } from '../data/calls/claims.ts';
+import type { OpenWrites } from '../data/calls/open-writes.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';
 import type { PredictedItems } from '../data/reads/predicted-items.ts';
 import type { ViewCache } from '../data/reads/view-cache.ts';
@@ -53,6 +54,8 @@ export interface CommonSeam {
   failure(): ClusterError | null;
   /** The timeout of an action that is called now, and names none. It follows the round trip. */
   defaultTimeoutMs(): number;
+  /** The writes that `close` waits for. */
+  readonly openWrites: Pick<OpenWrites, 'begin' | 'beginSeries' | 'untilIdle'>;
   /** Lets the status explain a call that waits long for the executor. Call the result when the wait has ended. */
   beginWait(): () => void;
   /**
@@ -84,6 +87,13 @@ export interface CommonSeam {
   /** An empty index, which finds the views of a key. */
   createScopeIndex<T>(): ScopeIndex<T>;
 
+  /** Returns a value as the key's schema parses it. Throws if the schema rejects it. */
+  parse(key: string, value: unknown): unknown;
+  /** Replaces the option `schemas`, after a hot reload. Throws a `TypeError` if it is invalid. */
+  replaceSchemas(schemas: unknown): void;
+  /** The listener is called when views must parse their entries again. */
+  onSchemas(listener: () => void): void;
+
   /** Puts uncommitted writes on top of a source. */
   layer(below: Source, writes?: Map<string, Write>): Layer;
   /** A `tx` with the app's codec and schemas, as `runTransaction` has it. */
@@ -105,7 +115,7 @@ export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>
 /** A member can also write, and so can execute actions. */
 export interface MemberSeam extends CommonSeam {
   readonly kind: 'member';
-  readonly pendingWrites: Pick<PendingWrites, 'listen' | 'predict'>;
+  readonly pendingWrites: Pick<PendingWrites, 'listen' | 'predict' | 'keysIn' | 'nextOrder'>;
   createId(): string;
   /** False: this tab does not know the cluster's time yet, or its device has just woken and may be behind. */
   isSureOfTime(): boolean;

@@ -2,10 +2,13 @@
 import { createElement as h } from 'react';
 import { flushSync } from 'react-dom';
 import { expect, test, vi } from 'vitest';
+import { z } from 'zod';
 import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import * as forGuests from '../../../src/bindings/guest-react.ts';
 import {
   ClusterProvider,
+  createHooks,
+  useAction,
   useCluster,
   useField,
   usePredictedEntries,
@@ -13,6 +16,7 @@ import {
   type FieldState,
 } from '../../../src/bindings/react.ts';
 import { openGuest } from '../../../src/cluster/guest.ts';
+import type { Cluster, Json } from '../../../src/cluster/index.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling' };
@@ -21,9 +25,17 @@ const RULES = {
   actions: { rename: (tx: ActionScope<string>, text: string) => tx.put('title', text) },
 };
 
-async function setUp() {
+const card = z.object({
+  title: z.string().trim().min(2),
+  votes: z.number().optional(),
+  address: z.object({ city: z.string() }).optional(),
+  tags: z.array(z.string()).optional(),
+});
+const TYPED = { codec: 'json', schemas: { card, mail: z.email(), name: z.string().trim() } } as const;
+
+async function setUp(more: object = {}) {
   const network = createNetwork();
-  const [{ cluster: host }, tab] = await network.openTabs(2, options);
+  const [{ cluster: host }, tab] = await network.openTabs(2, { ...options, ...more });
   /** React renders a change of state in a task of its own. */
   const sleep = async (ms: number) => {
     await network.sleep(ms);
@@ -196,7 +208,155 @@ test('a guest saves through an action, and is told so if it has none', async () 
 
 test('a field names a second argument that is no function', () => {
   expect(() => useField('title', 'rename' as never)).toThrow('useField: expected a function');
+  expect(() => useField('title', { save: 'rename' as never })).toThrow('save: expected a function');
+  expect(() => useField('title', { path: 'a..b' })).toThrow('path: expected');
+  expect(() => useField('title', { pth: 'a' } as never)).toThrow('received pth');
 });
+
+test('fields edit properties of one object, and create it if it is absent', async () => {
+  const { host, cluster, sleep, type, stored, show } = await setUp(TYPED);
+  const title = probe(() => useField('card', { path: 'title' }));
+  const city = probe(() => useField('card', { path: 'address.city' }));
+  const tag = probe(() => useField('card', { path: 'tags.1' }));
+  show(h(ClusterProvider, { cluster }, h(title.Probe), h(city.Probe), h(tag.Probe)));
+  await type(title.last, 'Pay');
+  await sleep(2000);
+  await Promise.all([
+    type(title.last, ' rent'),
+    type(city.last, 'Rome'),
+    host.update('card', (old) => ({ ...Object(old), tags: ['a', 'b'] }) as never),
+  ]);
+  await sleep(3000);
+  await type(tag.last, 'c');
+  await sleep(1000);
+  expect(await stored('card')).toEqual({ title: 'Pay rent', address: { city: 'Rome' }, tags: ['a', 'bc'] });
+  await Promise.all([host.delete('card'), type(title.last, '!')]);
+  await sleep(2000);
+  expect([await stored('card'), title.last().error?.message]).toEqual([
+    undefined,
+    'The key "card" was deleted.',
+  ]);
+});
+
+test('a field reports a value that is not text, and does not overwrite it', async () => {
+  const { host, cluster, sleep, stored, show } = await setUp(TYPED);
+  const value = { title: 'Pay', votes: 1, tags: [] };
+  await host.put('card', value as never);
+  const { Probe, last } = probe(() =>
+    [undefined, 'votes', 'title.first', 'tags.0'].map((path) => useField('card', { path })),
+  );
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await sleep(1000);
+  for (const field of last()) field.onChange('word');
+  await sleep(2000);
+  expect(last().map(({ error }) => error?.message)).toEqual([
+    'useField: expected a string in the key "card", received object; name a property with the option path',
+    'useField: expected a string in "votes" of the key "card", received number',
+    'useField: the path "title.first" of the key "card" leads through a string',
+    'useField: the path "tags.0" of the key "card" names a missing array element',
+  ]);
+  expect(await stored('card')).toEqual(value);
+});
+
+test('invalid text stays with its error until it is corrected, or the field unmounts', async () => {
+  const { host, cluster, sleep, type, stored, show } = await setUp(TYPED);
+  const { Probe, last } = probe(() => useField('mail'));
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await type(last, 'a@');
+  await host.put('mail', 'host@example.org');
+  await sleep(1000);
+  expect(last()).toMatchObject({ value: 'a@', pending: false, error: { code: 'invalid' } });
+  await type(last, 'example.org');
+  await sleep(1000);
+  expect([await stored('mail'), last().error]).toEqual(['a@example.org', null]);
+  await type(last, '@');
+  show(null);
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await sleep(1000);
+  expect(last()).toMatchObject({ value: 'a@example.org', error: null });
+});
+
+test.each(['its schema', 'its save function'])(
+  'text that %s trims stays until a blur or another write',
+  async (trimmer) => {
+    const { host, cluster, sleep, show } = await setUp(TYPED);
+    const save = trimmer === 'its schema' ? undefined : (text: string) => cluster.put('name', text.trim());
+    const { Probe, last } = probe(() => useField('name', { save }));
+    show(h(ClusterProvider, { cluster }, h(Probe)));
+    const target = Object.assign(new EventTarget(), { value: 'Ada ' });
+    for (const [end, shown] of [
+      [() => target.dispatchEvent(new Event('blur')), 'Ada'],
+      [() => host.put('name', 'Bob'), 'Bob'],
+    ] as const) {
+      last().onChange({ target });
+      await sleep(1000);
+      expect(last()).toMatchObject({ value: 'Ada ', pending: false });
+      await end();
+      await sleep(1000);
+      expect(last().value).toBe(shown);
+    }
+  },
+);
+
+test('close() stores the text that still waits for an earlier write', async () => {
+  const { cluster, type, stored, show } = await setUp();
+  const { Probe, last } = probe(() => useField('title'));
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await type(last, 'ab');
+  await cluster.close();
+  expect(await stored()).toBe('ab');
+});
+
+test('the console gets the writes of hooks that close() has abandoned', async () => {
+  const { network, tab, cluster, sleep, show } = await setUp();
+  const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  const { Probe, last } = probe(() => ({ field: useField('title'), rename: useAction('rename') }));
+  show(h(ClusterProvider, { cluster, actions: () => withActions(cluster, RULES) }, h(Probe)));
+  await network.isolate(tab);
+  last().field.onChange('a');
+  void last().rename.run('b');
+  await cluster.close();
+  await sleep(0);
+  expect(logged.mock.calls.toSorted()).toMatchObject([
+    ['tabraft: a field was not saved.', { code: 'closed' }],
+    ['tabraft: the action "rename" has failed.', { code: 'closed' }],
+  ]);
+  logged.mockRestore();
+});
+
+test.each([false, true])(
+  'writes and open views follow the schemas of a hot reload (actions: %s)',
+  async (hasActions) => {
+    const { network, sleep, show } = await setUp();
+    network.openTab().makeCurrent();
+    const { Probe, last } = probe(() => ({
+      room: useCluster(),
+      values: [forGuests.useKey('card').value, usePredictedKey('card').value],
+    }));
+    const typed = (schema: z.ZodType) => ({ ...options, codec: 'json', schemas: { card: schema } }) as const;
+    const more = hasActions && {
+      actions: (room: Cluster<Json>) => withActions(room, { version: 1, actions: {} }),
+    };
+    const reload = async (schema: z.ZodType) => {
+      show(h(ClusterProvider, { options: typed(schema), ...more }, h(Probe)));
+      for (let step = 0; step < 2; step += 1) await sleep(1000);
+      return last().values;
+    };
+    await reload(card);
+    const { room } = last();
+    await room.put('card', { title: 'Pay' });
+    const withColor = () => card.extend({ color: z.string().default('red') });
+    const values = await reload(withColor());
+    expect(values).toMatchObject([{ color: 'red' }, { color: 'red' }]);
+    expect((await reload(withColor()))[0]).toBe(values[0]);
+
+    const hooks = createHooks({ options: typed(card.extend({ due: z.string().optional() })) });
+    show(h(hooks.ClusterProvider, null, h(Probe)));
+    for (let step = 0; step < 2; step += 1) await sleep(1000);
+    await room.put('card', { title: 'Pay', due: 'Friday' });
+    expect((await room.get('card'))?.value).toEqual({ title: 'Pay', due: 'Friday' });
+  },
+);
 
 test('a provider keeps its children when the app passes the id of their room, and opens another room by its id', async () => {
   const { network, sleep, show } = await setUp();

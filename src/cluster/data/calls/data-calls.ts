@@ -103,6 +103,7 @@ export class DataCalls {
     timeoutMs: number,
     session: SessionPlace | null = null,
     place: QueuePlace = 'last',
+    maxHoldMs = Infinity,
   ): Promise<WriteResult> {
     const needsOwner = instructions.some(({ op }) => op === 'OWN');
     const call = {
@@ -117,7 +118,7 @@ export class DataCalls {
     // The write keeps half of its time for itself. It then takes all held writes along, so that another pause follows. If
     // each left at its own time, a steady writer would never pause again.
     const overdueBefore = this.#overdueWrites;
-    const cancel = this.clock.after(timeoutMs / 2, () => {
+    const cancel = this.clock.after(Math.min(timeoutMs / 2, maxHoldMs), () => {
       if (mayStart()) return;
       this.#overdueWrites += 1;
       this.#queue.resume();

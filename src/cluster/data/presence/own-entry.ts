@@ -54,8 +54,8 @@ export class OwnEntry<V> {
    */
   async set(value: V | null): Promise<void> {
     const { data } = this.deps;
-    const { codec, config, schemas } = data.deps;
-    const [write] = instructionsOfChange(this.#changeOf(value), codec, config.limits, schemas);
+    const { codec, config } = data.deps;
+    const [write] = instructionsOfChange(this.#changeOf(value), codec, config.limits, data.schemas);
     this.#text = write?.op === 'OWN' ? write.val : null;
     await this.#writer.write().finally(data.waits.begin('cluster'));
   }

@@ -30,10 +30,17 @@ function createView<V>(
   cache: ViewCache | null,
   predict = false,
 ): LiveView<V> {
-  const { publish, fail, ...store } = createViewStore<V, PredictedSnapshot<V>>(data.deps.platform.clock);
+  const { publish, fail, getSnapshot, subscribe } = createViewStore<V, PredictedSnapshot<V>>(
+    data.deps.platform.clock,
+  );
   if (predict) publish({ pending: false });
   const entries = new ViewEntries(data);
   const changedKeys = new Set<string>();
+  const reparse = (): void => {
+    const changes = entries.reparse(mirror.items);
+    if (changes !== null) publish(changes);
+  };
+  data.schemaListeners.add(reparse);
   const mirror: Mirror = new Mirror(
     data,
     { ...scope, takesState: true },
@@ -41,7 +48,7 @@ function createView<V>(
       onMessage: (hasChanged) => {
         if (!hasChanged) return;
         for (const key of mirror.changed.keys()) changedKeys.add(key);
-        const last = store.getSnapshot();
+        const last = getSnapshot();
         const stale = mirror.standing !== 'confirmed';
         // The cache may be ahead of the member's copy. A confirmed state replaces it even then, because the room may have been restored.
         if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
@@ -56,13 +63,14 @@ function createView<V>(
         changedKeys.clear();
       },
       onEnd: (error) => {
+        data.schemaListeners.delete(reparse);
         if (error !== null) fail(error);
       },
     },
   );
   const cached = data.failure === null ? cache?.load(scope) : null;
   if (cached) mirror.startWith(cached);
-  return { ...store, close: () => void mirror.watch.return() };
+  return { getSnapshot, subscribe, close: () => void mirror.watch.return() };
 }
 
 /** Throws a `ClusterError` for an invalid scope. */

@@ -7,8 +7,10 @@ import type { WatchScope } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { ScopeIndex } from '../../../node/contract/scope-index.ts';
+import { inMicrotask } from '../../../base/microtask.ts';
 import { checkKey } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
+import type { Log } from '../../status/logger.ts';
 import { LongWaits } from '../../status/long-waits.ts';
 import { WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
 import type { Platform } from '../../supervisor/platform.ts';
@@ -22,9 +24,10 @@ import type {
   WatchOptions,
 } from '../../api/types.ts';
 import { check, checkOptions } from '../calls/call-options.ts';
+import { OpenWrites } from '../calls/open-writes.ts';
 import type { Codec } from '../../api/codec.ts';
 import { keyRangeOf } from './key-range.ts';
-import { readValue, type Schemas } from '../../api/schemas.ts';
+import { prefixOf, readValue, type Schemas } from '../../api/schemas.ts';
 import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 import { Watch, type Unpack } from './watch.ts';
 
@@ -46,7 +49,9 @@ export type UntilShown = (revision: number, withinMs: number) => Promise<void> |
 
 export interface ReadDeps<V> {
   readonly codec: Codec<V>;
+  /** The schemas with which the room opens. */
   readonly schemas?: Schemas;
+  readonly log?: Log;
   readonly config: NodeConfig;
   readonly platform: Pick<Platform, 'clock'>;
 }
@@ -55,10 +60,41 @@ export interface ReadDeps<V> {
 export abstract class ReadableData<V> {
   readonly views = new ScopeIndex<UntilShown>();
   readonly waits: LongWaits;
+  readonly openWrites: OpenWrites;
+  /** Each is called after the schemas have been replaced. */
+  readonly schemaListeners = new Set<() => void>();
+  #schemas: Schemas | undefined;
+  readonly #warned = new Set<string>();
   readonly #watches = new Set<Watch<unknown>>();
 
   constructor(readonly deps: ReadDeps<V>) {
     this.waits = new LongWaits(deps.platform.clock);
+    this.openWrites = new OpenWrites(deps.platform.clock);
+    this.#schemas = deps.schemas;
+  }
+
+  get schemas(): Schemas | undefined {
+    return this.#schemas;
+  }
+
+  /** For hot reload. The views follow in a microtask, because React may be in the middle of a commit. */
+  replaceSchemas(schemas: Schemas): void {
+    const former = this.#schemas ?? {};
+    if (Object.keys({ ...former, ...schemas }).every((prefix) => former[prefix] === schemas[prefix])) return;
+    this.#schemas = schemas;
+    inMicrotask(() => {
+      for (const listener of [...this.schemaListeners]) listener();
+    });
+  }
+
+  /** Warns once for each problem and schema. The `details` quote the app's data, so a logger does not get them. */
+  warnOnce(key: string, problem: string, details: string): void {
+    const id = JSON.stringify([problem, prefixOf(this.#schemas, key)]);
+    if (this.#warned.has(id)) return;
+    this.#warned.add(id);
+    if (this.deps.log) this.deps.log('warn', problem, { type: 'notice' });
+    // eslint-disable-next-line no-console -- the default destination of warnings
+    else console.warn(`tabraft: ${problem} ${details}`);
   }
 
   /** The timeout of a read or write that is called now, and names none. */
@@ -192,8 +228,7 @@ export abstract class ReadableData<V> {
 
   decode(key: string, text: string): V {
     try {
-      const { codec, schemas } = this.deps;
-      return readValue(key, text, codec, schemas);
+      return readValue(key, text, this.deps.codec, this.#schemas);
     } catch (error) {
       const message = `The codec cannot decode the value of the key "${key}": ${messageOf(error)}`;
       throw new ClusterError('undecodable', 'failed', message, { cause: error });

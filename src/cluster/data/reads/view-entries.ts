@@ -4,6 +4,9 @@ import type { Entry, Snapshot } from '../../api/types.ts';
 import type { ReadableData } from './readable-data.ts';
 import { SortedList } from './sorted-list.ts';
 
+const HIDDEN =
+  'A view hides entries that the codec or a schema rejects. The `error` of its snapshot has the first.';
+
 interface Undecodable {
   readonly key: string;
   readonly error: ClusterError;
@@ -14,9 +17,9 @@ export class ViewEntries<V> {
   readonly #entries = new SortedList<Entry<V>>(({ key }) => key);
   readonly #undecodable = new SortedList<Undecodable>(({ key }) => key);
   /** An item that a prediction has hidden for a while gets the same entry again. */
-  readonly #known = new WeakMap<ItemView, Entry<V>>();
+  #known = new WeakMap<ItemView, Entry<V>>();
 
-  constructor(private readonly data: Pick<ReadableData<V>, 'decode'>) {}
+  constructor(private readonly data: ReadableData<V>) {}
 
   /** `items` has the view's items. It differs from the last time only in the `changed` keys. */
   update(
@@ -33,6 +36,7 @@ export class ViewEntries<V> {
       } catch (error) {
         entries.set(key, undefined);
         undecodable.set(key, { key, error: error as ClusterError });
+        this.data.warnOnce(key, HIDDEN, (error as ClusterError).message);
       }
     }
     this.#entries.update(entries);
@@ -49,6 +53,33 @@ export class ViewEntries<V> {
       byKey(items),
       all.map(({ key }) => key),
     );
+  }
+
+  /**
+   * Parses the view's items again, after the schemas were replaced. Null: nothing has changed. That matters because inline
+   * schemas are replaced in each render.
+   */
+  reparse(items: ReadonlyMap<string, ItemView>): Pick<Snapshot<V>, 'entries' | 'error'> | null {
+    const former = this.#known;
+    const changed: string[] = [];
+    this.#known = new WeakMap();
+    for (const item of items.values()) {
+      const entry = former.get(item);
+      if (!this.#parsesAs(item, entry)) changed.push(item.key);
+      else if (entry !== undefined) this.#known.set(item, entry);
+    }
+    return changed.length === 0 ? null : this.update(items, changed);
+  }
+
+  /** An undefined `entry` stands for an undecodable item. */
+  #parsesAs({ key, value }: ItemView, entry: Entry<V> | undefined): boolean {
+    const { codec } = this.data.deps;
+    try {
+      const parsed = this.data.decode(key, value);
+      return entry !== undefined && codec.encode(parsed) === codec.encode(entry.value);
+    } catch {
+      return entry === undefined;
+    }
   }
 
   #entryOf(item: ItemView): Entry<V> {

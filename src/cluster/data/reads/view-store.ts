@@ -1,7 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
+import { inMicrotask } from '../../../base/microtask.ts';
 import { notifyAll } from '../../../base/notify.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
 import type { Snapshot } from '../../api/types.ts';
+
+/** A controlled input needs its new value within its event handler. So the first writes of a burst notify synchronously. */
+const MAX_URGENT_NOTIFICATIONS = 4;
 
 export const LOADING: Snapshot<never> = Object.freeze({
   loaded: false,
@@ -21,6 +25,11 @@ interface SnapshotStore<T> {
   readonly getSnapshot: () => T;
   readonly subscribe: (listener: (snapshot: T) => void) => () => void;
   readonly publish: (changes: Partial<T>) => void;
+  /**
+   * Marks the snapshot as outdated. `refresh` must publish the new one. It runs when the snapshot is read, or else in a
+   * microtask, so a burst of changes shares one snapshot and one notification.
+   */
+  readonly invalidate: (refresh: () => void, isUrgent: boolean) => void;
 }
 
 /** A view with further fields must publish them first. */
@@ -36,17 +45,60 @@ export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: C
 export function createStore<T extends object>(clock: Clock, first: T): SnapshotStore<T> {
   const listeners = new Set<(snapshot: T) => void>();
   let snapshot = first;
+  let notified = first;
+  let dueRefresh: (() => void) | null = null;
+  let isRefreshing = false;
+  /** Null: no microtask is scheduled. */
+  let burst: { urgentCount: number } | null = null;
+
+  /** It calls no listener, because React reads snapshots while it renders. */
+  function getSnapshot(): T {
+    const refresh = dueRefresh;
+    if (refresh === null || isRefreshing) return snapshot;
+    dueRefresh = null;
+    isRefreshing = true;
+    try {
+      refresh();
+    } finally {
+      isRefreshing = false;
+    }
+    return snapshot;
+  }
+
+  function notify(): void {
+    if (isRefreshing || getSnapshot() === notified) return;
+    notified = snapshot;
+    notifyAll(clock, listeners, getSnapshot);
+  }
+
+  function beginBurst(): { urgentCount: number } {
+    inMicrotask(() => {
+      burst = null;
+      notify();
+    });
+    return { urgentCount: 0 };
+  }
+
   return {
-    getSnapshot: () => snapshot,
+    getSnapshot,
     subscribe: (listener) => {
       const own = (next: T): void => listener(next);
+      const current = getSnapshot();
+      if (listeners.size === 0) notified = current;
       listeners.add(own);
-      listener(snapshot);
+      listener(current);
       return () => void listeners.delete(own);
     },
     publish: (changes) => {
       snapshot = Object.freeze({ ...snapshot, ...changes });
-      notifyAll(clock, listeners, () => snapshot);
+      notify();
+    },
+    invalidate: (refresh, isUrgent) => {
+      dueRefresh = refresh;
+      burst ??= beginBurst();
+      if (!isUrgent || burst.urgentCount === MAX_URGENT_NOTIFICATIONS) return;
+      burst.urgentCount += 1;
+      notify();
     },
   };
 }

@@ -5,6 +5,7 @@ import { invalid } from '../../api/cluster-error.ts';
 import type { Change, Entry, Range, TransactionScope } from '../../api/types.ts';
 import { instructionsOfChange } from '../writes/instructions.ts';
 import { keyRangeOf } from '../reads/key-range.ts';
+import { EditedValue } from './edited-value.ts';
 import { Layer, type Source, type Write } from './layer.ts';
 import type { ReadableData } from '../reads/readable-data.ts';
 
@@ -23,8 +24,10 @@ export interface OpenScope<V> {
 }
 
 export function openScope<V>(data: ReadableData<V>, source: Source): OpenScope<V> {
-  const { codec, config, schemas } = data.deps;
+  const { codec, config } = data.deps;
   const layer = new Layer(source);
+  /** The last value that the callback has read of each key. */
+  const values = new Map<string, EditedValue<V>>();
   let isOver = false;
   let reads = 0;
   const check = (problem: string | null): void => {
@@ -33,14 +36,25 @@ export function openScope<V>(data: ReadableData<V>, source: Source): OpenScope<V
   };
   const countRead = (): string | null =>
     (reads += 1) > MAX_READS ? `expected at most ${MAX_READS} reads` : null;
-  const entryOf = (item: ItemView): Entry<V> => ({ ...item, value: data.decode(item.key, item.value) });
+  const entryOf = (item: ItemView): Entry<V> => {
+    const known = values.get(item.key);
+    const edited = known?.text === item.value ? known : new EditedValue(data, item.key, item.value);
+    values.set(item.key, edited);
+    return { ...item, value: edited.read() };
+  };
   const write = (each: Write): void => {
     check(null);
     layer.writes.set(each.key, each);
   };
   const change = (key: string, given: Change<V>): void => {
     check(checkKey(key, config.limits.keyBytes));
-    write(instructionsOfChange(given, codec, config.limits, schemas)[0] as Write);
+    const [plain] = instructionsOfChange(given, codec, config.limits, data.schemas) as [Write];
+    if ('value' in given) write(values.get(key)?.merge(plain, given.value) ?? plain);
+    else {
+      // A later `put` creates a new value, which inherits nothing.
+      values.delete(key);
+      write(plain);
+    }
   };
   const tx = {
     async get(key: string): Promise<Entry<V> | null> {

@@ -1,30 +1,24 @@
-import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey, checkWrite } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { RetryOptions, TransactionScope, Updated } from '../../api/types.ts';
-import { check, timeoutOf } from '../calls/call-options.ts';
+import { check } from '../calls/call-options.ts';
 import type { Claim } from '../calls/claims.ts';
 import type { QueuePlace } from '../calls/data-calls.ts';
-import { PredictedUpdate } from './predicted-update.ts';
 import { ReadSet } from './read-set.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { openScope } from './transaction-scope.ts';
-
-/** One call with its deadline and its signal. */
-interface Limit {
-  /** Rejects if the call must end before `work` does. */
-  race<T>(work: Promise<T>): Promise<T>;
-  /** The options of the next read or write. Throws if the call must end. */
-  options(): { timeoutMs: number };
-}
+import { isRefusal, RetryLimit } from './retry-limit.ts';
+import { UpdateCall } from './update-call.ts';
+import { UpdateQueue } from './update-queue.ts';
 
 /** Runs callbacks as optimistic transactions: the commit has a condition for each key and range that they read. */
 export class Transactions<V> {
   /** The end of the last call in each lane. Calls of this tab that would conflict with each other take turns. */
   readonly #lanes = new Map<string, Promise<unknown>>();
+  readonly #updates = new Map<string, UpdateQueue<V>>();
 
   constructor(private readonly data: SharedData<V>) {}
 
@@ -35,66 +29,39 @@ export class Transactions<V> {
   ): Promise<Updated<V>> {
     if (typeof change !== 'function') throw invalid('update: expected a function');
     check(checkKey(key, this.data.deps.config.limits.keyBytes));
-    const update = new PredictedUpdate(this.data, key, change);
-    try {
-      const [value, revision] = await this.#run(update, options, async (scope) => {
-        const next = (await change((await scope.get(key))?.value)) as V | null;
-        if (next === null) scope.delete(key);
-        else scope.put(key, next);
-        return next;
-      });
-      return { value, revision };
-    } finally {
-      this.data.pendingWrites.delete(update.pending);
-    }
+    const call = new UpdateCall(this.data, key, change, new RetryLimit(this.data, options));
+    const queue = this.#updates.get(key) ?? new UpdateQueue(this.data, key, () => this.#updates.delete(key));
+    this.#updates.set(key, queue);
+    return queue.add(call);
   }
 
+  /** The first attempt starts at once. Retries use the lane of the first key that it read. */
   async run<T>(callback: (scope: TransactionScope<V>) => T, options?: RetryOptions): Promise<Awaited<T>> {
     if (typeof callback !== 'function') throw invalid('runTransaction: expected a function');
-    return (await this.#run(null, options, callback))[0];
-  }
-
-  /** An update uses the lane of its key. Any other first attempt starts at once, and retries use the lane of the first key that it read. */
-  async #run<T>(
-    update: PredictedUpdate<V> | null,
-    options: RetryOptions | undefined,
-    callback: (scope: TransactionScope<V>) => T,
-  ): Promise<[Awaited<T>, number]> {
-    let lane = update?.key ?? null;
-    let conflicts = 0;
+    const limit = new RetryLimit(this.data, options);
     let claim: Claim | null = null;
-    let lost: readonly Instruction[] = [];
     let leaveLane: (() => void) | null = null;
-    const [limit, end] = this.#limit(options, () => conflicts);
     try {
-      for (; ; conflicts += 1) {
-        if (lane !== null && leaveLane === null) {
-          const [turn, leave] = this.#enter(lane);
+      for (;;) {
+        const attempt = new Attempt(this.data, limit, limit.conflicts > 0);
+        const result = await attempt.run(callback).catch((error: unknown) => {
+          if (isRefusal(error) && attempt.isOfOtherHistory) return null;
+          throw error;
+        });
+        if (result !== null) return result.value;
+        limit.onConflict();
+        if (leaveLane === null) {
+          const [turn, leave] = this.#enter(attempt.instructions[0]?.key ?? '');
           leaveLane = leave;
           await limit.race(turn);
         }
-        if (conflicts > 0) await limit.race((claim ??= this.data.calls.claims.take()).turn(lost));
-        const attempt = new Attempt(this.data, limit, conflicts > 0, update);
-        const result = await attempt.run(callback).catch((error: unknown) => {
-          const isRefused =
-            error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';
-          if (isRefused && attempt.isOfOtherHistory) return null;
-          throw error;
-        });
-        if (result !== null) return result;
-        update?.onConflict();
-        this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
-          type: 'retry',
-          of: 'transaction',
-          count: conflicts + 1,
-        });
-        lost = attempt.instructions;
-        lane ??= lost[0]?.key ?? '';
+        claim ??= this.data.calls.claims.take();
+        await limit.race(claim.turn(attempt.instructions));
       }
     } finally {
       claim?.release();
       leaveLane?.();
-      end();
+      limit.end();
     }
   }
 
@@ -106,37 +73,6 @@ export class Transactions<V> {
     });
     this.#lanes.set(lane, left);
     return [turn, leave];
-  }
-
-  #limit(options: RetryOptions = {}, conflicts: () => number): [Limit, end: () => void] {
-    const { data } = this;
-    const { platform } = data.deps;
-    const problem = checkNames(options, ['timeoutMs', 'signal']);
-    if (problem !== null) throw invalid(problem);
-    const { signal } = options;
-    const timeoutMs = timeoutOf(options, data.longTimeoutMs);
-    const deadline = platform.clock.now() + timeoutMs;
-    const expired = (): ClusterError =>
-      conflicts() > 0
-        ? new ClusterError('conflict', 'failed', 'Other writes came in between until the deadline.')
-        : new ClusterError('timed-out', 'failed', 'The transaction did not end before its deadline.');
-    let stop: (reason: unknown) => void = () => undefined;
-    const stopped = new Promise<never>((_, reject) => (stop = reject));
-    stopped.catch(() => undefined); // A commit in flight is not interrupted.
-    const onAbort = (): void => stop(signal?.reason);
-    signal?.addEventListener('abort', onAbort);
-    const cancel = platform.clock.after(timeoutMs, () => stop(expired()));
-    const limit: Limit = {
-      race: (work) => Promise.race([work, stopped]),
-      options: () => {
-        signal?.throwIfAborted();
-        const leftMs = deadline - platform.clock.now();
-        if (leftMs <= 0) throw expired();
-        // By default, a missing leader ends this call after the same timeout as any other call.
-        return { timeoutMs: Math.min(leftMs, timeoutOf(options, data.defaultTimeoutMs)) };
-      },
-    };
-    return [limit, () => (cancel(), signal?.removeEventListener('abort', onAbort))];
   }
 }
 
@@ -157,9 +93,8 @@ class Attempt<V> {
 
   constructor(
     private readonly data: SharedData<V>,
-    private readonly limit: Limit,
+    private readonly limit: RetryLimit,
     private readonly isRetry: boolean,
-    private readonly update: PredictedUpdate<V> | null,
   ) {
     this.#place = isRetry ? 'first' : 'last';
     this.#historyChanges = data.calls.historyChanges;
@@ -170,15 +105,11 @@ class Attempt<V> {
   }
 
   /** Null: the attempt conflicted with another write. */
-  async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<[Awaited<T>, number] | null> {
-    const { data, limit, update } = this;
+  async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<{ value: Awaited<T> } | null> {
+    const { data, limit } = this;
     limit.options();
-    let lastRead: ItemView | undefined;
     const reads = new ReadSet({
-      item: async (key) => {
-        [lastRead] = await this.#read([key]);
-        return lastRead;
-      },
+      item: async (key) => (await this.#read([key]))[0],
       range: (range) => this.#read(range),
     });
     const { tx, writes, end } = openScope(data, reads);
@@ -191,16 +122,15 @@ class Attempt<V> {
       const problem = checkWrite(this.instructions, data.deps.config.limits);
       if (problem !== null) throw invalid(problem);
       const { timeoutMs } = limit.options();
-      const committed = data.commit(this.instructions, timeoutMs, this.#place, update?.pending);
-      update?.onCommit({ before: lastRead?.value ?? null, after: writes.get(update.key)?.val });
-      const { applied, revision } = await committed;
-      return applied ? [ended.value, revision] : null;
+      const { maxHoldMs } = limit;
+      const { applied } = await data.commit(this.instructions, timeoutMs, this.#place, { maxHoldMs });
+      return applied ? ended : null;
     }
     this.instructions = conditions;
     // A result or an error counts only if the reads were all true at one moment of this call.
     if (!(await limit.race(this.#holdTogether(conditions)))) return null;
     if ('error' in ended) throw ended.error;
-    return [ended.value, 0];
+    return ended;
   }
 
   async #read(of: readonly string[] | KeyRange): Promise<readonly ItemView[]> {

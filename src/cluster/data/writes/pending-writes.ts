@@ -1,27 +1,33 @@
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 
-/**
- * The text that a call makes of a key's text. Null: there is no such key. Undefined: it cannot be known. `isStored`: no earlier
- * call has predicted `text`.
- */
-type TextAfter = (text: string | null, isStored: boolean) => string | null | undefined;
+/** Null: the key will not exist. Undefined: there is no prediction. */
+export type PredictedText = string | null | undefined;
+
+/** The text that a call makes of a key's text. `stored` is the view's stored text, unless an earlier write hides it. */
+type TextAfter = (text: string | null, stored: PredictedText) => PredictedText;
 
 /** A call of `put`, `delete` or `update`, until it has ended. */
 export interface PendingWrite {
   /** A prefix is always deleted. */
   readonly scope: KeyScope;
   readonly textAfter: TextAfter;
-  /** It grows with each call, and with each commit that is sent. */
-  readonly calledAs: number;
-  /** Infinity: the call is an `update` that has no commit in flight, and so comes after all that have. */
-  sentAs: number;
+  /** Its position among this tab's writes and actions. */
+  readonly order: number;
   /** The revision of its commit. Infinity: the call has no result yet. */
   revision: number;
+  /** A later write of this tab was committed first, so the commit of this `update` will conflict. */
+  isOvertaken: boolean;
 }
 
-/** Is told a scope whose prediction may have changed. */
-type Listener = (scope: KeyScope) => void;
+/** The predicted write of an action. It already includes the writes that were called before that action. */
+export interface ActionWrite {
+  readonly order: number;
+  readonly val: string | null;
+}
+
+/** Is told a scope whose prediction may have changed. `isNew`: the app is calling the write right now. */
+type Listener = (scope: KeyScope, change: { readonly order: number; readonly isNew: boolean }) => void;
 
 /** This tab's pending writes, for the views that predict them. */
 export class PendingWrites {
@@ -29,70 +35,89 @@ export class PendingWrites {
   /** It is empty while no view predicts, so that other apps do not pay for it. */
   #index = new ScopeIndex<PendingWrite>();
   readonly #listeners = new ScopeIndex<Listener>();
-  #lastNumber = 0;
+  #lastOrder = 0;
 
-  add(scope: KeyScope, textAfter: TextAfter, { isSent } = { isSent: true }): PendingWrite {
-    const calledAs = this.#nextNumber();
-    const write = { scope, textAfter, calledAs, sentAs: isSent ? calledAs : Infinity, revision: Infinity };
+  nextOrder(): number {
+    this.#lastOrder += 1;
+    return this.#lastOrder;
+  }
+
+  create(scope: KeyScope, textAfter: TextAfter): PendingWrite {
+    return { scope, textAfter, order: this.nextOrder(), revision: Infinity, isOvertaken: false };
+  }
+
+  add(write: PendingWrite): void {
     this.#all.add(write);
-    if (!this.#listeners.isEmpty) this.#index.add(scope, write);
-    this.#onChange(write);
-    return write;
+    if (!this.#listeners.isEmpty) this.#index.add(write.scope, write);
+    this.touch(write, true);
   }
 
-  /** An `update` has sent a commit, or has lost it to a conflict. */
-  setSent(write: PendingWrite, isSent: boolean): void {
-    write.sentAs = isSent ? this.#nextNumber() : Infinity;
-    this.#onChange(write);
+  /** Tells the views that the write's prediction may have changed. */
+  touch({ scope, order }: PendingWrite, isNew = false): void {
+    if (this.#listeners.isEmpty) return;
+    for (const listener of this.#listeners.overlapping(scope)) listener(scope, { order, isNew });
   }
 
-  /** A view that has reached the revision shows the real write from now on. */
-  onCommitted(write: PendingWrite, revision: number): void {
-    write.revision = revision;
-    this.#onChange(write);
+  /** The writes have one scope, and share a commit. A view that has reached its revision no longer predicts them. */
+  onCommitted(writes: readonly PendingWrite[], revision: number): void {
+    for (const write of writes) write.revision = revision;
+    const [first] = writes;
+    if (first === undefined || this.#listeners.isEmpty) return;
+    for (const other of this.#index.overlapping(first.scope))
+      if (other.order < first.order && other.revision > revision) other.isOvertaken = true;
+    this.touch(first);
   }
 
   delete(write: PendingWrite): void {
     this.#all.delete(write);
     if (!this.#listeners.isEmpty) this.#index.delete(write.scope, write);
-    this.#onChange(write);
+    this.touch(write);
   }
 
   /** The listener is first told the writes that are pending now. Returns a function that removes it. */
   listen(scope: KeyScope, listener: Listener): () => void {
     if (this.#listeners.isEmpty) for (const write of this.#all) this.#index.add(write.scope, write);
     this.#listeners.add(scope, listener);
-    for (const write of this.#index.overlapping(scope)) listener(write.scope);
+    for (const { scope: written, order } of this.#index.overlapping(scope))
+      listener(written, { order, isNew: false });
     return () => {
       this.#listeners.delete(scope, listener);
       if (this.#listeners.isEmpty) this.#index = new ScopeIndex();
     };
   }
 
-  /** The text that the pending writes make of a key, whose `stored` text is of `revision`. Undefined: they do not write it. */
-  predict(key: string, stored: string | null, revision: number): string | null | undefined {
-    let predicted: string | null | undefined;
-    for (const write of [...this.#index.containing({ key })].sort(inCommitOrder)) {
+  /** The keys of the pending writes that overlap the scope. `keysUnder` lists those of a deleted prefix. */
+  keysIn(scope: KeyScope, keysUnder: (deleted: KeyScope) => string[]): string[] {
+    const written = [...this.#index.overlapping(scope)].map((write) => write.scope);
+    return [...new Set(written.flatMap((each) => ('key' in each ? each.key : keysUnder(each))))];
+  }
+
+  /**
+   * Applies the pending writes in call order to a key whose `stored` text is of `revision`. `action` is the last pending
+   * action that writes the key. Writes whose order is above `upTo` are left out.
+   */
+  predict(
+    key: string,
+    stored: string | null,
+    revision: number,
+    action?: ActionWrite,
+    upTo = Infinity,
+  ): PredictedText {
+    const writes = [...this.#index.containing({ key })]
+      .filter(
+        (write) => write.revision > revision && write.order > (action?.order ?? 0) && write.order <= upTo,
+      )
+      .sort((one, other) => one.order - other.order);
+    let predicted = action?.val;
+    let isStoredHidden = false;
+    for (const write of writes) {
       const before = predicted === undefined ? stored : predicted;
-      const isAbsent = 'prefix' in write.scope && before === null;
-      const after =
-        write.revision <= revision || isAbsent ? undefined : write.textAfter(before, predicted === undefined);
-      if (after !== undefined) predicted = after;
+      if ('prefix' in write.scope && before === null) continue;
+      const after = write.textAfter(before, isStoredHidden ? undefined : stored);
+      if (after === undefined) continue;
+      predicted = after;
+      isStoredHidden = true;
     }
     return predicted;
   }
-
-  #nextNumber(): number {
-    this.#lastNumber += 1;
-    return this.#lastNumber;
-  }
-
-  #onChange({ scope }: PendingWrite): void {
-    if (this.#listeners.isEmpty) return;
-    for (const listener of this.#listeners.overlapping(scope)) listener(scope);
-  }
-}
-
-function inCommitOrder(one: PendingWrite, other: PendingWrite): number {
-  return one.sentAs === other.sentAs ? one.calledAs - other.calledAs : one.sentAs - other.sentAs;
 }

@@ -9,7 +9,9 @@ import type { SharedData } from './shared-data.ts';
 /** A live view that also shows this tab's pending calls of `put`, `delete` and `update`. */
 export function createPredictingView<V>(data: SharedData<V>, scope: KeyScope): PredictingView<V> {
   const { pendingWrites } = data;
-  const { publish, fail, ...store } = createViewStore<V, PredictedSnapshot<V>>(data.deps.platform.clock);
+  const { publish, fail, invalidate, ...store } = createViewStore<V, PredictedSnapshot<V>>(
+    data.deps.platform.clock,
+  );
   const entries = new ViewEntries(data);
   const items = new PredictedItems();
   let hasMessage = false;
@@ -26,6 +28,12 @@ export function createPredictingView<V>(data: SharedData<V>, scope: KeyScope): P
       publish({ loaded, stale, pending, revision: mirror.revision, ...entries.update(items.shown, changed) });
   }
 
+  function reparse(): void {
+    const changes = entries.reparse(items.shown);
+    if (changes !== null) publish(changes);
+  }
+
+  data.schemaListeners.add(reparse);
   const mirror: Mirror = new Mirror(
     data,
     { ...scope, standing: 'early', takesState: true },
@@ -36,16 +44,19 @@ export function createPredictingView<V>(data: SharedData<V>, scope: KeyScope): P
         show();
       },
       onEnd: (error) => {
+        data.schemaListeners.delete(reparse);
         if (error !== null) fail(error);
       },
     },
   );
   publish({ pending: false });
-  const stopListening = pendingWrites.listen(scope, (written) => {
+  const stopListening = pendingWrites.listen(scope, (written, { isNew }) => {
     items.touch(written);
-    show();
+    invalidate(show, isNew);
   });
   const close = (): void => {
+    // The last snapshot includes the writes so far.
+    store.getSnapshot();
     stopListening();
     void mirror.watch.return();
   };

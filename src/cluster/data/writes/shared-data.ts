@@ -5,7 +5,6 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import type { Failure, WriteResult } from '../../../base/results.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
-import type { Log } from '../../status/logger.ts';
 import type { Platform } from '../../supervisor/platform.ts';
 import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../topics/topics.ts';
@@ -29,7 +28,6 @@ import type { Writable } from '../../api/schemas.ts';
 import type { Watch } from '../reads/watch.ts';
 
 export interface DataDeps<V> extends ReadDeps<V> {
-  readonly log?: Log;
   /** Absent: the page has no connections of its own. */
   readonly topics?: Topics;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
@@ -38,6 +36,13 @@ export interface DataDeps<V> extends ReadDeps<V> {
   readonly electionTimeoutMs?: () => number;
   /** A write of this tab takes at most two of these round trips. */
   readonly roundTripMs?: () => number;
+}
+
+interface CommitOptions {
+  /** Views predict the commit as these writes. */
+  readonly predictedAs?: readonly PendingWrite[];
+  /** The longest wait for a claim. It is never more than half of the timeout. */
+  readonly maxHoldMs?: number;
 }
 
 /** A call that the library makes by itself may take so many election timeouts. */
@@ -135,42 +140,50 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     optionNames: readonly string[],
   ): Promise<Written> {
     check(checkOptions(options, optionNames));
-    const { codec, config, schemas, platform } = this.deps;
-    const instructions = instructionsOfChange(change, codec, config.limits, schemas);
+    const { codec, config, platform } = this.deps;
+    const instructions = instructionsOfChange(change, codec, config.limits, this.schemas);
     const [instruction] = instructions as [Instruction];
     const timeoutMs = timeoutOf(options, this.defaultTimeoutMs);
     const deadline = platform.clock.now() + timeoutMs;
-    // A view's listener may write too, so this call must have its place before the views learn of it.
-    const written = this.calls.write(instructions, timeoutMs);
     const text = 'val' in instruction ? instruction.val : null;
-    const pending = this.pendingWrites.add(scopeOf(instruction), () => text);
+    const pending = this.pendingWrites.create(scopeOf(instruction), () => text);
+    const endWrite = this.openWrites.begin();
     try {
+      // A view's listener may write too, so this call must have its place before the views learn of it.
+      const written = this.calls.write(instructions, timeoutMs);
+      this.pendingWrites.add(pending);
       const result = await written;
-      if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, pending);
+      if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, [pending]);
       if (result.outcome === 'ok') return { revision: result.index };
       throw this.deps.errorOf(result);
     } finally {
       this.pendingWrites.delete(pending);
+      endWrite();
     }
   }
 
   async transact(transaction: Transaction<Writable<V>>, options?: CallOptions): Promise<TransactionResult> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
-    const { codec, config, schemas } = this.deps;
-    const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, schemas);
-    return this.commit(instructions, timeoutOf(options, this.defaultTimeoutMs));
+    const { codec, config } = this.deps;
+    const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, this.schemas);
+    const endWrite = this.openWrites.begin();
+    try {
+      return await this.commit(instructions, timeoutOf(options, this.defaultTimeoutMs));
+    } finally {
+      endWrite();
+    }
   }
 
-  /** Like `transact`, for instructions that are known to be valid. `pending`: views predict the commit as this write. */
+  /** Like `transact`, for instructions that are known to be valid. */
   async commit(
     instructions: readonly Instruction[],
     timeoutMs: number,
     place?: QueuePlace,
-    pending?: PendingWrite,
+    { predictedAs = [], maxHoldMs }: CommitOptions = {},
   ): Promise<TransactionResult> {
     const deadline = this.deps.platform.clock.now() + timeoutMs;
-    const result = await this.calls.write(instructions, timeoutMs, null, place);
-    if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, pending);
+    const result = await this.calls.write(instructions, timeoutMs, null, place, maxHoldMs);
+    if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, predictedAs);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
       return { applied: false, revision: result.index };
@@ -181,10 +194,10 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     instructions: readonly Instruction[],
     { outcome, index }: WriteResult,
     deadline: number,
-    pending: PendingWrite | undefined,
+    predictedAs: readonly PendingWrite[],
   ): Promise<void> {
     if (index === undefined) return;
-    if (outcome === 'ok' && pending !== undefined) this.pendingWrites.onCommitted(pending, index);
+    if (outcome === 'ok') this.pendingWrites.onCommitted(predictedAs, index);
     await this.untilShown(instructions.map(scopeOf), index, deadline);
   }
 

@@ -51,7 +51,7 @@ export interface GuestSetup<V> extends ReadDeps<V> {
 
 /** `Guest` on top of a stream to a member. */
 export class AppGuest<V> extends EventTarget implements Guest<V> {
-  readonly self: { readonly id: string; readonly isKeeper: boolean };
+  readonly self: Guest['self'];
   readonly [SEAM]: GuestSeam;
   readonly [TAB_PARTS]: TabParts<GuestData<V>>;
   /** Defined only where the browser has the symbol. */
@@ -87,7 +87,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const { platform, grant, token, secret } = setup;
     const { clock } = platform;
     const tab = platform.createSecret();
-    this.self = Object.freeze({ id: grant.guest, isKeeper: false });
+    this.self = Object.freeze({ id: grant.guest, isKeeper: false, isGuest: true });
     this.#tab = tabOf(grant, tab);
     this.#clock = clock;
     this.#setup = setup;
@@ -192,10 +192,15 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return this.#sharedClock.now();
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
+    const { openWrites, defaultTimeoutMs } = this.#data;
+    if (!openWrites.isIdle) await openWrites.drain(defaultTimeoutMs);
+    this.#closeNow();
+  }
+
+  #closeNow(): void {
     this.#stopAwaitingSignOut();
     if (this.#status.phase !== 'closed') this.#end('closed');
-    return Promise.resolve();
   }
 
   forget(): Promise<void> {
@@ -208,7 +213,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   #signOut(): void {
     this.#setup.forgetSecret();
     this.#setup.cacheStore.eraseAll();
-    void this.close();
+    this.#closeNow();
   }
 
   #createSeam({ platform, app }: GuestSetup<V>): GuestSeam {

@@ -102,8 +102,8 @@ export class GuestPresence<V> {
 
   /** Throws for a value that is too long, or that the view would leave out. */
   #encode(value: V): string | null {
-    const { codec, config, schemas } = this.data.deps;
-    const [write] = instructionsOfChange({ put: this.#key, value }, codec, config.limits, schemas);
+    const { codec, config } = this.data.deps;
+    const [write] = instructionsOfChange({ put: this.#key, value }, codec, config.limits, this.data.schemas);
     const text = (write as Write).val;
     check(checkValue(text, MAX_PRESENCE_BYTES));
     return text;

@@ -118,7 +118,7 @@ function isEqual(one: unknown, other: unknown): boolean {
 /** `liveInvitations()`. */
 export function createInvitationsView<V>(server: ListingMember<V>): InvitationsView {
   const { clock } = server.data.deps.platform;
-  const { publish, ...store } = createStore(clock, LOADING);
+  const { publish, getSnapshot, subscribe } = createStore(clock, LOADING);
   let cancelLook = (): void => undefined;
 
   function lookAfter(delayMs: number): void {
@@ -133,11 +133,11 @@ export function createInvitationsView<V>(server: ListingMember<V>): InvitationsV
   function look(): void {
     if (mirror.scopes.length === 0) return;
     lookAfter(LOOK_MS);
-    if (list.reviewAll() || !store.getSnapshot().loaded) show();
+    if (list.reviewAll() || !getSnapshot().loaded) show();
   }
 
   function onChange(): undefined {
-    if (!store.getSnapshot().loaded) look();
+    if (!getSnapshot().loaded) look();
     else if (list.review([...mirror.changed.keys()])) show();
   }
 
@@ -161,5 +161,5 @@ export function createInvitationsView<V>(server: ListingMember<V>): InvitationsV
     },
   );
   const list = new InvitationList(server, mirror);
-  return { ...store, close: () => void mirror.watch.return() };
+  return { getSnapshot, subscribe, close: () => void mirror.watch.return() };
 }

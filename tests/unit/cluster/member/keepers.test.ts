@@ -163,7 +163,7 @@ it(
     await keeper.cluster.ready();
     const second = await tabs.open(tabs.openTab(keeper.tab.browser));
     const { guest } = await visit(tabs, await person.cluster.invite({ read: [''] }));
-    expect(second.cluster.self).toEqual({ id: keeper.cluster.self.id, isKeeper: false });
+    expect(second.cluster.self).toEqual({ id: keeper.cluster.self.id, isKeeper: false, isGuest: false });
     expect([person.cluster.self.isKeeper, guest.self.isKeeper]).toEqual([false, false]);
   }),
 );

@@ -162,12 +162,12 @@ describe.each(['removed', 'starting', 'joining'])('a tab that joins again, in th
   }
 
   it(
-    'ends its calls when it is closed',
+    'finishes its write before it closes',
     inTabs(
       async (tabs) => {
         const { phone, write } = await interrupt(tabs);
         await phone.close();
-        expect(await write).toMatch(/^closed/);
+        expect(await write).toBe('ok');
       },
       { config },
     ),

@@ -194,16 +194,13 @@ it(
 );
 
 it(
-  'close ends the calls that wait for a node',
+  'close ends the reads that wait for a node',
   inTabs(async (tabs) => {
     const { cluster, tab } = await tabs.open();
     tab.worker?.crash();
     await tabs.until(() => cluster.status.phase === 'starting');
-    const [put] = await Promise.allSettled([
-      cluster.put('a', '1', { timeoutMs: 3_600_000 }),
-      cluster.close(),
-    ]);
-    expect(put).toMatchObject({ reason: { code: 'closed', outcome: 'failed' } });
+    const [read] = await Promise.allSettled([cluster.get('a', { timeoutMs: 3_600_000 }), cluster.close()]);
+    expect(read).toMatchObject({ reason: { code: 'closed', outcome: 'failed' } });
   }),
 );
 

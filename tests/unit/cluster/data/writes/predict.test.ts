@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withActions } from '../../../../../src/actions/index.ts';
+import { withActions, type ActionScope } from '../../../../../src/actions/index.ts';
 import type { PredictedSnapshot, PredictingView } from '../../../../../src/cluster/index.ts';
 import { createTestNetwork } from '../../../../../src/testing/index.ts';
 
@@ -207,15 +207,15 @@ it('a view keeps its predictions when another one closes', async () => {
   await Promise.all(written);
 });
 
-it('an update that has met a conflict is predicted on the new value, and after a write that overtakes it', async () => {
+it('an update that has met a conflict is predicted on the new value, and does not hide a later put', async () => {
   const { network, cluster, other, view, now } = await setUp();
   const seen = record(view);
   const written = [other.put('a', '100'), cluster.update('a', increment)];
   await network.until(() => now() === 'a=101? pending');
   written.push(cluster.put('a', '200'));
-  expect(now()).toBe('a=201? pending');
+  expect(now()).toBe('a=200? pending');
   await Promise.all(written);
-  expect(seen.slice(0, 4)).toEqual(['a=0', 'a=1? pending', 'a=101? pending', 'a=201? pending']);
+  expect(seen.slice(0, 4)).toEqual(['a=0', 'a=1? pending', 'a=101? pending', 'a=200? pending']);
 });
 
 it('a view of actions that opens later shows the pending actions of its own keys', async () => {
@@ -248,4 +248,68 @@ it('a view of actions shows plain writes only with predict', async () => {
   expect(now()).toEqual(['a=0 c=action? pending', 'a=1? c=action? pending']);
   await written;
   expect(now()).toEqual(['a=1 c=action', 'a=1 c=action']);
+});
+
+describe('a view of actions and writes', () => {
+  async function setUpActions() {
+    const { network, cluster, other } = await setUp();
+    const rules = {
+      version: 1,
+      actions: {
+        add: async (tx: ActionScope<string>, text: string) =>
+          tx.put('a', `${(await tx.get('a'))?.value}${text}`),
+        list: async (tx: ActionScope<string>) =>
+          tx.put('a', (await tx.entries({ prefix: 'b' })).map(({ value }) => value).join()),
+      },
+    };
+    await withActions(other, rules).run('add', '');
+    const { live, run } = withActions(cluster, rules);
+    const view = live({ key: 'a', predict: true });
+    await network.sleep(1000);
+    const soon = () => network.sleep(15).then(() => textOf(view.getSnapshot()));
+    return { cluster, live, run, soon };
+  }
+
+  it('applies them in call order', async () => {
+    const { cluster, run, soon } = await setUpActions();
+    const written: Promise<unknown>[] = [run('add', '1'), cluster.update('a', (text) => `${text}2`)];
+    expect(await soon()).toBe('a=012? pending');
+    written.push(run('add', '3'));
+    expect(await soon()).toBe('a=0123? pending');
+    written.push(cluster.put('a', 'x'));
+    expect(await soon()).toBe('a=x? pending');
+    await Promise.all(written);
+  });
+
+  it('lets an action read the earlier writes of a range, until they are withdrawn', async () => {
+    const { cluster, live, run, soon } = await setUpActions();
+    await cluster.put('b0', 'deleted');
+    live({ key: 'other', predict: true }).close();
+    const written = [cluster.delete({ prefix: 'b' }), cluster.put('b1', 'x')];
+    const failed = cluster.put('b2', 'y', { timeoutMs: 1 }).catch(() => undefined);
+    const later = [run('list'), cluster.put('b3', 'z')];
+    expect(await soon()).toBe('a=x,y? pending');
+    await failed;
+    expect(await soon()).toBe('a=x? pending');
+    await Promise.all([...written, ...later]);
+  });
+});
+
+it('a burst of writes notifies a few times, and the snapshot is always current', async () => {
+  const { network, cluster, view } = await setUp(1);
+  const views = [view, withActions(cluster, { version: 1, actions: {} }).live({ prefix: '', predict: true })];
+  await network.sleep(1000);
+  const seen = views.map(record);
+  const written = Array.from({ length: 300 }, (_, at) => {
+    const write = cluster.put(`b${at}`, 'x');
+    expect(views.map((each) => each.getSnapshot().entries.length)).toEqual([at + 2, at + 2]);
+    return write;
+  });
+  await Promise.resolve();
+  for (const texts of seen) expect(texts.at(-1)).toContain('b299=x?');
+  await Promise.all(written);
+  for (const texts of seen) {
+    expect(texts.length).toBeLessThan(15);
+    expect(texts.at(-1)).not.toContain('pending');
+  }
 });

@@ -1,0 +1,58 @@
+import type { Clock } from '../../../base/clock.ts';
+import { closed } from '../../api/cluster-error.ts';
+
+/** Counts the app's unfinished writes of every kind, so that `close` can wait for them. */
+export class OpenWrites {
+  #count = 0;
+  #seriesCount = 0;
+  #isDraining = false;
+  readonly #waiting = new Set<() => void>();
+
+  constructor(private readonly clock: Clock) {}
+
+  get isIdle(): boolean {
+    return this.#count === 0;
+  }
+
+  /** Throws `closed` during a drain. Call the result exactly once, when the write has ended. */
+  begin(): () => void {
+    if (this.#isDraining && this.#seriesCount === 0) throw closed();
+    this.#count += 1;
+    return this.#end;
+  }
+
+  /** Like `begin`, for an edit that takes several writes, such as typed text. A drain accepts new writes until it ends. */
+  beginSeries(): () => void {
+    const end = this.begin();
+    this.#seriesCount += 1;
+    return () => {
+      this.#seriesCount -= 1;
+      end();
+    };
+  }
+
+  /** Rejects new writes from now on, and waits as `untilIdle` does. */
+  drain(maxMs: number): Promise<void> {
+    this.#isDraining = true;
+    return this.untilIdle(maxMs);
+  }
+
+  /** Resolves once no write is open, or after `maxMs`. */
+  untilIdle(maxMs: number): Promise<void> {
+    if (this.isIdle) return Promise.resolve();
+    return new Promise((resolve) => {
+      const release = (): void => {
+        cancel();
+        this.#waiting.delete(release);
+        resolve();
+      };
+      const cancel = this.clock.after(maxMs, release);
+      this.#waiting.add(release);
+    });
+  }
+
+  readonly #end = (): void => {
+    this.#count -= 1;
+    if (this.isIdle) for (const release of this.#waiting) release();
+  };
+}

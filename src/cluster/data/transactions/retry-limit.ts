@@ -1,0 +1,82 @@
+import { checkNames } from '../../../config/option-names.ts';
+import { ClusterError } from '../../api/cluster-error.ts';
+import type { RetryOptions } from '../../api/types.ts';
+import { check, timeoutOf } from '../calls/call-options.ts';
+import type { SharedData } from '../writes/shared-data.ts';
+
+/** The deadline and the abort signal of an `update` or a `runTransaction`, across all its attempts. */
+export class RetryLimit {
+  conflicts = 0;
+  readonly deadline: number;
+  /** How long a commit may wait for another tab's claim. Later calls wait behind it, so by default it waits as long as a `put`. */
+  readonly maxHoldMs: number;
+  /** Rejects at the deadline, or when the signal aborts. */
+  readonly stopped: Promise<never>;
+  /** Call this when the call has ended. */
+  readonly end: () => void;
+  readonly #signal: AbortSignal | undefined;
+
+  /** Throws for invalid options, and while the room closes. */
+  constructor(
+    private readonly data: Pick<
+      SharedData<unknown>,
+      'deps' | 'openWrites' | 'defaultTimeoutMs' | 'longTimeoutMs'
+    >,
+    options: RetryOptions = {},
+  ) {
+    check(checkNames(options, ['timeoutMs', 'signal']));
+    const { clock } = data.deps.platform;
+    const { signal } = options;
+    const timeoutMs = timeoutOf(options, data.longTimeoutMs);
+    signal?.throwIfAborted();
+    const endWrite = data.openWrites.begin();
+    this.#signal = signal;
+    this.deadline = clock.now() + timeoutMs;
+    this.maxHoldMs = timeoutOf(options, data.defaultTimeoutMs) / 2;
+    let stop: (reason: unknown) => void;
+    this.stopped = new Promise<never>((_, reject) => (stop = reject));
+    this.stopped.catch(() => undefined); // A commit in flight is not interrupted.
+    const onAbort = (): void => stop(signal?.reason);
+    signal?.addEventListener('abort', onAbort);
+    const cancel = clock.after(timeoutMs, () => stop(this.#expired()));
+    this.end = () => {
+      cancel();
+      signal?.removeEventListener('abort', onAbort);
+      endWrite();
+    };
+  }
+
+  /** Rejects if the call must end before `work` does. */
+  race<T>(work: Promise<T>): Promise<T> {
+    return Promise.race([work, this.stopped]);
+  }
+
+  /** The options of the next read or write. Throws if the call must end. */
+  options(): { timeoutMs: number } {
+    this.#signal?.throwIfAborted();
+    const timeoutMs = this.deadline - this.data.deps.platform.clock.now();
+    if (timeoutMs <= 0) throw this.#expired();
+    return { timeoutMs };
+  }
+
+  onConflict(): void {
+    this.conflicts += 1;
+    this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
+      type: 'retry',
+      of: 'transaction',
+      count: this.conflicts,
+    });
+  }
+
+  #expired(): ClusterError {
+    if (this.conflicts > 0)
+      return new ClusterError('conflict', 'failed', 'Other writes came in between until the deadline.');
+    const reason = 'The transaction did not end before its deadline.';
+    return this.data.deps.errorOf({ code: 'timed-out', outcome: 'failed', reason });
+  }
+}
+
+/** Whether a node has refused a call without any effect. After a move to another history, that counts as a conflict. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';
+}
