@@ -1,7 +1,7 @@
 import { createHooks } from 'tabraft/react';
 import { z } from 'zod';
 
-const todo = z.object({ title: z.string(), completed: z.boolean() });
+const todo = z.object({ title: z.string(), completed: z.boolean(), note: z.string().trim().optional() });
 export type Todo = z.infer<typeof todo>;
 
 export const app = 'todos';

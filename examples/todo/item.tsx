@@ -1,14 +1,15 @@
 import { useState, type FocusEvent, type KeyboardEvent } from 'react';
-import type { Todo } from './data.ts';
+import { list, type Todo } from './data.ts';
 
 interface ItemProps {
-  todo: Todo;
+  todo: Todo & { id: string };
   onChange: (changes: Partial<Todo>) => void;
   onRemove: () => void;
 }
 
 export function Item({ todo, onChange, onRemove }: ItemProps) {
   const [isEditing, setEditing] = useState(false);
+  const note = list.useField(`todo/${todo.id}`, { path: 'note' });
   const classes = [todo.completed && 'completed', isEditing && 'editing'].filter(Boolean).join(' ');
 
   function save({ target }: FocusEvent<HTMLInputElement>) {
@@ -53,6 +54,19 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
           onBlur={save}
           onKeyDown={endOnKey}
         />
+      )}
+      <input
+        className="note"
+        aria-label="Note"
+        placeholder="Add a note"
+        value={note.value}
+        onChange={note.onChange}
+        disabled={!note.loaded}
+      />
+      {note.error && (
+        <p className="note" role="alert">
+          {note.error.message}
+        </p>
       )}
     </li>
   );

@@ -49,11 +49,27 @@ test('a second device at a round trip of 150 ms works the list without waiting, 
     await tab.expectToShow('oat milk');
   }
 
+  // The note is a trimmed property of the todo. Another tab changes the same object while it is typed.
+  const note = (tab: TodoTab) => tab.page.getByLabel('Note');
+  await Promise.all([
+    note(device).pressSequentially('2 l or so ', { delay: 250 }),
+    expect(note(first))
+      .not.toHaveValue('')
+      .then(() => first.edit('oat milk', 'soy milk')),
+  ]);
+  await device.saved();
+  await expect(note(device)).toHaveValue('2 l or so ');
+  await page.keyboard.press('Tab');
+  for (const tab of [first, second, device]) {
+    await expect(note(tab)).toHaveValue('2 l or so');
+    await tab.expectToShow('soy milk');
+  }
+
   // The device has no vote, so its write fails once the others have gone.
   await Promise.all([first.page.close(), second.page.close()]);
-  await device.item('oat milk').getByRole('checkbox').check();
+  await device.add('bread');
   await expect(page.getByRole('alert')).not.toBeEmpty();
-  expect(await device.shown()).toEqual(['oat milk']);
+  expect(await device.shown()).toEqual(['soy milk']);
 });
 
 test('each list has an address that founds nothing elsewhere, and signing out leaves none in any tab', async ({
