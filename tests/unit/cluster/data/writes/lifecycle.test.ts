@@ -93,6 +93,15 @@ it('each kind of write outlasts an outage for as long as its default timeout', a
   ]);
 });
 
+it('an update that never finds a leader fails at its deadline, with a known outcome', async () => {
+  const { network, tab, room } = await setUp();
+  await network.isolate(tab);
+  await network.sleep(15_000);
+  const start = network.now;
+  expect(await outcomeOf(room.update('k', append('a')))).toBe('no-leader failed');
+  expect(Math.floor((network.now - start) / 1000)).toBe(30);
+});
+
 describe('queued updates of one key', () => {
   it('share a commit, and keep their own results and errors', async () => {
     const { room } = await setUp();
