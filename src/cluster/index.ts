@@ -62,7 +62,6 @@ export { isGuestLink } from './api/guest-link.ts';
 export { redactLinks } from './api/link-text.ts';
 export { takeLink } from './api/taken-link.ts';
 export type * from './api/types.ts';
-export type { AnyRoom } from './api/guest-types.ts';
 export type { LockMode } from '../core/kv/lock-mode.ts';
 export type { Quorum } from '../core/session/voting.ts';
 export type { MemberView, Role } from '../node/contract/contract.ts';
