@@ -117,7 +117,8 @@ export class OperationCalls {
       }
       const deadline = this.clock.now() + timeoutMs;
       this.#pending.set(id, { call, deadline, refusal: null, onEnd, resolve, reject });
-      this.#planSweep();
+      if (this.hasEnded) this.#settle(id, ENDED);
+      else this.#planSweep();
     });
   }
 

@@ -48,6 +48,13 @@ function connected(handlers: Partial<OperationHandlers>): {
 }
 
 describe('the port for operations', () => {
+  it('ends a call that is made after the worker has ended', async () => {
+    const { calls: port } = connected({ items: () => undefined });
+    const earlier = port.call(readAll, 1000);
+    port.close();
+    expect(await port.call(readAll, 1000)).toEqual(await earlier);
+  });
+
   it('carries what is called in one task as one message, and answers each', async () => {
     const { calls: port, messages } = connected({
       transact: (respond, id, { command }) =>
