@@ -16,8 +16,8 @@ const KB = 1024;
  */
 const BUDGET_KB = {
   page: 129,
-  worker: 112,
-  both: 240,
+  worker: 117,
+  both: 246,
   'library and worker': 205,
   'OPFS on demand': 12,
   actions: 18,

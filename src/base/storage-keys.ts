@@ -90,7 +90,7 @@ export const STORAGE_KEYS = {
   successor: define('localStorage', 'room', ofRoom('successor')),
   /** The secret of a fork's other side. If lost, the tab learns it again while that side is open. */
   otherSide: define('localStorage', 'room', ofRoom('outdated')),
-  /** The replica from which a related room started. If lost, a joining tab compares its data with that room's current data. */
+  /** The replica from which a related room started. If lost, the status cannot tell whether it was an older one. */
   base: define(
     'localStorage',
     'room',
@@ -98,7 +98,7 @@ export const STORAGE_KEYS = {
   ),
   /** The room from which this browser has moved here. If lost, a local read may return an empty replica. */
   predecessor: define('localStorage', 'room', ofRoom('predecessor')),
-  /** The rooms to which this one announces itself. If all members lose it, a fork with those rooms is not detected. */
+  /** The rooms from which tabs have recently moved here. If lost, only the ancestors in the room's data are visited. */
   predecessors: define('localStorage', 'room', ofRoom('predecessors')),
   /** The expiry of a fork's report. If lost, the report ends until the other side is seen again. */
   forkedUntil: define('localStorage', 'room', ofRoom('forked')),
@@ -106,11 +106,11 @@ export const STORAGE_KEYS = {
   forkRecord: define('localStorage', 'room', ofRoom('fork-record')),
   /** A fork with this closed member has been reported. If lost, it is reported again. */
   reportedMember: define('localStorage', 'room', ofMember('reported')),
-  /** The last room that could not be joined, by error code. If lost, the status advises that attempt again. */
+  /** The last room that could not be joined, by reason. If lost, the status advises that attempt again. */
   failedJoin: define(
     'localStorage',
     'room',
-    (clusterId: string, code: 'newer-copy' | 'no-leader') => roomPrefix(clusterId) + code,
+    (clusterId: string, reason: string) => roomPrefix(clusterId) + reason,
   ),
 
   // ── Outdated pages ────────────────────────────────────────────────────────────────────────────

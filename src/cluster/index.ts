@@ -56,6 +56,7 @@ export async function deleteCluster(options: {
   await deleteRoom(platform, app, secret);
 }
 
+export type { Rollback } from '../node/platform/rollbacks.ts';
 export type { Advice } from './status/advice.ts';
 export { ClusterError, type ErrorCode, type Outcome } from './api/cluster-error.ts';
 export { isGuestLink } from './api/guest-link.ts';

@@ -12,8 +12,8 @@ export const APP_NODE: AppKind = {
   start: (parts) => NetworkedReplica.start({ ...parts, createRest }),
   statusKey: (status) => [statusKeyOf(status), status.resent, status.hasGuestKeys],
   backups: {
-    write: ({ operations }, { app, capture, withInvitations }, { inShortTasks }) =>
-      writeBackup(operations.takeCapture(capture), app, inShortTasks, withInvitations),
+    write: ({ operations }, { app, roomId, capture, withInvitations }, { inShortTasks }) =>
+      writeBackup({ ...operations.takeCapture(capture), roomId }, app, inShortTasks, withInvitations),
     read: readBackup,
   },
 };

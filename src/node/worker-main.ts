@@ -9,6 +9,7 @@ import type {
   Backup,
   BackupRequest,
   ClaimOptions,
+  CopyCalls,
   NodeApi,
   NodeNotice,
   NodeStatus,
@@ -18,10 +19,9 @@ import type {
   StorageKind,
   NodeReport,
 } from './contract/contract.ts';
-import type { CopyCalls } from './copies/copy-calls.ts';
 import { serveOperations } from './operations/operation-port.ts';
 import { foundCluster } from './replica/options.ts';
-import { checksumOf, type BootstrapState } from './replica/bootstrap-state.ts';
+import type { BootstrapState } from './replica/bootstrap-state.ts';
 import type { QuotaState } from './space/space.ts';
 import type { StoredIdentity } from './platform/stores.ts';
 import type { WatchedSpace, WorkerPlatform } from './platform/platform.ts';
@@ -115,11 +115,16 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       report: () => this.#numbered(this.status(), []),
       bootstrapState: () => this.node.bootstrapState(),
-      logCopy: () => this.node.copyCalls?.logCopy() ?? null,
-      leaveFork: () => this.node.copyCalls?.leaveFork(),
-      dropOtherSide: async () => this.node.copyCalls?.dropOtherSide(),
-      adoptCopy: async (...given) => this.node.copyCalls?.adoptCopy(...given),
-      checksumOf,
+      logCopy: () => this.#copies.logCopy(),
+      fingerprint: () => this.#copies.fingerprint(),
+      successorState: (...given) => this.#copies.successorState(...given),
+      storedMembers: () => this.#copies.storedMembers(),
+      discardOwn: (terms) => this.#copies.discardOwn(terms),
+      discardFetched: (...given) => this.#copies.discardFetched(...given),
+      discardClosed: (...given) => this.#copies.discardClosed(...given),
+      leaveFork: () => this.#copies.leaveFork(),
+      dropOtherSide: (target) => this.#copies.dropOtherSide(target),
+      adoptCopy: (...given) => this.#copies.adoptCopy(...given),
       backup: (request) => this.#backups.write(this.node, request, this.platform),
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
       untilWanted: () => this.#untilWanted(),
@@ -131,6 +136,12 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   get node(): N {
     if (this.#node === null) throw new Error('This node is still starting. Try again in a moment.');
     return this.#node;
+  }
+
+  get #copies(): CopyCalls {
+    const { copyCalls = null } = this.node;
+    assert(copyCalls !== null, 'only the page of an app compares replicas');
+    return copyCalls;
   }
 
   get #backups(): NonNullable<NodeKind<N, S, C>['backups']> {
@@ -346,6 +357,8 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     voting,
     status.copies,
     status.forkedSiblings,
+    status.newerSibling,
+    status.ancestors,
     status.hasLostWrite,
   ];
 }

@@ -112,7 +112,7 @@ test('a tab that returns alone shows its own last write, and names who must retu
   await morning.until({
     phase: 'no-quorum',
     outage: { cause: 'others-left', missing: ['A'], needed: 1 },
-    message: 'Tab A has left. Nothing can be changed until it is back, or this tab starts anew.',
+    message: 'Tab A has left. Ask its user to return to the app. Nothing can be changed until it is back.',
   });
   expect(await keysOf(morning, 'local')).toEqual(['before', 'last']);
   const view = await morning.page.evaluateHandle(() => appCluster.live({ key: 'last' }));

@@ -1,5 +1,6 @@
 import type { Consistency } from '../../base/results.ts';
 import type { LockMode } from '../../core/kv/lock-mode.ts';
+import type { Rollback } from '../../node/platform/rollbacks.ts';
 import type { ClusterError } from './cluster-error.ts';
 import type { Json } from './codec.ts';
 import type { EntryKey, NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './schemas.ts';
@@ -330,7 +331,7 @@ export interface StartAnewOptions {
 }
 
 export interface JoinOptions {
-  /** The tab joins even if the other side lacks writes of this browser. They are then lost. The default is false. */
+  /** The tab joins even if the other side lacks writes of this browser. `rollbacks()` then has them. The default is false. */
   readonly dropWrites?: boolean;
 }
 
@@ -506,6 +507,11 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * It throws `invalid` while the other side is open.
    */
   dismissFork(): Promise<void>;
+  /**
+   * The last three replicas that this browser has discarded during recovery with writes of their own, newest first. Each is
+   * a backup, which `createCluster({ from })` restores. The call needs no quorum.
+   */
+  rollbacks(): Promise<Rollback[]>;
   /**
    * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
    * the next time that the cluster is opened. It first waits for pending writes, at most for the default timeout of a `put`.

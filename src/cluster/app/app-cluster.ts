@@ -2,13 +2,16 @@ import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
+import { Rollbacks, type Rollback } from '../../node/platform/rollbacks.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import { closed, ClusterError } from '../api/cluster-error.ts';
 import { AppHandle } from '../member/app-handle.ts';
+import { AncestorMigration } from '../recovery/ancestor-migration.ts';
 import type { PageNetworkOptions } from '../supervisor/connections.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
+import { eraseRoom } from './rooms.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -137,7 +140,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup.onCreated?.(this, this.#tab);
     try {
       await this.#tab.start({
-        createHandle: (options) => new AppHandle({ ...options, network }, keeper),
+        createHandle: (options) => new AppHandle({ ...options, app, network }, keeper),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
         // The error of a call that times out includes this message.
         trouble: () => this.#model.trouble,
@@ -228,6 +231,16 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await this.#recover('dismiss-fork', dismissFork);
   }
 
+  async rollbacks(): Promise<Rollback[]> {
+    return this.#rollbacks.list().catch((error: unknown) => {
+      throw notRunning(`The rollbacks cannot be read: ${messageOf(error)}`);
+    });
+  }
+
+  get #rollbacks(): Rollbacks {
+    return new Rollbacks(this.#setup.platform.rollbacks, this.#tab.supervisor.keys.clusterId);
+  }
+
   /** Runs recovery calls one at a time. If an advised call fails, that advice pauses, except after `newer-copy`. */
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     return this.#recovery.run(name, this.status.advice === name, () => this.#runRecovery(operation));
@@ -286,7 +299,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await this.#close(async (run) => (ended.result = await run.leave()));
     await new TabRoom(this.#setup.platform, this.#setup.app).forgetEarlierLinks(supervisor.keys);
     const { result } = ended;
-    if (result === 'removed' && !hasSiblings) await catalog.forget(supervisor.keys.secret);
+    if (result === 'removed' && !hasSiblings) {
+      await this.#rollbacks.erase();
+      await catalog.forget(supervisor.keys.secret);
+    }
     if (result === 'failed' || result === 'unknown')
       throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
   }
@@ -303,7 +319,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#isDeleted = true;
     this.#forgetInTab();
     await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
-    await this.#setup.platform.erase(supervisor.keys.clusterId);
+    await eraseRoom(this.#setup.platform, supervisor.keys.clusterId);
     await catalog.forget(supervisor.keys.secret);
   }
 
@@ -342,8 +358,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** Creates a run beside the tab's own, for a stand-in or a recovery call. The app gets none of its notices. */
   #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
-    const { platform, config, network } = this.#setup;
-    return new AppHandle({ ...options, platform, config, network, onChange, onNotice: () => undefined });
+    const { app, platform, config, network } = this.#setup;
+    return new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined });
   }
 
   /** Ends all runs of this page at once, because the browser is about to unload, freeze or suspend it. */
@@ -358,11 +374,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const model = this.#model;
     const { log } = this.#setup;
     const catalogRepair = new CatalogRepair(this.#tab);
+    const ancestorMigration = new AncestorMigration(this.#tab.data.calls);
     const changeLog = log ? new ChangeLog(log) : null;
     model.subscribe(() => this.#pageLife.onChange());
     model.subscribe(({ liveRun }) => {
-      if (liveRun?.isOutdated === true) this.#renewal.renew(liveRun).catch(this.#reportError);
+      if (liveRun !== null) this.#renewal.update(liveRun).catch(this.#reportError);
     });
+    model.subscribe(({ liveRun }) => ancestorMigration.update(liveRun));
     model.subscribe(({ usableStatus, liveRun }) =>
       this.#standIns.setOwnStatus(usableStatus, liveRun?.newestLog ?? null),
     );

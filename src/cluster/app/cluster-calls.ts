@@ -186,7 +186,12 @@ export abstract class ClusterCalls<V> extends EventTarget {
       call.consistency === 'local' ? 'first' : 'last',
     );
     if (captured.outcome !== 'ok') throw data.deps.errorOf({ ...captured, outcome: 'failed' });
-    const request = { app: this.#app, capture: captured.value, withInvitations: invitations };
+    const request = {
+      app: this.#app,
+      roomId: supervisor.keys.roomId,
+      capture: captured.value,
+      withInvitations: invitations,
+    };
     const file = (await supervisor.run?.replica.backup(request)) ?? null;
     // The worker has ended since the capture.
     if (file === null) throw data.deps.errorOf({ ...ENDED, outcome: 'failed' });

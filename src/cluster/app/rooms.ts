@@ -1,3 +1,4 @@
+import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import { fragmentOf } from '../net/fragment.ts';
 import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
 import { Lineage } from '../successors/lineage.ts';
@@ -41,8 +42,14 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   for (const keys of all) new TabRoom(platform, app).forget(keys);
   // The tabs that have the room open close it when they hear this.
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
-  for (const { clusterId } of all) await platform.erase(clusterId);
+  for (const { clusterId } of all) await eraseRoom(platform, clusterId);
   // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
   // it again.
   for (const keys of all) await catalog.forget(keys.secret);
+}
+
+/** Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save one. */
+export async function eraseRoom(platform: Platform, clusterId: string): Promise<void> {
+  await platform.erase(clusterId);
+  await new Rollbacks(platform.rollbacks, clusterId).erase();
 }

@@ -1,4 +1,5 @@
 import { estimateStorage } from '../../base/estimate-storage.ts';
+import { rollbackDatabase } from '../../node/platform/rollback-database.ts';
 import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys, roomIdOf } from '../net/secret.ts';
@@ -31,6 +32,7 @@ export function browserPlatform(
     roomIdOf,
     claimSelfId,
     openCatalog: (app) => new ClusterCatalog(app),
+    rollbacks: rollbackDatabase,
     siteStorage: async () => ({
       ...(await estimateStorage()),
       isPersistent: await navigator.storage.persisted(),

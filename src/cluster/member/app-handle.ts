@@ -1,4 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import { parseAncestors } from '../../node/contract/ancestors.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { PageMessages } from '../supervisor/connections.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
@@ -12,7 +13,7 @@ import { SeenWrites } from './seen-writes.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
 import { NodeHandle, type HandleOptions } from '../supervisor/node-handle.ts';
-import { electionTimeoutOf, logEndOf, type ReportedLogEnd, type LogView } from '../supervisor/votes.ts';
+import { electionTimeoutOf, type LogView } from '../supervisor/votes.ts';
 import { TabProgress } from './tab-progress.ts';
 
 const STOP_MS = 5000;
@@ -45,17 +46,20 @@ export class AppHandle extends NodeHandle {
   readonly #waiting = new Set<() => void>();
 
   constructor(
-    options: HandleOptions<NodeConfig>,
+    options: HandleOptions<NodeConfig> & { readonly app: string },
     private readonly isKeeper = false,
   ) {
     super(options);
-    this.lineage = new Lineage(options.platform, options.keys.clusterId);
+    this.lineage = new Lineage(options.platform, options.keys.clusterId, () =>
+      parseAncestors(this.status?.ancestors),
+    );
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
       this.connections.links.command(hint),
     );
     this.#progress = new TabProgress(options, this.lineage.predecessor !== null);
     this.replica = new ReplicaTransfer(this, {
+      target: { app: options.app, roomId: options.keys.roomId, clusterId: options.keys.clusterId },
       seenWrites: this.#seenWrites,
       progress: this.#progress,
       retire: () => {
@@ -124,15 +128,13 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Hands over, says goodbye and stops the node, but keeps its worker, so that its state can still be read. Returns the
-   * end of its log. A tab that moves to another cluster calls this, and can then check that it leaves no write behind.
+   * Hands over, says goodbye and stops the node, but keeps its worker, so that its state can still be read. A tab
+   * that moves to another cluster calls this, and can then check that it leaves no write behind.
    */
-  async stopNode(): Promise<ReportedLogEnd> {
+  async stopNode(): Promise<void> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
     await this.within(STOP_MS, this.node.stop().catch(nullIfGone));
-    const report = await this.within(STOP_MS, this.node.report().catch(nullIfGone));
-    return logEndOf(report?.status ?? this.status);
   }
 
   /** Whether the node has abandoned its copy in favour of a conflicting history. It then neither votes nor writes. */
@@ -261,7 +263,7 @@ export class AppHandle extends NodeHandle {
         else if (message !== 'unknown') this.#onMessage(page, message);
         return message !== 'unknown';
       },
-      onClose: () => undefined,
+      onClose: () => this.survivors?.forks.close(),
     };
   }
 

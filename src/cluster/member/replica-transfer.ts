@@ -1,7 +1,8 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import type { BackupRequest, NodeNotice } from '../../node/contract/contract.ts';
-import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
-import type { Base, Lineage } from '../successors/lineage.ts';
+import type { DiscardResult, RollbackTarget } from '../../node/contract/discard-terms.ts';
+import { ClusterError } from '../api/cluster-error.ts';
+import type { Lineage } from '../successors/lineage.ts';
 import type { Survivors } from '../successors/survivors.ts';
 import { COPY_TIMEOUT_MS, type NodeHandle } from '../supervisor/node-handle.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
@@ -13,6 +14,10 @@ const SEARCH_MS = 8000;
 /** `fetchCopy` first waits this long, because the signaling server may not have listed the other tabs yet. */
 const SETTLING_MS = 1000;
 
+const NO_SPACE =
+  'This browser has no space for a backup of its own changes, so it keeps its data. Free space on this device.';
+const DROPPED = 'This browser had no space for a rollback, so the dropped writes are not saved.';
+
 interface TransferringRun extends NodeHandle {
   readonly lineage: Lineage;
   readonly survivors: Survivors | null;
@@ -20,6 +25,7 @@ interface TransferringRun extends NodeHandle {
 }
 
 interface TransferDeps {
+  readonly target: RollbackTarget;
   readonly seenWrites: SeenWrites;
   readonly progress: TabProgress;
   /** Ends the tab's use of the replica, before it is replaced. */
@@ -35,6 +41,10 @@ export class ReplicaTransfer {
     private readonly run: TransferringRun,
     private readonly deps: TransferDeps,
   ) {}
+
+  get target(): RollbackTarget {
+    return this.deps.target;
+  }
 
   /** Resolves once the worker has written all backups that were requested so far. */
   get backupsWritten(): Promise<void> {
@@ -54,14 +64,6 @@ export class ReplicaTransfer {
   /** All that this member stores, for another member. Null: it offers nothing, or its node does not respond. */
   async logCopy(): Promise<Uint8Array | null> {
     return this.run.within(COPY_TIMEOUT_MS, this.run.node.logCopy().catch(nullIfGone));
-  }
-
-  /**
-   * Whether `state` has the same keys as a successor's base. If so, the tab loses no write by joining, even with a
-   * longer log: the further entries concern only elections, members, locks and ephemeral keys.
-   */
-  async hasKeysOf(base: Base, state: BootstrapState | null): Promise<boolean> {
-    return state !== null && (await this.run.node.checksumOf(state)) === base.checksum;
   }
 
   /**
@@ -94,27 +96,26 @@ export class ReplicaTransfer {
    */
   async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
     await this.deps.retire();
-    await this.run.node.adoptCopy(copy, newMember);
+    this.checkSpace(await this.run.node.adoptCopy(copy, newMember, this.target));
     const { isForked, record } = this.run.lineage;
     // The copies of this browser's closed members may have been replaced too, so their noted writes no longer count.
     if (isForked) this.deps.seenWrites.forgetClosed();
     // Taking the other copy ends a fork within one cluster, but none between two. `unknown`: another release reported
     // it.
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.run.lineage.endFork();
+    this.onReplaced(newMember);
+  }
+
+  /** The tab continues with `newMember`, which has another history. */
+  onReplaced(newMember: string | null): void {
     if (newMember !== null) this.deps.progress.prefer(newMember);
     this.deps.progress.forget();
   }
 
-  /**
-   * Estimates the base of a successor whose founder has not announced it. This run is a member of that successor. A
-   * joining tab compares its old copy with the result, so that it loses no write. The checksum is that of the present
-   * keys, and -1 matches no copy. `origin` is the end of the log with which the successor began, if the node still
-   * knows it.
-   */
-  async guessBase(): Promise<Base> {
-    const state = await this.run.bootstrapState();
-    const checksum = state === null ? -1 : await this.run.node.checksumOf(state);
-    return { lastTerm: 0, lastIndex: 0, ...this.run.status?.voting?.origin, checksum };
+  /** Throws if a replica stays because its rollback does not fit, and warns if one was dropped without a rollback. */
+  checkSpace(results: readonly DiscardResult[]): void {
+    if (results.includes('no-space')) throw new ClusterError('too-large', 'failed', NO_SPACE);
+    if (results.includes('dropped')) this.deps.onNotice({ level: 'warning', text: DROPPED });
   }
 
   /**

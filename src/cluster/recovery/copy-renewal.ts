@@ -7,8 +7,28 @@ import { RELOAD } from '../supervisor/platform.ts';
 /** Replaces a member that has given its copy up by a new one, which starts with another tab's copy (docs/decisions/0073). */
 export class CopyRenewal<V> {
   #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;
+  readonly #switchedTo = new Set<string>();
 
   constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
+
+  /** Call this after each change of the running node. */
+  async update(run: AppHandle): Promise<void> {
+    const newer = run.status?.newerSibling;
+    if (run.isOutdated) await this.renew(run);
+    else if (newer !== undefined && !this.tab.supervisor.isChanging && !this.#switchedTo.has(newer))
+      await this.#switchTo(newer);
+  }
+
+  /** Runs a closed replica that has writes which the room has lost. The other nodes then meet it, and adopt it. */
+  async #switchTo(member: string): Promise<void> {
+    const { supervisor, data } = this.tab;
+    this.#switchedTo.add(member);
+    await supervisor.moveTo(supervisor.keys, member, async (run) => {
+      await run.end(false);
+      run.replica.onReplaced(member);
+      data.calls.historyChanges += 1;
+    });
+  }
 
   /** Each run is renewed once. False: no other copy has arrived, so the member runs again with its own. */
   renew(run: AppHandle): Promise<boolean> {

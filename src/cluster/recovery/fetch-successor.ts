@@ -10,6 +10,7 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 const SEARCH_MS = 12_000;
 /** While a page is being connected or has a leader, the search goes on. It ends after this time without data. */
 const SLOW_SEARCH_MS = 120_000;
+const ELECTION_TIMEOUTS = 4;
 const POLL_MS = 100;
 /** The successor may have a successor of its own. */
 const MAX_GENERATIONS = 8;
@@ -46,6 +47,11 @@ export async function fetchSuccessor<V>(
     // This browser may have been a member before. That member may be removed, or have writes that the cluster has lost.
     const isForked = status?.copies?.isForked === true;
     const isObsolete = status?.removed === true || run.isOutdated || (isForked && dropsWrites);
+    if (isObsolete && status !== null)
+      await discard(deps.run, run, dropsWrites).catch(async (error: unknown) => {
+        await run.end(false);
+        throw error;
+      });
     await run.end(isObsolete || (status?.lastIndex === 0 && status.leader === null));
     if (!deps.run.isRunning) throw new Error('This tab’s node has ended.');
     if (isForked && !isObsolete) throw newerCopy();
@@ -53,6 +59,22 @@ export async function fetchSuccessor<V>(
     if (!isObsolete) secret = nextAfter(deps, run.destination);
   }
   return null;
+}
+
+/** The other room's data is not at hand yet. The tab's own replica stands in for it, because that is examined before the move. */
+async function discard(own: AppHandle, obsolete: AppHandle, dropsWrites: boolean): Promise<void> {
+  const terms = {
+    ...own.replica.target,
+    survivor: await own.node.fingerprint(),
+    ownWrites: dropsWrites ? 'drop' : 'save',
+  } as const;
+  own.replica.checkSpace([await obsolete.node.discardOwn(terms)]);
+}
+
+/** Resolves with true once the member has applied all that is committed. The time allows for an election. */
+export async function catchUp(run: AppHandle, timeouts = ELECTION_TIMEOUTS): Promise<boolean> {
+  const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
+  return (await run.operations.call(read, timeouts * electionTimeoutOf(run.status))).outcome === 'ok';
 }
 
 /** A cluster that was not founded from the last one lacks its base, and so perhaps this tab's writes. */
@@ -77,11 +99,10 @@ async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<b
     const timeoutMs = electionTimeoutOf(status);
     if (status?.arriving !== undefined) ledAt = clock.now();
     else if (status?.hasQuorum === true && status.role !== 'joining') {
-      const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
-      if ((await run.operations.call(read, timeoutMs)).outcome === 'ok') return true;
+      if (await catchUp(run, 1)) return true;
       ledAt = clock.now();
     } else if (status?.copies?.isForked === true) break;
-    else if (hasOpenSuccessor() || clock.now() - ledAt > SLOW_SEARCH_MS) break;
+    else if ((hasOpenSuccessor() && !run.mayFindLeader) || clock.now() - ledAt > SLOW_SEARCH_MS) break;
     else if (run.mayFindLeader || awaitsServer()) hopedAt = clock.now();
     else if (clock.now() - Math.max(ledAt, hopedAt) > SEARCH_MS + 3 * timeoutMs) break;
     await sleep(clock, POLL_MS);

@@ -16,11 +16,12 @@ export function forkSourcesOf(run: AppHandle | null): ForkSources {
   };
 }
 
-function moveOf({ replica, destination, lineage, status }: AppHandle): ForkSources['move'] {
+function moveOf({ replica, destination, lineage, status, survivors }: AppHandle): ForkSources['move'] {
   if (replica.sourcePage !== null) return 'drop-writes';
   if (destination === null) return null;
-  const isUnrelated = destination.base?.lastIndex === 0 && status?.lastIndex !== 0;
-  return isUnrelated || lineage.hasFailed(destination.secret, 'newer-copy')
-    ? 'drop-writes'
-    : 'join-other-side';
+  if (lineage.hasFailed(destination.secret, 'behind')) {
+    if (status?.hasQuorum !== true) return 'start-anew';
+    if (survivors?.forks.ranksByGeneration === true) return 'follow-message';
+  }
+  return lineage.hasFailed(destination.secret, 'newer-copy') ? 'drop-writes' : 'join-other-side';
 }

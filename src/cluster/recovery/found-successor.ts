@@ -1,12 +1,15 @@
+import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import { invalid } from '../api/cluster-error.ts';
-import { NO_BASE, REVISION_GAP, type Successor } from '../successors/lineage.ts';
+import { NO_BASE, type Successor } from '../successors/lineage.ts';
 import { RoomVisit } from '../successors/room-visit.ts';
+import { PROBED_ROOMS } from '../successors/successor-announcer.ts';
 import { waitWhileRunning } from '../successors/surviving-run.ts';
 import { whyNotStartAnew } from '../supervisor/phase.ts';
 import { noteMove } from './join-cluster.ts';
 import { NO_LINK } from './join-other-side.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
+import { ReplicaSweep } from './replica-sweep.ts';
 
 /** How long to look, at most, for a related cluster that has a quorum. */
 const SEARCH_MS = 60_000;
@@ -53,8 +56,13 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
     if (lineage.successor === null && secret !== tab.supervisor.keys.secret)
       lineage.setSuccessor({ secret, base: lineage.baseOf(secret) ?? NO_BASE });
   };
-  const rooms = [lineage.predecessors, lineage.fork ?? []].flat().map(
-    ({ secret }) =>
+  const related = [
+    lineage.ancestors().slice(0, 1),
+    lineage.earlierRooms.slice(0, PROBED_ROOMS),
+    lineage.fork ?? [],
+  ];
+  const rooms = [...new Set(related.flat().map(({ secret }) => secret))].map(
+    (secret) =>
       new RoomVisit(visits, secret, {
         onMessage: (page, message, mesh) => {
           if (message.type === 'successor' && message.isLive) onFound(message.secret);
@@ -81,12 +89,18 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
 async function found<V>(deps: RecoveryDeps<V>, state: BootstrapState | null): Promise<void> {
   const { tab, run, standIns } = deps;
   if (state === null) throw new Error('This tab holds no data to start from, or its node does not answer.');
-  const former = tab.supervisor.keys.secret;
-  const base = { lastTerm: state.term, lastIndex: state.index, checksum: await run.node.checksumOf(state) };
+  const { platform } = tab.setup;
+  const { secret: former, clusterId } = tab.supervisor.keys;
+  const { state: initial, base, fingerprint } = await run.node.successorState(state, former);
   await standIns.close();
-  await tab.supervisor.startAnew({ ...state, index: state.index + REVISION_GAP }, (keys) =>
-    noteMove(deps, { former, keys, base, inherited: run.lineage.predecessors }),
-  );
+  // After a browser was restored or copied, even the newest log can lack writes that another replica has.
+  const sweep = new ReplicaSweep(platform.clock, 'save');
+  await sweep.examine(run, fingerprint);
+  run.replica.checkSpace(sweep.results);
+  await tab.supervisor.startAnew(initial, async (keys) => {
+    noteMove(deps, { former, keys, base, inherited: run.lineage.allPredecessors });
+    await new Rollbacks(platform.rollbacks, clusterId).carryTo(keys.clusterId);
+  });
   const { secret } = tab.supervisor.keys;
-  if (secret !== former) await tab.catalog.redirect(former, secret);
+  if (secret !== former && sweep.isComplete) await tab.catalog.redirect(former, secret);
 }

@@ -1,20 +1,14 @@
 import type { NodeStatus } from '../../node/contract/contract.ts';
+import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import { othersOf, siblingsOf } from '../status/outage.ts';
-import {
-  Lineage,
-  NO_BASE,
-  REVISION_GAP,
-  type Base,
-  type Predecessor,
-  type Successor,
-} from '../successors/lineage.ts';
-import { compareLogs } from '../supervisor/votes.ts';
+import { Lineage, NO_BASE, type Base, type Predecessor, type Successor } from '../successors/lineage.ts';
 import { newerCopy } from './change-copy.ts';
-import { fetchSuccessor, type FetchedCopy } from './fetch-successor.ts';
+import { catchUp, fetchSuccessor, type FetchedCopy } from './fetch-successor.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
+import { ReplicaSweep } from './replica-sweep.ts';
 
 const UNREACHABLE =
   'The new cluster does not answer, so this tab keeps its copy. Its tabs may be closed, or this device offline.';
@@ -46,12 +40,16 @@ export async function joinCluster<V>(
   dropsWrites: boolean,
 ): Promise<void> {
   const { lineage } = deps.run;
+  const sweep = new ReplicaSweep(deps.tab.setup.platform.clock, dropsWrites ? 'drop' : 'keep');
   try {
-    await join(deps, successor, dropsWrites);
+    await join(deps, successor, sweep, dropsWrites);
   } catch (error) {
     // The advice must change: to dropping the writes, or to founding a cluster.
     const code = error instanceof ClusterError ? error.code : null;
+    // A write of the last moment may have changed which side should move.
+    if (code === 'newer-copy') await deps.run.survivors?.forks.fingerprint.refresh();
     if (code === 'newer-copy' || code === 'no-leader') lineage.setFailed(successor.secret, code);
+    if (sweep.results.includes('ahead')) lineage.setFailed(successor.secret, 'behind');
     if (code === 'no-leader' && lineage.successor?.secret === successor.secret) lineage.setSuccessor(null);
     throw error;
   }
@@ -60,69 +58,69 @@ export async function joinCluster<V>(
 async function join<V>(
   deps: RecoveryDeps<V>,
   { secret, base }: Successor,
+  sweep: ReplicaSweep,
   dropsWrites: boolean,
 ): Promise<void> {
-  const { tab, run } = deps;
-  const former = tab.supervisor.keys.secret;
-  if (!dropsWrites && base !== null) await checkCopies(deps, base);
+  const { tab, run, standIns } = deps;
+  const { secret: former, clusterId } = tab.supervisor.keys;
   const copy = await fetchSuccessor(deps, secret, dropsWrites);
   if (copy === null) throw new ClusterError('no-leader', 'failed', UNREACHABLE);
   try {
-    const checked = dropsWrites ? null : (base ?? withoutGap(await copy.run.replica.guessBase()));
-    if (checked !== null && base === null) await checkCopies(deps, checked);
+    await discardReplicas(run, copy, sweep);
     await tab.supervisor.moveTo(copy.keys, copy.run.memberId, async (last) => {
       const { status } = last;
-      await stop(last, checked);
+      await last.stopNode();
+      const departure = { former, status, standIns: standIns.members, sweep };
+      await standIns.close();
+      // The other side may have moved here meanwhile. Each side checks after it has stopped, so they cannot swap places.
+      if (!(await catchUp(copy.run))) throw new ClusterError('no-leader', 'failed', UNREACHABLE);
+      // This side has accepted writes until now.
+      await discardReplicas(last, copy, sweep);
+      last.replica.checkSpace(sweep.results);
+      await new Rollbacks(tab.setup.platform.rollbacks, clusterId).carryTo(copy.keys.clusterId);
+      await last.end(false);
       // The other cluster may have begun with other copies of these, or with none.
       const inherited = run.lineage.predecessors.map((each) => ({ ...each, base: NO_BASE }));
       noteMove(deps, { former, keys: copy.keys, base, inherited });
-      if (dropsWrites) tab.data.calls.historyChanges += 1;
-      await leave(deps, former, status, copy);
+      if (dropsWrites || base?.lastIndex === 0) tab.data.calls.historyChanges += 1;
+      await leave(deps, departure, copy);
     });
   } finally {
-    await copy.run.end(false);
+    // A refused join leaves no member behind in the other room.
+    await (isRefused(sweep) && copy.run.isFirstStored ? copy.run.leave() : copy.run.end(false));
   }
 }
 
-/**
- * A tab of release 0.2.0 forwards every successor without its base, even one whose log starts with the gap. A guess
- * that is too low only makes the joiner compare the keys.
- */
-function withoutGap(guess: Base): Base {
-  return guess.lastIndex < REVISION_GAP ? guess : { ...guess, lastIndex: guess.lastIndex - REVISION_GAP };
+async function discardReplicas(run: AppHandle, survivor: FetchedCopy, sweep: ReplicaSweep): Promise<void> {
+  await sweep.examine(run, await survivor.run.node.fingerprint());
+  if (isRefused(sweep)) throw newerCopy();
 }
 
-/** The invitation will lead to the successor in the whole browser, so the newest copy of any of its tabs counts. */
-async function checkCopies<V>({ run, standIns }: RecoveryDeps<V>, base: Base): Promise<void> {
-  // In a fork, an older log may be that of a restored or copied browser, with writes of its own.
-  const end = run.lineage.isForked ? NO_BASE : base;
-  const state = await run.survivors?.election.ownCopyAfter(end, () => standIns.isSearching);
-  if (state && !(await run.replica.hasKeysOf(base, state))) throw newerCopy();
+function isRefused({ results }: ReplicaSweep): boolean {
+  return results.includes('ahead') || results.includes('diverged');
 }
 
-/** The tab may have written since its copies were checked. So its own copy is checked again, once it accepts no more writes. */
-async function stop(last: AppHandle, base: Base | null): Promise<void> {
-  const end = await last.stopNode();
-  const isLonger = base !== null && compareLogs(end, base) > 0;
-  if (isLonger && !(await last.replica.hasKeysOf(base, await last.bootstrapState()))) throw newerCopy();
-  await last.end(false);
+/** The former cluster, as the tab saw it before its node stopped. */
+interface Departure {
+  readonly former: string;
+  readonly status: NodeStatus | null;
+  readonly standIns: readonly string[];
+  readonly sweep: ReplicaSweep;
 }
 
-/** `status` is the last one of the former cluster. */
 async function leave<V>(
-  { tab, run, standIns }: RecoveryDeps<V>,
-  former: string,
-  status: NodeStatus | null,
+  { tab, run }: RecoveryDeps<V>,
+  { former, status, standIns, sweep }: Departure,
   copy: FetchedCopy,
 ): Promise<void> {
-  const hasSiblings = status !== null && siblingsOf(status, standIns.members).length > 0;
+  const hasSiblings = status !== null && siblingsOf(status, standIns).length > 0;
   const isLastTab = status !== null && !hasSiblings && othersOf(status).length === 0;
   if (isLastTab && run.lineage.isForked) copy.run.survivors?.forks.end();
-  await Promise.all([standIns.close(), copy.run.end(false)]);
+  await copy.run.end(false);
   // This browser may have left the other side of a fork for this one.
   await tab.catalog.undoRedirect(copy.keys.secret);
   // Another tab of this browser may keep writing to the former cluster. Its invitation must then still lead there.
-  if (hasSiblings && status.hasQuorum) await tab.catalog.remember(copy.keys.secret);
+  if ((hasSiblings && status.hasQuorum) || !sweep.isComplete) await tab.catalog.remember(copy.keys.secret);
   else await tab.catalog.redirect(former, copy.keys.secret);
   tab.data.forgetRevisions();
 }

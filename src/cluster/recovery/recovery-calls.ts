@@ -22,7 +22,7 @@ interface RunningCall {
 export class RecoveryCalls {
   #running: RunningCall | null = null;
   /** The last call that has failed. Null: its pause is over. */
-  #failed: { readonly name: CallName; readonly cancel: () => void } | null = null;
+  #failed: { readonly name: CallName; readonly text: string; readonly cancel: () => void } | null = null;
   #succeeded: { readonly name: CallName; readonly at: number } | null = null;
 
   constructor(
@@ -39,7 +39,7 @@ export class RecoveryCalls {
     if (advice === null || !CALLS.includes(advice)) return { advice, message };
     if (this.#running !== null) return { advice: 'wait', message: `${message} Please wait.` };
     if (advice !== this.#failed?.name) return { advice, message };
-    return { advice: 'wait', message: `${message} That has just failed, so wait a moment.` };
+    return { advice: 'wait', message: `${message} ${this.#failed.text}` };
   }
 
   /**
@@ -75,18 +75,24 @@ export class RecoveryCalls {
       this.#endPause();
     } catch (error) {
       // After `newer-copy`, the advice changes anyway.
-      if (isAdvised && !(error instanceof ClusterError && error.code === 'newer-copy')) this.#pause(name);
+      if (isAdvised && !(error instanceof ClusterError && error.code === 'newer-copy'))
+        this.#pause(name, error);
       throw error;
     }
   }
 
-  #pause(name: CallName): void {
+  #pause(name: CallName, error: unknown): void {
     this.#endPause();
     const cancel = this.clock.after(PAUSE_MS, () => {
       this.#failed = null;
       this.onChange();
     });
-    this.#failed = { name, cancel };
+    const lacksSpace = error instanceof ClusterError && error.code === 'too-large';
+    this.#failed = {
+      name,
+      cancel,
+      text: lacksSpace ? error.message : 'That has just failed, so wait a moment.',
+    };
   }
 
   #endPause(): void {

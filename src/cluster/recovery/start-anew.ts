@@ -1,6 +1,7 @@
 import { checkNames } from '../../config/option-names.ts';
-import { invalid } from '../api/cluster-error.ts';
+import { ClusterError, invalid } from '../api/cluster-error.ts';
 import type { StartAnewOptions } from '../api/types.ts';
+import type { Successor } from '../successors/lineage.ts';
 import { changeCopy } from './change-copy.ts';
 import { foundSuccessor } from './found-successor.ts';
 import { joinCluster } from './join-cluster.ts';
@@ -30,25 +31,45 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
   if (run.isOutdated) return changeCopy(deps, dropsWrites);
   if (choice === 'ignore') return ignoreOtherSide(deps);
   if (run.replica.sourcePage !== null) return changeCopy(deps, dropsWrites);
-  // A tab with a quorum never goes back to a predecessor, so all tabs of a fork may make the same call.
   const hasQuorum = run.status?.hasQuorum === true;
-  const destination = hasQuorum ? null : run.destination;
+  // With a quorum, `force` never goes back to a predecessor, so all tabs of a fork may make the same call.
+  const isToldToMove = !dropsWrites && run.survivors?.forks.otherSide?.prevails === true;
+  const destination = !hasQuorum || isToldToMove ? run.destination : null;
   const known = destination ?? (dropsWrites || (isForked && hasQuorum) ? fork : null);
-  if (known !== null) return joinCluster(deps, known, dropsWrites);
+  if (known !== null) {
+    const wasBehind = !hasQuorum && !dropsWrites && run.lineage.hasFailed(known.secret, 'behind');
+    if (!wasBehind) return joinCluster(deps, known, dropsWrites);
+    if (await joinUnlessBehind(deps, known)) return;
+  }
   const found = await foundSuccessor(deps, true);
   if (found === 'other-copy') await changeCopy(deps, dropsWrites);
   else if (found !== null) await joinCluster(deps, found, dropsWrites);
 }
 
+/**
+ * A room that lacks this tab's writes, and has none of its own, is the side that should move. It needs a room with a quorum
+ * for that, so this tab creates one. The other room may have changed since the last attempt, so it is compared again first.
+ */
+async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Promise<boolean> {
+  try {
+    await joinCluster(deps, other, false);
+    return true;
+  } catch (error) {
+    const isRefused = error instanceof ClusterError && ['newer-copy', 'no-leader'].includes(error.code);
+    if (isRefused && deps.run.lineage.hasFailed(other.secret, 'behind')) return false;
+    throw error;
+  }
+}
+
 /** After a fork whose other side has closed, the caller wants the report to end. Otherwise it wants a cluster of its own. */
 async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
-  const { lineage, survivors, node, status } = deps.run;
+  const { lineage, survivors, node, status, replica } = deps.run;
   const kind = survivors?.forks.otherSide?.kind ?? null;
   // A restored cluster counts as open for some seconds after it was deleted.
   const isClosed = lineage.successor === null && (kind === null || kind === 'restored-backup');
   const hasClosedCopy = status?.forkedSiblings !== undefined;
   if (isClosed && (lineage.isForked || hasClosedCopy)) {
-    if (status?.hasQuorum === true) await node.dropOtherSide();
+    if (status?.hasQuorum === true) replica.checkSpace(await node.dropOtherSide(replica.target));
     survivors?.forks.end();
   } else if (isClosed && lineage.hasEndedFork) throw invalid(HAS_ENDED);
   else await foundSuccessor(deps, false);

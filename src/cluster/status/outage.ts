@@ -136,18 +136,32 @@ const CAUSES = {
     'This tab cannot take over from a closed tab, perhaps because the app was updated. Reload the page.',
 } as const;
 
-export function describeOutage({ cause, missing, needed }: Outage): string {
-  if (cause !== 'others-left' && cause !== 'keeper-away') return CAUSES[cause];
-  const [who, them] =
-    missing.length === 1 ? [`Tab ${missing.join()} has`, 'it'] : [`Tabs ${inWords(missing)} have`, 'they'];
-  const back =
-    needed < missing.length
-      ? `${needed} of them ${needed === 1 ? 'is' : 'are'}`
-      : `${them} ${them === 'it' ? 'is' : 'are'}`;
+export function describeOutage(outage: Outage): string {
+  const { cause, missing } = outage;
+  if (cause === 'others-left')
+    return describeMissing(outage, missing.length === 1 ? 'has left' : 'have left');
+  if (cause !== 'keeper-away') return CAUSES[cause];
   const keepers = missing.length === 1 ? `keeper ${missing.join()}` : `keepers ${inWords(missing)}`;
-  if (cause === 'keeper-away')
-    return `This tab cannot reach the room’s ${keepers}. Nothing can be changed until ${back} back.`;
-  return `${who} left. Nothing can be changed until ${back} back, or this tab starts anew.`;
+  return `This tab cannot reach the room’s ${keepers}. ${describeWait(outage)}`;
+}
+
+/** For voters that the signaling server may still list, as it does for a while after a laptop is closed. */
+export function describeSilent(outage: Outage): string {
+  return describeMissing(outage, outage.missing.length === 1 ? 'is not responding' : 'are not responding');
+}
+
+/** Waiting is safer than starting anew, which can fork the room, so the message suggests only that. */
+function describeMissing(outage: Outage, predicate: string): string {
+  const { missing } = outage;
+  const subject = missing.length === 1 ? `Tab ${missing.join()}` : `Tabs ${inWords(missing)}`;
+  const users = missing.length === 1 ? 'its user' : 'their users';
+  return `${subject} ${predicate}. Ask ${users} to return to the app. ${describeWait(outage)}`;
+}
+
+function describeWait({ missing, needed }: Outage): string {
+  const all = missing.length === 1 ? 'it is' : 'they are';
+  const enough = needed < missing.length ? `${needed} of them ${needed === 1 ? 'is' : 'are'}` : all;
+  return `Nothing can be changed until ${enough} back.`;
 }
 
 function inWords(names: readonly string[]): string {

@@ -5,7 +5,14 @@ import type { SignalingState } from '../net/signaling-client.ts';
 import type { ForkKind } from '../supervisor/departure-messages.ts';
 import { describeArrival, type MemberPhase } from '../supervisor/phase.ts';
 import { RELOAD } from '../supervisor/platform.ts';
-import { awaitsSilentSibling, describeOutage, mayBeSplit, outageOf, type Outage } from './outage.ts';
+import {
+  awaitsSilentSibling,
+  describeOutage,
+  describeSilent,
+  mayBeSplit,
+  outageOf,
+  type Outage,
+} from './outage.ts';
 import type { ForkSources, StatusSources } from './status-sources.ts';
 
 /** Chooses the message and the advice of a member's status. */
@@ -28,7 +35,12 @@ const FORK_CAUSES = {
 } as const satisfies Record<ForkKind, string>;
 const FORK_STEPS = {
   'join-other-side': 'This tab can join the other version, unless that would lose a change.',
-  'drop-writes': 'This tab can join the other version, but then loses any changes that only this one has.',
+  'drop-writes':
+    'This tab can join the other version, but changes that only this one has are then kept only in a backup.',
+  'start-anew':
+    'Another version of the room lacks changes that this tab has. If this tab starts anew, that version can join it.',
+  'follow-message':
+    'Only this version has new changes. Reload all tabs of both versions, so that the other one can join it.',
   wait: 'The tabs of the other version are asked to join this one.',
   'ask-owner': 'The room’s owner must choose one version, and delete the other.',
   'dismiss-fork': 'The other version is not in use now. If nobody needs it, dismiss this notice.',
@@ -37,8 +49,6 @@ const STARTED_ANEW = 'Too many tabs have left, and another tab has started anew'
 const REPLACED =
   'Too many tabs have left, and the room was restored from a backup elsewhere. Ask its owner for the new link.';
 const KEEPER_LOST = 'If that storage is lost for good, this tab can start anew.';
-const SPLIT =
-  'This tab cannot reach enough of the other tabs, although they may be open. Check the network connection.';
 const RENEWING =
   'This tab replaces its copy of the data by that of another tab, because a browser was restored or copied.';
 
@@ -105,12 +115,15 @@ function withoutMajority(message: string, cause: Outage['cause'], sources: Statu
   const { status, isOutageLong, otherSide, move, isKeeper } = sources;
   if (otherSide?.kind === 'restored-backup') return { message: REPLACED, advice: 'ask-owner' };
   if (!isOutageLong) return wait(message);
+  if (move === 'start-anew' && status !== null && !mayBeSplit(status, sources))
+    return { message: `${message} ${FORK_STEPS[move]}`, advice: move };
   // Only the owner knows whether a keeper is lost for good. They then open a new one.
   const isKeeperAway = cause === 'keeper-away';
   if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
-  if (move === null) {
+  if (move === null || move === 'start-anew') {
     if (isKeeperAway) return { message: `${message} ${KEEPER_LOST}`, advice: 'start-anew' };
-    return status !== null && mayBeSplit(status, sources) ? follow(SPLIT) : { message, advice: 'start-anew' };
+    if (status === null || !mayBeSplit(status, sources)) return { message, advice: 'start-anew' };
+    return follow(withReason(describeSilent(outageOf(status, sources)), lossOf(sources.signaling)));
   }
   return {
     message: `Too many tabs have left, but another version of the room is open. ${FORK_STEPS[move]}`,
@@ -148,7 +161,12 @@ function whileJoining(sources: StatusSources): Problem {
 
 function duringOutage(outage: Outage, sources: StatusSources): Problem {
   const { cause } = outage;
-  const message = withReason(describeOutage(outage), lossOf(sources.signaling) ?? whyUnconnected(sources));
+  // A tab that reaches the signaling server has a working network. The missing device is probably asleep.
+  const isOnline = cause === 'cut-off' && sources.signaling.state === 'connected';
+  const message = withReason(
+    isOnline ? describeSilent(outage) : describeOutage(outage),
+    lossOf(sources.signaling) ?? whyUnconnected(sources),
+  );
   if (cause === 'others-left' || cause === 'keeper-away') return withoutMajority(message, cause, sources);
   return { message, advice: OUTAGE_ADVICE[cause] };
 }

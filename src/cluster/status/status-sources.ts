@@ -13,8 +13,11 @@ export interface ForkSources {
   readonly knowsSuccessor: boolean;
   /** The successor began with a log that is shorter than the newest one here. */
   readonly isSuccessorOlder: boolean;
-  /** The call that takes this tab to a successor or to the other side. Null: it knows of none. */
-  readonly move: 'join-other-side' | 'drop-writes' | null;
+  /**
+   * The call that takes this tab to a successor or to the other side. Null: it knows of none. If only this side has writes,
+   * the other one must move instead: after `start-anew` gives this side a quorum, or `follow-message` updates older tabs.
+   */
+  readonly move: 'join-other-side' | 'drop-writes' | 'start-anew' | 'follow-message' | null;
 }
 
 export interface StatusSources extends Surroundings, ForkSources {

@@ -91,7 +91,10 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const hasSuccessor = sources.knowsSuccessor && isStuck;
   const { reported, otherSide } = sources;
   const hasQuorum = phase === 'alone' || phase === 'ready';
-  const problem = hasSuccessor ? successorProblem(sources) : problemOf(phase, outage, sources);
+  const problem =
+    hasSuccessor && sources.move !== 'start-anew'
+      ? successorProblem(sources)
+      : problemOf(phase, outage, sources);
   return {
     phase: hasQuorum ? (sources.lacksTime ? 'joining' : 'ready') : phase,
     message: problem?.message ?? null,

@@ -38,9 +38,19 @@ export class CopyTransfer {
    * sender's quorum registers are not transferred.
    */
   async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
-    let part = await this.#requestChunk(page, 0, isLog);
+    return this.#fetchFrom(page, await this.#requestChunk(page, 0, isLog));
+  }
+
+  /** Like `fetch`, for a node that may have no data yet. */
+  async fetchIfAny(page: string): Promise<BootstrapState | 'empty' | null> {
+    const first = await this.#requestChunk(page, 0);
+    return first?.isEmpty === true ? 'empty' : this.#fetchFrom(page, first);
+  }
+
+  async #fetchFrom(page: string, first: MessageOf<'copy-part'> | null): Promise<BootstrapState | null> {
+    let part = first;
     if (part === null) return null;
-    const { index, term, timeMs, bytes } = part;
+    const { index, term, timeMs, bytes, lastWrite } = part;
     // An oversized copy gets no buffer, and fails below like an empty one. So does a chunk of another copy (`index`).
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
     for (let offset = 0; part !== null; part = await this.#requestChunk(page, offset)) {
@@ -49,7 +59,7 @@ export class CopyTransfer {
         throw new Error('The tab with the newest data could not send it. Try again.');
       data.set(chunk, offset);
       offset += chunk.length;
-      if (offset === bytes) return { index, term, timeMs, data, registers: [] };
+      if (offset === bytes) return { index, term, timeMs, data, lastWrite, registers: [] };
     }
     return null;
   }
@@ -77,9 +87,20 @@ export class CopyTransfer {
   async #sendChunk(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
     if (offset === 0) this.#offered.set(page, await this.#takeCopy(isLog === true));
     const state = this.#offered.get(page);
-    const { index = 0, term = 0, timeMs = 0, data = new Uint8Array() } = state ?? {};
+    const { index = 0, term = 0, timeMs = 0, lastWrite, data = new Uint8Array() } = state ?? {};
     const text = toBase64Url(data.subarray(offset, offset + COPY_CHUNK_BYTES));
-    tell(this.deps.mesh, page, { type: 'copy-part', index, term, timeMs, bytes: data.length, offset, text });
+    const isEmpty = state === null && this.deps.run.status?.lastIndex === 0;
+    tell(this.deps.mesh, page, {
+      type: 'copy-part',
+      isEmpty,
+      index,
+      term,
+      timeMs,
+      lastWrite,
+      bytes: data.length,
+      offset,
+      text,
+    });
     if (offset + COPY_CHUNK_BYTES >= data.length) this.#offered.delete(page);
   }
 

@@ -1,7 +1,9 @@
+import { commonIndex, hasOwnWrites, REVISION_GAP } from '../../node/contract/fingerprint.ts';
 import type { ForkKind, MessageOf } from '../supervisor/departure-messages.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
-import { NO_BASE, REVISION_GAP } from './lineage.ts';
-import { compareSides, OpenSides, type OpenSide } from './open-sides.ts';
+import { NO_BASE } from './lineage.ts';
+import { OpenSides, survivorOf, type OpenSide } from './open-sides.ts';
+import { OwnFingerprint } from './own-fingerprint.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
 /**
@@ -35,6 +37,7 @@ export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
  */
 export class Forks {
   readonly sides = new OpenSides();
+  readonly fingerprint: OwnFingerprint;
   /** What the connected pages have last told. */
   readonly #pages = new Map<string, Pick<MessageOf<'lineage'>, 'otherSide' | 'weight'>>();
   /**
@@ -45,7 +48,9 @@ export class Forks {
   /** This tab saw a fork at the last `onChange`. */
   #sawFork = false;
 
-  constructor(private readonly deps: SurvivorDeps) {}
+  constructor(private readonly deps: SurvivorDeps) {
+    this.fingerprint = new OwnFingerprint(deps);
+  }
 
   /**
    * This cluster, as its announcers describe it. Each start anew skips `REVISION_GAP` indexes, so the log's end counts
@@ -83,7 +88,8 @@ export class Forks {
       const prevails = run.replica.forkedPages.some((page) => this.#weightOf(page) > this.weight);
       return { kind: 'copied-browser', cluster: null, prevails };
     }
-    const [best] = this.sides.all.sort((one, other) => compareSides(other, one));
+    const prevailing = this.#prevailing;
+    const best = prevailing ?? survivorOf(this.sides.all);
     // Another origin is open while its timer runs. It never prevails: neither side knows the other's secret, so no tab
     // can move.
     if (best === undefined)
@@ -91,8 +97,40 @@ export class Forks {
     const { secret, base } = best;
     const cluster = secret === null ? null : { secret, base };
     // An empty copy does not know its generation. It yields only to a cluster that announces itself as its successor.
-    const prevails = run.status?.lastIndex === 0 ? best.isSuccessor : compareSides(best, this.self) > 0;
+    const prevails = run.status?.lastIndex === 0 ? best.isSuccessor : prevailing !== null;
     return { kind: 'started-anew', cluster, prevails };
+  }
+
+  /** The open cluster to which this one should move. Null: there is none, or the sides are still being compared. */
+  get #prevailing(): OpenSide | null {
+    const others = this.sides.all;
+    if (others.length === 0) return null;
+    const fingerprint = this.fingerprint.current;
+    if (fingerprint === 'pending') return null;
+    const survivor = survivorOf([{ ...this.self, fingerprint }, ...others]);
+    return others.find((side) => side === survivor) ?? null;
+  }
+
+  /** Whether the side that stays is chosen without regard to writes, because a tab runs 0.6.0 or older. */
+  get ranksByGeneration(): boolean {
+    return (
+      this.fingerprint.current === undefined ||
+      this.sides.all.some(({ fingerprint }) => fingerprint === undefined)
+    );
+  }
+
+  /** Whether guests should follow the members to the other side. That side must have their invitation, made at `revision`. */
+  sendsGuestsOn(revision: number): boolean {
+    const side = this.#prevailing;
+    if (side === null) return false;
+    const own = this.fingerprint.current;
+    if (typeof own !== 'object' || side.fingerprint === undefined)
+      return side.isSuccessor && revision <= (side.base?.lastIndex ?? Infinity);
+    return revision <= commonIndex(own, side.fingerprint) || !hasOwnWrites(own, side.fingerprint);
+  }
+
+  close(): void {
+    this.fingerprint.setWatching(false);
   }
 
   /**
@@ -118,13 +156,14 @@ export class Forks {
     const { lineage, status } = run;
     const connected = mesh.connectedPages();
     for (const page of this.#pages.keys()) if (!connected.includes(page)) this.#pages.delete(page);
+    this.fingerprint.setWatching(run.isRunning && status?.hasQuorum === true && this.sides.all.length > 0);
     if (!run.isRunning || status === null) return;
     // With a quorum, this cluster has outlived any known successor, which is then a fork.
     if (status.hasQuorum) lineage.onQuorum();
     // These are closed members of this browser with writes that this history lacks.
     for (const member of status.forkedSiblings ?? []) lineage.reportClosedCopy(member);
     const kind = this.#seenFork;
-    if (kind !== null && !(this.#sawFork && lineage.isForked)) this.#report(kind);
+    if (kind !== null && !(this.#sawFork && lineage.isForked)) lineage.reportFork(kind);
     this.#sawFork = kind !== null;
   }
 
@@ -147,10 +186,15 @@ export class Forks {
    * gets `NO_BASE`. The lineage stores it as the fork's other side, which this tab can join and its announcer visits. A
    * predecessor is not stored, because it is visited anyway.
    */
-  onTwin(page: string, { secret, generation }: MessageOf<'successor'>, isOpen: () => boolean): void {
+  onTwin(
+    page: string,
+    { secret, generation, fingerprint }: MessageOf<'successor'>,
+    isOpen: () => boolean,
+  ): void {
     const { lineage } = this.deps.run;
-    this.sides.add(page, { secret, generation, base: NO_BASE, isSuccessor: false }, isOpen);
-    if (!lineage.predecessors.some((each) => each.secret === secret)) lineage.setTwin(secret);
+    this.sides.add(page, { secret, generation, fingerprint, base: NO_BASE, isSuccessor: false }, isOpen);
+    if (!lineage.earlierRooms.some((each) => each.secret === secret)) lineage.setTwin(secret);
+    this.deps.onChange();
   }
 
   /**
@@ -188,17 +232,6 @@ export class Forks {
     this.#cancelOtherOrigin = null;
     this.deps.run.lineage.endFork();
     this.deps.onChange();
-  }
-
-  /**
-   * Reports the fork. A successor announces itself to a predecessor for only a week, so this renews that week for each
-   * open one. Each renewal moves one to the front of the list, so going backwards keeps their order.
-   */
-  #report(kind: ForkKind): void {
-    const { lineage } = this.deps.run;
-    lineage.reportFork(kind);
-    for (const { secret, base } of lineage.predecessors.toReversed())
-      if (this.sides.all.some((side) => side.secret === secret)) lineage.renewPredecessor(secret, base);
   }
 
   /**

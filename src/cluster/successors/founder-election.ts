@@ -2,10 +2,10 @@ import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import { invalid } from '../api/cluster-error.ts';
 import { tell, type MessageOf } from '../supervisor/departure-messages.ts';
 import { whyNotStartAnew } from '../supervisor/phase.ts';
-import { compareLogs, logEndOf, type ReportedLogEnd } from '../supervisor/votes.ts';
+import { compareLogs, logEndOf } from '../supervisor/votes.ts';
 import type { CopyTransfer } from './copy-transfer.ts';
 import type { Successor } from './lineage.ts';
-import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
+import { waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
 
 /** The majority must have been missing for this long, because this tab or a voter may only be reloading. */
 const MISSING_MS = 5000;
@@ -15,11 +15,6 @@ const MISSING_MS = 5000;
  */
 const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
-/**
- * How long `ownCopyAfter` waits for this browser's closed members. It is long, because missing one could lose its
- * writes.
- */
-const OWN_COPIES_MS = 120_000;
 /** A tab that does not respond to a survey within this time and so many round trips is left out. */
 const SURVEY_MS = 3000;
 const SURVEY_ROUND_TRIPS = 2;
@@ -93,7 +88,12 @@ export class FounderElection {
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
-    const found = (): Successor | null => (mayJoin ? run.destination : null);
+    const found = (): Successor | null => {
+      const { destination, lineage } = run;
+      return mayJoin && destination !== null && !lineage.hasFailed(destination.secret, 'behind')
+        ? destination
+        : null;
+    };
     const wait = (timeoutMs: number): Promise<void> =>
       this.#waitAsSurvivor(timeoutMs, () => found() !== null);
     const shouldKeepWaiting = (): boolean =>
@@ -124,30 +124,6 @@ export class FounderElection {
    */
   giveUp(): void {
     this.#stage = 'idle';
-  }
-
-  /**
-   * The newest copy among this browser's members. A tab checks it for writes that it would lose by joining another
-   * cluster. `end` is the end of the log with which that cluster began, or zero to check any copy that is not empty.
-   * Null: no log of this browser is newer than `end`. It first waits while `isSearching`: extra workers are starting
-   * the browser's closed members, so that they answer the survey too.
-   */
-  async ownCopyAfter(end: ReportedLogEnd, isSearching: () => boolean): Promise<BootstrapState | null> {
-    const { run, mesh } = this.deps;
-    const deadline = this.#now + OWN_COPIES_MS;
-    while (isSearching()) {
-      if (this.#now > deadline)
-        throw new Error('The closed tabs of this browser could not be read. Try again.');
-      await waitWhileRunning(run, SEARCH_POLL_MS);
-    }
-    const stored = run.status?.voting?.siblings?.stored ?? [];
-    const siblings = mesh.peers().filter(({ memberId }) => stored.some((id) => id === memberId));
-    const responses = await this.#survey(siblings.map(({ page }) => page));
-    const ends = [logEndOf(run.status), ...responses.map(([, response]) => response)];
-    if (ends.every((each) => compareLogs(each, end) <= 0)) return null;
-    const state = await this.#newestCopy(responses);
-    if (state === null || state === 'later') throw new Error(NO_RESPONSE);
-    return state;
   }
 
   /** Waits for the condition. Throws as soon as the node ends, or this tab must not start anew. */
@@ -205,8 +181,8 @@ export class FounderElection {
 
   /**
    * Answers a survey, and defers to its sender unless this tab goes first. Of two that ask at once, the lower page id
-   * goes first. A survey from `ownCopyAfter` looks the same, so this tab defers then too. `refresh` asks the node for
-   * its status, because the last report may have an older end of the log.
+   * goes first. `refresh` asks the node for its status, because
+   * the last report may have an older end of the log.
    */
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;

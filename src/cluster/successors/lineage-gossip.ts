@@ -108,10 +108,13 @@ export class LineageGossip {
    * replaces a known successor. Hearsay counts only if none is known, and this browser has not already failed to find a
    * leader there.
    */
-  #onSuccessor(page: string, { secret, base, isLive, generation }: MessageOf<'successor'>): void {
+  #onSuccessor(
+    page: string,
+    { secret, base, isLive, generation, fingerprint }: MessageOf<'successor'>,
+  ): void {
     const { lineage } = this.deps.run;
     const { successor, fork } = lineage;
-    if (isLive) this.forks.onAnnouncer(page, { secret, base, generation, isSuccessor: true });
+    if (isLive) this.forks.onAnnouncer(page, { secret, base, generation, fingerprint, isSuccessor: true });
     // This is no news. A successor that this cluster has outlived stays recorded as its fork.
     if (secret === fork?.secret || secret === successor?.secret) return;
     if (!isLive && (successor !== null || lineage.hasFailed(secret, 'no-leader'))) return;

@@ -3,18 +3,12 @@ import { parsePredecessors, toForkKind, type ForkKind } from '../supervisor/depa
 import type { Platform } from '../supervisor/platform.ts';
 import type { ReportedLogEnd } from '../supervisor/votes.ts';
 
-/**
- * A successor's log starts this far after its base. The old cluster may have continued after that copy, and no revision
- * or lock token of the successor may be lower than one of the old cluster's.
- */
-export const REVISION_GAP = 2 ** 24;
-
-/** The copy with which a successor began: the end of its log, and the checksum of its keys. */
+/** The copy with which a successor began: the end of its log, and the checksum that tabs of 0.6.0 and older compare. */
 export interface Base extends ReportedLogEnd {
   readonly checksum: number;
 }
 
-/** The base of a cluster that was not founded from this one. Only an empty copy joins it without dropping writes. */
+/** The base of a cluster that was not founded from this one. */
 export const NO_BASE: Base = { lastTerm: 0, lastIndex: 0, checksum: 0 };
 
 /** A cluster that a tab has started anew from this one, or any other cluster to which its tabs can move. */
@@ -39,7 +33,10 @@ export interface ForkRecord {
   readonly leftMs: number;
 }
 
-/** For this long, a successor redirects the tabs that return to its predecessor, and a tab reports a fork. */
+/** Why a tab has not joined a room. `behind`: as `newer-copy`, but that room has no writes of its own. */
+export type JoinFailure = 'newer-copy' | 'behind' | 'no-leader';
+
+/** For this long, a successor stays in the signaling room of each predecessor, and a tab reports a fork. */
 const LIFETIME_MS = 7 * 24 * 3_600_000;
 /** Each predecessor costs each voter a socket. */
 const MAX_PREDECESSORS = 6;
@@ -54,6 +51,8 @@ export class Lineage {
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
     private readonly clusterId: string,
+    /** The rooms from which this one descends, the first one first. They are stored with its data, and never expire. */
+    readonly ancestors: () => readonly Successor[] = () => [],
   ) {}
 
   // ── Successors ────────────────────────────────────────────────────────────────────────────────
@@ -69,8 +68,7 @@ export class Lineage {
   }
 
   /**
-   * The copy with which the cluster of `secret` began. Null: it is not known. A tab compares its own copy with it, to see
-   * whether joining would lose writes.
+   * The copy with which the cluster of `secret` began. Null: it is not known.
    */
   baseOf(secret: string): Base | null {
     const [, term, index, checksum] =
@@ -110,25 +108,26 @@ export class Lineage {
    * Whether that cluster is the last one that this browser has failed to join with this code. After `newer-copy`, the
    * status advises dropping writes. After `no-leader`, only that cluster itself is believed when it is announced.
    */
-  hasFailed(secret: string, code: 'newer-copy' | 'no-leader'): boolean {
+  hasFailed(secret: string, code: JoinFailure): boolean {
     return this.#get(STORAGE_KEYS.failedJoin.key(this.clusterId, code)) === secret;
   }
 
-  setFailed(secret: string, code: 'newer-copy' | 'no-leader'): void {
+  setFailed(secret: string, code: JoinFailure): void {
+    // The room may have been written to since it was behind.
+    if (code === 'newer-copy') this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, 'behind'), null);
     this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, code), secret);
   }
 
   // ── Predecessors ──────────────────────────────────────────────────────────────────────────────
 
   /**
-   * The cluster from which this very browser has recently moved here. Null: there was no move within a week. After a
+   * The cluster from which this very browser has moved here. Null: there was no such move. After a
    * move, local reads must not show a new, empty copy. Release 0.5.0 stores only this predecessor, without a base.
    */
   get predecessor(): Predecessor | null {
     const [, secret, until] =
       /^([\w-]{22}) (\d+)$/.exec(this.#get(STORAGE_KEYS.predecessor.key(this.clusterId)) ?? '') ?? [];
-    const leftMs = Number(until) - this.#now;
-    return secret !== undefined && leftMs > 0 ? { secret, base: null, leftMs } : null;
+    return secret === undefined ? null : { secret, base: null, leftMs: Number(until) - this.#now };
   }
 
   /**
@@ -136,9 +135,23 @@ export class Lineage {
    * to their tabs. `predecessor` is added if the list lacks it, as when release 0.5.0 stored it.
    */
   get predecessors(): Predecessor[] {
-    const stored = parsePredecessors(this.#get(STORAGE_KEYS.predecessors.key(this.clusterId)))
-      .map(({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }))
-      .filter(({ leftMs }) => leftMs > 0);
+    return this.allPredecessors.filter(({ leftMs }) => leftMs > 0);
+  }
+
+  /** The recent predecessors and all ancestors, the latest first. */
+  get earlierRooms(): Successor[] {
+    const { predecessors } = this;
+    const older = this.ancestors().filter(
+      ({ secret }) => !predecessors.some((each) => each.secret === secret),
+    );
+    return [...predecessors, ...older.toReversed()];
+  }
+
+  /** Includes those that have expired. */
+  get allPredecessors(): Predecessor[] {
+    const stored = parsePredecessors(this.#get(STORAGE_KEYS.predecessors.key(this.clusterId))).map(
+      ({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }),
+    );
     const own = this.predecessor;
     return own === null || stored.some(({ secret }) => secret === own.secret) ? stored : [own, ...stored];
   }
@@ -153,21 +166,10 @@ export class Lineage {
     if (news.length > 0) this.#setPredecessors([...known, ...news]);
   }
 
-  /**
-   * Puts a predecessor first in the list, so that this cluster announces itself to its tabs for a week from now. It
-   * runs when a tab moves here, and when a fork is reported while that predecessor is open.
-   */
-  renewPredecessor(secret: string, base: Base | null): void {
-    const others = this.predecessors.filter((each) => each.secret !== secret);
-    // A full list drops its last but one. The last is usually the original cluster, in whose signaling room all
-    // descendants meet. Only that place is protected: an original that was renewed has left it, and may be dropped later.
-    const kept = others.length < MAX_PREDECESSORS ? others : others.toSpliced(-2, 1);
-    this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...kept]);
-  }
-
   /** Records that this browser has moved here from the cluster of `secret`. */
   setPredecessor(secret: string, base: Base | null): void {
-    this.renewPredecessor(secret, base);
+    const others = this.allPredecessors.filter((each) => each.secret !== secret);
+    this.#setPredecessors([{ secret, base, leftMs: LIFETIME_MS }, ...others]);
     this.#set(STORAGE_KEYS.predecessor.key(this.clusterId), `${secret} ${this.#now + LIFETIME_MS}`);
   }
 

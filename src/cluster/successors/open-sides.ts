@@ -1,3 +1,4 @@
+import { isBehind, type Fingerprint } from '../../node/contract/fingerprint.ts';
 import type { Base } from './lineage.ts';
 
 /** An announcer that wakes up does not repeat its message. So absent ones are forgotten only once the map has this size. */
@@ -10,6 +11,8 @@ export interface OpenSide {
   readonly base: Base | null;
   /** How often its data was started anew. Undefined: its tabs run release 0.5.0 or older. */
   readonly generation?: number | undefined;
+  /** Undefined: one of its tabs runs release 0.6.0 or older. */
+  readonly fingerprint?: Fingerprint | undefined;
   /** It announces itself as this cluster's successor: some of this cluster's tabs have moved there. */
   readonly isSuccessor: boolean;
 }
@@ -32,26 +35,35 @@ export class OpenSides {
     this.#sides.set(page, { side, isOpen });
   }
 
+  /** One side for each cluster. Its latest announcement counts, but any of them can make it a successor. */
   get all(): OpenSide[] {
-    return [...this.#sides.values()].flatMap(({ side, isOpen }) => (isOpen() ? side : []));
-  }
-
-  /**
-   * Whether an open successor began with a copy (its `base`) that had this revision. An unknown base counts as having it.
-   * Guests are sent on to a successor only if it has the revision of their invitation.
-   */
-  hasRevision(revision: number): boolean {
-    return this.all.some(({ isSuccessor, base }) => isSuccessor && revision <= (base?.lastIndex ?? Infinity));
+    const clusters = new Map<string, OpenSide>();
+    for (const [page, { side, isOpen }] of this.#sides) {
+      if (!isOpen()) continue;
+      const earlier = clusters.get(side.secret ?? page);
+      const { isSuccessor, base } = earlier?.isSuccessor === true ? earlier : side;
+      clusters.set(side.secret ?? page, { ...side, isSuccessor, base });
+    }
+    return [...clusters.values()];
   }
 }
 
 /**
- * Positive if the tabs of `other` should move to `one`. Every tab finds the same order, so exactly one side of a fork
- * stays: the higher generation, and then the higher secret. If a generation is unknown, the successor stays. Of two
- * announcements of one cluster, that as a successor ranks higher.
+ * The side that stays. Every tab finds the same one: of the sides that are not behind another, the first by `compareSides`.
+ * Tabs of 0.6.0 and older know only that order, so it decides alone while one of them takes part.
  */
-export function compareSides(one: OpenSide, other: OpenSide): number {
-  if (one.generation === undefined || other.generation === undefined || one.secret === other.secret)
+export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
+  const ranked = sides.toSorted((one, other) => compareSides(other, one));
+  const fingerprints = ranked.flatMap(({ fingerprint }) => fingerprint ?? []);
+  if (fingerprints.length < ranked.length) return ranked[0];
+  return (
+    ranked[fingerprints.findIndex((one) => !fingerprints.some((other) => isBehind(one, other)))] ?? ranked[0]
+  );
+}
+
+/** Positive if `one` has the higher generation, or else the higher secret. If a generation is unknown, a successor ranks higher. */
+function compareSides(one: OpenSide, other: OpenSide): number {
+  if (one.generation === undefined || other.generation === undefined)
     return Number(one.isSuccessor) - Number(other.isSuccessor);
   return one.generation - other.generation || ((one.secret ?? '') > (other.secret ?? '') ? 1 : -1);
 }

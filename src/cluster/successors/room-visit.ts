@@ -8,7 +8,7 @@ import type { PageNetworkOptions } from '../supervisor/connections.ts';
  * How long after its greeting a visit disconnects from a page. A member that gets the goodbye does so by itself, but
  * other visitors and earlier releases do not. The greetings of both pages must fit into this time on the slowest network.
  */
-const HANG_UP_MS = 20_000;
+export const HANG_UP_MS = 20_000;
 
 const NOTHING = (): void => undefined;
 
@@ -20,7 +20,7 @@ export interface VisitDeps {
 
 interface RoomVisitor {
   /** The message for each page in the room. The visit then hangs up. Absent: it only listens. */
-  greeting?(room: ClusterKeys): DepartureMessage;
+  greeting?(room: ClusterKeys, page: string): Promise<DepartureMessage | null>;
   onMessage(page: string, message: DepartureMessage, mesh: PageMesh): void;
   /** A page has come or gone. */
   onChange?(): void;
@@ -81,9 +81,10 @@ export class RoomVisit {
     const memberId = platform.createSecret();
     // This runs when the channel opens, and again on the page's first message (`onGreeted`). `tell` sends nothing until
     // the page is both connected and known to read such messages.
-    const greet = (page: string): void => {
-      if (visitor.greeting === undefined) return;
-      tell(mesh, page, visitor.greeting(keys));
+    const greet = async (page: string): Promise<void> => {
+      const greeting = await visitor.greeting?.(keys, page);
+      if (!greeting || this.#isClosed) return;
+      tell(mesh, page, greeting);
       // The goodbye makes a member disconnect. The visit stays in the signaling room, which shows that its cluster is
       // open. It holds no locks, so it names no `lease`.
       tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
@@ -96,8 +97,8 @@ export class RoomVisit {
         onChange: () => visitor.onChange?.(),
         onSignaling: ({ state }) => (this.#hasPageList = state === 'connected'),
         onRejected: NOTHING,
-        onConnected: greet,
-        onGreeted: greet,
+        onConnected: (page) => void greet(page),
+        onGreeted: (page) => void greet(page),
         onMessage: (page, value) => {
           if (visitor.greeting === undefined) this.#heard.add(page);
           const message = parseDeparture(value);

@@ -12,7 +12,7 @@ export const NO_RESPONSE = 'The tab with the newest data does not answer. Try ag
  */
 export interface SurvivingRun extends Pick<
   NodeHandle,
-  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'connections'
+  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'connections' | 'node'
 > {
   readonly lineage: Lineage;
   /** The cluster to which this tab can move. */

@@ -34,6 +34,16 @@ export type ForkKind = 'started-anew' | 'copied-browser' | 'restored-backup' | '
 const KINDS: readonly ForkKind[] = ['started-anew', 'copied-browser', 'restored-backup'];
 /** A later release may add kinds. */
 const Kind = v.pipe(v.string(), v.transform(toForkKind));
+const Text = v.pipe(v.string(), v.maxLength(64));
+const CONTENT = { digest: Text, lastWrite: Count };
+/** Absent: a tab of that side runs 0.6.0 or older, and decides by the generations alone which side moves. */
+const Fingerprint = v.optional(
+  v.object({
+    ...CONTENT,
+    leaders: v.pipe(v.array(v.object({ term: Count, run: Count, lastIndex: Count })), v.readonly()),
+    bases: v.pipe(v.array(v.object({ ...CONTENT, id: Text })), v.readonly()),
+  }),
+);
 const MemberLog = v.object({ ...LOG_END, ballot: Ballot, member: Id });
 
 /** The messages with which the pages of an app tell each other about tabs that come and go. */
@@ -78,6 +88,9 @@ const DepartureSchema = v.variant('type', [
     index: Count,
     term: Count,
     timeMs: Count,
+    lastWrite: v.optional(Count),
+    /** The sender's log is empty. Otherwise, 0 bytes may mean that its node has not responded. */
+    isEmpty: v.optional(v.boolean()),
     bytes: Count,
     offset: Count,
     text: v.pipe(v.string(), v.maxLength(2 * COPY_CHUNK_BYTES)),
@@ -92,6 +105,7 @@ const DepartureSchema = v.variant('type', [
     base: Base,
     isLive: v.optional(v.boolean(), false),
     generation: v.optional(Count),
+    fingerprint: Fingerprint,
   }),
   /**
    * Another cluster with the same history has a quorum. Its announcer names it in `from`. Members send this message only
@@ -101,7 +115,7 @@ const DepartureSchema = v.variant('type', [
     type: v.literal('fork'),
     isOver: v.boolean(),
     twin: v.nullable(Secret),
-    from: v.optional(v.object({ secret: Secret, generation: Count })),
+    from: v.optional(v.object({ secret: Secret, generation: Count, fingerprint: Fingerprint })),
   }),
   /** What the sender knows of this cluster's forks and predecessors (`Lineage`), and what it sees now (`Forks`). */
   v.object({

@@ -1,6 +1,7 @@
 import type { Endpoint } from 'comlink';
 import type { DeviceClock } from '../../base/clock.ts';
 import type { BrowserKey, StorageKey, TabKey } from '../../base/storage-keys.ts';
+import type { RollbackStore } from '../../node/platform/rollbacks.ts';
 import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
@@ -20,6 +21,7 @@ export interface Platform {
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   roomIdOf(secret: string): Promise<string>;
   openCatalog(app: string | null): Catalog;
+  readonly rollbacks: RollbackStore;
   /** Stores `self.id` beside the members' data, unless the cluster has one there. Returns the one that counts. Never rejects. */
   claimSelfId(clusterId: string, id: string): Promise<string>;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */

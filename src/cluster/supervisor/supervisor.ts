@@ -71,7 +71,7 @@ export class Supervisor<R extends Supervised> {
   }
 
   /** False: the node cannot run. */
-  async #start(isSameMember: boolean, onFounded?: (keys: ClusterKeys) => void): Promise<boolean> {
+  async #start(isSameMember: boolean, onFounded?: (keys: ClusterKeys) => Promise<void>): Promise<boolean> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
     const { initialState } = this;
@@ -101,7 +101,7 @@ export class Supervisor<R extends Supervised> {
     if (!bootstrap) return true;
     this.bootstrap = false;
     this.initialState = null;
-    onFounded?.(keys);
+    if (onFounded) await onFounded(keys);
     deps.onNamed(keys.secret);
     await this.#remember().finally(() => (this.isFounding = false));
     return true;
@@ -145,7 +145,7 @@ export class Supervisor<R extends Supervised> {
    */
   async startAnew(
     state: BootstrapState | null = null,
-    onFounded?: (keys: ClusterKeys) => void,
+    onFounded?: (keys: ClusterKeys) => Promise<void>,
   ): Promise<void> {
     this.#recovery.cancel();
     const { keys } = this;
@@ -194,7 +194,7 @@ export class Supervisor<R extends Supervised> {
   /** False: the new cluster's first member cannot run. */
   async #found(
     initialState: BootstrapState | null,
-    onFounded?: (keys: ClusterKeys) => void,
+    onFounded?: (keys: ClusterKeys) => Promise<void>,
   ): Promise<boolean> {
     const { platform, app } = this.deps;
     this.keys = await platform.deriveKeys(platform.createSecret(), app);

@@ -18,6 +18,8 @@ export const ORIGIN_KEY = `${GUESTS}origin`;
 export const MARKS = `${TRANSIENT}marks/`;
 /** The members in the browsers of keepers (`src/runtime/departures/keepers.ts`). */
 export const KEEPERS_KEY = `${TRANSIENT}keepers`;
+/** The rooms from which this one was started anew. The room tells them its secret, so no backup may have this key. */
+export const ANCESTORS_KEY = `${TRANSIENT}ancestors`;
 /** Each tab writes this key by itself when it brings a higher version of the actions. */
 export const ACTIONS_VERSION_KEY = `${RESERVED}actions/version`;
 

@@ -9,6 +9,9 @@ import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
 import type { MemberId } from '../../core/common/ids.ts';
+import type { Ancestor } from './ancestors.ts';
+import type { DiscardResult, DiscardTerms, RollbackTarget } from './discard-terms.ts';
+import type { Fingerprint } from './fingerprint.ts';
 import type { ItemView } from './item-view.ts';
 import type { KeyFilter } from './key-filter.ts';
 import type { KeyScope } from './key-scope.ts';
@@ -42,6 +45,7 @@ export interface ClaimOptions {
 
 export interface BackupRequest {
   readonly app: string;
+  readonly roomId: string;
   /** The result of the call `capture`. */
   readonly capture: string;
   readonly withInvitations: boolean;
@@ -143,6 +147,10 @@ export interface NodeStatus {
   readonly copies?: CopiesStatus;
   /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
   readonly forkedSiblings?: readonly string[];
+  /** A closed copy with writes that this node lacks, while this node has none of its own. The tab should run it instead. */
+  readonly newerSibling?: string;
+  /** The value of `ANCESTORS_KEY`. Absent: there is none. */
+  readonly ancestors?: string;
   /** The history lacks a write that this member has seen, and that never reached its disk. */
   readonly hasLostWrite?: true;
   /** Guests have been invited, so the page must serve them. */
@@ -441,11 +449,44 @@ export type NodeEvent =
 export type WatchResponse =
   'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
 
+export interface SuccessorState {
+  readonly state: BootstrapState;
+  readonly base: Ancestor['base'];
+  readonly fingerprint: Fingerprint;
+}
+
+/** The calls with which an app's page compares, replaces and discards replicas during recovery. */
+export interface CopyCalls {
+  /** All that this node stores, for `adoptCopy` of another one. Null: it has nothing, or has given its copy up. */
+  logCopy(): Uint8Array | null;
+  /** Describes the state that this node has applied. */
+  fingerprint(): Promise<Fingerprint>;
+  /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
+  successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
+  /** The members of this room that the browser stores. */
+  storedMembers(): Promise<string[]>;
+  /** Prepares to give up this node's replica. It also works after `stop`, and deletes nothing. */
+  discardOwn(terms: DiscardTerms): Promise<DiscardResult>;
+  /** Like `discardOwn`, for a replica that another worker of this browser runs. */
+  discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
+  /** Like `discardOwn`, for a closed replica. Null: a worker runs it. */
+  discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
+  /** Gives this copy up for the other side of a fork. */
+  leaveFork(): void;
+  /** Discards and deletes the closed copies of this browser whose histories have parted from this one. */
+  dropOtherSide(target: RollbackTarget): Promise<DiscardResult[]>;
+  /** Ends a node that has given its copy up, and discards and deletes that copy. `newMember` is stored first, with `copy`. */
+  adoptCopy(copy: Uint8Array, newMember: string | null, target: RollbackTarget): Promise<DiscardResult[]>;
+}
+
 /**
  * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of
  * both than an app's.
  */
-export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig = NodeConfig> {
+export interface NodeApi<
+  S extends NodeStatus = NodeStatus,
+  C extends NodeConfig = NodeConfig,
+> extends CopyCalls {
   /**
    * Called first, and once. `links` carries `LinkCommand` and `LinkEvent`. Its messages wait until the node runs.
    * `reports` carries `NodeReport`.
@@ -465,16 +506,6 @@ export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig
   report(): NodeReport<S> | null;
   /** This node's data, as the initial state of a new cluster. Null: it has none. */
   bootstrapState(): BootstrapState | null;
-  /** All that this node stores, for `adoptCopy` of another one. Null: it has nothing, or has given its copy up. */
-  logCopy(): Uint8Array | null;
-  /** Gives this copy up for the other side of a fork. */
-  leaveFork(): void;
-  /** Deletes the closed copies of this browser whose histories have parted from this one. */
-  dropOtherSide(): Promise<void>;
-  /** Ends a node that has given its copy up, and deletes that copy. `newMember` is stored first, with `copy`. */
-  adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void>;
-  /** The checksum of the keys in a state, without the ephemeral ones. */
-  checksumOf(state: BootstrapState): number;
   /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
   backup(request: BackupRequest): Promise<Blob>;
   /**

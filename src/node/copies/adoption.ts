@@ -1,11 +1,12 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { electorates, isQuorum } from '../../core/raft/configuration.ts';
 import { storedConfigurations } from '../../core/raft/state.ts';
+import { createState } from '../replica/replica.ts';
 import { differenceOf, haveParted, type CopyHistory } from './comparison.ts';
 import type { CopyGuard } from './copy-guard.ts';
 import type { LogCopy } from './log-copy.ts';
 import { shortId } from './marks.ts';
-import { historyOf, type StoredCopies } from './stored-copies.ts';
+import { copyOf, type ReadCopy, type StoredCopies } from './stored-copies.ts';
 
 /**
  * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
@@ -13,8 +14,8 @@ import { historyOf, type StoredCopies } from './stored-copies.ts';
  * "parted" if Raft could not have produced both, as after a browser's profile was copied (docs/decisions/0073).
  */
 export class Adoption {
-  /** The history of the fetched copy. */
-  readonly #history: CopyHistory;
+  readonly adopted: ReadCopy;
+  #needed: readonly MemberId[] = [];
   readonly #peers: ReturnType<CopyGuard['peers']>;
 
   /** Call it before the node closes, because it reads the summaries of the node's peer links. */
@@ -23,31 +24,28 @@ export class Adoption {
     private readonly stored: StoredCopies,
     private readonly copy: LogCopy,
   ) {
-    this.#history = historyOf(copy, []);
+    this.adopted = copyOf({ stored: copy, state: createState() });
     this.#peers = guard.peers();
   }
 
   /**
-   * Stores the fetched copy as `newMember`, if given, and only then deletes the old member `self`. An old member whose
-   * vote is still needed is stored again, with the fetched copy. The node must have released its storage, but not its
-   * lock. `newMember` is null for a stand-in (an extra worker that runs a closed member), which has no tab to continue
-   * in.
+   * Stores the fetched copy as `newMember`. Call this before `replace`, so that a crash never leaves the browser without
+   * a replica. `newMember` is null for a stand-in, which has no tab to continue in.
    */
-  async replace(self: MemberId, newMember: MemberId | null): Promise<void> {
-    const { guard, stored, copy } = this;
-    const needed = this.neededVoters(await stored.list());
-    const replace = async (member: MemberId, { term }: CopyHistory): Promise<void> => {
-      await stored.delete(member);
-      // The member may have voted in this term. A vote for itself keeps it from granting another one.
-      const hardState = { ...copy.hardState, term: Math.max(term, copy.hardState.term), votedFor: member };
-      if (needed.includes(member)) await stored.create(member, { ...copy, hardState });
-    };
+  async begin(newMember: MemberId | null): Promise<void> {
+    const { stored, copy } = this;
+    this.#needed = this.neededVoters(await stored.list());
     // `ifClosed` is called only to hold the member's lock. No worker runs the new member yet.
     if (newMember !== null) await stored.ifClosed(newMember, () => stored.create(newMember, copy));
-    await replace(self, guard.own);
-    // A closed copy (one that no worker runs) of the side that the user has left would bring the fork back. A snapshot
-    // that is too large to read is assumed to have this node's leaders (`marks`).
-    if (guard.wasRejectedByUser) await stored.forEachParted(this.#history, guard.own.marks, replace);
+  }
+
+  /** Deletes an old member, whose lock the caller holds. If its vote is still needed, it is stored again with the fetched copy. */
+  async replace(member: MemberId, { term }: CopyHistory): Promise<void> {
+    const { stored, copy } = this;
+    await stored.delete(member);
+    // The member may have voted in this term. A vote for itself keeps it from granting another one.
+    const hardState = { ...copy.hardState, term: Math.max(term, copy.hardState.term), votedFor: member };
+    if (this.#needed.includes(member)) await stored.create(member, { ...copy, hardState });
   }
 
   /**
@@ -60,7 +58,7 @@ export class Adoption {
   neededVoters(members: readonly MemberId[]): MemberId[] {
     const { own } = this.guard;
     // A mark is a leader's first entry, and lists the voters that elected it. The marks differ from `index` on.
-    const { index } = differenceOf(own, this.#history);
+    const { index } = differenceOf(own, this.adopted.history);
     const electors = this.#isOtherSide(own)
       ? own.marks.flatMap((mark) => (mark.index < index ? [] : mark.voters))
       : [];
@@ -78,6 +76,6 @@ export class Adoption {
   }
 
   #isOtherSide(history: CopyHistory): boolean {
-    return haveParted(history, this.#history, differenceOf(history, this.#history));
+    return haveParted(history, this.adopted.history, differenceOf(history, this.adopted.history));
   }
 }

@@ -64,8 +64,11 @@ function contradictsCommit(one: CopyHistory, other: CopyHistory, index: number):
   return index <= one.commitIndex && (index <= other.commitIndex || other.lastTerm >= one.term);
 }
 
-/** Whether a copy that has parted from another one may hold writes which that one lacks. */
-export function hasOwnWrites({ lastWrite }: CopyHistory, { doubtedFrom }: MarkDifference): boolean {
+/**
+ * Whether a copy may have changed the users' data since it parted from another one. Each message needs a verdict, so this
+ * hashes nothing. `Discarder` applies the full test, `hasOwnWrites`, before a copy is given up.
+ */
+export function hasWrittenSince({ lastWrite }: CopyHistory, { doubtedFrom }: MarkDifference): boolean {
   return lastWrite >= doubtedFrom;
 }
 
@@ -110,10 +113,10 @@ export function judgeCopy(
 ): CopyVerdict {
   if (other.isAbandoned) return 'prevails';
   if (haveParted(own, other, difference)) {
-    if (hasOwnWrites(own, difference)) return hasOwnWrites(other, difference) ? 'forked' : 'prevails';
+    if (hasWrittenSince(own, difference)) return hasWrittenSince(other, difference) ? 'forked' : 'prevails';
     // If neither has writes, the longer log prevails: lock tokens are log indexes, and must keep rising. `run` breaks a tie.
     const isShorter = (own.lastIndex - other.lastIndex || own.run - other.run) < 0;
-    return hasOwnWrites(other, difference) || isShorter ? 'parted' : 'prevails';
+    return hasWrittenSince(other, difference) || isShorter ? 'parted' : 'prevails';
   }
   // A copied profile runs one member twice, which could vote twice. Only the node with the newer log goes on.
   if (isSameMember) return (compareEnds(own, other) || own.run - other.run) < 0 ? 'behind' : 'prevails';

@@ -1,41 +1,80 @@
 import { assert } from '../../core/common/assert.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import type { NodeApi } from '../contract/contract.ts';
+import type { CopyCalls } from '../contract/contract.ts';
+import type { DiscardResult } from '../contract/discard-terms.ts';
+import type { WorkerPlatform } from '../platform/platform.ts';
+import { takeBootstrapState } from '../replica/bootstrap-state.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Adoption } from './adoption.ts';
 import type { CopyGuard } from './copy-guard.ts';
+import { Discarder } from './discarder.ts';
+import { Fingerprinter } from './fingerprinter.ts';
 import { decodeLogCopy, encodeLogCopy } from './log-copy.ts';
+import { stateOfBootstrap, type ReplicaState } from './replica-state.ts';
 import type { StoredCopies } from './stored-copies.ts';
+import { successorStateOf } from './successor-state.ts';
 
-export type CopyCalls = Pick<NodeApi, 'logCopy' | 'leaveFork' | 'dropOtherSide' | 'adoptCopy'>;
-
-/**
- * The worker's calls for replacing a copy (a node's stored log and state) whose history conflicts with another node's.
- * One page exports its node's copy with `logCopy`, and the other passes that to `adoptCopy`. That closes its node, and
- * stores the copy as `newMember`, which the page then starts. `newMember` is null if the worker only stands in for a
- * closed tab. Either way, the old member is deleted. If the adopted history cannot elect a leader without its vote, it
- * is stored again, with the adopted copy.
- *
- * In a fork, both copies have writes of their own, and the user chooses: `leaveFork` abandons this copy,
- * and `dropOtherSide` deletes the conflicting copies that this browser stores and no tab runs.
- */
+/** Implements the worker's calls for recovery. `CopyCalls` documents them. */
 export function createCopyCalls(
   node: { readonly core: Replica; close(): Promise<void> },
   guard: CopyGuard,
   stored: StoredCopies,
+  platform: WorkerPlatform,
 ): CopyCalls {
+  const { core } = node;
+  const fingerprinter = new Fingerprinter(platform);
+  const discarder = new Discarder(platform, fingerprinter);
+  const applied = (): ReplicaState => {
+    const { raft, machine, values } = core;
+    const index = raft.appliedIndex;
+    return { machine, values, index, term: raft.log.termAt(index) ?? raft.log.lastTerm };
+  };
+  const whole = (): ReplicaState => {
+    const state = takeBootstrapState(core);
+    return state === null ? applied() : stateOfBootstrap(state);
+  };
   return {
     // An abandoned copy is about to be replaced itself, so no other node may adopt it.
-    logCopy: () => (guard.isAbandoned ? null : encodeLogCopy(node.core)),
+    logCopy: () => (guard.isAbandoned ? null : encodeLogCopy(core)),
+    fingerprint: () => fingerprinter.take(applied()),
+    successorState: (state, secret) =>
+      successorStateOf(state, { secret, id: platform.createId() }, fingerprinter),
+    storedMembers: () => stored.list(),
+    discardOwn: (terms) => discarder.discard(whole(), terms),
+    discardFetched: (state, terms) => discarder.discard(stateOfBootstrap(state), terms),
+    discardClosed: (member, terms) =>
+      stored.ifClosed(member as MemberId, async () => {
+        const copy = await stored.readIfIntact(member as MemberId);
+        return copy === null ? 'discarded' : discarder.discard(copy.state, terms);
+      }),
     leaveFork: () => guard.abandon('rejected'),
-    // A stored snapshot that is too large to read is assumed to have this node's leaders (`marks`).
-    dropOtherSide: () => stored.forEachParted(guard.own, guard.own.marks, (member) => stored.delete(member)),
-    adoptCopy: async (bytes, newMember) => {
+    dropOtherSide: async (target) => {
+      const terms = { ...target, survivor: await fingerprinter.take(applied()), ownWrites: 'save' } as const;
+      const results: DiscardResult[] = [];
+      await stored.forEachParted(guard.own, async (member, { state }) => {
+        results.push(await discarder.discard(state, terms, () => stored.delete(member)));
+      });
+      return results;
+    },
+    adoptCopy: async (bytes, newMember, target) => {
       assert(guard.isAbandoned, 'only a copy that was given up is replaced');
       // `Adoption` reads the peer links, so it is created first. Closing then frees the storage that it replaces.
       const adoption = new Adoption(guard, stored, decodeLogCopy(bytes));
       await node.close();
-      await adoption.replace(node.core.raft.id, newMember as MemberId | null);
+      const survivor = await fingerprinter.take(adoption.adopted.state);
+      const terms = { ...target, survivor, ownWrites: guard.wasRejectedByUser ? 'drop' : 'save' } as const;
+      const results = [
+        await discarder.discard(whole(), terms, async () => {
+          await adoption.begin(newMember as MemberId | null);
+          await adoption.replace(core.raft.id, guard.own);
+        }),
+      ];
+      // A closed replica of the side that the user has left would bring the fork back.
+      if (guard.wasRejectedByUser)
+        await stored.forEachParted(adoption.adopted.history, async (member, { state, history }) => {
+          results.push(await discarder.discard(state, terms, () => adoption.replace(member, history)));
+        });
+      return results;
     },
   };
 }

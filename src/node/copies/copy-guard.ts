@@ -4,7 +4,7 @@ import type { Message } from '../../core/message.ts';
 import type { CopiesStatus } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 import { ComparedLink } from './compared-link.ts';
-import { compareEnds, hasOwnWrites, haveParted, judgeCopy, type CopySummary } from './comparison.ts';
+import { compareEnds, hasWrittenSince, haveParted, judgeCopy, type CopySummary } from './comparison.ts';
 import { OwnHistory } from './own-history.ts';
 import { decodeSummary } from './summary-codec.ts';
 
@@ -172,7 +172,8 @@ export class CopyGuard {
     const difference = link.differenceFrom(summary);
     const verdict = judgeCopy(own, summary, difference, member === this.deps.raft.id);
     link.verdict = verdict;
-    this.#lacksWrites ||= verdict === 'forked' || (verdict === 'parted' && hasOwnWrites(summary, difference));
+    this.#lacksWrites ||=
+      verdict === 'forked' || (verdict === 'parted' && hasWrittenSince(summary, difference));
     if (verdict === 'parted' || verdict === 'behind') this.abandon(verdict);
     // The other node needs a current summary to reach the matching verdict.
     if (verdict !== before) {

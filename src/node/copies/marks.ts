@@ -73,15 +73,22 @@ export function withMarksOf(entries: readonly LogEntry[], applied: readonly Stor
 }
 
 /**
- * The index of the last entry that may change the users' data, or 0. When two histories have diverged, it shows whether a
- * copy has writes of its own, which replacing it would lose. The entries are not applied, so a write counts even if its
- * condition will fail. A `SET` of null deletes a key. Ephemeral keys (`OWN`) and locks are left out, because they end
- * with their tab anyway.
+ * The index of the last of these unapplied entries that may change the users' data in `values`, or 0. A write counts even
+ * if its condition will fail. Deleting a key, or making it ephemeral, counts only if that key may be a persistent one.
  */
-export function lastWriteIn(entries: readonly LogEntry[]): number {
-  const isWrite = ({ op, key }: Instruction): boolean =>
-    (op === 'SET' || op === 'DELETE_PREFIX') && isUserData(key);
-  return entries.findLast(({ payload }) => instructionsOf(payload).some(isWrite))?.index ?? 0;
+export function lastWriteIn(entries: readonly LogEntry[], values: Pick<KeyValueMachine, 'item'>): number {
+  const written = new Set<string>();
+  let lastWrite = 0;
+  for (const { index, payload } of entries) {
+    for (const instruction of instructionsOf(payload)) {
+      const { op, key } = instruction;
+      if (op === 'SET' && instruction.val !== null) written.add(key);
+      const isPersistent =
+        (op === 'SET' || op === 'OWN') && (written.has(key) || values.item(key)?.owner === 0);
+      if ((isPersistent || op === 'DELETE_PREFIX') && isUserData(key)) lastWrite = index;
+    }
+  }
+  return lastWrite;
 }
 
 /** Parses the value of a mark's key into a list of one mark. Empty: the key holds the mark of another term. */

@@ -51,7 +51,8 @@ export class OwnHistory implements CopyHistory {
    */
   get lastWrite(): number {
     const { index } = this.#seen;
-    return index > this.lastIndex ? index : lastWriteIn(this.#unapplied()) || this.node.values.lastWrite;
+    const { values } = this.node;
+    return index > this.lastIndex ? index : lastWriteIn(this.#unapplied(), values) || values.lastWrite;
   }
 
   /**

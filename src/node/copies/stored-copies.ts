@@ -1,14 +1,21 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { StorageError, type Storage, type StoredState } from '../../storage/common/storage.ts';
+import { StorageError, type Storage } from '../../storage/common/storage.ts';
 import type { SeenWrite, StorageKind } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
+import { loadState, type Loaded } from '../replica/load-state.ts';
 import { createState } from '../replica/replica.ts';
 import { differenceOf, haveParted, type CopyHistory } from './comparison.ts';
 import type { LogCopy } from './log-copy.ts';
-import { lastWriteIn, marksInState, withMarksOf, type StoredMark } from './marks.ts';
+import { marksInState } from './marks.ts';
+import { stateOfStored, type ReplicaState } from './replica-state.ts';
 
 const NOTHING = (): void => undefined;
+
+export interface ReadCopy {
+  readonly state: ReplicaState;
+  readonly history: CopyHistory;
+}
 
 /**
  * Reads, creates and deletes the copies of one cluster in this browser. A copy is one member's stored log and state,
@@ -29,43 +36,49 @@ export class StoredCopies {
     return (await this.platform.listMembers(this.clusterId, this.kind)) as MemberId[];
   }
 
-  /** Runs `work` under the member's lock, unless a worker holds it. */
-  async ifClosed(member: MemberId, work: () => Promise<void>): Promise<void> {
+  /** Runs `work` under the member's lock. Null: a worker holds that lock. */
+  async ifClosed<T>(member: MemberId, work: () => Promise<T>): Promise<T | null> {
     const release = await this.platform.acquireLock(memberLock(this.clusterId, member), 0);
-    if (release !== null) await work().finally(release);
+    return release === null ? null : work().finally(release);
   }
 
-  /**
-   * Reads a closed copy's history, so that the caller can compare it before it deletes the copy. `assumed`: the marks
-   * to assume if the snapshot is too large to read. Throws if the copy cannot be read.
-   */
-  async read(member: MemberId, assumed: readonly StoredMark[]): Promise<CopyHistory> {
-    const stored = await this.#use(member, false, (storage) => storage.load());
-    const history = historyOf(stored, assumed);
+  /** Loads a closed copy into memory, so that it can be compared or saved. Throws if it cannot be read. */
+  async read(member: MemberId): Promise<ReadCopy> {
+    const loaded = await this.#use(member, false, (storage) =>
+      loadState(storage, createState(), this.platform.inShortTasks),
+    );
+    const { stored } = loaded;
+    const { state, history } = copyOf(loaded);
     // The disk records commits late, so the `seen` write counts as committed, even if its entry never reached the disk.
     // That holds only if the log has the write's term there. Otherwise its entries may not be those that led to the
     // write.
     const { index = 0, term } = this.seen.get(member) ?? {};
     const reached = stored.entries.findLast((entry) => entry.index <= index)?.term ?? history.lastTerm;
-    if (index <= history.commitIndex || reached !== term) return history;
+    if (index <= history.commitIndex || reached !== term) return { state, history };
     const lastWrite = Math.max(index, history.lastWrite);
-    return { ...history, commitIndex: index, lastIndex: Math.max(index, history.lastIndex), lastWrite };
+    const lastIndex = Math.max(index, history.lastIndex);
+    return { state, history: { ...history, commitIndex: index, lastIndex, lastWrite } };
   }
 
-  /**
-   * Runs `work` for each closed copy that contradicts `history`, under its lock. Callers delete or replace those copies
-   * once the user has chosen a side of a fork. It skips copies that are unreadable for good. `assumed`: the marks to
-   * assume if a snapshot is too large to read.
-   */
+  /** Null: the copy is deleted or corrupt, which `Siblings` reports. Throws after a transient error, so that the caller can retry. */
+  async readIfIntact(member: MemberId): Promise<ReadCopy | null> {
+    try {
+      return await this.read(member);
+    } catch (error) {
+      if (error instanceof StorageError && error.isTransient) throw error;
+      return null;
+    }
+  }
+
+  /** Runs `work` for each intact closed copy that contradicts `history`, under its lock. */
   async forEachParted(
     history: CopyHistory,
-    assumed: readonly StoredMark[],
-    work: (member: MemberId, closed: CopyHistory) => Promise<void>,
+    work: (member: MemberId, closed: ReadCopy) => Promise<void>,
   ): Promise<void> {
     for (const member of await this.list()) {
       await this.ifClosed(member, async () => {
-        const closed = await this.read(member, assumed).catch(rethrowIfTransient);
-        if (closed !== null && haveParted(closed, history, differenceOf(closed, history)))
+        const closed = await this.readIfIntact(member);
+        if (closed !== null && haveParted(closed.history, history, differenceOf(closed.history, history)))
           await work(member, closed);
       });
     }
@@ -108,37 +121,17 @@ export class StoredCopies {
   }
 }
 
-/** The caller may try again after a transient error. `Siblings` reports a copy that stays unreadable. */
-function rethrowIfTransient(error: unknown): null {
-  if (error instanceof StorageError && error.isTransient) throw error;
-  return null;
-}
-
-/**
- * Derives a history, for comparing, from what a member has stored or from a copy that was fetched from another node.
- * Applied marks are keys, so it loads the snapshot into a throwaway state. A snapshot in chunks (`data` is null) is too
- * large for that. It is taken to have the marks of `assumed` (the running node's) up to its index, and to end with a
- * write, so that no write is overlooked.
- */
-export function historyOf(
-  { hardState, snapshot, entries }: StoredState,
-  assumed: readonly StoredMark[],
-): CopyHistory {
-  const { index = 0, term = 0 } = snapshot?.metadata ?? {};
-  const { index: lastIndex, term: lastTerm } = entries.at(-1) ?? { index, term };
-  const later = entries.filter((entry) => entry.index > index);
-  const { machine, values } = createState();
-  if (snapshot?.data) machine.restore(snapshot.data);
-  const isUnread = snapshot?.data === null;
-  const applied = isUnread
-    ? assumed.filter((mark) => mark.index <= index && mark.term <= term)
-    : marksInState(values, lastTerm);
-  return {
+/** Derives the state and the history of a stored or fetched copy. */
+export function copyOf(loaded: Loaded): ReadCopy {
+  const { hardState, snapshot } = loaded.stored;
+  const state = stateOfStored(loaded);
+  const history = {
     term: hardState?.term ?? 0,
-    commitIndex: Math.max(index, hardState?.commitIndex ?? 0),
-    lastIndex,
-    lastTerm,
-    lastWrite: lastWriteIn(later) || (isUnread ? index : values.lastWrite),
-    marks: withMarksOf(later, applied),
+    commitIndex: Math.max(snapshot?.metadata.index ?? 0, hardState?.commitIndex ?? 0),
+    lastIndex: state.index,
+    lastTerm: state.term,
+    lastWrite: state.values.lastWrite,
+    marks: marksInState(state.values, state.term),
   };
+  return { state, history };
 }

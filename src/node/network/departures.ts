@@ -63,8 +63,8 @@ export class Departures {
     return this.#placer.isFlaky;
   }
 
-  get forkedSiblings(): readonly string[] {
-    return this.#siblings.forked;
+  get partedSiblings(): Siblings['parted'] {
+    return this.#siblings.parted;
   }
 
   /** A new link to the leader has no ping at first. The last value then stays, because default timeouts follow it. */
@@ -117,6 +117,7 @@ export class Departures {
       this.version += 1;
       if (this.#siblings.list?.closed.length !== 0) this.#siblings.refresh();
     }
+    this.#siblings.onTurn();
     this.#placer.onTurn();
     this.keepers.claimVotes();
     this.#leases.onTurn();

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import { GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
+import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { FULL_DISK_VERSION } from '../../core/common/cluster-version.ts';
 import type { Message } from '../../core/message.ts';
@@ -18,8 +18,8 @@ import { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { slowestRoundTripMs, writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Storage, StorageError } from '../../storage/common/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../../transport/stamps.ts';
-import type { NodeApi, NodeNotice, NodeStatus, Role } from '../contract/contract.ts';
-import { createCopyCalls, type CopyCalls } from '../copies/copy-calls.ts';
+import type { CopyCalls, NodeApi, NodeNotice, NodeStatus, Role } from '../contract/contract.ts';
+import { createCopyCalls } from '../copies/copy-calls.ts';
 import { CopyGuard } from '../copies/copy-guard.ts';
 import { firstEntryOf } from '../copies/marks.ts';
 import { StoredCopies } from '../copies/stored-copies.ts';
@@ -170,7 +170,7 @@ export class NetworkedReplica<S = never> {
       const copies = new StoredCopies(platform, clusterId, config.storage.kind);
       this.#copies = copies;
       this.#links.guard = guard;
-      this.copyCalls = createCopyCalls(this, guard, copies);
+      this.copyCalls = createCopyCalls(this, guard, copies, platform);
       this.#departures = new Departures({ ...parts, core, pinger, copies, history: guard.own });
       this.#rest = parts.createRest?.({
         ...core,
@@ -253,7 +253,7 @@ export class NetworkedReplica<S = never> {
     const members = allMembers(configurationInForce(raft).configuration);
     const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
     const copies = this.#links.guard?.status ?? null;
-    const forkedSiblings = this.#departures?.forkedSiblings ?? [];
+    const ancestors = this.core.values.get(ANCESTORS_KEY);
     // A node that has given its copy up only acts as a removed one.
     const removed = raft.membership.isRemoved && copies?.isOutdated !== true;
     return {
@@ -288,7 +288,8 @@ export class NetworkedReplica<S = never> {
       ...(this.#departures !== null && { voting: this.#departures.status() }),
       ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
       ...(copies !== null && { copies }),
-      ...(forkedSiblings.length > 0 && { forkedSiblings }),
+      ...this.#departures?.partedSiblings,
+      ...(ancestors !== null && { ancestors }),
       ...(this.#links.guard?.own.hasLostWrite === true && { hasLostWrite: true }),
       ...(this.#hasGuestKeys && { hasGuestKeys: true }),
       level: versionInForce(raft),

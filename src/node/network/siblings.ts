@@ -3,10 +3,10 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
-import type { NodeNotice } from '../contract/contract.ts';
+import type { NodeNotice, NodeStatus } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
-import { differenceOf, hasOwnWrites, haveParted } from '../copies/comparison.ts';
+import { differenceOf, hasWrittenSince, haveParted } from '../copies/comparison.ts';
 import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
@@ -33,12 +33,18 @@ interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
   onNotice?(notice: NodeNotice): void;
 }
 
-/** Watches the members that this browser stores, and deletes the copies of those that are removed or run in another browser. */
+/**
+ * Watches the members that this browser stores. It compares the closed ones with this node when that starts, and deletes
+ * the copies of those that are removed or run in another browser.
+ */
 export class Siblings {
   /** Null: not known yet. */
   list: SiblingList | null = null;
-  /** The closed copies that have writes of their own. They stay until their user chooses. */
-  #forked: readonly string[] = [];
+  /** The closed copies that have writes of their own, and so must stay. `forked`: this node has such writes too. */
+  readonly #parted = new Map<string, 'newer' | 'forked'>();
+  /** The copies that have been closed since this node started, and that it has yet to compare with its own. */
+  #uncompared: readonly string[] = [];
+  #hadLeader = false;
   readonly #failedReads = new Map<MemberId, number>();
   /** Each function releases the lock of an unreadable copy. */
   readonly #releases: (() => void)[] = [];
@@ -62,8 +68,21 @@ export class Siblings {
     if (!this.#isChecking) this.#plan();
   }
 
-  get forked(): readonly string[] {
-    return this.#forked;
+  /** The comparison needs a leader, and must not wait for the next poll. */
+  onTurn(): void {
+    const hasLeader = this.deps.raft.leader !== null;
+    if (hasLeader && !this.#hadLeader && this.#uncompared.length > 0) this.refresh();
+    this.#hadLeader = hasLeader;
+  }
+
+  get parted(): Pick<NodeStatus, 'forkedSiblings' | 'newerSibling'> {
+    const members = [...this.#parted.keys()];
+    const forkedSiblings = members.filter((id) => this.#parted.get(id) === 'forked');
+    const newerSibling = members.find((id) => this.#parted.get(id) === 'newer');
+    return {
+      ...(forkedSiblings.length > 0 && { forkedSiblings }),
+      ...(newerSibling !== undefined && { newerSibling }),
+    };
   }
 
   close(): void {
@@ -89,6 +108,7 @@ export class Siblings {
     const pauseMs = this.#pauseMs;
     try {
       const { closed } = await this.#read();
+      if (raft.leader !== null) await this.compareClosed();
       const former = raft.leader === null ? undefined : closed.find((id) => this.#seemsSpare(id as MemberId));
       if (former !== undefined) await this.#delete(former as MemberId);
     } catch {
@@ -114,8 +134,9 @@ export class Siblings {
     if (JSON.stringify(list) === JSON.stringify(this.list)) return list;
     if (list.stored.some((id) => this.list?.stored.includes(id) === false))
       this.#grownAt = this.deps.platform.clock.now();
+    this.#uncompared = list.closed.filter((id) => this.list === null || this.#uncompared.includes(id));
     this.list = list;
-    this.#forked = this.#forked.filter((id) => list.closed.includes(id));
+    for (const id of this.#parted.keys()) if (!list.closed.includes(id)) this.#parted.delete(id);
     this.deps.onChange();
     return list;
   }
@@ -125,8 +146,7 @@ export class Siblings {
   }
 
   #seemsSpare(member: MemberId): boolean {
-    if (this.#forked.includes(member) || this.deps.platform.clock.now() - this.#grownAt < SETTLED_MS)
-      return false;
+    if (this.#parted.has(member) || this.deps.platform.clock.now() - this.#grownAt < SETTLED_MS) return false;
     return !this.#isMember(member) || (this.#pauseMs > SETTLED_MS && this.deps.pinger.isReachable(member));
   }
 
@@ -136,14 +156,11 @@ export class Siblings {
     if (release === null) return;
     try {
       if (!(await this.#isSpare(member))) return;
-      const isForked = await this.hasOwnWrites(member).catch((error: unknown) =>
+      const mustStay = await this.#compare(member).catch((error: unknown) =>
         this.#onFailedRead(member, error),
       );
-      if (isForked === null) return;
-      if (isForked) {
-        this.#forked = [...this.#forked, member];
-        this.deps.onChange();
-      } else await copies.delete(member);
+      if (mustStay === null) return;
+      if (!mustStay) await copies.delete(member);
       this.#pauseMs = POLL_MS.first;
     } finally {
       // While this node holds the lock, no tab reads the copy again, and no new tab gets it as its member.
@@ -169,19 +186,41 @@ export class Siblings {
    * A member that answers a ping while its lock is held here runs in another browser.
    */
   async #isSpare(member: MemberId): Promise<boolean> {
-    const { driver, pinger } = this.deps;
-    const [{ outcome }, roundTripMs] = await Promise.all([
-      new Promise<{ outcome: string }>((resolve) => driver.request({ kind: 'read' }, CONFIRM_MS, resolve)),
+    const { pinger } = this.deps;
+    const [isCurrent, roundTripMs] = await Promise.all([
+      this.#catchUp(),
       this.#isMember(member) ? pinger.ping(member, CONFIRM_MS) : null,
     ]);
-    return outcome === 'ok' && (!this.#isMember(member) || roundTripMs !== null);
+    return isCurrent && (!this.#isMember(member) || roundTripMs !== null);
   }
 
-  /** Throws if the copy cannot be read. */
-  async hasOwnWrites(member: MemberId): Promise<boolean> {
+  /** Resolves with true once this node has applied all that is committed. */
+  #catchUp(): Promise<boolean> {
+    const { driver, raft } = this.deps;
+    const timeoutMs = Math.max(CONFIRM_MS, raft.election.timeoutRange[0] * raft.options.tickMs);
+    return new Promise((resolve) =>
+      driver.request({ kind: 'read' }, timeoutMs, ({ outcome }) => resolve(outcome === 'ok')),
+    );
+  }
+
+  /** After the voters were reverted, a closed copy may be the only one that has an acknowledged write. */
+  async compareClosed(): Promise<void> {
+    if (this.#uncompared.length === 0 || !(await this.#catchUp())) return;
+    const members = this.#uncompared as readonly MemberId[];
+    this.#uncompared = [];
+    // An unreadable copy is read again before its deletion, and reported then.
+    for (const member of members)
+      await this.deps.copies.ifClosed(member, () => this.#compare(member)).catch(() => null);
+  }
+
+  /** Returns whether the closed copy has writes that this node lacks, and tells the page. Throws if it cannot be read. */
+  async #compare(member: MemberId): Promise<boolean> {
     const { copies, history } = this.deps;
-    const closed = await copies.read(member, history.marks);
+    const closed = (await copies.read(member)).history;
     const difference = differenceOf(closed, history);
-    return haveParted(closed, history, difference) && hasOwnWrites(closed, difference);
+    if (!haveParted(closed, history, difference) || !hasWrittenSince(closed, difference)) return false;
+    this.#parted.set(member, hasWrittenSince(history, difference) ? 'forked' : 'newer');
+    this.deps.onChange();
+    return true;
   }
 }

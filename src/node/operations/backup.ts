@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
-import { GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
+import { ANCESTORS_KEY, GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
@@ -35,7 +35,7 @@ export class BackupError extends Error {}
 
 /** Writes a captured state as a backup. The node keeps running meanwhile. */
 export async function writeBackup(
-  { revision, view }: Capture,
+  { revision, view, roomId }: Capture & { readonly roomId?: string },
   app: string,
   inShortTasks: WorkerPlatform['inShortTasks'],
   withInvitations = false,
@@ -44,7 +44,7 @@ export async function writeBackup(
   const chunks: Blob[] = [];
   const invitations: { key: string; value: string; modified: number }[] = [];
   const version = withInvitations ? VERSION_WITH_INVITATIONS : VERSION;
-  let text = lineOf({ format: FORMAT, version, app, revision });
+  let text = lineOf({ format: FORMAT, version, app, roomId, revision });
   let keys = 0;
   await inShortTasks(view.items(), ([key, read]) => {
     const { value, owner, modified } = read();
@@ -135,6 +135,7 @@ class BackupReader {
 
   #add(key: string, value: string): string | null {
     if (this.#values.get(key) !== null || this.#invitations.has(key)) return `the key "${key}" comes twice`;
+    if (key === ANCESTORS_KEY) return 'a backup cannot name earlier rooms';
     if (key.startsWith(GUESTS)) {
       if (!this.#hasInvitations) return `a backup of version ${VERSION} cannot have invitations`;
       this.#invitations.set(key, value);

@@ -1,7 +1,6 @@
 import type { Register } from '../../core/abd/register.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
-import { TRANSIENT } from '../../core/kv/reserved.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { firstConfiguration } from '../../core/raft/configuration.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
@@ -17,6 +16,8 @@ export interface BootstrapState {
   readonly timeMs: number;
   /** A snapshot of the state machine after that entry. */
   readonly data: Uint8Array;
+  /** The machine's `lastWrite`, which the snapshot only approximates. Absent: it is unknown. */
+  readonly lastWrite?: number | undefined;
   /** The quorum registers that the node holds as a replica. */
   readonly registers: readonly Register[];
 }
@@ -28,13 +29,16 @@ export interface BootstrapState {
 export function takeBootstrapState({
   raft,
   machine: current,
+  values: { lastWrite },
   registers,
-}: Pick<Replica, 'raft' | 'machine' | 'registers'>): BootstrapState | null {
+}: Pick<Replica, 'raft' | 'machine' | 'values' | 'registers'>): BootstrapState | null {
   const { log } = raft;
   const deliveredIndex = raft.delivered.index;
   if (log.lastIndex === 0) return null;
-  const machine = new SessionMachine(new KeyValueMachine());
+  const values = new KeyValueMachine();
+  const machine = new SessionMachine(values);
   machine.restore(current.snapshot());
+  values.lastWrite = lastWrite;
   let timeMs = raft.delivered.timeMs;
   for (const entry of log.range(deliveredIndex + 1, log.lastIndex)) {
     applyEntry(machine, entry);
@@ -46,22 +50,9 @@ export function takeBootstrapState({
     term: log.lastTerm,
     timeMs,
     data: machine.snapshot(),
+    lastWrite: values.lastWrite,
     registers: held.map(({ key, tag, value }) => ({ key, tag, value })),
   };
-}
-
-/** Two states with the same checksum have the same keys and values. Ephemeral and transient keys do not count. */
-export function checksumOf({ data }: BootstrapState): number {
-  const values = new KeyValueMachine();
-  new SessionMachine(values).restore(data);
-  const encoder = new TextEncoder();
-  let checksum = 0;
-  for (const [key, read] of values.view().items()) {
-    const { value, owner } = read();
-    if (owner === 0 && !key.startsWith(TRANSIENT))
-      checksum = (checksum + crc32(encoder.encode(JSON.stringify([key, value])))) % 2 ** 48;
-  }
-  return checksum;
 }
 
 /**

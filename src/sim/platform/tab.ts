@@ -43,6 +43,7 @@ import { createChannel } from './device/port.ts';
 import type { Taps } from './taps.ts';
 import { Thread } from './device/thread.ts';
 import type { DurationRange, VirtualTime } from './device/virtual-time.ts';
+import { createCipher } from './web/cipher.ts';
 import type { SimLinks } from './web/links.ts';
 
 export type PlatformLimits = PageLimits & WorkerLimits;
@@ -98,7 +99,7 @@ export class SimTab {
   readonly #workers = new Set<SimWorker>();
   #ports = 0;
   #stall: { readonly untilMs: number; readonly isStalled: IsStalled } | null = null;
-  readonly #sessionStorage = new Map<string, string>();
+  readonly sessionStorage = new Map<string, string>();
   readonly #listeners = new Set<(event: PageEvent) => void>();
   readonly #usedKeys = new Set<string>();
 
@@ -296,7 +297,8 @@ export class SimTab {
       roomIdOf: (secret) => roomIdOf(secret, web.crypto),
       claimSelfId: (clusterId, id) => Promise.resolve(browser.claimSelfId(clusterId, id)),
       openCatalog: (app) => browser.openCatalog(page, app),
-      tabStorage: hintStorage(this.#sessionStorage),
+      rollbacks: browser.storage.rollbackStoreOf(page),
+      tabStorage: hintStorage(this.sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
       usedKeys: this.#usedKeys,
       hasServiceWorker: () => browser.hasServiceWorker,
@@ -321,7 +323,7 @@ export class SimTab {
     const isOwn = (name: string): boolean => name.startsWith(roomPrefix(clusterId));
     for (const end = page.now() + CLOSING_MS; page.now() < end && browser.locks.query().held.some(isOwn);)
       await page.sleep(50);
-    for (const hints of [browser.localStorage, this.#sessionStorage])
+    for (const hints of [browser.localStorage, this.sessionStorage])
       for (const key of [...hints.keys()].filter(isOwn)) hints.delete(key);
     browser.storage.erase(clusterId);
     browser.selfIds.delete(clusterId);
@@ -379,6 +381,8 @@ export class SimTab {
     const { time, browser } = this;
     return {
       ...browser.storage.platformOf(thread),
+      rollbacks: browser.storage.rollbackStoreOf(thread),
+      sha256: (data) => createCipher(thread).subtle.digest('SHA-256', data),
       clock: thread,
       limits: { ...WORKER_LIMITS, ...this.world.options.limits },
       randomSeed: () => time.draw([0, 2 ** 32 - 1]),

@@ -1,4 +1,5 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { CAPABILITIES } from '../../../src/cluster/mesh/messages/messages.ts';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
 import { hasReleases } from '../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../support/release-tabs.ts';
@@ -146,6 +147,48 @@ describe.runIf(hasReleases())('a fork that release 0.6.0 has recorded', () => {
       expect(cluster.status.fork).toMatchObject({ kind: 'started-anew', isOtherSideOpen: false });
       expect(await cluster.entries()).toMatchObject([{ key: name }]);
     })(),
+  );
+
+  it(
+    'is found after its records have expired, and no longer depends on Web Storage',
+    inTabs(async (tabs) => {
+      const { ada, bob } = await fork(tabs);
+      await close(tabs, ada, bob);
+      for (const { tab } of [ada, bob]) tab.browser.epochMs += 30 * 24 * 3_600_000;
+      const upgraded = await upgrade(tabs, bob);
+      await tabs.sleep(2000);
+      await close(tabs, upgraded);
+      for (const { tab } of [ada, bob]) tab.browser.localStorage.clear();
+      const both = [await upgrade(tabs, ada), await upgrade(tabs, bob)];
+      await tabs.sleep(5000);
+      expect(both.map(({ cluster }) => cluster.status.advice)).toEqual(['join-other-side', 'wait']);
+    }),
+  );
+
+  it(
+    'tells only one side to move while a tab of 0.6.0 is on the side with the writes',
+    inTabs(async (tabs) => {
+      const [creator, bob] = await tabs.gather('ab');
+      await close(tabs, creator);
+      await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+      await bob.cluster.startAnew();
+      const ada = await upgrade(tabs, creator);
+      await ada.cluster.put('ada', 'x');
+      // An earlier release gets the current mesh from the simulated platform, and so would announce its capabilities.
+      const capabilities = CAPABILITIES as string[];
+      const removed = capabilities.splice(capabilities.indexOf('fingerprint'), 1);
+      onTestFinished(() => void capabilities.push(...removed));
+      const old = await openEarlier(tabs);
+      await tabs.sleep(30_000);
+      expect([ada, old, bob].map(({ cluster }) => cluster.status.advice)).toEqual([
+        'join-other-side',
+        'join-other-side',
+        'wait',
+      ]);
+      await close(tabs, old);
+      await tabs.sleep(30_000);
+      expect([ada, bob].map(({ cluster }) => cluster.status.advice)).toEqual(['wait', 'join-other-side']);
+    }),
   );
 
   it.each(['ada', 'bob'] as const)('can be resolved after only %s has upgraded', (name) =>

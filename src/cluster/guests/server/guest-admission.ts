@@ -43,7 +43,7 @@ interface AdmissionDeps {
   answer(question: OriginQuestion): Promise<OriginAnswer>;
   canServe(): boolean;
   problems(): readonly RoomProblem[];
-  belongsToSuccessor(grant: Grant): boolean;
+  belongsToOtherSide(grant: Grant): boolean;
   /** A connection has come, or a session has begun or ended. */
   onChange(): void;
 }
@@ -193,7 +193,7 @@ export class GuestAdmission<V> {
     if (terms === 'revoked' && deps.problems().includes('forked'))
       return { kind: 'refused', reason: 'other-copy' };
     if (typeof terms === 'string') return { kind: 'refused', reason: terms };
-    if (deps.belongsToSuccessor(grant)) return { kind: 'refused', reason: 'other-copy' };
+    if (deps.belongsToOtherSide(grant)) return { kind: 'refused', reason: 'other-copy' };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
     if (!hasPath) return { kind: 'refused', reason: 'no-path' };
     // A path may take seconds, in which the grant may have ended. The guest then dials again, and is told why.

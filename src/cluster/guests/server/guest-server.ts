@@ -108,7 +108,7 @@ export class GuestServer<V> implements ServingMember<V> {
       answer: (question) => this.#answer(question),
       canServe: () => this.#hasQuorum && sharedClock.isSet,
       problems: () => this.#problems,
-      belongsToSuccessor: (grant) => this.#belongsToSuccessor(grant),
+      belongsToOtherSide: (grant) => this.#belongsToOtherSide(grant),
       onChange: () => {
         this.directory.onOwnChange();
         this.#setAlarm();
@@ -168,10 +168,9 @@ export class GuestServer<V> implements ServingMember<V> {
     };
   }
 
-  /** A successor that began before the invitation was made would turn its guests away. */
-  #belongsToSuccessor({ invitation }: Grant): boolean {
+  #belongsToOtherSide({ invitation }: Grant): boolean {
     const revision = this.items.get(invitationKeyOf(invitation))?.revision ?? 0;
-    return this.tab.supervisor.run?.survivors?.forks.sides.hasRevision(revision) === true;
+    return this.tab.supervisor.run?.survivors?.forks.sendsGuestsOn(revision) === true;
   }
 
   get #sessions(): GuestSession<V>[] {
@@ -326,7 +325,7 @@ export class GuestServer<V> implements ServingMember<V> {
     const patienceMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
     if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#admission.dismissAll('no-quorum');
     for (const session of this.#sessions)
-      if (this.#belongsToSuccessor(session.grant)) session.end('other-copy');
+      if (this.#belongsToOtherSide(session.grant)) session.end('other-copy');
     this.#admission.tick();
     // An invitation expires without a change of its key.
     this.#confirmDoubtfulGrants();

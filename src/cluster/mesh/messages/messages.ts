@@ -100,7 +100,8 @@ export type ControlMessage = v.InferOutput<typeof ControlSchema>;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
 /** A type of message or signal, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
-export type Readable = ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words';
+export type Readable =
+  ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint';
 /** The message types that this release reads and release 0.0.1 does not. */
 export const CAPABILITIES: readonly Readable[] = [
   'part',
@@ -114,6 +115,7 @@ export const CAPABILITIES: readonly Readable[] = [
   'topic',
   'last-words',
   'lineage',
+  'fingerprint',
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */

@@ -22,6 +22,7 @@ interface WindowListener {
 /** All that a browser has stored at one moment. */
 export interface SimProfile {
   readonly disks: ReturnType<SiteStorage['backUp']>;
+  readonly rollbacks: SiteStorage['rollbacks'];
   readonly localStorage: ReadonlyMap<string, string>;
   readonly selfIds: ReadonlyMap<string, string>;
   readonly catalogs: ReadonlyMap<string | null, CatalogEntry[]>;
@@ -137,6 +138,7 @@ export class SimBrowser implements Device {
   backUp(): SimProfile {
     return {
       disks: this.storage.backUp(),
+      rollbacks: this.storage.rollbacks,
       localStorage: new Map(this.localStorage),
       selfIds: new Map(this.selfIds),
       catalogs: new Map(this.#catalogs),
@@ -144,9 +146,10 @@ export class SimBrowser implements Device {
   }
 
   /** The profile may be another browser's. No tab of this one may be open. */
-  restore({ disks, localStorage, selfIds, catalogs }: SimProfile): void {
+  restore({ disks, rollbacks, localStorage, selfIds, catalogs }: SimProfile): void {
     this.clearSiteData();
     this.storage.restore(disks);
+    this.storage.rollbacks = rollbacks;
     for (const [key, value] of localStorage) this.localStorage.set(key, value);
     for (const [clusterId, id] of selfIds) this.selfIds.set(clusterId, id);
     for (const [app, entries] of catalogs) this.#catalogs.set(app, entries);
@@ -158,8 +161,12 @@ export class SimBrowser implements Device {
     return claimed;
   }
 
+  catalogOf(app: string | null): CatalogEntry[] {
+    return this.#catalogs.get(app) ?? [];
+  }
+
   openCatalog(page: Thread, app: string | null): Catalog {
-    const known = (): CatalogEntry[] => this.#catalogs.get(app) ?? [];
+    const known = (): CatalogEntry[] => this.catalogOf(app);
     const find = (wanted: string): CatalogEntry | undefined =>
       known().find(({ secret }) => secret === wanted);
     const without = (unwanted: string): CatalogEntry[] => known().filter(({ secret }) => secret !== unwanted);

@@ -1,6 +1,7 @@
 import { assert } from '../../../core/common/assert.ts';
 import { totalBytes } from '../../../core/raft/log.ts';
 import type { WatchedSpace, WorkerPlatform } from '../../../node/platform/platform.ts';
+import type { RollbackEntry, RollbackStore } from '../../../node/platform/rollbacks.ts';
 import { Space } from '../../../node/space/space.ts';
 import type { StoredIdentity, StoreHandlers } from '../../../node/platform/stores.ts';
 import { deleted, takenAway } from '../../../storage/common/errors.ts';
@@ -12,9 +13,17 @@ import type { DurationRange, VirtualTime } from './virtual-time.ts';
 
 const nameOf = ({ clusterId, memberId }: StoredIdentity): string => `${clusterId}/${memberId}`;
 
-/** The databases of the members in one browser. */
+export type StoredRollback = RollbackEntry & { readonly backup: Blob };
+
+const bytesOf = (rollbacks: readonly StoredRollback[]): number =>
+  rollbacks.reduce((sum, { backup }) => sum + backup.size, 0);
+
+/** The rollbacks and the databases of the members in one browser. */
 export class SiteStorage {
   quotaBytes = Infinity;
+  rollbacks: readonly StoredRollback[] = [];
+  /** Called before and after a rollback is committed, so that a scenario can end the page or throw there. */
+  onRollback: ((moment: 'before' | 'after') => void) | null = null;
   #reserveBytes = 0;
   #isReserveSpent = false;
   readonly #disks = new Map<string, SimDisk>();
@@ -28,7 +37,10 @@ export class SiteStorage {
   ) {}
 
   get usedBytes(): number {
-    return [...this.#disks.values()].reduce((sum, { bytes }) => sum + bytes, this.#reserveBytes);
+    return [...this.#disks.values()].reduce(
+      (sum, { bytes }) => sum + bytes,
+      this.#reserveBytes + bytesOf(this.rollbacks),
+    );
   }
 
   /** The ids of the stored members, of whatever cluster. */
@@ -51,6 +63,7 @@ export class SiteStorage {
 
   clear(): void {
     this.#disks.clear();
+    this.rollbacks = [];
     this.#reserveBytes = 0;
     this.#isReserveSpent = false;
     this.close();
@@ -90,6 +103,29 @@ export class SiteStorage {
         this.#disks.delete(nameOf(identity));
       },
       watchSpace: (deps) => this.#watchSpace(thread, deps),
+    };
+  }
+
+  rollbackStoreOf(thread: Thread): RollbackStore {
+    const find = (wanted: string): Blob | undefined => this.rollbacks.find(({ id }) => id === wanted)?.backup;
+    return {
+      index: () => Promise.resolve(this.rollbacks),
+      read: (id) => Promise.resolve(find(id) ?? null),
+      update: async (change, added) => {
+        if (added !== undefined) this.onRollback?.('before');
+        await thread.sleep(this.time.draw(this.diskMs));
+        const next = change(this.rollbacks).map((entry) => {
+          const backup = find(entry.id) ?? added?.backup;
+          assert(backup !== undefined, 'each rollback has a file');
+          return { ...entry, backup };
+        });
+        const isAdded = added !== undefined && next.some(({ id }) => id === added.id);
+        if (isAdded && !this.#fits(added.backup.size))
+          throw new DOMException('The disk is full.', 'QuotaExceededError');
+        this.rollbacks = next;
+        if (added !== undefined) this.onRollback?.('after');
+        await thread.sleep(1);
+      },
     };
   }
 

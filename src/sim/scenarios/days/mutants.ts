@@ -1,11 +1,11 @@
-import { ReplicaTransfer } from '../../../cluster/member/replica-transfer.ts';
+import { ReplicaSweep } from '../../../cluster/recovery/replica-sweep.ts';
 import { OverdueTimer } from '../../../cluster/status/overdue-timer.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
 import { Announcements } from '../../../cluster/member/announcements.ts';
-import { AppHandle } from '../../../cluster/member/app-handle.ts';
 import { StandIns } from '../../../cluster/member/stand-ins.ts';
 import { Supervisor } from '../../../cluster/supervisor/supervisor.ts';
 import { votersOf } from '../../../cluster/supervisor/votes.ts';
+import { Discarder } from '../../../node/copies/discarder.ts';
 import { WorkerMain } from '../../../node/worker-main.ts';
 import { CommitIndexWriter } from '../../../runtime/driver/commit-index-writer.ts';
 import { HandOver } from '../../../runtime/departures/hand-over.ts';
@@ -84,16 +84,15 @@ const BUGS: readonly TabMutant[] = [
     name: 'joins-older-successor',
     breaks: 'no call gives up the last copy of a write',
     bug: 'a tab joins a successor that lacks its writes',
-    patchTabs: patch(ReplicaTransfer.prototype, 'hasKeysOf', () => () => Promise.resolve(true)),
+    patchTabs: patch(Discarder.prototype, 'discard', () => () => Promise.resolve('discarded' as const)),
   },
   {
     name: 'drops-writes-of-fetch',
     breaks: 'no call gives up the last copy of a write',
     bug: 'a tab joins a successor without the writes that it has made while it fetched that one',
-    patchTabs: patch(AppHandle.prototype, 'stopNode', (stopNode) => async () => ({
-      ...(await stopNode()),
-      lastIndex: 0,
-    })),
+    patchTabs: patch(ReplicaSweep.prototype, 'examine', (examine) => async (run, survivor) => {
+      if (run.isRunning) await examine(run, survivor);
+    }),
   },
   {
     name: 'revisions-start-over',

@@ -14,7 +14,7 @@ import type { TopicRequest } from '../../../cluster/guests/protocol/messages.ts'
 import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../../cluster/topics/channel-packet.ts';
 import { Permit, type Want } from '../../../cluster/guests/protocol/rights.ts';
 import { ActionsReport } from '../../../cluster/seam/actions-report.ts';
-import { OpenSides } from '../../../cluster/successors/open-sides.ts';
+import { Forks } from '../../../cluster/successors/forks.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
@@ -228,7 +228,7 @@ const BUGS: readonly TabMutant[] = [
     name: 'guests-stay-behind-in-fork',
     breaks: 'a live successor gets the guests',
     bug: 'a cluster serves its guests beside a live successor',
-    patchTabs: patch(OpenSides.prototype, 'hasRevision', () => () => false),
+    patchTabs: patch(Forks.prototype, 'sendsGuestsOn', () => () => false),
   },
   {
     name: 'guests-not-warned',

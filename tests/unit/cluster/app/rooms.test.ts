@@ -105,7 +105,12 @@ describe('a backup', () => {
       await cluster.put('here', 'v', { ephemeral: true });
       const writes = Object.entries(VALUES).map(([key, value]) => cluster.put(key, value));
       const text = await (await cluster.export()).text();
-      expect(text).toBe(TEXT.replace('"revision":7', `"revision":${(await writes[2])?.revision}`));
+      expect(text).toBe(
+        TEXT.replace(
+          '"revision":7',
+          `"roomId":"${cluster.roomId}","revision":${(await writes[2])?.revision}`,
+        ),
+      );
     }),
   );
 

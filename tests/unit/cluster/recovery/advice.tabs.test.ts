@@ -173,6 +173,7 @@ describe('a room without its majority', () => {
       await cleo.cluster.put('new', '1');
       close(bob);
       const back = await open(tabs, old, ada);
+      await back.cluster.put('old', '1');
       await tabs.until(() => cleo.cluster.status.advice === 'start-anew');
       await expect(cleo.cluster.startAnew()).rejects.toMatchObject({ code: 'newer-copy' });
       expect([adviceOf(cleo), await keysOf(cleo)]).toEqual([['drop-writes'], ['new']]);
@@ -396,7 +397,9 @@ describe('a fork after a fresh start', () => {
     'advises to drop writes only once a join was refused, also after a reload',
     inTabs(async (tabs) => {
       const { founder, back, old } = await fork(tabs, 'ab');
+      await founder.cluster.put('new', '1');
       await back[0].cluster.put('own', '1');
+      await tabs.sleep(2000);
       await expect(back[0].cluster.joinOtherSide()).rejects.toMatchObject({ code: 'newer-copy' });
       expect([adviceOf(...back), await keysOf(back[0])]).toEqual([['drop-writes'], ['before', 'own']]);
       close(...back);
@@ -406,7 +409,7 @@ describe('a fork after a fresh start', () => {
       await ada.cluster.joinOtherSide({ dropWrites: true });
       await tabs.sleep(3000);
       expectQuiet(founder, ada);
-      expect(await keysOf(ada)).toEqual(['before']);
+      expect(await keysOf(ada)).toEqual(['before', 'new']);
     }),
   );
 
@@ -430,7 +433,9 @@ describe('a fork after a fresh start', () => {
     'can end on the old side, if the founder chooses that against the advice',
     inTabs(async (tabs) => {
       const { founder, back } = await fork(tabs, 'ab');
+      await founder.cluster.put('new', '1');
       await back[0].cluster.put('own', '1');
+      await tabs.sleep(2000);
       await expect(founder.cluster.joinOtherSide()).rejects.toMatchObject({ code: 'newer-copy' });
       await expect(founder.cluster.startAnew({ successor: 'force' })).rejects.toMatchObject({
         code: 'invalid',
@@ -451,10 +456,8 @@ describe('a fork after a fresh start', () => {
       await back[0].cluster.startAnew({ successor: 'ignore' });
       await tabs.sleep(5000);
       const twins = [founder, back[0]];
-      expect(adviceOf(...twins).sort()).toEqual(['drop-writes', 'wait']);
-      await twins
-        .find(({ cluster }) => cluster.status.advice !== 'wait')
-        ?.cluster.joinOtherSide({ dropWrites: true });
+      expect(adviceOf(...twins).sort()).toEqual(['join-other-side', 'wait']);
+      await twins.find(({ cluster }) => cluster.status.advice !== 'wait')?.cluster.joinOtherSide();
       await tabs.sleep(3000);
       expectQuiet(...twins);
     }),

@@ -82,7 +82,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
 }
 
 const left = (who: string, back: string): string =>
-  `${who} left. Nothing can be changed until ${back} back, or this tab starts anew.`;
+  `${who} left. Ask ${who.startsWith('Tabs') ? 'their users' : 'its user'} to return to the app. Nothing can be changed until ${back} back.`;
 
 type Told = Pick<ClusterStatus, 'phase' | 'message' | 'hasQuorum'>;
 

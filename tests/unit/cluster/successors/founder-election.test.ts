@@ -17,6 +17,7 @@ function lonelyTab() {
     isRunning: true,
     signaling: { state: 'connected' },
     destination: null,
+    lineage: { hasFailed: () => false },
     refresh: () => Promise.resolve(),
     bootstrapState: () => Promise.resolve(null),
     until: () => Promise.resolve(true),

@@ -91,6 +91,7 @@ describe('a successor that lacks writes of this browser', () => {
       expect([old, founder.cluster.invitation]).not.toContain(joiner.cluster.invitation);
       expect(await joiner.cluster.get('ledger')).toMatchObject({ value: 'friday' });
       await tabs.until(() => [founder, joiner].every(({ cluster }) => cluster.status.isForked));
+      await founder.cluster.put('own', '1');
       // The second call makes its own attempt after the first has failed.
       const [rejected] = await Promise.all([
         founder.cluster.startAnew().catch((error: unknown) => error),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Adoption } from '../../../../src/node/copies/adoption.ts';
-import { historyOf, StoredCopies } from '../../../../src/node/copies/stored-copies.ts';
+import { StoredCopies } from '../../../../src/node/copies/stored-copies.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { GuardedNode, markedLog, type Step } from '../../../support/marked-log.ts';
@@ -45,7 +45,10 @@ describe('an adoption', () => {
     [6, 6],
   ])('lets a kept voter of term %i vote in no term up to %i', async (own, term) => {
     const { disks, adoptionOf } = browser();
-    await adoptionOf(new GuardedNode('A', [[own, 7, 'AB']])).replace(id('A'), id('N'));
+    const node = new GuardedNode('A', [[own, 7, 'AB']]);
+    const adoption = adoptionOf(node);
+    await adoption.begin(id('N'));
+    await adoption.replace(id('A'), node.guard.own);
     expect((await disks.get(id('A'))?.load())?.hardState).toEqual({
       term,
       votedFor: id('A'),
@@ -54,42 +57,21 @@ describe('an adoption', () => {
     expect(await disks.get(id('N'))?.load()).toEqual(markedLog(ADOPTED));
   });
 
-  it.each([
-    ['parted', 'DE'],
-    ['rejected', 'E'],
-  ] as const)('for the reason %s leaves the closed copies %s', async (reason, left) => {
-    const { disks, stored, adoptionOf } = browser();
-    const node = new GuardedNode('A', [[3, 7]]);
-    node.guard.abandon(reason);
+  it('finds the closed copies of the side that it leaves', async () => {
+    const { stored, adoptionOf } = browser();
     await stored.create(id('D'), markedLog([[3, 7], 'write']) as never);
     await stored.create(id('E'), markedLog([]) as never);
-    await adoptionOf(node).replace(id('A'), null);
-    expect([...disks.keys()]).toEqual(Array.from(left, (name) => id(name)));
+    const parted: string[] = [];
+    await stored.forEachParted(adoptionOf(new GuardedNode('A', [])).adopted.history, (member) =>
+      Promise.resolve(void parted.push(member)),
+    );
+    expect(parted).toEqual([id('D')]);
   });
 
   it('changes nothing on a full disk', async () => {
     const { disks, state, adoptionOf } = browser();
     state.isFull = true;
-    await expect(adoptionOf(new GuardedNode('A', [])).replace(id('A'), id('N'))).rejects.toThrow('No space.');
+    await expect(adoptionOf(new GuardedNode('A', [])).begin(id('N'))).rejects.toThrow('No space.');
     expect([...disks.keys()]).toEqual([id('A')]);
   });
-});
-
-it('a snapshot in chunks has the assumed marks, and counts as a write', () => {
-  const assumed = new GuardedNode('A', [
-    [3, 7],
-    [4, 8],
-  ]).guard.own.marks;
-  const snapshot = { metadata: { index: 4, term: 3 } as never, data: null };
-  const { marks, lastWrite } = historyOf(
-    {
-      ...markedLog([
-        [3, 7],
-        [5, 9],
-      ]),
-      snapshot,
-    },
-    assumed,
-  );
-  expect([marks.map(({ run }) => run), lastWrite]).toEqual([[1, 7, 9], 4]);
 });

@@ -10,6 +10,7 @@ import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { foundCluster } from '../../../../src/node/replica/options.ts';
 import { takeBootstrapState, type BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
+import { createState } from '../../../../src/node/replica/replica.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
 import { configuration, CoreCluster, id, logOf, options } from '../../../support/core-cluster.ts';
 
@@ -36,7 +37,7 @@ function seedOfLog(payloads: readonly Payload[], commitIndex: number): Bootstrap
   const raft = createRaft(options('B'), { hardState, snapshot: null, entries: [first, ...entries] });
   const seed = takeBootstrapState({
     raft,
-    machine: new SessionMachine(new KeyValueMachine()),
+    ...createState(),
     registers: null,
   });
   if (seed === null) throw new Error('the log is not empty');
@@ -115,8 +116,6 @@ describe('a cluster that starts from one tab’s data', () => {
 
   it('cannot start from a tab that has stored nothing', () => {
     const raft = createRaft(options('B'), { hardState: null, snapshot: null, entries: [] });
-    expect(
-      takeBootstrapState({ raft, machine: new SessionMachine(new KeyValueMachine()), registers: null }),
-    ).toBeNull();
+    expect(takeBootstrapState({ raft, ...createState(), registers: null })).toBeNull();
   });
 });

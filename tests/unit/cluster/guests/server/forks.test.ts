@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MessageStream } from '../../../../../src/cluster/guests/protocol/message-stream.ts';
 import { GuestServer } from '../../../../../src/cluster/guests/server/guest-server.ts';
-import { OpenSides } from '../../../../../src/cluster/successors/open-sides.ts';
+import { Forks } from '../../../../../src/cluster/successors/forks.ts';
 import { patch } from '../../../../../src/sim/scenarios/tabs/patch.ts';
 import { add, openWith, threeWith } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
@@ -120,7 +120,7 @@ describe('a forked room', () => {
     'takes no guest from the successor if its members tell guests nothing, as in 0.4.0',
     inTabs(async (tabs) => {
       vi.spyOn(GuestServer.prototype, 'setProblems').mockReturnValue();
-      vi.spyOn(OpenSides.prototype, 'hasRevision').mockReturnValue(false);
+      vi.spyOn(Forks.prototype, 'sendsGuestsOn').mockReturnValue(false);
       const { phone, link, reopenOld } = await startAnew(tabs);
       const guests = await crowd(tabs, link);
       await reopenOld();

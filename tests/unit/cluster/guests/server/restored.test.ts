@@ -87,7 +87,7 @@ describe('a room that is restored with its invitations', () => {
         expect(text.split('\n').sort()).toEqual([
           '',
           '{"end":true,"keys":2}',
-          `{"format":"tabraft-backup","version":1,"app":"test","revision":${revision}}`,
+          `{"format":"tabraft-backup","version":1,"app":"test","roomId":"${host.cluster.roomId}","revision":${revision}}`,
           '{"key":"n","value":"1"}',
           '{"key":"\ufffftabraft/actions/version","value":"1"}',
         ]);

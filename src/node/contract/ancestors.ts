@@ -1,0 +1,15 @@
+import type { BaseContent } from './fingerprint.ts';
+
+/** A room from which `startAnew()` led to this one. The list is stored under `ANCESTORS_KEY`, the first room first. */
+export interface Ancestor {
+  readonly secret: string;
+  /** The replica from which its successor started, as tabs of 0.6.0 and older compare it. Null: it is unknown. */
+  readonly base: { readonly lastTerm: number; readonly lastIndex: number; readonly checksum: number } | null;
+  /** Absent: a tab of 0.6.0 or older created that successor. */
+  readonly content?: BaseContent;
+}
+
+/** Only the library writes this key, and no backup may contain it, so the value needs no validation. */
+export function parseAncestors(stored: string | null | undefined): Ancestor[] {
+  return JSON.parse(stored ?? '[]') as Ancestor[];
+}

@@ -1,0 +1,56 @@
+import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
+import type { RollbackEntry, RollbackStore } from './rollbacks.ts';
+
+const DATABASE = 'tabraft-rollbacks';
+const VERSION = 1;
+
+interface Schema extends DBSchema {
+  index: { key: 'entries'; value: readonly RollbackEntry[] };
+  /** Not blobs, because WebKit cannot store those in a private window. */
+  files: { key: string; value: { readonly type: string; readonly bytes: ArrayBuffer } };
+}
+
+/** Rollbacks in IndexedDB. The worker saves them, and the page reads them. The first rollback creates the database. */
+export const rollbackDatabase: RollbackStore = {
+  async index() {
+    if (!(await indexedDB.databases()).some(({ name }) => name === DATABASE)) return [];
+    return (await withDatabase((db) => db.get('index', 'entries'))) ?? [];
+  },
+
+  async read(id) {
+    const file = await withDatabase((db) => db.get('files', id));
+    return file === undefined ? null : new Blob([file.bytes], { type: file.type });
+  },
+
+  async update(change, added) {
+    const file = added && { type: added.backup.type, bytes: await added.backup.arrayBuffer() };
+    await withDatabase(async (db) => {
+      const transaction = db.transaction(['index', 'files'], 'readwrite', { durability: 'strict' });
+      const index = transaction.objectStore('index');
+      const files = transaction.objectStore('files');
+      const write = async (): Promise<void> => {
+        const before = (await index.get('entries')) ?? [];
+        const after = change(before);
+        if (after === before) return;
+        const ids = after.map(({ id }) => id);
+        if (added && file && ids.includes(added.id)) await files.put(file, added.id);
+        for (const { id } of before) if (!ids.includes(id)) await files.delete(id);
+        await (after.length === 0 ? index.clear() : index.put(after, 'entries'));
+      };
+      // The requests of an aborted transaction fail with `AbortError`, which would hide a full disk.
+      await Promise.all([write(), transaction.done]).catch((error: unknown) => {
+        throw transaction.error ?? error;
+      });
+    });
+  },
+};
+
+async function withDatabase<T>(use: (db: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
+  const db = await openDB<Schema>(DATABASE, VERSION, {
+    upgrade(created) {
+      created.createObjectStore('index');
+      created.createObjectStore('files');
+    },
+  });
+  return use(db).finally(() => db.close());
+}

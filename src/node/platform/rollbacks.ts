@@ -1,0 +1,98 @@
+import { hasOwnWrites, type Fingerprint } from '../contract/fingerprint.ts';
+
+/** A browser keeps this many rollbacks of a room. */
+export const MAX_ROLLBACKS = 3;
+
+/** A replica that recovery has discarded, although it may have had writes that the surviving room lacks. */
+export interface Rollback {
+  /** The device's date, in milliseconds since 1970. */
+  readonly savedAt: number;
+  /** An ordinary backup without invitations, for the option `from` of `createCluster`. */
+  readonly backup: Blob;
+}
+
+export interface RollbackEntry {
+  readonly id: string;
+  readonly savedAt: number;
+  /** The ids of the room that it was saved in, and of the rooms to which the browser has moved since. */
+  readonly clusters: readonly string[];
+  readonly fingerprint: Fingerprint;
+}
+
+export interface RollbackFile {
+  readonly id: string;
+  readonly backup: Blob;
+}
+
+/** The rollbacks of all rooms in a browser: an index, newest first, and a file for each entry. */
+export interface RollbackStore {
+  index(): Promise<readonly RollbackEntry[]>;
+  /** Null: the entry has been removed. */
+  read(id: string): Promise<Blob | null>;
+  /**
+   * Replaces the index, stores `added` if the new index lists it, and deletes the files of removed entries, all in one
+   * durable transaction. Rejects with a `QuotaExceededError` if that does not fit.
+   */
+  update(
+    change: (index: readonly RollbackEntry[]) => readonly RollbackEntry[],
+    added?: RollbackFile,
+  ): Promise<void>;
+}
+
+/** The rollbacks of one room. */
+export class Rollbacks {
+  constructor(
+    private readonly store: RollbackStore,
+    private readonly clusterId: string,
+  ) {}
+
+  /** Newest first. */
+  async list(): Promise<Rollback[]> {
+    const found: Rollback[] = [];
+    for (const { id, savedAt } of (await this.store.index()).filter(this.#isOwn)) {
+      const backup = await this.store.read(id);
+      if (backup !== null) found.push({ savedAt, backup });
+    }
+    return found;
+  }
+
+  /**
+   * A browser has a replica for each tab, and they must not push earlier rollbacks out. So of two rollbacks where one has
+   * all writes of the other, only that one is kept.
+   */
+  async add(file: RollbackFile, fingerprint: Fingerprint, savedAt: number): Promise<void> {
+    const entry = { id: file.id, savedAt, clusters: [this.clusterId], fingerprint };
+    await this.store.update((index) => {
+      const own = index.filter(this.#isOwn);
+      if (own.some((each) => !hasOwnWrites(fingerprint, each.fingerprint))) return index;
+      const replaced = own.filter((each) => !hasOwnWrites(each.fingerprint, fingerprint));
+      const clusters = [...new Set([entry, ...replaced].flatMap((each) => each.clusters))];
+      return trim(
+        [{ ...entry, clusters }, ...index.filter((each) => !replaced.includes(each))],
+        this.clusterId,
+      );
+    }, file);
+  }
+
+  /** Lists them in the room to which the browser is moving. This room lists them too, in case the move is interrupted. */
+  async carryTo(clusterId: string): Promise<void> {
+    const isMissing = (entry: RollbackEntry): boolean =>
+      this.#isOwn(entry) && !entry.clusters.includes(clusterId);
+    if (!(await this.store.index()).some(isMissing)) return;
+    const carry = (entry: RollbackEntry): RollbackEntry =>
+      isMissing(entry) ? { ...entry, clusters: [...entry.clusters, clusterId] } : entry;
+    await this.store.update((index) => trim(index.map(carry), clusterId));
+  }
+
+  async erase(): Promise<void> {
+    if ((await this.store.index()).some(this.#isOwn))
+      await this.store.update((index) => index.filter((entry) => !this.#isOwn(entry)));
+  }
+
+  readonly #isOwn = ({ clusters }: RollbackEntry): boolean => clusters.includes(this.clusterId);
+}
+
+function trim(index: readonly RollbackEntry[], clusterId: string): RollbackEntry[] {
+  const oldest = index.filter(({ clusters }) => clusters.includes(clusterId)).slice(MAX_ROLLBACKS);
+  return index.filter((entry) => !oldest.includes(entry));
+}
