@@ -29,19 +29,11 @@ export class CopiesMeeting {
     const { referee, visits } = room;
     const isUnited = (): boolean => this.#isUnited && !histories.isForked;
     await room.until(() => isUnited() || visits.every(isTold), this.#limitMs, 3000 + 3 * room.timeoutMs);
-    // A tab may have opened an older copy. Its browser reads the closed, newer one only when that is due for deletion.
-    if (isUnited() && this.#hasUnshownWrites)
-      await room.until(() => visits.every(isTold), SPARE_COPY_MS + 3 * room.timeoutMs);
     const quiet = new Set(visits.filter(isQuiet).map((visit) => histories.keysOf(visit).join()));
     referee.check(quiet.size <= 1, 'silent', this.#describe());
     histories.noteHeld();
     if (histories.isForked || visits.some(isTold)) {
-      const isInClosedCopy = histories.areEqual && this.#hasUnshownWrites;
-      referee.check(
-        histories.isForked || life.hasUnknownWrite || isInClosedCopy,
-        'falseAlarm',
-        this.#describe(),
-      );
+      referee.check(histories.isForked || life.hasUnknownWrite, 'falseAlarm', this.#describe());
       if (!visits.some(isTold)) this.#checkKept();
       referee.check(
         histories.areEqual ? visits.some(isTold) : visits.every(isTold),
@@ -74,10 +66,6 @@ export class CopiesMeeting {
     const voters = statuses.flatMap(({ members }) => members.filter(({ kind }) => kind === 'voter'));
     const areTold = statuses.every(({ hasQuorum, message }) => !hasQuorum && message !== null);
     return areTold && voters.some(({ id }) => this.wiped.includes(id));
-  }
-
-  get #hasUnshownWrites(): boolean {
-    return this.room.people.some((person) => this.#unshownKeysOf(person).length > 0);
   }
 
   /** The keys that the browser must keep, and that none of its open tabs shows. */
