@@ -62,6 +62,8 @@ export const INVARIANTS = {
   advised: 'following the advice leads to one room',
   noThirdRoom: 'no advice founds a room while another side answers',
   keepsWrites: 'no advice drops a write unasked',
+  recoverable: 'each write that a browser had stays in a room or in a rollback',
+  needlessDrop: 'a tab is advised to drop writes only if another side has writes too',
   freshAdvice: 'advice that has not helped is not given again',
   silent: 'copies never differ in silence',
   unmixed: 'no copy mixes two histories',

@@ -3,6 +3,9 @@ import { AppHandle } from '../../../cluster/member/app-handle.ts';
 import { FounderElection } from '../../../cluster/successors/founder-election.ts';
 import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
+import { SuccessorAnnouncer } from '../../../cluster/successors/successor-announcer.ts';
+import { Fingerprinter } from '../../../node/copies/fingerprinter.ts';
+import { Rollbacks } from '../../../node/platform/rollbacks.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;
@@ -55,6 +58,42 @@ const BUGS: readonly TabMutant[] = [
     breaks: 'following the advice leads to one room',
     bug: 'a tab that opens later learns nothing of its room’s forks and predecessors',
     patchTabs: patch(LineageGossip.prototype, 'onGreeted', () => NOTHING),
+  },
+  {
+    name: 'discards-unsaved',
+    breaks: 'each write that a browser had stays in a room or in a rollback',
+    bug: 'a tab drops its writes without saving a rollback',
+    patchTabs: patch(Rollbacks.prototype, 'add', () => () => Promise.resolve()),
+  },
+  {
+    name: 'rollback-left-behind',
+    breaks: 'each write that a browser had stays in a room or in a rollback',
+    bug: 'a rollback stays with the room that the browser has left',
+    patchTabs: patch(Rollbacks.prototype, 'carryTo', () => () => Promise.resolve()),
+  },
+  {
+    name: 'digests-collide',
+    breaks: 'no advice drops a write unasked',
+    bug: 'replicas with different data have the same hash',
+    patchTabs: patch(Fingerprinter.prototype, 'digestOf', () => () => Promise.resolve('')),
+  },
+  {
+    name: 'unused-side-stays',
+    breaks: 'a tab is advised to drop writes only if another side has writes too',
+    bug: 'a successor counts its creation as a write, so the real room is told to move',
+    patchTabs: patch(Fingerprinter.prototype, 'take', (take) => async (state) => {
+      const real = await take(state);
+      return real.bases.length === 0 ? real : { ...real, digest: `${real.digest}.`, lastWrite: state.index };
+    }),
+  },
+  {
+    name: 'forgets-ancestors',
+    breaks: 'following the advice leads to one room',
+    bug: 'a room looks for its ancestors only while Web Storage lists them',
+    patchTabs: patch(SuccessorAnnouncer.prototype, 'update', (update) => (speaker) => {
+      if (speaker !== null) Object.assign(speaker.lineage, { ancestors: () => [] });
+      update(speaker);
+    }),
   },
 ];
 

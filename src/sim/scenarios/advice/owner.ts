@@ -67,6 +67,7 @@ export class Owner {
     const { room, site } = this;
     for (const { tab, cluster } of person.visits.slice(0, 1))
       await tab.deleteCluster({ app: APP, invitation: cluster.invitation });
+    site.holdings.forgive();
     site.depart([person]);
     site.links.set(person, link);
     room.referee.note('room deleted', person.name);

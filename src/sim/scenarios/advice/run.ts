@@ -3,6 +3,7 @@ import { isReady } from '../days/judge.ts';
 import { DayRoom } from '../days/room.ts';
 import { Owner } from './owner.ts';
 import { describePage, Site, statusOf } from './site.ts';
+import { STORAGE_FAULTS } from './storage-faults.ts';
 import { ADVISED_TROUBLES, Troubles } from './troubles.ts';
 import { HABITS, Users } from './users.ts';
 
@@ -17,6 +18,8 @@ const PAUSES_MS = [0, 1000, 3000, 10_000];
 export const MUST_HAPPEN_WITH_ADVICE = [
   ...ADVISED_TROUBLES,
   ...HABITS,
+  ...STORAGE_FAULTS,
+  'rollback saved',
   ...['reload', 'follow-message', 'ask-owner', 'start-anew'].map((advice) => `advice ${advice}`),
   ...['join-other-side', 'drop-writes', 'dismiss-fork'].map((advice) => `advice ${advice}`),
   'night between steps',
@@ -85,7 +88,7 @@ class AdviceStory {
     const { invitation } = room.pick(room.visits).cluster;
     await troubles.night();
     for (const person of present) await this.#site.open(person, undefined, invitation);
-    if (troubles.hasCopies) await this.#followAdvice();
+    if (this.#site.hasCopies) await this.#followAdvice();
     else await this.#expectUnited();
   }
 
@@ -151,6 +154,7 @@ class AdviceStory {
       const entry = await ('guest' in page ? page.guest : page.cluster).get(key, { timeoutMs });
       referee.check(entry !== null, 'advised', `${page.name} is in another room, and is not told`);
     }
+    await this.#site.holdings.check();
     referee.note('united');
   }
 

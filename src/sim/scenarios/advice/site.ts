@@ -4,6 +4,7 @@ import type { Advice, Cluster } from '../../../cluster/index.ts';
 import { SimBrowser } from '../../platform/device/browser.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { APP, type DayPerson, type DayRoom, type Visit } from '../days/room.ts';
+import { Holdings } from './holdings.ts';
 
 const ACTIONS = { sign: (tx: ActionScope<string>, key: string): void => tx.put(key, 'x') };
 
@@ -31,6 +32,7 @@ export function describePage(page: OpenPage): string {
 
 /** The app's site: it serves a version of the app to the tabs of members and guests. */
 export class Site {
+  readonly holdings: Holdings;
   guests: GuestVisit[] = [];
   /** The version of the actions that the site serves. Null: the app has none. */
   version: number | null = null;
@@ -38,6 +40,8 @@ export class Site {
   readonly links = new Map<DayPerson, string>();
   /** The clusters that descend from a restored backup. */
   readonly restored = new Set<string>();
+  /** A browser's storage has gone back or exists twice. */
+  hasCopies = false;
   #guestLink = '';
   /** The version that each service worker has stored. */
   readonly #cached = new Map<SimBrowser, number | null>();
@@ -45,7 +49,9 @@ export class Site {
   readonly #quorums = new Map<Visit, { readonly invitation: string; readonly since: number }>();
   readonly #openedAt = new WeakMap<Visit, number>();
 
-  constructor(private readonly room: DayRoom) {}
+  constructor(private readonly room: DayRoom) {
+    this.holdings = new Holdings(room);
+  }
 
   get pages(): OpenPage[] {
     return [...this.room.visits, ...this.guests];

@@ -17,7 +17,8 @@ export const ADVISED_TROUBLES = [
 ] as const;
 type AdvisedTrouble = (typeof ADVISED_TROUBLES)[number];
 
-const NIGHT_MS = 14 * 3_600_000;
+/** The longest absence outlasts the week for which a browser's hints count. */
+const NIGHTS_MS = [14, 14, 9 * 24].map((hours) => hours * 3_600_000);
 /** A tab that lacks its majority gets advice within this time. */
 const ADVICE_MS = 16_000;
 
@@ -33,11 +34,6 @@ export class Troubles {
     private readonly users: Users,
     private readonly owner: Owner,
   ) {}
-
-  /** A browser's storage has gone back or exists twice. */
-  get hasCopies(): boolean {
-    return this.counts.has('browser restored') || this.counts.has('browser copied');
-  }
 
   /** Takes the backups that later troubles restore. */
   async backUp(): Promise<void> {
@@ -63,16 +59,18 @@ export class Troubles {
     const trouble = room.pick(possible);
     this.counts.set(trouble, (this.counts.get(trouble) ?? 0) + 1);
     room.referee.note('fault', trouble);
+    await site.holdings.check();
     await this.#begin(trouble);
     await this.work();
   }
 
-  /** Everybody closes their tabs. The dates move on, but the days together stay below the week for which hints last. */
+  /** Everybody closes their tabs. The dates move on. */
   async night(): Promise<void> {
     const { room, site } = this;
     site.depart(room.people);
     await room.sleep(7000);
-    for (const { browser } of room.people) browser.epochMs += NIGHT_MS;
+    const nightMs = room.pick(NIGHTS_MS);
+    for (const { browser } of room.people) browser.epochMs += nightMs;
     room.referee.note('morning');
   }
 
@@ -96,6 +94,7 @@ export class Troubles {
         const keeper = room.pick(room.keepers);
         site.depart([keeper]);
         keeper.browser.clearSiteData();
+        site.holdings.forgive();
         return this.#obey();
       }
       case 'browser restored':
@@ -163,8 +162,10 @@ export class Troubles {
     const { person, profile } = this.#profile;
     const victim = isCopy ? room.addPerson(`${person.name}’s copy `) : person;
     this.#profile = null;
+    site.hasCopies = true;
     site.depart([victim]);
     victim.browser.restore(profile);
+    if (!isCopy) site.holdings.forgive();
     site.links.delete(victim);
     await this.#shift([victim, ...room.people.filter((each) => each !== victim && room.chance(0.2))]);
   }

@@ -3,6 +3,7 @@ import type { DayRoom, Visit } from '../days/room.ts';
 import { keysOf } from '../days/shown.ts';
 import type { Owner } from './owner.ts';
 import { describePage, statusOf, type OpenPage, type Site } from './site.ts';
+import { loseHints, SaveFault } from './storage-faults.ts';
 
 /** What the button of a banner does. */
 const CALLS: Partial<Record<Advice, (cluster: Cluster) => Promise<void>>> = {
@@ -30,6 +31,8 @@ interface BeforeClick {
   readonly at: number;
   /** An open tab of that room has its invitations, so a restored room can find it. */
   readonly hasListener: boolean;
+  /** The other rooms that lack writes of the tab's browser, and have none of their own. */
+  readonly behind: readonly string[];
 }
 
 /** The users, who know only their status, and do what its advice says. */
@@ -66,7 +69,10 @@ export class Users {
     if (steps.length === 0) return false;
     const { page, advice, take } = room.pick(steps);
     room.referee.note(`advice ${advice}`, describePage(page));
+    await this.site.holdings.check();
     await take();
+    await this.site.holdings.check();
+    if (room.chance(0.15)) loseHints(room);
     return true;
   }
 
@@ -92,6 +98,7 @@ export class Users {
     const { room } = this;
     const { name, cluster } = visit;
     for (const each of room.visits) this.#known.add(each.cluster.invitation);
+    if (advice === 'drop-writes') await this.#checkDrop(visit);
     // The status may change before the click.
     await room.sleep(room.pick(HESITATIONS_MS));
     const restarting = await this.#maybeRestartKeeper(visit, advice === 'dismiss-fork' ? 0.7 : 0.2);
@@ -101,7 +108,9 @@ export class Users {
       other.cluster.status.phase === 'no-quorum' &&
       this.site.isOpenSince(other, before.at - PROBE_MS - 10 * room.roundTripMs);
     const hasListener = room.visits.some(isListening);
+    const behind = advice === 'start-anew' ? await this.#roomsBehind(visit) : [];
     const kept = advice === 'drop-writes' ? [] : await this.#keysOf(visit);
+    const fault = new SaveFault(room, visit);
     const clicks: Promise<unknown>[] = [room.settle(call(cluster), CALL_MS)];
     if (room.chance(0.25)) {
       room.referee.note('clicked twice', name);
@@ -114,23 +123,69 @@ export class Users {
     const isCut = await Promise.race([
       Promise.all(clicks).then(() => false),
       room.sleep(cutMs).then(() => true),
+      fault.crashed.then(() => true),
     ]);
-    room.referee.check(!isCut || cutMs < CALL_MS, 'settles', `${name} waits for the call of ${advice}`);
-    this.#checkFounding(visit, advice, { ...before, hasListener });
+    fault.heal();
+    const hasCrashed = !room.visits.includes(visit);
+    // The user has agreed to lose the writes, and no rollback fits.
+    if (fault.wasDiskFull && advice === 'drop-writes') this.site.holdings.forgive();
+    room.referee.check(
+      !isCut || hasCrashed || cutMs < CALL_MS,
+      'settles',
+      `${name} waits for the call of ${advice}`,
+    );
+    this.#checkFounding(visit, advice, { ...before, hasListener, behind });
     if (isCut) {
       room.referee.note('closed halfway', name);
-      room.close(visit, room.chance(0.5));
+      if (!hasCrashed) room.close(visit, room.chance(0.5));
       await this.site.open(visit.person, visit.tab);
     } else {
       const { status, invitation } = cluster;
       const isSame =
         status.advice === advice && status.message === before.message && invitation === before.invitation;
-      room.referee.check(!isSame, 'freshAdvice', `${name} has followed ${advice}, and gets it again`);
+      const isFresh = !isSame || this.#hasNewThirdRoom(before);
+      room.referee.check(isFresh, 'freshAdvice', `${name} has followed ${advice}, and gets it again`);
       const keys = await this.#keysOf(visit);
       const lost = keys === null ? [] : (kept ?? []).filter((key) => !keys.includes(key));
       room.referee.check(lost.length === 0, 'keepsWrites', `${advice} has cost ${name} ${lost.join(', ')}`);
     }
     await restarting?.();
+  }
+
+  /** If a third room has opened during a call, the same advice may now lead there. */
+  #hasNewThirdRoom({ invitation, at }: Pick<BeforeClick, 'invitation' | 'at'>): boolean {
+    const { room, site } = this;
+    const earlier = site.answeringSince(at - 2000 - 10 * room.roundTripMs);
+    const others = new Set(site.answeringSince(room.now).filter((other) => other !== invitation));
+    return others.size > 1 && [...others].some((other) => !earlier.includes(other));
+  }
+
+  async #roomsBehind({ cluster, person }: Visit): Promise<string[]> {
+    const { holdings } = this.site;
+    const own = await holdings.keysIn(cluster.invitation, [person]);
+    const behind: string[] = [];
+    for (const other of this.#known) {
+      const open = this.room.present.filter(({ visits }) =>
+        visits.some((visit) => visit.cluster.invitation === other),
+      );
+      const keys = await holdings.keysIn(other, open);
+      if (open.length > 0 && keys.size < own.size && [...keys].every((key) => own.has(key)))
+        behind.push(other);
+    }
+    return behind;
+  }
+
+  /** After a browser was copied, the other side can have the same link. The scenario `copies` checks such forks. */
+  async #checkDrop(visit: Visit): Promise<void> {
+    const { name, cluster } = visit;
+    const others = [...this.#known].filter((other) => other !== cluster.invitation);
+    if (this.site.hasCopies) return;
+    const behind = await this.#roomsBehind(visit);
+    this.room.referee.check(
+      others.some((other) => !behind.includes(other)),
+      'needlessDrop',
+      `only the side of ${name} has writes`,
+    );
   }
 
   /** Returns the function that starts the keeper again. */
@@ -156,7 +211,7 @@ export class Users {
       site.restored.has(other) === isRestored || (!isRestored && before.hasListener);
     const answering = site
       .answeringSince(before.at - 2000 - 10 * room.roundTripMs)
-      .filter((other) => other !== invitation && canKnow(other));
+      .filter((other) => other !== invitation && canKnow(other) && !before.behind.includes(other));
     const isCutOff = cluster.status.signaling === 'lost';
     room.referee.check(advice === 'start-anew', 'noThirdRoom', `${advice} has made ${name} found a room`);
     room.referee.check(
