@@ -214,6 +214,11 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
 
   await test.step('8. a fork is made and ended by the banner’s button alone', async () => {
     await follow(project, 8);
+    const banner = join(project, 'banner.js');
+    // The test, and not the clock, ends the banner's three minutes.
+    const timer =
+      'const setTimeout = (callback, delayMs) => void (globalThis.bannerTimer = { callback, delayMs });';
+    await writeFile(banner, `${timer}\n${await readFile(banner, 'utf8')}`);
     const main = join(project, 'main.js');
     const code = (await readFile(main, 'utf8')).replace('function show(room) {', '$&\n  showBanner(room);');
     await writeFile(main, `import { showBanner } from './banner.js';\n${code}`);
@@ -225,8 +230,16 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
       const bob = await visit(bobsBrowser, await first.evaluate<string>(link?.code ?? ''));
       await expectList([first, bob], ['Salad']);
       await first.close();
+      await expect
+        .poll(() => bob.evaluate('globalThis.bannerTimer?.delayMs'), { timeout: ADVICE_MS })
+        .toBe(180_000);
+      await expect(bob.getByRole('status')).toContainText('Ask its user to return');
+      await expect(bob.getByRole('button', { name: 'Start anew' })).toBeHidden();
+      await bob.evaluate('bannerTimer.callback()');
       await pressAdvice(bob, 'Start anew');
       await expect(bob.getByRole('status')).toBeEmpty({ timeout: ADVICE_MS });
+      await add(bob, 'Bread');
+      await expectList([bob], ['Bread', 'Salad']);
 
       const ada = await visit(adasBrowser, url);
       for (const page of [ada, bob])
@@ -237,7 +250,11 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
       await pressAdvice(ada, 'Join anyway');
       for (const page of [ada, bob]) await expect(page.getByRole('status')).toBeEmpty({ timeout: ADVICE_MS });
       await add(ada, 'Soup');
-      for (const page of [ada, bob]) await expect(page.getByRole('listitem')).toHaveText([/^Salad/, /^Soup/]);
+      for (const page of [ada, bob])
+        await expect(page.getByRole('listitem')).toHaveText([/^Bread/, /^Salad/, /^Soup/]);
+      const downloading = ada.waitForEvent('download');
+      await ada.getByRole('link', { name: 'Download the replaced version' }).press('Enter');
+      expect(await readFile(await (await downloading).path(), 'utf8')).toContain('Cake');
     });
   });
 });
