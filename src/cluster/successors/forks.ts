@@ -85,7 +85,8 @@ export class Forks {
   get seen(): OtherSide | null {
     const { run } = this.deps;
     if (run.status?.copies?.isForked === true) {
-      const prevails = run.replica.forkedPages.some((page) => this.#weightOf(page) > this.weight);
+      const { weight } = this;
+      const prevails = weight !== '' && run.replica.forkedPages.some((page) => this.#weightOf(page) > weight);
       return { kind: 'copied-browser', cluster: null, prevails };
     }
     const prevailing = this.#prevailing;
@@ -136,11 +137,12 @@ export class Forks {
   /**
    * Ranks this side of a `copied-browser` fork: the side with the greater string stays. A quorum counts most, and then
    * the number of open tabs, so each tab that moves confirms the order. The pages' ids break a tie. Empty: this tab
-   * sees no such fork.
+   * sees no such fork, or is still connecting. A tab that has just moved would otherwise miss its own side, and move back.
    */
   get weight(): string {
     const { run, mesh } = this.deps;
     if (run.status?.copies?.isForked !== true) return '';
+    if ([run.signaling, ...mesh.peers()].some(({ state }) => state === 'connecting')) return '';
     const own = [mesh.self, ...mesh.connectedPages().filter((page) => !run.connections.isApart(page))].sort();
     // The padding makes the strings compare like the numbers.
     const count = String(own.length).padStart(4, '0');
