@@ -10,7 +10,8 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 const SEARCH_MS = 12_000;
 /** While a page is being connected or has a leader, the search goes on. It ends after this time without data. */
 const SLOW_SEARCH_MS = 120_000;
-const ELECTION_TIMEOUTS = 4;
+/** A learner cannot measure how far the leader is from its majority, so its read gets this long besides an election. */
+const READ_MS = 15_000;
 const POLL_MS = 100;
 /** The successor may have a successor of its own. */
 const MAX_GENERATIONS = 8;
@@ -71,10 +72,11 @@ async function discard(own: AppHandle, obsolete: AppHandle, dropsWrites: boolean
   own.replica.checkSpace([await obsolete.node.discardOwn(terms)]);
 }
 
-/** Resolves with true once the member has applied all that is committed. The time allows for an election. */
-export async function catchUp(run: AppHandle, timeouts = ELECTION_TIMEOUTS): Promise<boolean> {
+/** Resolves with true once the member has applied all that is committed. */
+export async function catchUp(run: AppHandle): Promise<boolean> {
   const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
-  return (await run.operations.call(read, timeouts * electionTimeoutOf(run.status))).outcome === 'ok';
+  const timeoutMs = READ_MS + 3 * electionTimeoutOf(run.status);
+  return (await run.operations.call(read, timeoutMs)).outcome === 'ok';
 }
 
 /** A cluster that was not founded from the last one lacks its base, and so perhaps this tab's writes. */
@@ -99,13 +101,23 @@ async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<b
     const timeoutMs = electionTimeoutOf(status);
     if (status?.arriving !== undefined) ledAt = clock.now();
     else if (status?.hasQuorum === true && status.role !== 'joining') {
-      if (await catchUp(run, 1)) return true;
+      if (await catchUpWhile(run, () => own.isRunning)) return true;
       ledAt = clock.now();
     } else if (status?.copies?.isForked === true) break;
     else if ((hasOpenSuccessor() && !run.mayFindLeader) || clock.now() - ledAt > SLOW_SEARCH_MS) break;
     else if (run.mayFindLeader || awaitsServer()) hopedAt = clock.now();
     else if (clock.now() - Math.max(ledAt, hopedAt) > SEARCH_MS + 3 * timeoutMs) break;
     await sleep(clock, POLL_MS);
+  }
+  return false;
+}
+
+/** Gives up as soon as the result is no longer wanted, so that `close()` need not wait for the read. */
+async function catchUpWhile(run: AppHandle, isWanted: () => boolean): Promise<boolean> {
+  const reading = catchUp(run);
+  while (isWanted()) {
+    const hasCaughtUp = await run.within(POLL_MS, reading);
+    if (hasCaughtUp !== null) return hasCaughtUp;
   }
   return false;
 }

@@ -3,6 +3,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
+import { writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { NodeNotice, NodeStatus } from '../contract/contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
@@ -16,6 +17,7 @@ import type { Replica } from '../replica/replica.ts';
 const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
 /** A tab that wants a member back waits longer than this for its lock. */
 const CONFIRM_MS = 2000;
+const READ_ROUND_TRIPS = 4;
 /** For this long, a closed tab may still count as reachable, and a new member may not have started yet. */
 const SETTLED_MS = 5000;
 /** A copy counts as unreadable after this many failed reads. */
@@ -196,8 +198,8 @@ export class Siblings {
 
   /** Resolves with true once this node has applied all that is committed. */
   #catchUp(): Promise<boolean> {
-    const { driver, raft } = this.deps;
-    const timeoutMs = Math.max(CONFIRM_MS, raft.election.timeoutRange[0] * raft.options.tickMs);
+    const { driver, raft, pinger } = this.deps;
+    const timeoutMs = Math.max(CONFIRM_MS, READ_ROUND_TRIPS * writeRoundTripMs(raft, pinger));
     return new Promise((resolve) =>
       driver.request({ kind: 'read' }, timeoutMs, ({ outcome }) => resolve(outcome === 'ok')),
     );
