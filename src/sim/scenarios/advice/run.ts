@@ -70,7 +70,11 @@ class AdviceStory {
     for (let left = room.pick([1, 2, 2, 3]); left > 0; left -= 1) await troubles.strike();
 
     room.referee.note('faults end');
-    const withData = room.people.filter(({ browser }) => browser.storage.members.length > 0);
+    const withData = room.people.filter(({ browser }) =>
+      [...browser.storage.backUp().values()].some(
+        ({ snapshot, entries }) => snapshot !== null || entries.length > 0,
+      ),
+    );
     await site.arrive([...room.some(withData, 1), ...room.people.filter(() => room.chance(0.7))]);
     await this.#followAdvice();
     if (room.absent.length > 0 && room.chance(0.7)) {
