@@ -1,4 +1,4 @@
-import { ReplicaSweep } from '../../../cluster/recovery/replica-sweep.ts';
+import { AppCluster } from '../../../cluster/app/app-cluster.ts';
 import { OverdueTimer } from '../../../cluster/status/overdue-timer.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
 import { Announcements } from '../../../cluster/member/announcements.ts';
@@ -90,8 +90,17 @@ const BUGS: readonly TabMutant[] = [
     name: 'drops-writes-of-fetch',
     breaks: 'no call gives up the last copy of a write',
     bug: 'a tab joins a successor without the writes that it has made while it fetched that one',
-    patchTabs: patch(ReplicaSweep.prototype, 'examine', (examine) => async (run, survivor) => {
-      if (run.isRunning) await examine(run, survivor);
+    patchTabs: patch(AppCluster.prototype, 'startAnew', (startAnew, cluster) => async (options) => {
+      const countKeys = (): Promise<number> =>
+        cluster.entries({}, { consistency: 'local' }).then(
+          ({ length }) => length,
+          () => Number.NaN,
+        );
+      const before = countKeys();
+      await startAnew(options).catch(async (error: unknown) => {
+        if (!((await countKeys()) > (await before))) throw error;
+        await startAnew({ successor: 'force' });
+      });
     }),
   },
   {

@@ -1,6 +1,7 @@
 import { assert, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../../../../src/cluster/index.ts';
 import { StandIns } from '../../../../src/cluster/member/stand-ins.ts';
+import { ReplicaSweep } from '../../../../src/cluster/recovery/replica-sweep.ts';
 import { ANCESTORS_KEY } from '../../../../src/core/kv/reserved.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
@@ -267,6 +268,23 @@ it.each([0, 20, 100, 300])('two sides that join each other %i ms apart do not sw
     expect([ada, bob].map(({ cluster }) => cluster.invitation)).not.toEqual(swapped);
     for (const { cluster } of [ada, bob]) await cluster.put('after', '1');
   })(),
+);
+
+it(
+  'a join is refused for a write that comes between its first comparison and the stop of its node',
+  inTabs(async (tabs) => {
+    const [first, bob] = await tabs.gather('ab');
+    const ada = await split(tabs, first, bob);
+    vi.spyOn(ReplicaSweep.prototype, 'examine').mockImplementationOnce(async function (
+      this: ReplicaSweep,
+      ...given
+    ) {
+      await this.examine(...given);
+      await ada.cluster.put('late', '1');
+    });
+    await expect(ada.cluster.joinOtherSide()).rejects.toMatchObject(REFUSED);
+    expect(await ada.cluster.get('late')).toMatchObject({ value: '1' });
+  }),
 );
 
 describe('a room’s ancestors', () => {
