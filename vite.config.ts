@@ -49,7 +49,7 @@ function shortStyles(): Plugin {
     name: 'tabraft-styles',
     apply: 'build',
     transform: {
-      filter: { id: /\/src\/lab\/|\/@awesome\.me\//, code: 'css`' },
+      filter: { id: /\/src\/lab\//, code: 'css`' },
       handler: (code) => ({ code: code.replace(/\bcss`[^`]*`/g, shorten), map: null }),
     },
   };
