@@ -151,9 +151,9 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.identity.clock.now();
   }
 
-  /** Creates a guest's link. `waits.begin` lets the status report a slow call, and returns the function that ends the wait. */
+  /** Creates a guest's link. */
   async invite(options: T.InviteOptions): Promise<string> {
-    return this.#invitations.invite(options).finally(this.#deps.data.waits.begin('cluster'));
+    return this.#changeInvitations(() => this.#invitations.invite(options));
   }
 
   async invitations(options?: T.ReadOptions): Promise<T.Invitation[]> {
@@ -165,7 +165,14 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   async revoke(invitation: string, options?: T.RevokeOptions): Promise<boolean> {
-    return this.#invitations.revoke(invitation, options).finally(this.#deps.data.waits.begin('cluster'));
+    return this.#changeInvitations(() => this.#invitations.revoke(invitation, options));
+  }
+
+  /** The status reports the call if it is slow, and `close()` waits for it like for any other write. */
+  #changeInvitations<R>(change: () => Promise<R>): Promise<R> {
+    const { openWrites, waits } = this.#deps.data;
+    const end = openWrites.begin();
+    return change().finally(waits.begin('cluster')).finally(end);
   }
 
   /**

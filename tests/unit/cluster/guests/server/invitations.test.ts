@@ -315,3 +315,12 @@ it(
     expect(await listed()).toBe(1);
   }),
 );
+
+it.each(['close', 'leave'] as const)('%s() waits for a pending revocation and invitation', (end) =>
+  inTabs(async (tabs) => {
+    const [other, { cluster }] = await tabs.gather('ab');
+    const link = await cluster.invite({ read: [''] });
+    await Promise.all([cluster.revoke(link), cluster.invite({ name: 'new', read: [''] }), cluster[end]()]);
+    expect(await other.cluster.invitations()).toMatchObject([{ name: 'new' }]);
+  })(),
+);
