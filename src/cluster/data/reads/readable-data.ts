@@ -52,6 +52,8 @@ export interface ReadDeps<V> {
   /** The schemas with which the room opens. */
   readonly schemas?: Schemas;
   readonly log?: Log;
+  /** Gets a member's warnings if there is no logger. The test kits collect them here. */
+  readonly onNotice?: (notice: { readonly level: 'warning'; readonly text: string }) => void;
   readonly config: NodeConfig;
   readonly platform: Pick<Platform, 'clock'>;
 }
@@ -93,6 +95,7 @@ export abstract class ReadableData<V> {
     if (this.#warned.has(id)) return;
     this.#warned.add(id);
     if (this.deps.log) this.deps.log('warn', problem, { type: 'notice' });
+    else if (this.deps.onNotice) this.deps.onNotice({ level: 'warning', text: `${problem} ${details}` });
     // eslint-disable-next-line no-console -- the default destination of warnings
     else console.warn(`tabraft: ${problem} ${details}`);
   }
