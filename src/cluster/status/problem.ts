@@ -36,7 +36,7 @@ const FORK_CAUSES = {
 const FORK_STEPS = {
   'join-other-side': 'This tab can join the other version, unless that would lose a change.',
   'drop-writes':
-    'This tab can join the other version, but changes that only this one has are then kept only in a backup.',
+    'This tab can join the other version, but its own changes are then kept only in a backup, and its changes to guests’ links are undone.',
   'start-anew':
     'Another version of the room lacks changes that this tab has. If this tab starts anew, that version can join it.',
   'follow-message':
