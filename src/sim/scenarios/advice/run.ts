@@ -128,7 +128,11 @@ class AdviceStory {
       ]);
       waiting.isOver = true;
       if (!(await users.obeyOnce(0))) break;
-      room.referee.check(steps < maxSteps, 'advised', `${steps} steps have not helped: ${this.#describe()}`);
+      room.referee.check(
+        steps < maxSteps + Math.min(users.repeatedSteps, maxSteps),
+        'advised',
+        `${steps} steps have not helped: ${this.#describe()}`,
+      );
       await this.#pause();
     }
     await this.#expectUnited();

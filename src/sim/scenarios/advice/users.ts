@@ -37,6 +37,8 @@ interface BeforeClick {
 
 /** The users, who know only their status, and do what its advice says. */
 export class Users {
+  /** A browser that has lost its hints has forgotten a refused join, and may be advised to try it once more. */
+  repeatedSteps = 0;
   /** The clusters that tabs have had. */
   readonly #known = new Set<string>();
 
@@ -72,7 +74,10 @@ export class Users {
     await this.site.holdings.check();
     await take();
     await this.site.holdings.check();
-    if (room.chance(0.15)) loseHints(room);
+    if (room.chance(0.15)) {
+      loseHints(room);
+      this.repeatedSteps += room.present.length;
+    }
     return true;
   }
 
