@@ -8,6 +8,7 @@ import type { Users } from './users.ts';
 export const ADVISED_TROUBLES = [
   'shift',
   'started anew offline',
+  'unused successor',
   'keeper lost',
   'browser restored',
   'browser copied',
@@ -51,7 +52,13 @@ export class Troubles {
 
   async strike(): Promise<void> {
     const { room, site } = this;
-    const possible: AdvisedTrouble[] = ['shift', 'shift', 'shift', 'started anew offline'];
+    const possible: AdvisedTrouble[] = [
+      'shift',
+      'shift',
+      'shift',
+      'started anew offline',
+      'unused successor',
+    ];
     if (room.keepers.length > 0) possible.push('keeper lost');
     if (this.#profile !== null) possible.push('browser restored', 'browser copied');
     if (this.#backup !== null) possible.push('backup restored', 'backup restored');
@@ -89,7 +96,8 @@ export class Troubles {
       case 'shift':
         return this.#shift(room.some(room.people, room.draw([1, Math.ceil(room.people.length / 2)])));
       case 'started anew offline':
-        return this.#startAnewOffline();
+      case 'unused successor':
+        return this.#startAnewOffline(trouble === 'unused successor');
       case 'keeper lost': {
         const keeper = room.pick(room.keepers);
         site.depart([keeper]);
@@ -143,7 +151,7 @@ export class Troubles {
   }
 
   /** The advice is to check the network, but this user does not read it. */
-  async #startAnewOffline(): Promise<void> {
+  async #startAnewOffline(staysUnused: boolean): Promise<void> {
     const { room, site } = this;
     if (room.visits.length === 0) return;
     const { person, cluster } = room.pick(room.visits);
@@ -152,7 +160,9 @@ export class Troubles {
     await room.sleep(6000);
     await room.settle(cluster.startAnew(), 90_000);
     if (isRestored) site.restored.add(cluster.invitation);
+    if (staysUnused) site.depart([person]);
     await this.work();
+    if (staysUnused && room.chance(0.5)) await this.night();
     person.browser.isOffline = false;
   }
 
