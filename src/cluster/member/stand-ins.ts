@@ -216,12 +216,12 @@ export class StandIns {
     if (status.voting?.isSettled !== true) return;
     const others = reachableOf(status).filter((member) => !this.#running.has(member));
     const statuses = [status, ...[...this.#running.values()].flatMap(({ run }) => run.status ?? [])];
-    for (const [member, { runsSince }] of this.#running) {
+    for (const [member, { run, runsSince }] of this.#running) {
       const hasLingered =
         this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(status, others) === 0;
       // All nodes of this page must agree, because one that is behind may not know yet that the stand-in votes.
       const hasNoVote = (each: NodeStatus): boolean => !votersOf(each).includes(member);
-      if (hasLingered || statuses.every(hasNoVote)) void this.#end(member);
+      if (hasLingered || statuses.every(hasNoVote) || isForkedFrom(run, status)) void this.#end(member);
     }
   }
 
@@ -304,4 +304,15 @@ export class StandIns {
     if (this.#running.get(member) === standIn) this.#running.delete(member);
     this.#scheduleReview(0);
   }
+}
+
+/** A stand-in on the other side of a fork cannot help this side. It has no user either, so it would keep the fork open. */
+function isForkedFrom(run: AppHandle, own: NodeStatus): boolean {
+  if (run.status?.copies?.isForked !== true) return false;
+  const { forkedPages } = run.replica;
+  return run
+    .peers()
+    .some(
+      ({ page, memberId, isLocal }) => isLocal && memberId === own.memberId && forkedPages.includes(page),
+    );
 }
