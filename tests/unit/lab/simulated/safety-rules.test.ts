@@ -42,7 +42,7 @@ function replacedBy(name: Name, role: Raft['role'] = 'follower'): Partial<Rules>
 describe.for(SAFETY_RULES)('the switch $mutant', ({ mutant, also }) => {
   test('changes nothing but its rule and what it admits', () => {
     const hooks = Object.keys(findMutant(mutant) ?? {}).filter(
-      (key) => !['name', 'bug', 'rules'].includes(key),
+      (key) => !['name', 'bug', 'breaks', 'rules'].includes(key),
     );
     const changes = [...Object.keys(replacedBy(mutant)), ...hooks];
     expect(changes).toEqual([...NAMED[mutant], ...(ALSO[mutant]?.changes ?? [])]);
