@@ -1,4 +1,5 @@
 import { deleteDB } from 'idb';
+import { roomPrefix } from '../../base/storage-keys.ts';
 import { deleteOpfsCluster } from '../../storage/opfs.ts';
 import { sleep } from '../../base/clock.ts';
 import { pageClock } from './page-clock.ts';
@@ -12,7 +13,7 @@ const POLL_MS = 50;
 
 /** The names of a cluster's locks, databases and hints all have one prefix. */
 export async function erase(clusterId: string): Promise<void> {
-  const isOwn = (name = ''): boolean => name.startsWith(`tabraft/${clusterId}/`);
+  const isOwn = (name = ''): boolean => name.startsWith(roomPrefix(clusterId));
   const isRunning = async (): Promise<boolean> =>
     (await navigator.locks.query()).held?.some(({ name }) => isOwn(name)) === true;
   for (const end = pageClock.now() + CLOSING_MS; pageClock.now() < end && (await isRunning());)
