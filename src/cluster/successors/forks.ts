@@ -143,6 +143,7 @@ export class Forks {
     const { run, mesh } = this.deps;
     if (run.status?.copies?.isForked !== true) return '';
     if ([run.signaling, ...mesh.peers()].some(({ state }) => state === 'connecting')) return '';
+    if (!run.status.hasQuorum && (run.awaitsAnnouncement || run.hearsOfLeader)) return '';
     const own = [mesh.self, ...mesh.connectedPages().filter((page) => !run.connections.isApart(page))].sort();
     // The padding makes the strings compare like the numbers.
     const count = String(own.length).padStart(4, '0');

@@ -24,6 +24,8 @@ export interface SurvivingRun extends Pick<
   };
   /** A page is connected, but its first message has not arrived. It may announce a successor. */
   readonly awaitsAnnouncement: boolean;
+  /** A reachable member has announced that it has a quorum. */
+  readonly hearsOfLeader: boolean;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
 }
 

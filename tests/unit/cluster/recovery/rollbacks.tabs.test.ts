@@ -287,6 +287,42 @@ it(
   }),
 );
 
+it(
+  'a tab joins a room whose voters are near it, but far from each other',
+  inTabs(async (tabs) => {
+    const { ada, bob } = await fork(tabs);
+    tabs.invitation = bob.cluster.invitation;
+    const voters = [bob, ...(await tabs.gather('cd'))].map(({ tab }) => tab.browser);
+    for (const one of voters) for (const other of voters) if (one !== other) one.linkDelaysMs.set(other, 600);
+    await tabs.sleep(40_000);
+    await ada.cluster.joinOtherSide(DROP);
+    expect(await keysOf(ada.cluster)).toEqual(['bob']);
+  }),
+);
+
+it(
+  'a tab that has left its sibling’s side of a copied room is not told to return while it connects',
+  inTabs(async (tabs) => {
+    const [ada] = await tabs.gather('Kbc');
+    const tab = tabs.openTab();
+    tab.browser.restore(ada.tab.browser.backUp());
+    tab.browser.isOffline = true;
+    const copy = await tabs.open(tab, true);
+    const mover = await reopen(tabs, copy);
+    await mover.cluster.put('copy', '1');
+    await ada.cluster.put('ada', '1');
+    tab.browser.extraDelayMs = 500;
+    tab.browser.isOffline = false;
+    await tabs.until(() => mover.cluster.status.advice === 'drop-writes');
+    await mover.cluster.joinOtherSide(DROP);
+    const advice = new Set(adviceOf(mover));
+    mover.cluster.addEventListener('change', ({ status }) => advice.add(status.advice));
+    await tabs.sleep(20_000);
+    expect([...advice]).not.toContain('drop-writes');
+    expect(await savedKeys(tabs, mover)).toEqual([['copy']]);
+  }),
+);
+
 describe('a room’s ancestors', () => {
   it(
     'are found after a year, without Web Storage, and long after the room has opened',
