@@ -43,7 +43,7 @@ test('devices whose dates are hours apart share one time, and an action that loo
   // The loop outlasts the test. If it spread to another tab, the calls below would not return.
   expect(await run(caller, 'block', 2 * test.info().timeout)).toEqual({
     code: 'timed-out',
-    outcome: 'unknown',
+    outcome: 'failed',
   });
   expect(await run(caller, 'add')).toBe(2);
   expect(await run(third, 'add')).toBe(3);
