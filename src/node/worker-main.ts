@@ -118,6 +118,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       logCopy: () => this.#copies.logCopy(),
       fingerprint: () => this.#copies.fingerprint(),
       successorState: (...given) => this.#copies.successorState(...given),
+      digestAt: (revision) => this.#copies.digestAt(revision),
       storedMembers: () => this.#copies.storedMembers(),
       discardOwn: (terms) => this.#copies.discardOwn(terms),
       discardFetched: (...given) => this.#copies.discardFetched(...given),

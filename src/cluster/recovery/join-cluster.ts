@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../node/contract/contract.ts';
+import { commonIndex, type Fingerprint } from '../../node/contract/fingerprint.ts';
 import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import type { AppHandle } from '../member/app-handle.ts';
@@ -92,8 +93,24 @@ async function join<V>(
 }
 
 async function discardReplicas(run: AppHandle, survivor: FetchedCopy, sweep: ReplicaSweep): Promise<void> {
-  await sweep.examine(run, await survivor.run.node.fingerprint());
+  await sweep.examine(run, await describeSurvivor(run, survivor.run));
   if (isRefused(sweep)) throw newerCopy();
+}
+
+/**
+ * Releases up to 0.4.0 wrote no leaders' marks, which prove that a replica is only lagging. The survivor's content at the
+ * replica's last write can prove that too.
+ */
+async function describeSurvivor(own: AppHandle, survivor: AppHandle): Promise<Fingerprint> {
+  const fingerprint = await survivor.node.fingerprint();
+  if (commonIndex(await own.node.fingerprint(), fingerprint) > 0) return fingerprint;
+  const { lastWrite = 0 } = (await own.bootstrapState()) ?? {};
+  const digest = lastWrite === 0 ? null : await survivor.node.digestAt(lastWrite);
+  if (digest === null) return fingerprint;
+  return {
+    ...fingerprint,
+    bases: [...fingerprint.bases, { id: `revision ${lastWrite}`, digest, lastWrite }],
+  };
 }
 
 function isRefused({ results }: ReplicaSweep): boolean {

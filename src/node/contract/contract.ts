@@ -461,6 +461,8 @@ export interface CopyCalls {
   logCopy(): Uint8Array | null;
   /** Describes the state that this node has applied. */
   fingerprint(): Promise<Fingerprint>;
+  /** The digest of that state at an earlier revision. Null: that is too long ago. */
+  digestAt(revision: number): Promise<string | null>;
   /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
   successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
   /** The members of this room that the browser stores. */

@@ -39,6 +39,7 @@ export function createCopyCalls(
     fingerprint: () => fingerprinter.take(applied()),
     successorState: (state, secret) =>
       successorStateOf(state, { secret, id: platform.createId() }, fingerprinter),
+    digestAt: (revision) => fingerprinter.digestAt(core.values, revision),
     storedMembers: () => stored.list(),
     discardOwn: (terms) => discarder.discard(whole(), terms),
     discardFetched: (state, terms) => discarder.discard(stateOfBootstrap(state), terms),

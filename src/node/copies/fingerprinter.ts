@@ -34,15 +34,27 @@ export class Fingerprinter {
     return { lastWrite, leaders, bases, digest: await digest };
   }
 
+  /** The digest that the data had at an earlier revision. Null: the state no longer has all changes since then. */
+  async digestAt(values: KeyValueMachine, revision: number): Promise<string | null> {
+    const changes = values.hasRevisions ? values.changesFrom(revision + 1) : null;
+    if (changes === null) return null;
+    return this.digestOf(values, new Map(changes.toReversed().map(({ key, previous }) => [key, previous])));
+  }
+
   /** Hashes the user data in key order. Ephemeral keys end with their tab anyway, so they do not count. */
-  async digestOf(values: KeyValueMachine): Promise<string> {
+  async digestOf(
+    values: KeyValueMachine,
+    replaced: ReadonlyMap<string, string | null> = new Map(),
+  ): Promise<string> {
     const { inShortTasks, sha256 } = this.platform;
     const hash = async (text: string): Promise<string> =>
       toBase64Url(new Uint8Array(await sha256(new TextEncoder().encode(text))));
     const items: { readonly key: string; readonly read: () => { value: string; owner: number } }[] = [];
     await inShortTasks(values.view().items(), ([key, read]) => {
-      if (isUserData(key)) items.push({ key, read });
+      if (isUserData(key) && !replaced.has(key)) items.push({ key, read });
     });
+    for (const [key, value] of replaced)
+      if (isUserData(key) && value !== null) items.push({ key, read: () => ({ value, owner: 0 }) });
     items.sort((one, other) => (one.key < other.key ? -1 : 1));
     let chunk = '';
     for (const { key, read } of items) {

@@ -168,3 +168,18 @@ it.each<[Instruction[], number]>([
   });
   expect(lastWriteIn(entries, Room.create().put('stored').state.values)).toBe(index);
 });
+
+it('a state knows the digest that it had at each recent revision', async () => {
+  const writes = fc.array(fc.tuple(fc.constantFrom('a', 'b', `${MARKS}9`), fc.constantFrom('1', '2', null)));
+  await fc.assert(
+    fc.asyncProperty(writes, async (all) => {
+      const room = Room.create();
+      const digests = new Map<number, string | null>([[0, null]]);
+      for (const [key, value] of all)
+        digests.set(room.put(key, value).state.index, await fingerprinter.digestOf(room.state.values));
+      for (const [revision, digest] of digests)
+        expect(await fingerprinter.digestAt(room.state.values, revision)).toBe(digest);
+    }),
+    { seed: 1 },
+  );
+});
