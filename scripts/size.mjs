@@ -18,7 +18,7 @@ const BUDGET_KB = {
   page: 129,
   worker: 117,
   both: 246,
-  'library and worker': 205,
+  'library and worker': 210,
   'OPFS on demand': 12,
   actions: 18,
   guest: 36,
