@@ -3,12 +3,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
-import { MARKS } from '../../../../src/core/kv/reserved.ts';
+import { ANCESTORS_KEY, MARKS } from '../../../../src/core/kv/reserved.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
+import { parseAncestors } from '../../../../src/node/contract/ancestors.ts';
 import { hasOwnWrites, isBehind } from '../../../../src/node/contract/fingerprint.ts';
 import { Fingerprinter } from '../../../../src/node/copies/fingerprinter.ts';
 import { lastWriteIn, MARKED_TERMS } from '../../../../src/node/copies/marks.ts';
-import { stateOfBootstrap } from '../../../../src/node/copies/replica-state.ts';
+import { stateOfBootstrap, stateOfStored } from '../../../../src/node/copies/replica-state.ts';
 import { successorStateOf } from '../../../../src/node/copies/successor-state.ts';
 import { createState } from '../../../../src/node/replica/replica.ts';
 
@@ -182,4 +183,19 @@ it('a state knows the digest that it had at each recent revision', async () => {
     }),
     { seed: 1 },
   );
+});
+
+it('a successor stores the base that tabs of 0.6.0 compare', async () => {
+  const { state } = await Room.create().split();
+  expect(parseAncestors(state.values.get(ANCESTORS_KEY))).toMatchObject([
+    { secret: 's', base: { lastTerm: 1, lastIndex: 2, checksum: 0 } },
+  ]);
+});
+
+it('an empty replica has no writes of its own', async () => {
+  const state = stateOfStored({
+    stored: { hardState: null, snapshot: null, entries: [] },
+    state: createState(),
+  });
+  expect(await compare(Object.assign(new Room(), { state }), Room.create().put())).toEqual([false, true]);
 });
