@@ -54,7 +54,7 @@ export const state: Benchmark = {
   about: 'large states: memory, a reload, a snapshot and a new tab, each with its pauses',
   isLong: true,
   note: `The targets for memory and reloads apply to states from ${LARGE_STATE_BYTES / 1e6} MB on, with values of ${LARGE_VALUE_BYTES / 1000} KB or more. For small
-values, the table has the bytes that one tab needs for each key. These are mostly overhead ([decision 43](../decisions/0043-keys-as-bytes.md)).
+values, the table has the bytes that one tab needs for each key. These are mostly overhead ([the design page](../decisions/snapshots.md)).
 
 - **Memory** is that of whole tabs, with the lab's page, its traces and the load. It is measured after the writes, not at its peak.
   The baseline counts only the bytes of keys and values.

@@ -19,7 +19,7 @@ export function englishModules(): [path: string, file: string][] {
   });
 }
 
-/** Builds the page with the texts in `folder`. Each text that it lacks stays English (docs/decisions/0052). */
+/** Builds the page with the texts in `folder`. Each text that it lacks stays English (docs/decisions/lab.md). */
 export function translation(folder: string): Plugin {
   const root = normalizePath(resolve(folder));
   if (!existsSync(root)) throw new Error(`TEXTS: there is no folder ${folder}`);

@@ -30,7 +30,7 @@ const FIND_ROLE = [
   String.raw`const isGuest = /\bg=[\w-]{40}/.test(link);`,
 ];
 
-/** The tags that let a page start early what its scripts will need (docs/decisions/0083). */
+/** The tags that let a page start early what its scripts will need (docs/decisions/guests.md). */
 export function hintsOf(
   entry: BuiltFile,
   bundle: BuiltFiles,

@@ -1,4 +1,4 @@
-/** What `tabraft keep` imports from the library (docs/decisions/0080). The package does not export this module. */
+/** What `tabraft keep` imports from the library (docs/decisions/keepers.md). The package does not export this module. */
 
 export { isGuestLink } from './api/guest-link.ts';
 export { DAMAGED_LINK, parseFragment } from './net/fragment.ts';

@@ -1,6 +1,6 @@
 /**
  * What the lab imports from the library. It opens a tab with its own configuration and worker, and sends its own messages
- * between pages (docs/decisions/0046). The package does not export this module.
+ * between pages (docs/decisions/library.md). The package does not export this module.
  */
 
 // Opening a tab

@@ -1,5 +1,5 @@
 /**
- * What another platform imports from the library: the simulator and the test kits (docs/decisions/0046). They replace the
+ * What another platform imports from the library: the simulator and the test kits (docs/decisions/library.md). They replace the
  * browser, and watch or disturb a tab. The package does not export this module.
  */
 

@@ -13,7 +13,7 @@ interface Probe {
   readonly rest?: RestNote;
 }
 
-/** What a ping or a pong says in a resting room (docs/decisions/0092). */
+/** What a ping or a pong says in a resting room (docs/decisions/idle-rooms.md). */
 export interface RestNote {
   /** The term of the leader that sends the pings. */
   readonly term: number;

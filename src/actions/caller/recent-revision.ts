@@ -14,7 +14,7 @@ const READ_MS = 120_000;
 
 /**
  * A revision that the leader has confirmed lately. A tab that starts or wakes may have a copy from hours ago. A call with the
- * revision of that copy would be in doubt, because receipts have been deleted since (docs/decisions/0061).
+ * revision of that copy would be in doubt, because receipts have been deleted since (docs/decisions/actions.md).
  */
 export class RecentRevision {
   /** `askedOn` is the device's date. Null: the leader has not responded yet. */

@@ -1,4 +1,4 @@
-/** What the reserved keys of actions contain (docs/decisions/0061). All values are JSON. */
+/** What the reserved keys of actions contain (docs/decisions/actions.md). All values are JSON. */
 
 import {
   BACKED_UP_PREFIX,

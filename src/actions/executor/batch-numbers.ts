@@ -3,7 +3,7 @@ import { TIMERS_PREFIX } from '../common/stored-state.ts';
 import type { NumberWatcher } from '../common/watched-reads.ts';
 
 /**
- * Keeps the numbers of entries true within a batch (docs/decisions/0076). A write gets its numbers from its commit, and a
+ * Keeps the numbers of entries true within a batch (docs/decisions/actions.md). A write gets its numbers from its commit, and a
  * commit counts all its writes of a key as one.
  */
 export class BatchNumbers implements NumberWatcher {

@@ -11,7 +11,7 @@ const WATCHED_CALLS = 4;
 const WATCH_ALL_MS = 30_000;
 
 /**
- * Identifies the call that blocks its executor, so that all other calls can be retried (docs/decisions/0088). The page
+ * Identifies the call that blocks its executor, so that all other calls can be retried (docs/decisions/actions.md). The page
  * tells its worker which call it is about to run. If the page then falls silent, the worker commits a record of that call.
  */
 export class CallWatchdog {

@@ -12,7 +12,7 @@ const MAX_OPEN_TRIALS = 16;
 export type TimerStanding = 'trusted' | 'suspect' | 'on-trial' | 'guilty';
 
 /**
- * Finds the timer that blocks its executors (docs/decisions/0088). A blocked page can tell nobody what it runs. So the next
+ * Finds the timer that blocks its executors (docs/decisions/actions.md). A blocked page can tell nobody what it runs. So the next
  * executor commits the name of each timer that was left over, and then runs that timer alone.
  */
 export class TimerSuspects {

@@ -19,7 +19,7 @@ interface Drain {
 }
 
 /**
- * Holds back a due timer until the page has handled the messages that already wait (docs/decisions/0076). A page cannot
+ * Holds back a due timer until the page has handled the messages that already wait (docs/decisions/actions.md). A page cannot
  * tell when they came, so their calls count as in time.
  */
 export class TimerGate {

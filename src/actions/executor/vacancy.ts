@@ -6,7 +6,7 @@ const TAKEOVER_MS = 3 * TICK_MS;
 
 /**
  * Notices in an outdated tab that no open member can execute. Members do not announce their versions. So this tab asks them
- * to replace a missing executor, and waits whether one does (docs/decisions/0074).
+ * to replace a missing executor, and waits whether one does (docs/decisions/actions.md).
  */
 export class ExecutorVacancy {
   /** For how many ticks this tab has asked in vain. */

@@ -4,7 +4,7 @@ import type { HintStorage } from '../supervisor/platform.ts';
 
 // Flags in `localStorage` record that this browser has a copy of a room's data. Chromium keeps `localStorage` when it
 // evicts or wipes a site's databases. So a tab that finds a flag but no copy knows that the copy is lost
-// (docs/decisions/0091).
+// (docs/decisions/keepers.md).
 
 export const LOST_COPY =
   'This browser has lost its copy of the room. Open the room’s link while another member is open, or restore a backup.';

@@ -21,7 +21,7 @@ interface PageLifeDeps {
 
 /**
  * Ends a page's nodes before the browser unloads, freezes or suspends the page, and restarts its own node afterwards. A
- * frozen worker would keep its member's Web Lock, so no other tab could run that member (docs/decisions/0075).
+ * frozen worker would keep its member's Web Lock, so no other tab could run that member (docs/decisions/voters.md).
  *
  * A *run* is one life of a node. A run *departs* by telling the other tabs that it ends, and ending its worker at once.
  */

@@ -77,7 +77,7 @@ function bundledWorker(): Worker {
 
 /**
  * Changes the arguments of a global constructor while `start` runs. A bundler writes the worker's address only into a
- * call of these globals (docs/decisions/0070-worker-address.md).
+ * call of these globals (docs/decisions/library.md).
  */
 function withArguments<N extends 'Worker' | 'URL'>(
   name: N,

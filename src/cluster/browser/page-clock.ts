@@ -10,7 +10,7 @@ let pausedMs = 0;
 const taskTime = withoutStepsBack(() => deviceClock.now());
 
 /**
- * The clock of a page, which an app's test may fake (docs/decisions/0048). Timers and `now` follow a fake clock forward, but
+ * The clock of a page, which an app's test may fake (docs/decisions/leases.md). Timers and `now` follow a fake clock forward, but
  * they do not pause with it, because the worker and the other tabs go on. `exactNow` and the date do pause, and so does the
  * time that the app sees.
  */

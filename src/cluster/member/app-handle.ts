@@ -26,7 +26,7 @@ const HANG_UP_TIMEOUTS = 0.25;
 /**
  * The page's handle on one *run* of an app's member: the life of its Raft node in a worker, from start to end. Tabs
  * close often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the
- * other tabs need not wait for a timeout (docs/decisions/0049).
+ * other tabs need not wait for a timeout (docs/decisions/voters.md).
  */
 export class AppHandle extends NodeHandle {
   /** What this browser knows of the cluster's predecessor, successor and forks. */

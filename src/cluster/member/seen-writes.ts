@@ -6,7 +6,7 @@ import type { HintStorage } from '../supervisor/platform.ts';
  * Notes the index and term of the last write that a member has applied, in the synchronous `localStorage`. The node
  * stores its commit index only a moment later. If the tab closes in between, the write looks uncommitted, and a leader
  * in a copied browser (one with a duplicate or an earlier state of a profile) could overwrite it unnoticed. The note
- * tells the member's next node that the write was committed (docs/decisions/0073).
+ * tells the member's next node that the write was committed (docs/decisions/copied-replicas.md).
  */
 export class SeenWrites {
   /** Null: there is no member yet, or its copy is being deleted. */

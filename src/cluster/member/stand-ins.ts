@@ -50,7 +50,7 @@ interface Failures {
 
 /**
  * Runs the members of this browser's closed tabs while the cluster needs their votes. Otherwise a user who had three
- * tabs yesterday and has one today could not write (docs/decisions/0049).
+ * tabs yesterday and has one today could not write (docs/decisions/voters.md).
  *
  * A *stand-in* is an extra worker that runs such a member from its stored data, its *copy*. To Raft, that is a restart
  * of the member. The member's Web Lock keeps it from running twice. `siblings.closed` in a status lists the candidates.

@@ -4,7 +4,7 @@ export type WebCrypto = Pick<Crypto, 'subtle' | 'getRandomValues'>;
 
 /**
  * All that the mesh and the guests' network take from their page. They use no global timer, time or random number. So the
- * simulator runs both, and replaces only this (docs/decisions/0066).
+ * simulator runs both, and replaces only this (docs/decisions/testing.md).
  */
 export interface Web {
   readonly clock: DeviceClock;

@@ -1,7 +1,7 @@
 import type { Cluster, KnownCluster } from '../api/types.ts';
 
 /**
- * Where `tabraft keep` attaches to the library (docs/decisions/0080). Only a script of this page can set the hook. Raise
+ * Where `tabraft keep` attaches to the library (docs/decisions/keepers.md). Only a script of this page can set the hook. Raise
  * the number when the command can no longer serve the pages of an earlier release.
  */
 export const KEEPER_HOOK = 'tabraft/keeper-hook/1';

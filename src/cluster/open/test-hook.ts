@@ -4,7 +4,7 @@ import type { Guest } from '../api/guest-types.ts';
 import type { Platform } from '../supervisor/platform.ts';
 
 /**
- * Where `tabraft/testing` and `tabraft/playwright` attach to the library (docs/decisions/0051). Only a script of this
+ * Where `tabraft/testing` and `tabraft/playwright` attach to the library (docs/decisions/testing.md). Only a script of this
  * page can set the hook. Raise the number when a kit can no longer serve the pages of an earlier release.
  */
 export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');

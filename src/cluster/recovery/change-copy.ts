@@ -11,7 +11,7 @@ export function newerCopy(): ClusterError {
 }
 
 /**
- * Takes the other side of a fork that has the same secret, because a browser was restored or copied (docs/decisions/0073).
+ * Takes the other side of a fork that has the same secret, because a browser was restored or copied (docs/decisions/copied-replicas.md).
  * A node that has given its copy up by itself has no writes to drop.
  */
 export async function changeCopy<V>(

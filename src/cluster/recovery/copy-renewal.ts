@@ -4,7 +4,7 @@ import type { AppHandle } from '../member/app-handle.ts';
 import type { MemberTab } from '../member/member-tab.ts';
 import { RELOAD } from '../supervisor/platform.ts';
 
-/** Replaces a member that has given its copy up by a new one, which starts with another tab's copy (docs/decisions/0073). */
+/** Replaces a member that has given its copy up by a new one, which starts with another tab's copy (docs/decisions/copied-replicas.md). */
 export class CopyRenewal<V> {
   #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;
   readonly #switchedTo = new Set<string>();

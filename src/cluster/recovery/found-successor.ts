@@ -20,7 +20,7 @@ const ANSWER_MS = 1500;
 const SILENCE_MS = 8000;
 
 /**
- * Founds a successor from the newest copy that the tab reaches, and resolves with null (docs/decisions/0030). With
+ * Founds a successor from the newest copy that the tab reaches, and resolves with null (docs/decisions/recovery.md). With
  * `mayJoin`, it founds none while another side answers. It then resolves with that cluster, or with `other-copy`.
  */
 export async function foundSuccessor<V>(

@@ -33,7 +33,7 @@ export function noteMove<V>({ tab, run }: RecoveryDeps<V>, { former, keys, base,
 
 /**
  * Moves the tab to another cluster. It gives up its copy only for a complete one that has its writes, unless it may drop
- * them (docs/decisions/0030).
+ * them (docs/decisions/recovery.md).
  */
 export async function joinCluster<V>(
   deps: RecoveryDeps<V>,

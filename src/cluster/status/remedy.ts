@@ -1,4 +1,4 @@
-/** What helps a page whose code is too old. The advice moves on once it has been tried (docs/decisions/0088). */
+/** What helps a page whose code is too old. The advice moves on once it has been tried (docs/decisions/actions.md). */
 
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { Platform } from '../supervisor/platform.ts';

@@ -24,7 +24,7 @@ export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
 
 /**
  * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork
- * in the `Lineage`, which the members share and the status shows (docs/decisions/0087). There are three kinds:
+ * in the `Lineage`, which the members share and the status shows (docs/decisions/recovery.md). There are three kinds:
  *
  * - `started-anew`: `startAnew()` founded a successor, and its predecessor or a second successor runs too. A cluster
  *   with a quorum says so through announcers: connections of its voters to the signaling rooms of related clusters.

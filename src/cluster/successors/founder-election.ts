@@ -31,7 +31,7 @@ type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
  * When a cluster has lost its majority for good, several of its remaining tabs may call `startAnew()`. This lets them
  * agree on one founder of the new cluster, the successor. A tab surveys the others for the ends of their logs. Unless
  * one of them goes first, it fetches the newest copy of the data, and founds the successor from that
- * (docs/decisions/0030).
+ * (docs/decisions/recovery.md).
  */
 export class FounderElection {
   /** When this tab lost the majority, or else when it started. Infinity: it reaches one, or has been removed. */

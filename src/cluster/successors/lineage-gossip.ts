@@ -11,7 +11,7 @@ const ECHO_TIMEOUTS = 5;
 /**
  * Shares a cluster's `Lineage` among its tabs, also with those that open later: its successor (the cluster that
  * `startAnew()` founded from it), its predecessors, and the report of a fork (two sides that write separately). This is
- * gossip and not a log entry, because it must work without a quorum (docs/decisions/0087).
+ * gossip and not a log entry, because it must work without a quorum (docs/decisions/recovery.md).
  *
  * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began.
  * `NO_BASE` is the empty one. An *announcer* is a page of another cluster that connects to say that it has a quorum.

@@ -26,7 +26,7 @@ interface Announcement {
 /**
  * Tells the tabs of related clusters that this one has a quorum, by staying in their signaling rooms. Tabs that return to
  * a predecessor (a cluster from which `startAnew()` led here) can then follow. The other side of a fork learns that both
- * sides are running, and which of them has writes of its own (docs/decisions/0030).
+ * sides are running, and which of them has writes of its own (docs/decisions/recovery.md).
  */
 export class SuccessorAnnouncer {
   /** By the room's secret. */

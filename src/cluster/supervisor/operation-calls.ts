@@ -145,7 +145,7 @@ export class OperationCalls {
     });
   }
 
-  /** Stops the node, and hands back the calls that have certainly had no effect (docs/decisions/0075). */
+  /** Stops the node, and hands back the calls that have certainly had no effect (docs/decisions/membership.md). */
   async retire(): Promise<void> {
     if (this.hasEnded || this.#pending.size === 0) return;
     this.#isRetiring = true;

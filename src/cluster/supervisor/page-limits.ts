@@ -1,6 +1,6 @@
 /**
  * The limits and long durations that a page gets from its platform. A browser always has these values. The simulator draws
- * smaller ones, so that a short run reaches them (docs/decisions/0077).
+ * smaller ones, so that a short run reaches them (docs/decisions/testing.md).
  */
 export const PAGE_LIMITS = {
   /** A tab may have this many pending actions. A guest has a lower limit too. */

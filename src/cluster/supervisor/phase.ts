@@ -53,7 +53,7 @@ export function describeArrival({ arriving }: NodeStatus): string | null {
 }
 
 /**
- * Why this tab must not start anew from its data (docs/decisions/0030). Null: it may, because it reaches no majority of
+ * Why this tab must not start anew from its data (docs/decisions/recovery.md). Null: it may, because it reaches no majority of
  * the voters. `status` null: the node has not reported yet.
  */
 export function whyNotStartAnew(

@@ -50,8 +50,8 @@ interface SharedClockDeps {
 }
 
 /**
- * The time that the tabs of a cluster share (docs/decisions/0063). It starts as the founder's date. Each tab then follows the
- * leader's page, by Cristian's algorithm. A time that has kept running outranks a guess, even the leader's (docs/decisions/0089).
+ * The time that the tabs of a cluster share (docs/decisions/leases.md). It starts as the founder's date. Each tab then follows the
+ * leader's page, by Cristian's algorithm. A time that has kept running outranks a guess, even the leader's (docs/decisions/leases.md).
  */
 export class SharedClock {
   /** The shared time minus the monotonic time. Null: it is not known yet. */

@@ -2,7 +2,7 @@ import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
 
 /**
  * A cluster version defines what a log and a snapshot may contain. Releases that meet in one cluster use the highest
- * version that all of them read (docs/decisions/0032).
+ * version that all of them read (docs/internals/compatibility.md).
  */
 
 /** The version that release 0.0.1 reads. No entry and no snapshot names it. */

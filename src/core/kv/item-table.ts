@@ -7,7 +7,7 @@ import { isHidden } from './reserved.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
 /**
- * All keys with their items, in the order in which the keys were created (docs/decisions/0043). They are kept as bytes,
+ * All keys with their items, in the order in which the keys were created (docs/decisions/snapshots.md). They are kept as bytes,
  * in the format of a snapshot. A million objects would take several times the memory, and stop the node for each
  * garbage collection.
  *

@@ -3,7 +3,7 @@ import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import type { CommandOperation } from './message.ts';
 
 /**
- * A batch is one request with several commands (docs/decisions/0058). The leader appends an entry for each, without gaps.
+ * A batch is one request with several commands (docs/decisions/writes.md). The leader appends an entry for each, without gaps.
  * The result has the index of the last entry, and its value holds the replies of all.
  */
 

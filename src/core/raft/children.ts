@@ -18,7 +18,7 @@ import {
 } from './state.ts';
 
 /**
- * The parent's side of observers (docs/decisions/0041). Any server supplies a few of them with committed entries. It
+ * The parent's side of observers (docs/decisions/large-clusters.md). Any server supplies a few of them with committed entries. It
  * sends only on request, so it needs no timers for them.
  */
 

@@ -13,7 +13,7 @@ import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
 import { silentTicks } from './server-placement.ts';
 
-/** When the leader upgrades the cluster version, and which servers it keeps out (docs/decisions/0032). */
+/** When the leader upgrades the cluster version, and which servers it keeps out (docs/internals/compatibility.md). */
 
 /** How long a member may be silent and still block an upgrade, if lost voters are never replaced. */
 const PATIENCE_MS = 60_000;

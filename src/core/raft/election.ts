@@ -219,7 +219,7 @@ export function handlePreVoteRequest(raft: Raft, message: PreVoteRequest): void 
 
 /**
  * Two servers whose pre-vote requests cross would both campaign, and split the vote. So one gives up: the one with the
- * older log, or else with the higher id. Its timer keeps running, because the rival may fail (docs/decisions/0082).
+ * older log, or else with the higher id. Its timer keeps running, because the rival may fail (docs/decisions/slow-networks.md).
  */
 function yieldToRival(raft: Raft, rival: PreVoteRequest): void {
   if (raft.options.yieldsToRival !== true || raft.role !== 'preCandidate') return;

@@ -6,7 +6,7 @@ import { configurationInForce, ownKind, type Leadership, type Parent, type Raft 
 import { dueChanges, isAway } from './server-placement.ts';
 
 /**
- * The work that an idle cluster saves (docs/decisions/0020). A leader sends fewer heartbeats once its followers have
+ * The work that an idle cluster saves (docs/decisions/idle-rooms.md). A leader sends fewer heartbeats once its followers have
  * everything. The driver need not wake for ticks at which nothing is due.
  */
 

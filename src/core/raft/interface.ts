@@ -228,11 +228,11 @@ export interface RaftOptions {
   readonly maxStateBytes: number;
   /** Client operations in flight on one node. The node rejects more as `overloaded`. */
   readonly maxPendingRequests: number;
-  /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/0029). */
+  /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/membership.md). */
   readonly targetVoters: number;
   /** The leader moves votes only on request, because its driver places them (`runtime/departures/placement.ts`). */
   readonly driverPlacesVotes?: true;
-  /** A follower learns from the response to its command that the entry is committed (docs/decisions/0050). */
+  /** A follower learns from the response to its command that the entry is committed (docs/decisions/commits.md). */
   readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;
@@ -240,7 +240,7 @@ export interface RaftOptions {
   readonly offersToAll?: true;
   /** A leader offers what it has committed to the members that form no quorum with it. */
   readonly offersCommitted?: true;
-  /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/0082). */
+  /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/slow-networks.md). */
   readonly yieldsToRival?: true;
   /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */
   readonly repeatsOnNewLink?: true;

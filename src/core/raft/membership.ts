@@ -41,7 +41,7 @@ export function changeConfiguration(raft: Raft, changes: readonly ConfigurationC
   if (!isDirect || next.configuration.outgoing === null)
     return { ok: true, index: appendConfiguration(raft, next.configuration) };
   // A sole voter is the whole old majority. Once its disk has the new configuration, the old one can elect no leader
-  // without it. So it needs no joint configuration, but must send nothing before that write (docs/decisions/0056).
+  // without it. So it needs no joint configuration, but must send nothing before that write (docs/decisions/membership.md).
   raft.disk.termSequence = raft.disk.lastSequence + 1;
   return { ok: true, index: appendConfiguration(raft, leaveJoint(next.configuration)) };
 }

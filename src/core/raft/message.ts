@@ -98,7 +98,7 @@ export interface VoteResponse extends Envelope {
 }
 
 /**
- * The path from an observer's parent to the leader (docs/decisions/0041). `leader` is null if it knows none.
+ * The path from an observer's parent to the leader (docs/decisions/large-clusters.md). `leader` is null if it knows none.
  * `ancestors` are the servers between the parent and the leader's followers, nearest first. Empty: the parent is a
  * member.
  */
@@ -211,7 +211,7 @@ export const MAX_PLACEMENTS = 1024;
 
 /**
  * The leader stores its log up to `storedIndex`, and forms a quorum with the receiver. So the receiver commits these
- * entries once it stores them too, and responds to its own clients (docs/decisions/0054).
+ * entries once it stores them too, and responds to its own clients (docs/decisions/commits.md).
  */
 export interface CommitOffer extends Envelope {
   readonly type: 'commitOffer';

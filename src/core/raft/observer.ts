@@ -17,7 +17,7 @@ import {
 } from './state.ts';
 
 /**
- * An observer is a server that does not fit into the full configuration (docs/decisions/0041). It gets committed
+ * An observer is a server that does not fit into the full configuration (docs/decisions/large-clusters.md). It gets committed
  * entries and snapshots from a parent, and forwards its operations to the parent as a follower does to the leader. It
  * has no vote and counts towards no quorum.
  */

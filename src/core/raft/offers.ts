@@ -7,7 +7,7 @@ import { configurationInForce, send, waitFor, type Leadership, type Origin, type
 
 /**
  * A follower commits entries without the second round trip, where it forms a quorum with the leader
- * (docs/decisions/0054). The leader still counts acknowledgements and responds, so a lost offer costs only that time.
+ * (docs/decisions/commits.md). The leader still counts acknowledgements and responds, so a lost offer costs only that time.
  */
 
 /**

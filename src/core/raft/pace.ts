@@ -24,7 +24,7 @@ const SPREAD_ROUND_TRIPS = 4;
 /** A longer round trip counts as this long. Messages still follow each other closely, so silence need not be longer. */
 export const MAX_ROUND_TRIP_MS = 1500;
 
-/** The range of election timeouts for this round trip. It is never below the configured one (docs/decisions/0055). */
+/** The range of election timeouts for this round trip. It is never below the configured one (docs/decisions/slow-networks.md). */
 export function timeoutsFor(
   { electionTimeoutTicks: [min, max], tickMs }: RaftOptions,
   roundTripMs: number,
@@ -52,7 +52,7 @@ export function idleHeartbeatTicks({
   );
 }
 
-/** With many learners, each gets only one in this many heartbeats of an idle leader (docs/decisions/0040). */
+/** With many learners, each gets only one in this many heartbeats of an idle leader (docs/decisions/large-clusters.md). */
 function learnerHeartbeatFactor(options: RaftOptions): number {
   return options.idleHeartbeatTicks === undefined ? 3 : 2;
 }

@@ -7,7 +7,7 @@ import { dueChanges } from './server-placement.ts';
 import { configurationInForce, isFull, resetElectionTimer, type Raft } from './state.ts';
 
 /**
- * The core of a resting room gets no ticks (docs/decisions/0092). To Raft that is a pause, which is always safe. This file
+ * The core of a resting room gets no ticks (docs/decisions/idle-rooms.md). To Raft that is a pause, which is always safe. This file
  * says when a server can do without ticks, and what the time without them means afterwards.
  */
 

@@ -1,7 +1,7 @@
 import type { Raft } from './state.ts';
 
 /**
- * When a server considers data in flight lost (docs/decisions/0038). Heartbeats and their responses overtake entries
+ * When a server considers data in flight lost (docs/decisions/slow-networks.md). Heartbeats and their responses overtake entries
  * and snapshots, so a response does not show that those are lost. A server that sent them again at once would fill a
  * slow link with copies, and make it slower still.
  */

@@ -124,7 +124,7 @@ export const RULES = {
     return ownTerm === term ? Math.max(commitIndex, index) : commitIndex;
   },
 
-  /** A leader offers only what its own disk holds, although it sends entries earlier (docs/decisions/0054). */
+  /** A leader offers only what its own disk holds, although it sends entries earlier (docs/decisions/commits.md). */
   offeredIndex(durableIndex: number, lastIndex: number): number {
     return Math.min(durableIndex, lastIndex);
   },
@@ -159,7 +159,7 @@ export const RULES = {
 
   /**
    * The last entry that an observer gets. All that it has is committed, so it can continue with any other parent
-   * (docs/decisions/0041).
+   * (docs/decisions/large-clusters.md).
    */
   lastForObserver(_lastIndex: number, commitIndex: number): number {
     return commitIndex;
@@ -271,7 +271,7 @@ export const RULES = {
 
   /**
    * The cluster version that all members can follow, given the highest version that each of them reads
-   * (docs/decisions/0032).
+   * (docs/internals/compatibility.md).
    */
   commonVersion(read: readonly number[]): number {
     return Math.min(...read);

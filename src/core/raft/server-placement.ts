@@ -7,7 +7,7 @@ import { promotedTogether } from './promotion.ts';
 import { configurationInForce, type Leadership, type Raft } from './state.ts';
 
 /**
- * The configuration changes that a leader makes on its own, where members are servers (docs/decisions/0029). Everything
+ * The configuration changes that a leader makes on its own, where members are servers (docs/decisions/membership.md). Everything
  * here only reads the state, for the tick `at`, which may lie ahead.
  */
 

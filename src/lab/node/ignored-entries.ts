@@ -22,7 +22,7 @@ export function isTooLongToDecode({ payload }: LogEntry): boolean {
 
 /**
  * Those of some consecutive entries that change nothing: further copies of a command that was sent again, and copies that
- * have overtaken an earlier command (docs/decisions/0007). An entry counts only if these entries prove it.
+ * have overtaken an earlier command (docs/decisions/writes.md). An entry counts only if these entries prove it.
  */
 export function ignoredAmong(entries: readonly LogEntry[]): Set<LogEntry> {
   const ignored = new Set<LogEntry>();

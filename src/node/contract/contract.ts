@@ -165,7 +165,7 @@ export interface NodeStatus {
   readonly counters: Readonly<Record<string, number>>;
 }
 
-/** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/0073). */
+/** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/copied-replicas.md). */
 export interface CopiesStatus {
   /** The links over which the node exchanges no messages. */
   readonly apart: readonly string[];
@@ -361,7 +361,7 @@ export type OperationHandlers = {
 };
 
 /**
- * How far a view can trust the node's copy (docs/decisions/0081). `early`: the node still waits for a majority, so a plain
+ * How far a view can trust the node's copy (docs/decisions/views.md). `early`: the node still waits for a majority, so a plain
  * watch would have no message yet. `unconfirmed`: that wait is over, and no majority has responded. It never goes back.
  */
 export type CopyStanding = 'early' | 'unconfirmed' | 'confirmed';

@@ -11,7 +11,7 @@ import { copyOf, type ReadCopy, type StoredCopies } from './stored-copies.ts';
 /**
  * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
  * fetched copy is stored as a new member, because the old member may have forgotten a vote or an entry. Two copies have
- * "parted" if Raft could not have produced both, as after a browser's profile was copied (docs/decisions/0073).
+ * "parted" if Raft could not have produced both, as after a browser's profile was copied (docs/decisions/copied-replicas.md).
  */
 export class Adoption {
   readonly adopted: ReadCopy;

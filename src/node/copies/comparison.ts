@@ -3,7 +3,7 @@ import { MARKED_TERMS, type LeaderMark } from './marks.ts';
 /**
  * The rules for comparing two copies (each a member's log and state, running or only stored) of one cluster. A browser
  * profile that was copied or reverted can lead a term twice, which Raft's own checks miss. So each leader's first entry
- * is a "mark" with a random number of its run, and logs that share a mark are equal up to it (docs/decisions/0073).
+ * is a "mark" with a random number of its run, and logs that share a mark are equal up to it (docs/decisions/copied-replicas.md).
  */
 
 /** The history of one copy, at one moment. */

@@ -31,7 +31,7 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
 /**
  * Lets a node hear only nodes that share its history. A copied or reverted browser profile can put different entries at
  * one index and term, and Raft would mix such logs. On a conflict, one node abandons its copy (its stored log and state).
- * If both have writes of their own, that is a fork, and the user chooses (docs/decisions/0073).
+ * If both have writes of their own, that is a fork, and the user chooses (docs/decisions/copied-replicas.md).
  *
  * Nodes compare summaries, which list their marks: the first entry of each leader. A summary precedes the first message
  * on a peer link, and the first one after each new mark. Links keep their order, so each message is judged by the history

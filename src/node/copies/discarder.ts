@@ -8,7 +8,7 @@ import type { ReplicaState } from './replica-state.ts';
 
 /**
  * Recovery discards every replica through this class. A mistake in fork detection therefore costs a restore, and not the
- * data (docs/decisions/0030).
+ * data (docs/decisions/recovery.md).
  */
 export class Discarder {
   constructor(

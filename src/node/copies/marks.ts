@@ -11,7 +11,7 @@ import { decodeEnvelope, encodeEnvelope } from '../../core/session/envelope.ts';
 /**
  * A browser profile that was copied or reverted can lead a term for a second time, so a term does not identify a history.
  * Each leader therefore starts its term with a mark, which nodes compare. A mark is a write of a reserved key, so
- * snapshots keep it, and so do nodes of earlier releases (docs/decisions/0073).
+ * snapshots keep it, and so do nodes of earlier releases (docs/decisions/copied-replicas.md).
  */
 export interface LeaderMark {
   readonly index: number;

@@ -12,7 +12,7 @@ import { lastWriteIn, marksInState, shortId, withMarksOf, type StoredMark } from
  * number that a node draws when it starts).
  *
  * The disk records the commit index late. So the page also notes the last applied write (the "seen" write), and passes
- * it to the member's next run (docs/decisions/0073).
+ * it to the member's next run (docs/decisions/copied-replicas.md).
  */
 export class OwnHistory implements CopyHistory {
   #marks: readonly StoredMark[] = [];

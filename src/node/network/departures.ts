@@ -32,7 +32,7 @@ interface DeparturesDeps {
   onNotice?(notice: NodeNotice): void;
 }
 
-/** The worker's side of keeping a cluster working while its tabs come and go (docs/decisions/0049). */
+/** The worker's side of keeping a cluster working while its tabs come and go (docs/decisions/voters.md). */
 export class Departures {
   /** Grows with each change of `status` that the page must act on at once. */
   version = 0;

@@ -137,7 +137,7 @@ export class Subscriptions {
     return starting.watch;
   }
 
-  /** A reader that is ahead even after a linearizable read has seen another history (docs/decisions/0073). */
+  /** A reader that is ahead even after a linearizable read has seen another history (docs/decisions/copied-replicas.md). */
   #confirm(watch: ServedWatch): void {
     const isReading = this.#unconfirmed.size > 0;
     if (watch.needsConfirmation) this.#unconfirmed.add(watch);

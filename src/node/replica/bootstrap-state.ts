@@ -8,7 +8,7 @@ import { applyEntry } from '../../runtime/driver/state-machine.ts';
 import type { WriteBatch } from '../../storage/common/storage.ts';
 import type { Replica } from './replica.ts';
 
-/** The data of one node, as the initial state of a new cluster (docs/decisions/0030). It is plain data. */
+/** The data of one node, as the initial state of a new cluster (docs/decisions/recovery.md). It is plain data. */
 export interface BootstrapState {
   /** The node's last log entry, and the log time of its last command. */
   readonly index: number;

@@ -3,7 +3,7 @@ import type { VotingPolicy } from '../../core/session/voting.ts';
 import type { ConfigurationChange, LeaderOperation } from '../../core/raft/message.ts';
 
 /**
- * Decides which tabs should vote, and the next step towards that (docs/decisions/0049). The tabs of one browser often
+ * Decides which tabs should vote, and the next step towards that (docs/decisions/voters.md). The tabs of one browser often
  * close together, so the votes are spread over browsers. With the policy's `fixed` quorum, an absent browser keeps its
  * vote until another takes it. Otherwise the number of voters falls as browsers go.
  *
@@ -32,7 +32,7 @@ export interface PlacedMember {
   readonly placesVotes: boolean;
   /** False: it has disconnected and returned several times recently. It gets a vote only in place of another voter. */
   readonly isSteady: boolean;
-  /** Its browser is a keeper: one that stays open to keep the room available (docs/decisions/0078). */
+  /** Its browser is a keeper: one that stays open to keep the room available (docs/decisions/keepers.md). */
   readonly isKeeper: boolean;
 }
 
@@ -142,7 +142,7 @@ function lastVoter(
 
 /**
  * The policy's number of voters, or with fewer `available`, the largest odd number that fits (at least 1). An even
- * number survives no more losses than the odd number below it (docs/decisions/0029).
+ * number survives no more losses than the odd number below it (docs/decisions/membership.md).
  */
 function voterCount(available: number, { voters }: VotingPolicy): number {
   return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));

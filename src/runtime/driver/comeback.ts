@@ -11,7 +11,7 @@ interface SteppedDown {
 }
 
 /**
- * Lets a leader return that has stepped down only because its responses were late (docs/decisions/0055). Responses of a
+ * Lets a leader return that has stepped down only because its responses were late (docs/decisions/slow-networks.md). Responses of a
  * majority in its own term say as much as a pre-vote, so it campaigns at once. The others have not timed out yet, or
  * have only just begun to ask, so the votes do not split.
  */

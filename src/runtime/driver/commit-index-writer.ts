@@ -7,7 +7,7 @@ const IDLE_MS = 250;
 
 /**
  * Stores the commit index of an idle node, so that the node applies the same entries after a restart, even without a
- * majority. A busy node needs no such write, because the index travels with its entries (docs/decisions/0019).
+ * majority. A busy node needs no such write, because the index travels with its entries (docs/decisions/commits.md).
  */
 export class CommitIndexWriter {
   /** The newest index that this class has written. The core knows only its own writes. */

@@ -18,7 +18,7 @@ export interface FullDisksDeps {
 
 /**
  * Knows which nodes have no space left. Every node must store every entry, so all of them reject writes that add data
- * (docs/decisions/0031). The reports travel in pings and pongs.
+ * (docs/decisions/storage.md). The reports travel in pings and pongs.
  */
 export class FullDisks {
   /** The members that have reported a full disk, each with the function that cancels the report's expiry. */

@@ -26,7 +26,7 @@ interface Round {
   readonly leases: Map<MemberId, number>;
 }
 
-/** The leader's rounds of pings, which begin a rest and continue it (docs/decisions/0092). */
+/** The leader's rounds of pings, which begin a rest and continue it (docs/decisions/idle-rooms.md). */
 export class RestRounds {
   #round: Round | null = null;
   /** The number of the newest round. */

@@ -5,7 +5,7 @@ import { RestingNode, WAKE_NONCE } from './resting-node.ts';
 
 /**
  * An idle room rests: one round of pings stands for the heartbeats, the other pings and the renewals of leases
- * (docs/decisions/0092). Any input of the core wakes a node.
+ * (docs/decisions/idle-rooms.md). Any input of the core wakes a node.
  */
 export class Rest {
   readonly #node: RestingNode;

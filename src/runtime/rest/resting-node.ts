@@ -21,7 +21,7 @@ interface Responded {
   readonly confirmEarlier: ConfirmTerm | null;
 }
 
-/** One node's part in a rest (docs/decisions/0092). The leader has it too, and gets its own pings. */
+/** One node's part in a rest (docs/decisions/idle-rooms.md). The leader has it too, and gets its own pings. */
 export class RestingNode {
   #responded: Responded | null = null;
   /**

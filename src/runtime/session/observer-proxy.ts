@@ -15,7 +15,7 @@ const MIN_RELAY_MS = 3000;
 
 /**
  * Runs the requests of observers like those of this node's own clients, and returns the responses
- * (docs/decisions/0041). This node confirms nothing itself: its parent or its leader does.
+ * (docs/decisions/large-clusters.md). This node confirms nothing itself: its parent or its leader does.
  */
 export class ObserverProxy {
   /** The newest attempt of each operation in progress, by observer and request. */

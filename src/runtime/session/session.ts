@@ -63,7 +63,7 @@ export interface SessionDeps {
 
 /**
  * Runs this node's commands in a session, which the first command opens. Each takes effect at most once, and in the
- * order of the calls (docs/decisions/0044). A command that ends as `unknown` takes effect in its place or never.
+ * order of the calls (docs/decisions/writes.md). A command that ends as `unknown` takes effect in its place or never.
  *
  * Only this class sends such a command again. The core reports a lost request, and does not retry it.
  */

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { SimNode } from '../nodes/node.ts';
 
-/** Checks that an observer gets only entries that a member has committed (docs/decisions/0041). */
+/** Checks that an observer gets only entries that a member has committed (docs/decisions/large-clusters.md). */
 export class ObserverInvariants {
   /** The highest commit index of any member. */
   #committed = 0;

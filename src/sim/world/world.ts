@@ -558,7 +558,7 @@ export class World {
     } else this.invariants.violate('no node stops by itself', `${nameOf(node.id)} stopped: ${reason}`);
   }
 
-  /** The storage of a removed member is useless, so the member returns as a new one (docs/decisions/0005). */
+  /** The storage of a removed member is useless, so the member returns as a new one (docs/decisions/membership.md). */
   #rejoinLater(node: SimNode): void {
     if (this.#rejoining.has(node.id)) return;
     this.#rejoining.add(node.id);

@@ -1,7 +1,7 @@
 import { noSpace } from './errors.ts';
 import type { FreeSpace, WriteBatch } from './storage.ts';
 
-/** How a store gets space on a full disk (docs/decisions/0031). */
+/** How a store gets space on a full disk (docs/decisions/storage.md). */
 export interface SpaceSources {
   readonly freeSpace: FreeSpace;
   /** Deletes the chunks of the chosen unfinished snapshots, and all chunks that belong to no snapshot. */

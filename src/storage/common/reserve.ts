@@ -4,7 +4,7 @@ import { databaseError } from './errors.ts';
 /**
  * Filler bytes that this site stores, so that it can free space for votes, deletions and snapshots once its quota is
  * used up. The quota that browsers report is no help: Chromium always claims that 10 GiB are left. All tabs of a
- * browser share its space, so they share the reserve (docs/decisions/0031).
+ * browser share its space, so they share the reserve (docs/decisions/storage.md).
  */
 
 interface ReserveSchema extends DBSchema {

@@ -34,7 +34,7 @@ const SHARED_SLOTS = new TrialSlots();
 /**
  * Keeps one room open for `tabraft keep`: it loads the app's page, reports the room's state, and writes backups. Whenever
  * that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app, a second page
- * opens as a *trial*, and replaces the serving page only if it works (docs/decisions/0080).
+ * opens as a *trial*, and replaces the serving page only if it works (docs/decisions/keepers.md).
  */
 export class KeptRoom {
   /** The serving page's last diagnosis. Null: no page has the room open. */

@@ -10,7 +10,7 @@ const LATE_MS = 1000;
 
 /**
  * The page's own view of the lease. It runs out without help from the worker, which may hang or be gone
- * (docs/decisions/0048).
+ * (docs/decisions/leases.md).
  */
 export class LeaseGuard {
   #endsAt = -Infinity;
@@ -36,7 +36,7 @@ export class LeaseGuard {
     return this.clock.now() < this.#endsAt && this.clock.deviceNow() - this.#aheadMs < this.#endsOnDate;
   }
 
-  /** Ends the term if the clocks have parted. A date that was set back may hide a sleep of any length (docs/decisions/0089). */
+  /** Ends the term if the clocks have parted. A date that was set back may hide a sleep of any length (docs/decisions/leases.md). */
   compareClocks(): void {
     const { clock } = this;
     const formerLeadMs = this.#leadMs;

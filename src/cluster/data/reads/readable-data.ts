@@ -36,7 +36,7 @@ const SHOWN_WITHIN_MS = 5000;
 
 /**
  * A default timeout lasts at least so many round trips. A write may wait for a claim during half of them, and the claim's
- * attempt must fit into that pause (docs/decisions/0089).
+ * attempt must fit into that pause (docs/decisions/views.md).
  */
 const TIMEOUT_ROUND_TRIPS = 20;
 /** A longer round trip lengthens no timeout further. */

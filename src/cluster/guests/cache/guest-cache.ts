@@ -8,7 +8,7 @@ import type { CacheRecord, CacheStore, StoredView } from './cache-store.ts';
 const WRITE_DELAY_MS = 250;
 
 /**
- * The cache of one tab of a guest (docs/decisions/0081). Only a welcome creates a record. So a tab that has not heard of a
+ * The cache of one tab of a guest (docs/decisions/guests.md). Only a welcome creates a record. So a tab that has not heard of a
  * revocation cannot bring back what another tab has erased.
  */
 export class GuestCache implements ViewCache {

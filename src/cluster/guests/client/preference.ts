@@ -1,4 +1,4 @@
-/** Which member a guest prefers (docs/decisions/0083). */
+/** Which member a guest prefers (docs/decisions/guests.md). */
 
 /** An admission is clearly slower than another if it exceeds this multiple of it by `CLEAR_MS`. A follower's has a third round trip. */
 const SLOWER_FACTOR = 1.5;

@@ -1,7 +1,7 @@
 import type { PageNetworkOptions } from '../../supervisor/connections.ts';
 import type { PathKind } from '../../net/path.ts';
 
-/** How guests reach members (docs/decisions/0064). */
+/** How guests reach members (docs/decisions/guests.md). */
 export interface GuestNetwork {
   /** The first 128 bits of SHA-256, as 22 characters of base64url. */
   digest(text: string): Promise<string>;

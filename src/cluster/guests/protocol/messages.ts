@@ -1,4 +1,4 @@
-/** The messages between a guest and its member, as JSON on a `MessageStream` (docs/decisions/0064). */
+/** The messages between a guest and its member, as JSON on a `MessageStream` (docs/decisions/guests.md). */
 
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { WatchMessage } from '../../../node/contract/contract.ts';
@@ -160,7 +160,7 @@ export type DataMessage = ResultResponse | FailedResponse | WatchUpdate;
 
 export type MemberMessage = Welcome | Refused | DataMessage | TopicDelivery;
 
-// ── Between members of clusters that accept the same links (docs/decisions/0079) ─────────────────────────────
+// ── Between members of clusters that accept the same links (docs/decisions/recovery.md) ─────────────────────────────
 
 /** A voter of a restored cluster sends this in place of a `Hello`. It has no version, so a member of 0.4.0 refuses it. */
 export interface OriginQuestion {

@@ -28,7 +28,7 @@ interface AskedMember {
 }
 
 /**
- * Looks for other clusters that accept the links of a restored one (docs/decisions/0079). They share only the guests' room,
+ * Looks for other clusters that accept the links of a restored one (docs/decisions/recovery.md). They share only the guests' room,
  * where members do not see each other. So the probe enters it as a guest, and asks each member for its origin.
  */
 export class OriginProbe {

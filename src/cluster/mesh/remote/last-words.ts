@@ -10,7 +10,7 @@ interface LastWordsDeps {
 }
 
 /**
- * The message that a page sends through the signaling server in its last task (docs/decisions/0057). Chromium sometimes
+ * The message that a page sends through the signaling server in its last task (docs/decisions/connections.md). Chromium sometimes
  * drops what that task sends over a data channel. The task cannot wait for WebCrypto, so the message is encrypted in advance.
  */
 export class LastWords {

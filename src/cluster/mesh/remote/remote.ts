@@ -36,7 +36,7 @@ const PENDING_MS = 200;
 type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 
 /**
- * Another tab's page, and the choice of a path to it (docs/decisions/0057). A fallback opens at once, and WebRTC
+ * Another tab's page, and the choice of a path to it (docs/decisions/connections.md). A fallback opens at once, and WebRTC
  * replaces it when it can. The fallback is a local path within one browser, and a circuit otherwise. It never replaces a
  * connection that works.
  */

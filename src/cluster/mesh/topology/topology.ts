@@ -41,9 +41,9 @@ export interface KnownPage {
 }
 
 /**
- * Decides which tabs a tab needs to be linked to (docs/decisions/0039). In a large cluster only voters are linked to
+ * Decides which tabs a tab needs to be linked to (docs/decisions/large-clusters.md). In a large cluster only voters are linked to
  * all members. The voters dial the other members, which wait for that. An observer is linked to its parent and a few
- * others (docs/decisions/0041).
+ * others (docs/decisions/large-clusters.md).
  */
 export class Topology {
   #voters: ReadonlySet<string> = new Set();

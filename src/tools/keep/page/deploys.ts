@@ -53,7 +53,7 @@ function typeIn(attributes: string): string {
   return (type?.slice(2).join('') ?? '').trim();
 }
 
-/** Compares the code that a page has loaded with what its server has now (docs/decisions/0080). */
+/** Compares the code that a page has loaded with what its server has now (docs/decisions/keepers.md). */
 export class DeployWatch {
   /** The new code that the last check has found. */
   #seen: readonly string[] = [];
