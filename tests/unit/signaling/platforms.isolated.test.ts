@@ -50,7 +50,7 @@ test('the build command does not remove the cache that Railway mounts', async ()
   });
   // `npm test` sets variables that would make this npm work on the checkout.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)));
-  await promisify(exec)(settingOf(/\| build command \| `(.+?)`/), { cwd: folder, env });
+  await promisify(exec)(settingOf(/\| Build command \| `(.+?)`/), { cwd: folder, env });
   expect(existsSync(join(folder, 'dist'))).toBe(true);
   expect(existsSync(join(folder, cached))).toBe(true);
 });
