@@ -12,7 +12,7 @@ import type { Thread } from '../platform/device/thread.ts';
 import type { VirtualTime } from '../platform/device/virtual-time.ts';
 import { memberName } from '../common/member-name.ts';
 
-/** The guarantees of docs/guarantees.md, docs/actions.md, docs/library-reference.md and docs/rare-cases.md. */
+/** The guarantees of docs/guarantees.md, docs/actions.md, docs/library-reference.md and docs/troubleshooting.md. */
 export const INVARIANTS = {
   oneHolder: 'a lock has one holder',
   once: 'a callback runs at most once',

@@ -20,8 +20,9 @@ describe('config.json', () => {
     expect(parseConfig(json)).toEqual({ ok: true, config: defaults() });
   });
 
-  test('docs/configuration.md names every option', async () => {
-    const text = await readFile('docs/configuration.md', 'utf8');
+  test('the manual names every option', async () => {
+    const pages = ['docs/configuration.md', 'docs/signaling.md'].map((page) => readFile(page, 'utf8'));
+    const text = (await Promise.all(pages)).join('\n');
     for (const [section, options] of Object.entries(defaults())) {
       const isGroup = typeof options === 'object' && !Array.isArray(options);
       const names = isGroup ? Object.keys(options).map((key) => `${section}.${key}`) : [section];

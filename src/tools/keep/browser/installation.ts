@@ -4,7 +4,7 @@ import { loadPlaywright, type Playwright } from '../../drive/playwright.ts';
 
 // What the keeper needs on its machine, and what it says if something is missing. The manual has the same steps.
 
-const SEE_MANUAL = 'See docs/keeper-install.md in the package.';
+const SEE_MANUAL = 'See docs/keepers.md in the package.';
 
 /** An ordinary dependency survives `npm ci`, also with `--omit=dev`. */
 const INSTALL_PLAYWRIGHT = `The keeper needs it in your project:

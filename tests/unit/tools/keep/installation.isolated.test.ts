@@ -9,7 +9,7 @@ const textOf = (path: string): string =>
 
 afterEach(() => vi.unstubAllEnvs());
 
-test.each(['docs/tutorial.md', 'docs/keeper-install.md', 'src/tools/keep/browser/installation.ts'])(
+test.each(['docs/tutorial.md', 'docs/keepers.md', 'src/tools/keep/browser/installation.ts'])(
   '%s saves playwright-core as an ordinary dependency, and downloads no browser',
   (path) => {
     expect(textOf(path)).toContain('npm install playwright-core');
@@ -19,7 +19,7 @@ test.each(['docs/tutorial.md', 'docs/keeper-install.md', 'src/tools/keep/browser
 
 test('the message about the sandbox names the manual’s packages', () => {
   const [, packages] = /Debian: install (.*?)\./.exec(NO_SANDBOX) ?? [];
-  expect(textOf('docs/keeper-install.md')).toContain(`nodejs npm ${packages}\n`);
+  expect(textOf('docs/keepers.md')).toContain(`nodejs npm ${packages}\n`);
 });
 
 test('the keeper prefers the headless shell, unless CHROMIUM_PATH names a browser', () => {

@@ -112,7 +112,7 @@ test.skipIf(process.platform === 'win32').each([
 test('a browser whose sandbox cannot start does not run without it', async () => {
   const { kept, chromium, contexts } = rig();
   chromium.launch.mockRejectedValue(new Error('[err] No usable sandbox!'));
-  await expect(kept.newPage(SITE)).rejects.toThrow(/Debian.*Ubuntu.*Docker.*keeper-install\.md/);
+  await expect(kept.newPage(SITE)).rejects.toThrow(/Debian.*Ubuntu.*Docker.*keepers\.md/);
   expect(chromium.launch.mock.calls).toEqual([[expect.objectContaining({ chromiumSandbox: true })]]);
   expect(contexts).toEqual([]);
 });
