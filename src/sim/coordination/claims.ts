@@ -4,6 +4,7 @@ import type { LockRequest } from '../../core/kv/locks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { Process } from '../common/scheduler.ts';
 import { STOLEN, Tokens } from '../workload/tokens.ts';
+import type { InvariantName } from '../invariants/names.ts';
 
 /** A node believes that it holds a lock. */
 interface Claim {
@@ -18,7 +19,7 @@ interface Claim {
 interface ClaimsParts {
   readonly createRecorder: () => Recorder;
   readonly count: (what: string) => void;
-  readonly violate: (invariant: string, detail: string) => void;
+  readonly violate: (invariant: InvariantName, detail: string) => void;
 }
 
 /**

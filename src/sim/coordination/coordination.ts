@@ -10,12 +10,13 @@ import { VirtualTime } from '../platform/device/virtual-time.ts';
 import { App } from '../workload/app.ts';
 import { KeyClient, KEYS } from '../workload/key-client.ts';
 import { LockClient } from '../workload/lock-client.ts';
-import { INVARIANTS, Referee, type Invariant } from '../workload/referee.ts';
+import { Referee, type Invariant } from '../workload/referee.ts';
 import { Tokens } from '../workload/tokens.ts';
 import { WatchClient } from '../workload/watch-client.ts';
 import { LockClaims } from './claims.ts';
 import { NodePage } from './page.ts';
 import { recorded } from './recorded.ts';
+import { INVARIANTS, type InvariantName } from '../invariants/names.ts';
 
 export interface CoordinationParts {
   readonly seed: number;
@@ -28,7 +29,7 @@ export interface CoordinationParts {
   readonly count: (what: string) => void;
   /** All running nodes. */
   nodes(): readonly SimNode[];
-  readonly violate: (invariant: string, detail: string) => void;
+  readonly violate: (invariant: InvariantName, detail: string) => void;
 }
 
 /** The holder of a lock writes its token to this prefix and the lock's name. */
@@ -40,7 +41,7 @@ const SLOWDOWN = 4;
 const QUIET_MS = { period: 30_000, rest: 22_000 };
 
 /** The invariants of the clients that have another name here. */
-const NAMES: Partial<Record<Invariant, string>> = {
+const NAMES: Partial<Record<Invariant, InvariantName>> = {
   watch: 'a watch sees exactly the committed changes',
   mirror: 'a watch sees exactly the committed changes',
   outcome: 'an answer names the revision',

@@ -8,6 +8,7 @@ import { MachineInvariants } from './machine-invariants.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { TimeInvariants } from './time-invariants.ts';
 import { VoteInvariants } from './vote-invariants.ts';
+import type { InvariantName } from './names.ts';
 
 export interface Violation {
   readonly invariant: string;
@@ -73,7 +74,7 @@ export class Invariants {
     return Math.max(0, this.#committed.length - 1);
   }
 
-  violate(invariant: string, detail: string, about?: About): void {
+  violate(invariant: InvariantName, detail: string, about?: About): void {
     if (!this.excused.has(invariant)) this.violation ??= { invariant, detail, ...(about && { about }) };
   }
 

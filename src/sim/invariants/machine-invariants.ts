@@ -1,6 +1,7 @@
 import { sameBytes } from '../../core/common/bytes.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import type { Applied, SimNode } from '../nodes/node.ts';
+import type { InvariantName } from './names.ts';
 
 /** Checks that all nodes apply the same commands, with the same results, and in the order of log time. */
 export class MachineInvariants {
@@ -14,7 +15,7 @@ export class MachineInvariants {
   readonly #failed = new Set<string>();
   #firstKept = 0;
 
-  constructor(private readonly violate: (invariant: string, detail: string) => void) {}
+  constructor(private readonly violate: (invariant: InvariantName, detail: string) => void) {}
 
   forgetBefore(index: number): void {
     this.#firstKept = index;

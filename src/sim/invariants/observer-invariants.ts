@@ -1,5 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { SimNode } from '../nodes/node.ts';
+import type { InvariantName } from './names.ts';
 
 /** Checks that an observer gets only entries that a member has committed (docs/decisions/large-clusters.md). */
 export class ObserverInvariants {
@@ -10,7 +11,7 @@ export class ObserverInvariants {
   readonly #parents = new Map<MemberId, MemberId | null>();
 
   constructor(
-    private readonly violate: (invariant: string, detail: string) => void,
+    private readonly violate: (invariant: InvariantName, detail: string) => void,
     private readonly onParent: () => void,
   ) {}
 

@@ -3,6 +3,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
 import { laterMachineFrom } from '../nodes/later-release.ts';
 import type { SimNode } from '../nodes/node.ts';
+import type { InvariantName } from './names.ts';
 
 /** How much commands in flight may add to a full state. The leader accepted them before the state was full. */
 const IN_FLIGHT_BYTES = 200;
@@ -11,7 +12,7 @@ const IN_FLIGHT_BYTES = 200;
 export class SizeInvariants {
   constructor(
     private readonly maxStateBytes: number,
-    private readonly violate: (invariant: string, detail: string) => void,
+    private readonly violate: (invariant: InvariantName, detail: string) => void,
   ) {}
 
   onState({ id, machine, parts }: SimNode, index: number, snapshot: Uint8Array): void {

@@ -1,5 +1,6 @@
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { SimNode } from '../nodes/node.ts';
+import type { InvariantName } from './names.ts';
 
 /** A core measures time in ticks. The newest tick may be late if the tab was briefly frozen. */
 const LATE_TICKS = 2;
@@ -10,7 +11,7 @@ export class TimeInvariants {
   readonly #behindMs = new Map<string, number>();
   #firstKept = 0;
 
-  constructor(private readonly violate: (invariant: string, detail: string) => void) {}
+  constructor(private readonly violate: (invariant: InvariantName, detail: string) => void) {}
 
   forgetBefore(index: number): void {
     this.#firstKept = index;

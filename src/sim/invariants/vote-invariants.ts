@@ -1,6 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { RaftMessage } from '../../core/raft/message.ts';
 import type { SimNode } from '../nodes/node.ts';
+import type { InvariantName } from './names.ts';
 
 /** Checks the votes and terms in every message, also in those that get lost. */
 export class VoteInvariants {
@@ -9,7 +10,7 @@ export class VoteInvariants {
 
   constructor(
     private readonly nodeOf: (id: MemberId) => SimNode | undefined,
-    private readonly violate: (invariant: string, detail: string, about: { term: number }) => void,
+    private readonly violate: (invariant: InvariantName, detail: string, about: { term: number }) => void,
   ) {}
 
   /** One vote per term (§5.2), including votes in lost messages. A candidate votes for itself. */

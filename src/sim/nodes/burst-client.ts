@@ -3,13 +3,14 @@ import { drawOne, nextInteger, type Random } from '../../core/common/random.ts';
 import type { CommandResult } from '../../runtime/session/session.ts';
 import type { SimNode } from './node.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';
+import type { InvariantName } from '../invariants/names.ts';
 
 export interface BurstParts {
   readonly scheduler: Scheduler;
   readonly random: Random;
   /** The nodes that run. */
   nodes(): readonly SimNode[];
-  violate(invariant: string, detail: string): void;
+  violate(invariant: InvariantName, detail: string): void;
 }
 
 interface Write {

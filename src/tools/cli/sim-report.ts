@@ -2,6 +2,8 @@ import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
 import { isOfTabs, isScripted, keptFaults } from '../../sim/common/schedule.ts';
 import type { Violation } from '../../sim/invariants/invariants.ts';
 import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
+import { COORDINATION_INVARIANTS, INVARIANTS, NODE_INVARIANTS } from '../../sim/invariants/names.ts';
+import { MUTANTS } from '../../sim/mutants/catalog.ts';
 import { run } from '../../sim/run.ts';
 import { linkOf } from '../../sim/steered/link.ts';
 import { shrink } from '../../sim/sweep.ts';
@@ -65,6 +67,22 @@ export function describeFailure(report: FailureReport): string {
     `To see every event: ${command} --trace`,
     ...(link === null ? [] : [`To see that moment, start the lab and open ${link}`]),
   ].join('\n');
+}
+
+export function describeInvariants(): string {
+  const groups = {
+    'Nodes (raft, abd and coordination)': NODE_INVARIANTS,
+    'Locks, sessions and watches (coordination)': COORDINATION_INVARIANTS,
+    'Public API (whole-tab workloads)': Object.values(INVARIANTS),
+  };
+  return Object.entries(groups)
+    .map(([title, names]) => [`${title}:`, ...names.map(describeInvariant)].join('\n'))
+    .join('\n\n');
+}
+
+function describeInvariant(invariant: string): string {
+  const mutants = MUTANTS.filter(({ breaks }) => breaks === invariant).map(({ name }) => name);
+  return mutants.length === 0 ? `  ${invariant}` : `  ${invariant} (mutants: ${mutants.join(', ')})`;
 }
 
 function commandFor({ seed, algorithm, nodes, mutant }: SeedOptions, keep: readonly number[]): string {

@@ -19,7 +19,7 @@ import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 import type { RunResult } from '../../sim/invariants/result.ts';
-import { describeFailure, reportFailure, type FailureReport } from './sim-report.ts';
+import { describeFailure, describeInvariants, reportFailure, type FailureReport } from './sim-report.ts';
 import { plural } from './plural.ts';
 
 const USAGE = usageOf(
@@ -27,6 +27,7 @@ const USAGE = usageOf(
   '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]',
   '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]',
   '--mutants [--sweeps N] [--max-seeds N] [--from N] [--json]',
+  '--invariants | --mutant list',
 );
 
 const HELP = `${USAGE}
@@ -52,6 +53,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --mutants       run each mutant in turn and print how soon it is caught
   --sweeps N      with --mutants: the number of sweeps for each mutant, from different seeds (default: 5)
   --max-seeds N   with --mutants: the largest number of seeds in a sweep (default: 3000)
+  --invariants    list the invariants, each with the mutants that must violate it
   --json          print one JSON object instead of text${HOME.aboutJson}
   --help          print this text
 
@@ -91,14 +93,16 @@ async function main(): Promise<number> {
       sweeps: text,
       'max-seeds': text,
       mutants: flag,
+      invariants: flag,
       trace: flag,
       json: flag,
       help: { ...flag, short: 'h' },
     },
   });
   if (values.help) return print(HELP);
+  if (values.invariants) return print(describeInvariants());
   if (values.mutant === 'list')
-    return print(MUTANTS.map(({ name, bug }) => `${name.padEnd(26)}${bug}`).join('\n'));
+    return print(MUTANTS.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
   if (!values.mutants && (values.sweeps !== undefined || values['max-seeds'] !== undefined))
     throw new UsageError('--sweeps and --max-seeds need --mutants');
   if (

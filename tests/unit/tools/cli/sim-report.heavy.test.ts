@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { findMutant } from '../../../../src/sim/mutants/catalog.ts';
+import { findMutant, MUTANTS } from '../../../../src/sim/mutants/catalog.ts';
 import { scriptIn } from '../../../../src/sim/steered/link.ts';
 import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';
 import { sweep } from '../../../../src/sim/sweep.ts';
-import { describeFailure, reportFailure } from '../../../../src/tools/cli/sim-report.ts';
+import { describeFailure, describeInvariants, reportFailure } from '../../../../src/tools/cli/sim-report.ts';
 
 it('the violation, faults, events, command and link of a report belong to one run', async () => {
   const goOn = (): Promise<boolean> => Promise.resolve(true);
@@ -39,4 +39,12 @@ it('the violation, faults, events, command and link of a report belong to one ru
   const replay = new SteeredRun(script.setup);
   await replay.advance({ events: script.at[0], ms: script.at[1] });
   expect([replay.violation?.invariant, replay.world.hash.digest()]).toEqual([report.invariant, report.hash]);
+});
+
+it('the list of invariants shows every mutant next to the invariant that it violates', () => {
+  const lines = describeInvariants().split('\n');
+  const unlisted = MUTANTS.filter(
+    ({ name, breaks }) => !lines.some((line) => line.startsWith(`  ${breaks} (`) && line.includes(name)),
+  );
+  expect(unlisted).toEqual([]);
 });
