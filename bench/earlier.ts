@@ -12,8 +12,8 @@ export interface Commit {
   readonly hasLibrary: boolean;
 }
 
-/** The release that is the baseline of idle rooms and keepers. */
-export const RELEASE = { name: 'release 0.5.0', commit: 'd72f6113' };
+/** The previous release, which is the baseline of idle rooms and keepers. */
+export const RELEASE = { name: 'release 0.6.0', commit: 'b1931c3b' };
 
 export const LIBRARY_ENTRY = 'src/cluster/index.ts';
 export const SERVER_ENTRY = 'signaling/http.ts';

@@ -42,7 +42,8 @@ interface Line {
 }
 
 const PERCENT = { unit: '% of a core', scale: 0.1 };
-const ratio = (limit: number): Target => ({ bound: 'at most', limit });
+/** Relative to the previous release. */
+const NO_REGRESSION: Target = { bound: 'at most', limit: 1.1 };
 const value = (limit: number): Target => ({ bound: 'at most', limit, of: 'value' });
 
 export const rest: Benchmark = {
@@ -83,10 +84,10 @@ function linesOf({ keptRooms }: typeof PLAN): Line[] {
       kind: `${subject}: ${call}`,
       figure: `${where}: ${call.includes('leader') ? 'the leader closes, until a write succeeds' : `the first ${call} after a rest`}`,
       unit: 'ms',
-      target: ratio(1.1),
+      target: NO_REGRESSION,
     }));
   return [
-    { kind: 'presence: cpuMs', figure: `${presence}: CPU time`, ...PERCENT, target: ratio(0.25) },
+    { kind: 'presence: cpuMs', figure: `${presence}: CPU time`, ...PERCENT, target: NO_REGRESSION },
     { kind: 'presence: messages', figure: `${presence}: messages`, unit: 'per second', target: value(3) },
     { kind: 'presence: writes', figure: `${presence}: writes to the disk`, ...writes },
     {
@@ -98,28 +99,28 @@ function linesOf({ keptRooms }: typeof PLAN): Line[] {
       kind: 'tabs: cpuMs',
       figure: 'three tabs without a presence: CPU time',
       ...PERCENT,
-      target: ratio(0.33),
+      target: NO_REGRESSION,
     },
     {
       kind: 'devices: cpuMs',
       figure: 'three devices: CPU time of each',
       ...PERCENT,
       scale: PERCENT.scale / TABS,
-      target: ratio(0.5),
+      target: NO_REGRESSION,
     },
     {
       kind: 'devices: bytes',
       figure: 'a member’s traffic',
       unit: 'MB/h',
       scale: 3600 / 1e6,
-      target: ratio(0.25),
+      target: NO_REGRESSION,
     },
     { kind: 'devices: packets', figure: 'a member’s packets', unit: 'per second' },
     {
       kind: 'keeper: cpuMs',
       figure: `a keeper with ${keptRooms} rooms: CPU time`,
       ...PERCENT,
-      target: ratio(0.5),
+      target: NO_REGRESSION,
     },
     ...firstCalls('presence', 'three tabs'),
     ...firstCalls('devices', 'three devices'),
