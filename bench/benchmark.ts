@@ -9,7 +9,7 @@ export interface Benchmark {
   readonly isLong?: true;
   /** Says what must be installed first. Null: nothing. */
   readonly findMissing?: () => string | null;
-  /** Explains the saved table. */
+  /** The method, which `--results` prints below the table. */
   readonly note?: string;
   /** The writes that `--against` runs in pairs. Absent: it runs the whole benchmark in each build. */
   readonly pairedLoads?: readonly PairedLoad[];

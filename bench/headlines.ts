@@ -1,33 +1,83 @@
-/** A line of the users' page. */
+import { HOME_LINE } from './distance.ts';
+import { FAR } from './network.ts';
+
+/** A row of the performance page, and the saved figure that it shows. */
 export type Headline = readonly [label: string, benchmark: string, figure: string];
 
-/** The lines of the users' page, by subject. They fit on one screen, and one run measures them all. */
-export const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
-  'Between homes, at a round trip of 200 ms': [
-    ['A write', 'network', 'a follower’s write: p50'],
-    ['An action', 'actions', 'a follower’s action: p50'],
-    ['Twelve actions on one key at once', 'actions', 'twelve actions at once'],
-    ['A guest is ready, after its page has loaded', 'guests', 'far, empty: until ready'],
-  ],
-  'From the page’s HTML to the first write, at 150 ms': [
-    ['A new room', 'join', 'founding a room'],
-    ['A new member, over the relay', 'join', 'a new member over the relay'],
-  ],
-  'On one machine, each write or read right after the last': [
-    ['A write of the leader', 'commit', 'library: p50'],
-    ['A read of a follower', 'read', 'library, follower, 1 in flight: p50'],
-    ['Writes, with 256 in flight', 'throughput', 'library, 256 in flight'],
-    ['100 guests answer at once, on a busy page', 'guest-burst', '100 guests, busy page'],
-    ['The pause when the leader’s tab closes', 'goodbye', 'the pause after the leader’s tab closes'],
-    ['The pause when it crashes', 'failover', 'without a commit'],
-  ],
-  Size: [
-    ['The library and its worker, with gzip', 'size', 'library and worker together'],
-    ['`tabraft/actions` adds', 'size', 'actions'],
-    ['`tabraft/guest`, without the rest of the library', 'size', 'guest'],
-  ],
-};
+export interface HeadlineTable {
+  readonly title: string;
+  /** Shown next to each figure: its baseline, or a column for each other product. Absent: nothing. */
+  readonly comparesWith?: 'baseline' | 'products';
+  readonly headlines: readonly Headline[];
+}
+
+/** The defaults of `--headlines`. They keep the run to about ten minutes, so that every release can repeat it. */
+export const HEADLINE_DEFAULTS = { runs: '5', duration: '1s' };
+
+export const HEADLINE_TABLES: readonly HeadlineTable[] = [
+  {
+    title: `Between devices, ${HOME_LINE.roundTripMs} ms round trip`,
+    comparesWith: 'products',
+    headlines: [
+      ['A follower’s write is acknowledged', 'peers', 'a follower’s write is confirmed'],
+      ['The leader’s write appears on another device', 'peers', 'the leader’s write shows on another device'],
+      [
+        'A follower’s write appears on another follower',
+        'peers',
+        'a follower’s write shows at the third voter',
+      ],
+      ['A guest’s action completes', 'peers', 'a relayed guest’s action, with a view open'],
+      [
+        'Writes resume after the leader goes offline',
+        'peers',
+        'the leader’s device goes silent, until a write shows',
+      ],
+      ['First visit, member', 'peers', 'a member’s link, until its data shows'],
+      ['First visit, guest', 'peers', 'a guest’s link, until its data shows'],
+      ['Reload, member', 'peers', 'a member reloads, until its data shows'],
+      ['Reload, guest', 'peers', 'a guest reloads, until its data shows'],
+      ['Reload, guest with `cache: true`', 'peers', 'a guest reloads, with `cache: true`'],
+      ['Download on a member’s first visit', 'peers', 'a member’s download until then'],
+    ],
+  },
+  {
+    title: 'Three tabs in one browser',
+    comparesWith: 'products',
+    headlines: [
+      ['A write is acknowledged', 'peers-local', 'a write is confirmed'],
+      [
+        'Writes resume after the leader’s tab closes',
+        'peers-local',
+        'the leader’s tab closes, until a write shows',
+      ],
+      ['Opening another tab', 'peers-local', 'a further tab, until its data shows'],
+      ['Memory when idle', 'peers-local', 'three idle tabs: memory'],
+    ],
+  },
+  {
+    title: 'Under continuous load',
+    comparesWith: 'baseline',
+    headlines: [
+      ['Write latency on the leader', 'commit', 'library: p50'],
+      ['Read latency on a follower', 'read', 'library, follower, 1 in flight: p50'],
+      ['Throughput, 256 writes in flight', 'throughput', 'library, 256 in flight'],
+      [
+        `Twelve concurrent actions on one key, ${FAR.roundTripMs} ms round trip`,
+        'actions',
+        'twelve actions at once',
+      ],
+    ],
+  },
+  {
+    title: 'Size',
+    headlines: [
+      ['The library and its worker, with gzip', 'size', 'library and worker together'],
+      ['`tabraft/actions`, in addition', 'size', 'actions'],
+      ['`tabraft/guest`, standalone', 'size', 'guest'],
+    ],
+  },
+];
 
 export const HEADLINE_BENCHMARKS: readonly string[] = [
-  ...new Set(Object.values(HEADLINES).flatMap((lines) => lines.map(([, benchmark]) => benchmark))),
+  ...new Set(HEADLINE_TABLES.flatMap(({ headlines }) => headlines.map(([, benchmark]) => benchmark))),
 ];

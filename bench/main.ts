@@ -9,47 +9,68 @@ import { against, REGRESSION_FACTOR } from './against.ts';
 import type { BenchContext, Benchmark, Row } from './benchmark.ts';
 import { BENCHMARKS } from './catalog.ts';
 import { findCommit, type Commit } from './earlier.ts';
+import { HEADLINE_BENCHMARKS, HEADLINE_DEFAULTS } from './headlines.ts';
 import type { Testbed } from './testbed.ts';
-import { comparisonOf, machine, tableOf, withFormerFields, type Results } from './report.ts';
-import { save, writePages } from './save.ts';
+import {
+  comparisonOf,
+  machine,
+  savedResultsOf,
+  savedTargetsOf,
+  tableOf,
+  withFormerFields,
+  type Results,
+} from './report.ts';
+import { readSaved, save, writePages } from './save.ts';
 import { statesOf } from './state.ts';
 
 const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
 const PAIRED = BENCHMARKS.filter(({ pairedLoads }) => pairedLoads !== undefined);
-const PAGES = join(ROOT, 'docs/performance');
+const DEFAULTS = { runs: '7', duration: '1500ms' };
+const QUICK_DEFAULTS = { runs: '3', duration: '300ms' };
 
-const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save] [--all | NAME...]]
+const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save]
+                         [--all | --headlines | NAME...]]
        npm run bench -- --against COMMIT [--quick] [--runs N] [--duration TIME] [--json] [--all | NAME...]
-       npm run bench -- --pages
+       npm run bench -- --results [NAME...] | --targets [NAME...] | --pages
 
-Measures the performance of a cluster in real tabs of an installed browser, and prints a table. Each figure is
-the median of its runs, with their range. Beside it is its baseline, such as the same tabs without Raft. Both
-are measured alternately in the same browser.
+Measures a cluster in real browser tabs and prints a table. Each figure is the median of several runs. Most
+have a baseline, such as the same tabs without Raft, which is measured alternately in the same browser.
 
 ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}
 
-Without a NAME, it runs all benchmarks except ${namesOf(LONG)}, one after the other.
+By default, all benchmarks run except the long ones: ${namesOf(LONG)}.
 
-  --all           run all benchmarks, also the long ones, except those whose packages are not installed
+  --all           include the long benchmarks, but skip those whose packages are not installed
+  --headlines     run the benchmarks of the performance page, which takes about ten minutes
   --state TEXT    in write-pauses and state, measure only the states whose name contains TEXT, such as "100 MB"
-  --quick         few runs and little data: shows whether a benchmark works, not how fast the cluster is
-  --runs N        the number of runs for each figure (default: 7; with --quick: 3)
-  --duration TIME the length of one run of a load, such as 1s (default: 1500ms; with --quick: 300ms)
-  --json          print one JSON object instead of the table (with npm run -s, nothing else)
-  --compare FILE  add the ratio of each figure to the one in FILE, which --json wrote
-  --save          write results.json and its pages to docs/performance, after each benchmark; saved results of
-                  benchmarks that did not run stay
-  --pages         write only the pages, from results.json, and measure nothing
+  --quick         check that a benchmark works, with too few runs and too little data for meaningful figures
+  --runs N        runs per figure (default: ${DEFAULTS.runs}; --headlines: ${HEADLINE_DEFAULTS.runs}; --quick: ${QUICK_DEFAULTS.runs})
+  --duration TIME length of each run under load (default: ${DEFAULTS.duration}; --headlines: ${HEADLINE_DEFAULTS.duration}; --quick: ${QUICK_DEFAULTS.duration})
+  --json          print one JSON object instead of the table (use npm run -s to silence npm)
+  --compare FILE  compare each figure with the one in FILE, which --json or --save wrote
+  --save          after each benchmark, update docs/performance/results.json and the figures in the docs
+  --results       print the saved results with their method, without measuring
+  --targets       print which targets the saved results meet, without measuring
+  --pages         update the figures in the docs from the saved results, without measuring
   --against COMMIT
-                  build COMMIT in a temporary folder, with this checkout's packages, and measure both builds. The
-                  ratio is this checkout's figure divided by the commit's. Needs git.
-                  ${namesOf(PAIRED)} run their writes in pairs; they are the default.
-                  Any other benchmark runs whole in each build. A figure is a regression if it is worse by a factor of
-                  more than ${REGRESSION_FACTOR}, outside the commit's range, in two measurements. --quick judges nothing
+                  build COMMIT in a temporary folder with this checkout's packages, and measure both builds. The
+                  ratio is this checkout's figure divided by the commit's. Requires git.
+                  The default benchmarks, ${namesOf(PAIRED)}, alternate between the builds
+                  and compare only the library. Other benchmarks run completely in one build, then in the other.
+                  A figure is a regression if two measurements find it more than ${REGRESSION_FACTOR} times worse and outside
+                  the commit's range. With --quick, no regressions are reported
   --help          print this text
 
-It builds the page first. Progress goes to standard error.
+The page is built first. Progress goes to standard error.
 Exit status: 0 success; 1 a benchmark failed, or --against found a regression; 2 bad usage; 130 interrupted.`;
+
+/** These flags use the saved results, and measure nothing. */
+const SAVED_MODES = ['results', 'targets', 'pages'] as const;
+
+interface SavedOptions {
+  readonly mode: (typeof SAVED_MODES)[number];
+  readonly chosen: readonly Benchmark[];
+}
 
 interface Options {
   readonly chosen: readonly Benchmark[];
@@ -61,7 +82,6 @@ interface Options {
   readonly commit: Commit | null;
   readonly state: string | undefined;
   readonly isSaved: boolean;
-  readonly isPagesOnly: boolean;
 }
 
 const STARTED_AT = new Date().toISOString();
@@ -76,8 +96,8 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  if (options.isPagesOnly) {
-    await writePages(PAGES, BENCHMARKS);
+  if ('mode' in options) {
+    await useSaved(options);
     return 0;
   }
   const { rows, hasFailed } = await inTestbed((testbed) => runAll(testbed, options));
@@ -89,6 +109,12 @@ async function main(): Promise<number> {
   const regressions = rows.filter(({ isRegression }) => isRegression);
   for (const { benchmark, figure } of regressions) tell(`Regression: ${benchmark}: ${figure}`);
   return hasFailed || regressions.length > 0 ? 1 : 0;
+}
+
+async function useSaved({ mode, chosen }: SavedOptions): Promise<void> {
+  if (mode === 'pages') return writePages(ROOT);
+  const rows = (await readSaved(ROOT)).filter((row) => chosen.some(({ name }) => name === row.benchmark));
+  console.log((mode === 'results' ? savedResultsOf(rows, chosen) : savedTargetsOf(rows)).join('\n'));
 }
 
 /** Loads the browser and the bundler only when something is measured. */
@@ -109,7 +135,7 @@ async function inTestbed<T>(use: (testbed: Testbed) => Promise<T>): Promise<T> {
 }
 
 /** Returns null for `--help`. */
-function readOptions(): Options | null {
+function readOptions(): Options | SavedOptions | null {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
     options: {
@@ -121,35 +147,48 @@ function readOptions(): Options | null {
       against: { type: 'string' },
       all: { type: 'boolean', default: false },
       state: { type: 'string' },
+      headlines: { type: 'boolean', default: false },
+      results: { type: 'boolean', default: false },
+      targets: { type: 'boolean', default: false },
       pages: { type: 'boolean', default: false },
       save: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) return null;
-  if (values.save && values.quick) throw new UsageError('--save: what --quick measures is not worth keeping');
+  const mode = SAVED_MODES.find((flag) => values[flag]);
+  if (mode !== undefined) return savedOptionsOf(mode, positionals);
+  if (values.save && values.quick) throw new UsageError('--save cannot be combined with --quick');
   const isAgainst = values.against !== undefined;
   if (isAgainst && (values.save || values.compare !== undefined))
     throw new UsageError('--against cannot be combined with --save or --compare');
-  if (values.pages && process.argv.length > 3) throw new UsageError('--pages takes no other arguments');
-  if (values.all && positionals.length > 0) throw new UsageError('--all cannot be combined with a NAME');
+  const names = values.headlines ? [...HEADLINE_BENCHMARKS, ...positionals] : positionals;
+  if (values.all && names.length > 0)
+    throw new UsageError('--all cannot be combined with --headlines or a NAME');
   if (values.state !== undefined) checkState(values.state, values);
+  const defaults = values.quick ? QUICK_DEFAULTS : values.headlines ? HEADLINE_DEFAULTS : DEFAULTS;
   return {
-    chosen: values.all ? installedBenchmarks() : choose(positionals, isAgainst),
+    chosen: values.all ? installedBenchmarks() : choose(names, isAgainst),
     isQuick: values.quick,
-    runs: integerOf('--runs', values.runs ?? (values.quick ? '3' : '7'), 1),
-    durationMs: durationOf('--duration', values.duration ?? (values.quick ? '300ms' : '1500ms'), 300, 60_000),
+    runs: integerOf('--runs', values.runs ?? defaults.runs, 1),
+    durationMs: durationOf('--duration', values.duration ?? defaults.duration, 300, 60_000),
     json: values.json,
     before: values.compare === undefined ? null : readResults(values.compare),
     commit: values.against === undefined ? null : findCommit(values.against),
     state: values.state,
     isSaved: values.save,
-    isPagesOnly: values.pages,
   };
 }
 
+function savedOptionsOf(mode: SavedOptions['mode'], names: readonly string[]): SavedOptions {
+  const otherArguments = process.argv.length - 3;
+  if (mode === 'pages' && otherArguments > 0) throw new UsageError('--pages takes no other arguments');
+  if (otherArguments > names.length) throw new UsageError(`--${mode} takes only benchmark names`);
+  return { mode, chosen: names.length === 0 ? BENCHMARKS : names.map(benchmarkNamed) };
+}
+
 function choose(names: readonly string[], isAgainst: boolean): readonly Benchmark[] {
-  if (names.length > 0) return [...new Set(names)].map(benchmarkNamed);
+  if (names.length > 0) return [...new Set(names)].map(installedBenchmarkNamed);
   return isAgainst ? PAIRED : BENCHMARKS.filter(({ isLong }) => !isLong);
 }
 
@@ -177,6 +216,11 @@ function benchmarkNamed(name: string): Benchmark {
   const benchmark = BENCHMARKS.find((other) => other.name === name);
   if (benchmark === undefined)
     throw new UsageError(`There is no benchmark "${name}", only ${namesOf(BENCHMARKS)}.`);
+  return benchmark;
+}
+
+function installedBenchmarkNamed(name: string): Benchmark {
+  const benchmark = benchmarkNamed(name);
   const missing = benchmark.findMissing?.() ?? null;
   if (missing !== null) throw new UsageError(`${name}: ${missing}`);
   return benchmark;
@@ -212,7 +256,7 @@ async function runAll(
         if (isInterrupted) throw new Error('interrupted');
       },
     };
-    context.tell('begins');
+    context.tell('starting');
     const begun = performance.now();
     try {
       rows.push(...(await (commit === null ? run(context) : against(context, benchmark, commit))));
@@ -226,7 +270,7 @@ async function runAll(
       continue;
     }
     // An interrupted run keeps what it has measured.
-    if (isSaved) await save(PAGES, resultsOf(rows, isQuick), BENCHMARKS);
+    if (isSaved) await save(ROOT, resultsOf(rows, isQuick), BENCHMARKS);
   }
   return { rows, hasFailed };
 }

@@ -1,5 +1,5 @@
 import { cpus, type as systemType } from 'node:os';
-import { baselinesOf, type Row } from './benchmark.ts';
+import { baselinesOf, type Benchmark, type Row } from './benchmark.ts';
 import type { Spread } from './statistics.ts';
 
 export interface MeasuredRow extends Row {
@@ -18,6 +18,9 @@ export interface Results {
   readonly rows: readonly MeasuredRow[];
 }
 
+/** A row keeps its machine and the start of its run, because the saved results combine several runs. */
+export type SavedRow = MeasuredRow & Pick<Results, 'machine' | 'startedAt'>;
+
 /** Programs that read `--json` may use the former names of two fields. */
 export function withFormerFields(row: Row): object {
   return { ...row, floor: row.baseline, aim: row.target };
@@ -28,7 +31,7 @@ export function machine(): string {
   return `${cpus().length} cores, ${cpus()[0]?.model ?? 'an unknown CPU'}, ${systemType()}, Node ${process.version}`;
 }
 
-const HEADINGS = ['', 'median', 'from', 'to', 'baseline', 'ratio', 'target', ''];
+const HEADINGS = ['', 'median', 'min', 'max', 'runs', 'baseline', 'ratio', 'target', ''];
 
 /** Older files have other names for some figures. Each pattern matches `benchmark: figure`. */
 const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
@@ -43,8 +46,40 @@ const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
 
 /** `before`: earlier results. Their ratios get a separate column. */
 export function tableOf(rows: readonly Row[], before: Results | null): string[] {
-  const headings = before === null ? HEADINGS : [...HEADINGS, 'to before'];
+  const headings = before === null ? HEADINGS : [...HEADINGS, 'vs. earlier'];
   return aligned([headings, ...rows.map((row) => cellsOf(row, before))]);
+}
+
+export function originOf({ release = 'unknown', measured, machine }: SavedRow): string {
+  return `Release ${release}, measured on ${measured} (${machine}).`;
+}
+
+/** The output of `--results`: the saved table and the method of each benchmark. */
+export function savedResultsOf(saved: readonly SavedRow[], benchmarks: readonly Benchmark[]): string[] {
+  return benchmarks.flatMap(({ name, about, note }) => {
+    const rows = saved.filter(({ benchmark }) => benchmark === name);
+    const figures =
+      rows[0] === undefined
+        ? [`No saved results. To measure them: npm run bench -- ${name}`]
+        : [originOf(rows[0]), '', ...tableOf(rows, null)];
+    return [`${name}: ${about}`, ...figures, '', ...(note === undefined ? [] : [note, ''])];
+  });
+}
+
+/** The output of `--targets`. Missed targets come last, where a terminal still shows them. */
+export function savedTargetsOf(saved: readonly SavedRow[]): string[] {
+  const met = saved.filter((row) => row.met === true);
+  const missed = saved.filter((row) => row.met === false);
+  const lines = [...met, ...missed].map((row) => [
+    `${row.benchmark}: ${row.figure}`,
+    `${short(row.value)} ${row.unit}`,
+    times(row.ratio),
+    row.target ?? '',
+    row.release ?? '',
+    row.met ? 'met' : 'not met',
+  ]);
+  const table = aligned([['', 'median', 'ratio', 'target', 'release', ''], ...lines]);
+  return [...table, '', `${met.length} met, ${missed.length} not met`];
 }
 
 /** The table of `--against`. Each row's baseline is the figure of the commit. */
@@ -81,12 +116,13 @@ function aligned(lines: readonly (readonly string[])[]): string[] {
 }
 
 function cellsOf(row: Row, before: Results | null): string[] {
-  const { benchmark, figure, unit, value, min, max, ratio, target, met } = row;
+  const { benchmark, figure, unit, value, min, max, runs, ratio, target, met } = row;
   const cells = [
     `${benchmark}: ${figure}`,
     `${short(value)} ${unit}`,
     short(min),
     short(max),
+    String(runs),
     baselinesOf(row)
       .map((each) => `${short(each.value)}  (${each.what})`)
       .join(', '),
@@ -111,7 +147,7 @@ export function findSame(earlier: readonly Row[], row: Row): Row | undefined {
 }
 
 /** Formats a ratio. A baseline of zero has none: the ratio is then infinite, or null in JSON. */
-export function times(ratio: number | undefined): string {
+function times(ratio: number | undefined): string {
   return ratio !== undefined && Number.isFinite(ratio) ? `${ratio.toFixed(2)} ×` : '';
 }
 

@@ -1,35 +1,36 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Benchmark } from './benchmark.ts';
-import { pagesOf, type SavedRow } from './pages.ts';
-import type { Results } from './report.ts';
+import { withHeadlines, withLibrarySize } from './pages.ts';
+import type { Results, SavedRow } from './report.ts';
 
-/** Writes the results and their pages. The saved results of other benchmarks stay. */
-export async function save(
-  directory: string,
-  results: Results,
-  benchmarks: readonly Benchmark[],
-): Promise<void> {
+const RESULTS_FILE = 'docs/performance/results.json';
+const PAGES = { 'docs/performance/README.md': withHeadlines, 'README.md': withLibrarySize };
+
+/** Saves the results in the checkout at `root`, and updates its pages. The results of other benchmarks are kept. */
+export async function save(root: string, results: Results, benchmarks: readonly Benchmark[]): Promise<void> {
   const { machine, startedAt } = results;
   const measured: SavedRow[] = results.rows.map((row) => ({ machine, startedAt, ...row }));
-  const saved = await readSaved(directory).catch(ifAbsent([]));
+  const saved = await readSaved(root).catch(ifAbsent([]));
   const rows = benchmarks.flatMap(({ name }) => {
     const isOwn = ({ benchmark }: { benchmark: string }): boolean => benchmark === name;
     return (measured.some(isOwn) ? measured : saved).filter(isOwn);
   });
-  await writeFile(join(directory, 'results.json'), `${JSON.stringify({ ...results, rows }, null, 2)}\n`);
-  await writePages(directory, benchmarks);
+  await writeFile(join(root, RESULTS_FILE), `${JSON.stringify({ ...results, rows }, null, 2)}\n`);
+  await writePages(root);
 }
 
-/** Writes the pages from the saved results. */
-export async function writePages(directory: string, benchmarks: readonly Benchmark[]): Promise<void> {
-  const targetsPage = await readFile(join(directory, 'targets.md'), 'utf8').catch(ifAbsent(''));
-  const pages = pagesOf(await readSaved(directory), benchmarks, targetsPage);
-  for (const [file, text] of Object.entries(pages)) await writeFile(join(directory, file), text);
+/** Updates the figures in the docs from the saved results. */
+export async function writePages(root: string): Promise<void> {
+  const rows = await readSaved(root);
+  for (const [page, update] of Object.entries(PAGES)) {
+    const file = join(root, page);
+    await writeFile(file, update(await readFile(file, 'utf8'), rows));
+  }
 }
 
-export async function readSaved(directory: string): Promise<SavedRow[]> {
-  const { machine, rows } = JSON.parse(await readFile(join(directory, 'results.json'), 'utf8')) as Results;
+export async function readSaved(root: string): Promise<SavedRow[]> {
+  const { machine, rows } = JSON.parse(await readFile(join(root, RESULTS_FILE), 'utf8')) as Results;
   // A row that names its own machine keeps it.
   return rows.map((row) => ({ machine, ...row }));
 }

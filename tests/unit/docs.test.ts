@@ -54,7 +54,7 @@ test('the source files that the docs name exist in some folder', () => {
 test('the relative links of the docs lead to files and headings', () => {
   expect(brokenLinks(ROOT, PAGES)).toEqual([]);
   // The check finds links that leave its root.
-  expect(brokenLinks(join(ROOT, 'docs/performance'), ['targets.md'])).not.toEqual([]);
+  expect(brokenLinks(join(ROOT, 'docs/testing'), ['simulator.md'])).not.toEqual([]);
 });
 
 // A room can open with a fork in its status, and then no event follows.

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -8,11 +8,17 @@ import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../bench/catalog.ts';
 import { keys } from '../../../../bench/keys.ts';
 import type { Testbed } from '../../../../bench/testbed.ts';
-import { TARGETS_MARK } from '../../../../bench/pages.ts';
 import { comparisonRow, Samples } from '../../../../bench/peers/comparison.ts';
 import { findMissingPeers, PRODUCTS } from '../../../../bench/peers/installation.ts';
-import { comparisonOf, tableOf, withFormerFields, type Results } from '../../../../bench/report.ts';
-import { save } from '../../../../bench/save.ts';
+import {
+  comparisonOf,
+  savedResultsOf,
+  savedTargetsOf,
+  tableOf,
+  withFormerFields,
+  type Results,
+} from '../../../../bench/report.ts';
+import { readSaved, save } from '../../../../bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
@@ -39,7 +45,9 @@ describe('npm run bench', () => {
     [['--duration', '5'], /--duration: expected a time such as 500ms/],
     [['--compare', 'nowhere.json'], /--compare: nowhere.json cannot be read/],
     [['--compare', 'package.json'], /--compare: package.json holds no results/],
-    [['--quick', '--save'], /--save: what --quick measures is not worth keeping/],
+    [['--quick', '--save'], /--save cannot be combined with --quick/],
+    [['--results', '--save'], /--results takes only benchmark names/],
+    [['--headlines', '--all'], /--all cannot be combined with --headlines/],
     [['--state', '3 MB', 'state'], /--state: "3 MB" is in none of "10,000 keys", /],
     [['--against', 'HEAD', '--save'], /--against cannot be combined with --save/],
     // The last two reasons are for a copy of the sources without git or its history.
@@ -55,11 +63,22 @@ describe('npm run bench', () => {
     expect(status).toBe(2);
   });
 
+  it.each(['--results', '--targets'])(
+    '%s prints the saved figures of the named benchmarks',
+    LIMIT,
+    async (flag) => {
+      const { status, out } = await bench(flag, 'peers');
+      expect(out).toMatch(/^peers: .* ms .* met$/m);
+      expect(out).not.toContain('throughput:');
+      expect(status).toBe(0);
+    },
+  );
+
   // Two commands, one after the other.
   it('--json prints results, and --compare reads them', { timeout: 2 * COMMAND_LIMIT_MS }, async () => {
     const first = await bench('--quick', '--json', 'check');
     expect(first.status).toBe(0);
-    expect(first.err).toMatch(/^check: begins\n/);
+    expect(first.err).toMatch(/^check: starting\n/);
     const results = JSON.parse(first.out) as Results;
     expect(results.isQuick).toBe(true);
     expect(results.rows.length).toBeGreaterThan(0);
@@ -238,47 +257,57 @@ describe('what is saved', () => {
       baseline: { what: 'bare', values: [1] },
       target: { bound: 'at most', limit: 2 },
     });
+  const PAGE = 'docs/performance/README.md';
+  const RESULTS = 'docs/performance/results.json';
   const page = (file: string): string => readFileSync(join(directory, file), 'utf8');
-  const saved = (): string[] =>
-    (JSON.parse(readFileSync(join(directory, 'results.json'), 'utf8')) as Results).rows.map(
-      ({ benchmark, value }) => `${benchmark} ${value}`,
-    );
+
+  beforeEach(() => {
+    mkdirSync(join(directory, 'docs/performance'), { recursive: true });
+    writeFileSync(join(directory, PAGE), 'Intro\n<!-- figures: -->\nstale\n<!-- end of figures -->\nMethod');
+    writeFileSync(join(directory, 'README.md'), 'The library adds 1 KB with gzip.');
+  });
 
   it('saving keeps what was not measured again, with the machine that measured it', async () => {
     await save(directory, resultsOf('this', row('read', 1), row('members', 2)), BENCHMARKS);
-    await save(directory, resultsOf('this', row('commit', 3), row('read', 4)), BENCHMARKS);
-    expect(saved()).toEqual(['commit 3', 'read 4', 'members 2']);
-    await save(directory, resultsOf('another', row('read', 5)), BENCHMARKS);
-    await save(directory, resultsOf('a third', row('members', 6)), BENCHMARKS);
-    expect(saved()).toEqual(['commit 3', 'read 5', 'members 6']);
-    expect(page('results.md').match(/, on [a-z ]+\./g)).toEqual([
-      ', on this.',
-      ', on another.',
-      ', on a third.',
+    await save(directory, resultsOf('another', row('commit', 3), row('read', 4)), BENCHMARKS);
+    const saved = await readSaved(directory);
+    expect(saved.map(({ benchmark, value, machine }) => `${benchmark} ${value} ${machine}`)).toEqual([
+      'commit 3 another',
+      'read 4 another',
+      'members 2 this',
     ]);
   });
 
   it('each section of the results states its run, or that it has none', async () => {
-    const results = resultsOf('this', row('members', 3, '3: 256 in flight'));
-    await save(directory, { ...results, startedAt: '2026-11-25T10:00:00.000Z' }, BENCHMARKS);
-    expect(readdirSync(directory).sort()).toEqual(['README.md', 'results.json', 'results.md', 'targets.md']);
-    expect(page('results.md')).toContain('Measured on 2026-11-25 at 10:00 UTC, on this.');
-    expect(page('results.md')).toContain('| 3: 256 in flight | 3 ms |  | 1 | 1 (bare) | 3.00 × |\n');
-    expect(page('results.md')).toContain('No figures are saved. `npm run bench -- watch`');
+    await save(directory, resultsOf('this', row('members', 3)), BENCHMARKS);
+    const text = savedResultsOf(await readSaved(directory), BENCHMARKS).join('\n');
+    expect(text).toContain('Release 0.2.0, measured on 2026-11-25 (this).');
+    expect(text).toMatch(/^members: p50 +3 ms +3 +3 +1 +1 +\(bare\) +3.00 ×/m);
+    expect(text).toContain('No saved results. To measure them: npm run bench -- watch');
   });
 
-  it('the users’ page has each headline beside its baseline, and no target', async () => {
+  it('the page shows only headlines with their baselines, and keeps its prose', async () => {
     await save(directory, resultsOf('another', row('idle', 5)), BENCHMARKS);
     await save(
       directory,
       resultsOf('this', row('commit', 7), row('commit', 3, 'library: p50'), row('read', 8, 'guest')),
       BENCHMARKS,
     );
-    expect(page('README.md').match(/^.* \| \d.*/gm)).toEqual([
-      '| A write of the leader | 3 ms | 1 ms: bare |',
+    expect(page(PAGE).match(/^.* \| \d.*/gm)).toEqual([
+      '| Write latency on the leader | 3 ms | 1 ms (bare) |',
     ]);
-    expect(page('README.md')).toContain('| An action | not measured |  |');
-    expect(page('README.md')).toContain('Measured on 2026-11-25, on this.');
+    expect(page(PAGE)).toContain('| Read latency on a follower | not measured |');
+    expect(page(PAGE).match(/^\w.*/gm)).toEqual([
+      'Intro',
+      'Release 0.2.0, measured on 2026-11-25 (this).',
+      'Method',
+    ]);
+  });
+
+  it('saving updates the size in the README', async () => {
+    const size = rowOf('size', { figure: 'library and worker together', unit: 'KB', values: [207.4] });
+    await save(directory, resultsOf('this', size), BENCHMARKS);
+    expect(page('README.md')).toBe('The library adds 207 KB with gzip.');
   });
 
   it('the users’ page has each peer in its column, and marks the best of a row', async () => {
@@ -290,37 +319,42 @@ describe('what is saved', () => {
     const common = { kind: 'time', own: samples('tabraft', 3, 4, 9), limit: 0.6 } as const;
     const slow = samples('Slow', 8);
     const quick = samples('Quick', 2);
-    const won = comparisonRow('peers', { ...common, figure: 'won', peers: [slow] });
-    const lost = comparisonRow('peers', { ...common, figure: 'lost', peers: [quick, slow] });
+    const won = comparisonRow('peers', {
+      ...common,
+      figure: 'a member’s link, until its data shows',
+      peers: [slow],
+    });
+    const lost = comparisonRow('peers', {
+      ...common,
+      figure: 'a guest’s link, until its data shows',
+      peers: [quick, slow],
+    });
     expect([won.met, lost.met]).toEqual([true, false]);
     await save(directory, resultsOf('this', won, lost), BENCHMARKS);
-    expect(page('README.md')).toContain('|  | tabraft | Slow | Quick |');
-    expect(page('README.md')).toContain('| Won | **4 ms** | 8 ms |  |\n| Lost | 4 ms | 8 ms | **2 ms** |');
-    expect(page('README.md')).toContain('No figures are saved. `npm run bench -- peers-local`');
-    expect(page('results.md')).toContain('| 2 (Quick), 8 (Slow) | 2.00 × |');
+    expect(page(PAGE)).toContain('| tabraft | Slow | Quick |');
+    expect(page(PAGE)).toContain('| First visit, member | **4 ms** | 8 ms |  |');
+    expect(page(PAGE)).toContain('| First visit, guest | 4 ms | 8 ms | **2 ms** |');
   });
 
   it('saving leaves a file of results alone that it cannot read', async () => {
-    writeFileSync(join(directory, 'results.json'), '{"rows": [');
+    writeFileSync(join(directory, RESULTS), '{"rows": [');
     await expect(save(directory, resultsOf('this', row('read', 1)), BENCHMARKS)).rejects.toThrow(SyntaxError);
-    expect(page('results.json')).toBe('{"rows": [');
+    expect(page(RESULTS)).toBe('{"rows": [');
   });
 
-  it('the page of the targets keeps its causes, and lists each target as missed or met', async () => {
-    writeFileSync(join(directory, 'targets.md'), `# Causes\n\n${TARGETS_MARK}\n\nformer tables\n`);
+  it('each target is listed as met or not met, with its release', async () => {
     const untargeted = rowOf('idle', { figure: 'other', unit: 'ms', values: [9] });
     await save(
       directory,
-      resultsOf('this', row('idle', 1, 'fast'), row('idle', 5, 'slow'), untargeted),
+      resultsOf('this', row('idle', 5, 'slow'), row('idle', 1, 'fast'), untargeted),
       BENCHMARKS,
     );
-    expect(page('targets.md').match(/^(?:[^|\n]|\| \[).*/gm)).toEqual([
-      '# Causes',
-      TARGETS_MARK,
-      '## Missed',
-      '| [idle](results.md#idle) | slow | 5 ms | 5.00 × | ≤ 2 × | 0.2.0 |',
-      '## Met',
-      '| [idle](results.md#idle) | fast | 1 ms | 1.00 × | ≤ 2 × | 0.2.0 |',
+    const [, ...lines] = savedTargetsOf(await readSaved(directory));
+    expect(lines.map((line) => line.replace(/ +/g, ' '))).toEqual([
+      'idle: fast 1 ms 1.00 × ≤ 2 × 0.2.0 met',
+      'idle: slow 5 ms 5.00 × ≤ 2 × 0.2.0 not met',
+      '',
+      '1 met, 1 not met',
     ]);
   });
 });
