@@ -81,3 +81,17 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
 export const HEADLINE_BENCHMARKS: readonly string[] = [
   ...new Set(HEADLINE_TABLES.flatMap(({ headlines }) => headlines.map(([, benchmark]) => benchmark))),
 ];
+
+/** The sentences of the project's README. They use only figures from the tables above. */
+export function summaryOf(valueOf: (benchmark: string, figure: string) => string): string[] {
+  const latency = valueOf('commit', 'library: p50');
+  const throughput = valueOf('throughput', 'library, 256 in flight');
+  const handover = valueOf('peers-local', 'the leader’s tab closes, until a write shows');
+  const failover = valueOf('peers', 'the leader’s device goes silent, until a write shows');
+  const size = valueOf('size', 'library and worker together');
+  return [
+    `On one machine under continuous load, a write takes ${latency}, and concurrent writes reach ${throughput}.`,
+    `Failover takes ${handover} when the leader's tab closes in the same browser, and ${failover} when a remote leader goes offline.`,
+    `The library adds ${size} gzipped. The guest client alone is ${valueOf('size', 'guest')}.`,
+  ];
+}

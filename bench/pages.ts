@@ -1,22 +1,28 @@
 import { baselinesOf } from './benchmark.ts';
-import { HEADLINE_BENCHMARKS, HEADLINE_TABLES, type HeadlineTable } from './headlines.ts';
+import { HEADLINE_BENCHMARKS, HEADLINE_TABLES, summaryOf, type HeadlineTable } from './headlines.ts';
 import { originOf, short, type SavedRow } from './report.ts';
 
 const GENERATED = /(?<=<!-- figures:.*-->)[^]*(?=<!-- end of figures -->)/;
-const LIBRARY_SIZE = /(?<=The library adds )\d+ KB/;
 
 /** Replaces the generated tables of the performance page, and keeps the text around them. */
 export function withHeadlines(page: string, rows: readonly SavedRow[]): string {
-  if (!GENERATED.test(page)) throw new Error('The performance page has no markers for its figures.');
   const origins = rows.filter(({ benchmark }) => HEADLINE_BENCHMARKS.includes(benchmark)).map(originOf);
   const blocks = [...HEADLINE_TABLES.map((table) => markdownOf(table, rows)), ...new Set(origins)];
-  return page.replace(GENERATED, () => `\n\n${blocks.join('\n\n')}\n\n`);
+  return withGenerated(page, blocks.join('\n\n'));
 }
 
-/** Updates the only measured figure in the project's README. */
-export function withLibrarySize(readme: string, rows: readonly SavedRow[]): string {
-  const size = findRow(rows, 'size', 'library and worker together');
-  return size === undefined ? readme : readme.replace(LIBRARY_SIZE, `${short(size.value)} ${size.unit}`);
+/** Replaces the generated list in the project's README. */
+export function withSummary(readme: string, rows: readonly SavedRow[]): string {
+  const sentences = summaryOf((benchmark, figure) => {
+    const row = findRow(rows, benchmark, figure);
+    return row === undefined ? '(not measured)' : `${short(row.value)} ${row.unit}`;
+  });
+  return withGenerated(readme, sentences.map((sentence) => `- ${sentence}`).join('\n'));
+}
+
+function withGenerated(page: string, markdown: string): string {
+  if (!GENERATED.test(page)) throw new Error('A page lacks the comments that mark its figures.');
+  return page.replace(GENERATED, () => `\n\n${markdown}\n\n`);
 }
 
 function findRow(rows: readonly SavedRow[], benchmark: string, figure: string): SavedRow | undefined {

@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Benchmark } from './benchmark.ts';
-import { withHeadlines, withLibrarySize } from './pages.ts';
+import { withHeadlines, withSummary } from './pages.ts';
 import type { Results, SavedRow } from './report.ts';
 
 const RESULTS_FILE = 'docs/performance/results.json';
-const PAGES = { 'docs/performance/README.md': withHeadlines, 'README.md': withLibrarySize };
+const PAGES = { 'docs/performance/README.md': withHeadlines, 'README.md': withSummary };
 
 /** Saves the results in the checkout at `root`, and updates its pages. The results of other benchmarks are kept. */
 export async function save(root: string, results: Results, benchmarks: readonly Benchmark[]): Promise<void> {

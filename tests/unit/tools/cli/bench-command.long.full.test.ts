@@ -264,7 +264,7 @@ describe('what is saved', () => {
   beforeEach(() => {
     mkdirSync(join(directory, 'docs/performance'), { recursive: true });
     writeFileSync(join(directory, PAGE), 'Intro\n<!-- figures: -->\nstale\n<!-- end of figures -->\nMethod');
-    writeFileSync(join(directory, 'README.md'), 'The library adds 1 KB with gzip.');
+    writeFileSync(join(directory, 'README.md'), '<!-- figures: -->\n<!-- end of figures -->');
   });
 
   it('saving keeps what was not measured again, with the machine that measured it', async () => {
@@ -307,7 +307,7 @@ describe('what is saved', () => {
   it('saving updates the size in the README', async () => {
     const size = rowOf('size', { figure: 'library and worker together', unit: 'KB', values: [207.4] });
     await save(directory, resultsOf('this', size), BENCHMARKS);
-    expect(page('README.md')).toBe('The library adds 207 KB with gzip.');
+    expect(page('README.md')).toContain('The library adds 207 KB gzipped.');
   });
 
   it('the users’ page has each peer in its column, and marks the best of a row', async () => {

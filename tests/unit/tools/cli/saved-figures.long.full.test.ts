@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../../../package.json';
 import { HEADLINE_BENCHMARKS } from '../../../../bench/headlines.ts';
-import { withHeadlines } from '../../../../bench/pages.ts';
+import { withHeadlines, withSummary } from '../../../../bench/pages.ts';
 import { readSaved } from '../../../../bench/save.ts';
 
 // A release needs these: run `npm run bench -- --headlines --save` after raising the version.
@@ -13,6 +13,12 @@ describe('the performance page', () => {
 
   it('has the figures that `npm run bench -- --pages` writes', async () => {
     expect(page).toBe(withHeadlines(page, await readSaved(root)));
+  });
+
+  it('agrees with the README', async () => {
+    const readme = readFileSync(join(root, 'README.md'), 'utf8');
+    expect(readme).toBe(withSummary(readme, await readSaved(root)));
+    expect(readme).not.toContain('(not measured)');
   });
 
   it('has all headlines, measured with this release on one machine', async () => {
