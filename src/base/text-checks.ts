@@ -28,14 +28,14 @@ export function checkWrite(instructions: readonly Instruction[], limits: WriteLi
 }
 
 export function checkKey(key: unknown, maxBytes: number): string | null {
-  if (typeof key !== 'string' || key === '') return 'key: expected a text that is not empty';
+  if (typeof key !== 'string' || key === '') return 'key: expected a non-empty string';
   return checkText('key', key, maxBytes);
 }
 
 /** `null` stands for a key that does not exist. */
 export function checkValue(value: unknown, maxBytes: number): string | null {
   if (value === null) return null;
-  if (typeof value !== 'string') return 'value: expected a text, or null for none';
+  if (typeof value !== 'string') return 'value: expected a string, or null for none';
   return checkText('value', value, maxBytes);
 }
 

@@ -41,7 +41,7 @@ export function ClusterProvider(props: ClusterProviderProps<'any'>): ReactNode {
     if (member !== null) return member;
     if (isNew)
       throw new TypeError(
-        "ClusterProvider: a guest creates no cluster. Add members: () => import('tabraft')",
+        "ClusterProvider: a guest cannot create a cluster. Add members: () => import('tabraft')",
       );
     return openGuest({ ...commonOf(options), invitation } as Parameters<typeof openGuest>[0]);
   };

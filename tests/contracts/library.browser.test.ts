@@ -185,7 +185,7 @@ describe('keys', () => {
   });
 
   test.each<[string, (cluster: Cluster) => Promise<unknown>, string]>([
-    ['an empty key', (cluster) => cluster.get(''), 'key: expected a text that is not empty'],
+    ['an empty key', (cluster) => cluster.get(''), 'key: expected a non-empty string'],
     [
       'a number as value',
       (cluster) => cluster.put('a', 1 as never),
@@ -468,9 +468,7 @@ describe('what is missing', () => {
   test('a worker that cannot be found: the error says what to configure', async () => {
     const error = await errorOf(openCluster({ app: appOf(), worker: '/not-there/worker.js' }));
     expect(error).toMatchObject({ code: 'not-running', outcome: 'failed' });
-    expect(error.message).toMatch(
-      /worker\.js of tabraft must be beside.*option "worker".*docs\/frameworks\.md/,
-    );
+    expect(error.message).toMatch(/worker\.js must be next to.*option "worker".*docs\/frameworks\.md/);
   });
 
   test('the log and the diagnosis show links and storage, and no credentials', async () => {

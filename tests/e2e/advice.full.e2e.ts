@@ -219,7 +219,7 @@ test('the advice on a secure frame in an insecure page works', async ({ context,
   };
   const scheme = adviceIn(
     await openInFrame('http:'),
-    /needs (\S+) or localhost, also for each page around a frame/,
+    /needs (\S+) or localhost\. In an iframe, so does every parent page/,
   );
   expect(await openInFrame(scheme)).toBe(WORKS);
 });
@@ -229,7 +229,7 @@ test('the advice on a page from a file works', async ({ page, site, profile }) =
   await writeFile(join(profile, 'index.html'), '<meta charset="utf-8"><script src="index.js"></script>');
   await page.goto(pathToFileURL(join(profile, 'index.html')).href);
   expect(await open(page, 'signaling: undefined', 'library')).toContain(
-    'serve its folder, as with npx tabraft --serve',
+    'serve the folder, for example with npx tabraft --serve',
   );
 
   const server = await startServer({

@@ -55,6 +55,6 @@ test('only a member in OPFS needs worker-opfs.js, and the error names a missing 
   await tab.expectToWrite();
   expect(await kindIn(page)).toBe('indexeddb');
   await expect(tab.open({ app: 'another', storage: 'opfs' })).rejects.toThrow(
-    'The file worker-opfs.js of tabraft must be beside its worker.js.',
+    'tabraft’s worker-opfs.js must be next to worker.js.',
   );
 });

@@ -53,7 +53,7 @@ async function noticesOf(tab: Tab, text: string): Promise<number> {
   return list.locator('li', { hasText: text }).count();
 }
 
-const AGAIN = 'This tab’s node runs again.';
+const AGAIN = 'This tab’s node is running again.';
 
 test('a node that was paused on purpose is not started again', async ({ context, server }) => {
   const [tab] = await openCluster(context, server.url, 1);

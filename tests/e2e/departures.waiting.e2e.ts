@@ -199,7 +199,7 @@ test('both sides say so if the server shows a peer and no connection opens, and 
   const invitation = await host.page.evaluate(() => appCluster.invitation);
   await guest.open({ invitation, relay: false });
   expect((await advice).text()).toMatch(/relay: false.*iceServers/);
-  const message = expect.stringContaining('no connection to it comes about') as unknown as string;
+  const message = expect.stringContaining('this tab cannot connect to it') as unknown as string;
   await guest.until({ phase: 'joining', failedConnections: 1, message });
   await host.until({ phase: 'ready', failedConnections: 1, message });
   await guest.page.close();

@@ -143,7 +143,7 @@ test('a guest that signs out closes in all tabs, and the next one gets a new id'
   expect([await storedIn(page), await storedIn(sibling)]).toEqual([[], []]);
   const refused = away.waitForEvent('pageerror');
   await away.goBack();
-  expect((await refused).message).toContain('no guest’s link');
+  expect((await refused).message).toContain('not a guest link');
   await heard.evaluate(({ notice }) => notice);
   expect(await closed.evaluate(`openWith('${link}').then((guest) => guest.self.id)`)).not.toBe(id);
 });

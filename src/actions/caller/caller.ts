@@ -207,7 +207,7 @@ export class ActionCaller {
   /** The earlier calls fail too, because calls end in order. */
   #onTimeout(call: PendingCall): void {
     const { hasQuorum, message } = this.context.cluster.status;
-    const text = `The action got no answer in time. ${message ?? ''}`.trim();
+    const text = `The action timed out. ${message ?? ''}`.trim();
     this.fail(hasQuorum ? 'timed-out' : 'no-leader', text, call.number);
   }
 

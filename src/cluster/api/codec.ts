@@ -24,7 +24,7 @@ export const BYTES: Codec<Uint8Array> = {
   },
   decode(text) {
     const bytes = fromBase64Url(text);
-    if (bytes === null) throw new TypeError('it is no base64url');
+    if (bytes === null) throw new TypeError('it is not base64url');
     return bytes;
   },
 };

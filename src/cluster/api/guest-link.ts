@@ -25,12 +25,12 @@ export function isGuestLink(text: string): boolean {
 export function parseGuestLink(text: string): GuestLink {
   if (isMemberLink(text))
     throw badInvitation(
-      'This is a member’s link, with #c=. It opens with openCluster. Links for guests come from invite().',
+      'This is a member’s link, with #c=. Open it with openCluster. Links for guests come from invite().',
     );
   const value = guestValueIn(text);
   const [, address, token] = WHOLE.exec(value ?? '') ?? [];
   if (address !== undefined && token !== undefined) return { address, token };
-  const fault = value === undefined ? 'This is no guest’s link' : 'The link is damaged';
+  const fault = value === undefined ? 'This is not a guest link' : 'The link is damaged';
   throw badInvitation(`${fault}: it has to end with #g= and 87 letters, digits, - or _.`);
 }
 

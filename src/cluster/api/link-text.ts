@@ -12,7 +12,7 @@ const LINK = `(${BEFORE})(${NAME})${SECRET}`;
 /** Replaces the secret of each member's and guest's link in a text, also in URLs and JSON that have escaped it. */
 export function redactLinks(text: string): string {
   if (typeof text !== 'string')
-    throw new TypeError('redactLinks: expected a text, such as JSON.stringify(report)');
+    throw new TypeError('redactLinks: expected a string, such as JSON.stringify(report)');
   return text.replace(new RegExp(LINK, 'gi'), '$1$2redacted');
 }
 

@@ -200,27 +200,25 @@ function parseSignaling(signaling: unknown, base: string): string | null {
 function parseRoomId(roomId: unknown): string {
   if (roomId === undefined || roomId === null) return '';
   if (typeof roomId === 'string') return roomId;
-  throw new TypeError(`roomId: expected a text, received ${shown(roomId)}`);
+  throw new TypeError(`roomId: expected a string, received ${shown(roomId)}`);
 }
 
 /** `hasRoomId`: a link that is no member's does not count. The tab may have taken it long ago. */
 function parseInvitation(invitation: unknown, hasRoomId: boolean): string | null {
   if (invitation === undefined || invitation === null || invitation === '') return null;
   if (typeof invitation !== 'string')
-    throw new TypeError(`invitation: expected a text, received ${shown(invitation)}`);
+    throw new TypeError(`invitation: expected a string, received ${shown(invitation)}`);
   const text = invitation.trim();
   const start = text.indexOf('#');
   const fragment = parseFragment(start === -1 ? text : text.slice(start));
   if (fragment.kind === 'secret') return fragment.secret;
   if (hasRoomId) return null;
   if (isGuestLink(text))
-    throw badInvitation(
-      'This is a guest’s link. It opens with openGuest of tabraft/guest, and makes no member.',
-    );
+    throw badInvitation('This is a guest’s link. Open it with openGuest from tabraft/guest.');
   if (fragment.kind === 'invalid') throw badInvitation(DAMAGED_LINK);
   // The fragment of a page's URL may hold something else. A pasted text without an invitation is truncated.
   if (start === 0) return null;
-  throw badInvitation('This is no invitation: it has to end with #c= and 22 characters.');
+  throw badInvitation('This is not an invitation: it has to end with #c= and 22 characters.');
 }
 
 function parseIceServers(servers: unknown): RTCIceServer[] | AskForIceServers | null {

@@ -24,7 +24,7 @@ const ELECTION_TIMEOUTS = 6;
 const LONG_OUTAGE_MS = 10_000;
 
 const PAUSED = 'This tab pauses while it is hidden, because its browser suspends hidden tabs.';
-const HELD = 'A write waits for the transaction of another tab.';
+const HELD = 'A write is waiting for another tab’s transaction.';
 
 interface StatusDeps<V> {
   readonly tab: MemberTab<AppHandle, NodeConfig, V>;

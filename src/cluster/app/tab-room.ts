@@ -6,8 +6,7 @@ import type { ClusterKeys } from '../net/secret.ts';
 import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
 import { setCopyFlags } from './copy-flags.ts';
 
-const UNKNOWN_ROOM =
-  'This browser does not have this room. Ask somebody who has it for its link, and open that.';
+const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
 
 type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
 

@@ -1,9 +1,9 @@
 import { isForeign } from './foreign-worker.ts';
 
 const GENERAL =
-  'The file worker.js of tabraft must be beside the script that holds the library, or the ' +
-  'option "worker" must say where it is. Some bundlers need a line of configuration for that: docs/frameworks.md of the ' +
-  'package shows it for each.';
+  'tabraft’s worker.js must be next to the script that contains the library, or the ' +
+  'option "worker" must say where it is. Some bundlers need extra configuration: see docs/frameworks.md in the ' +
+  'tabraft package.';
 
 /** Whether `new Worker` has thrown because the page requires Trusted Types. Firefox does not name the type. */
 export function isUntrustedUrl(error: unknown): boolean {
@@ -32,10 +32,10 @@ function remedyFor(file: URL): string {
   if (file.pathname.includes('/.vite/deps/'))
     return "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft'].";
   if (file.pathname.includes('/@fs/'))
-    return 'Vite serves no worker from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
+    return 'Vite does not serve workers from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
   // Electron starts a worker there, and Chrome does not.
   if (location.protocol === 'file:')
-    return `${GENERAL} A browser may start no worker in a page at file:, so serve its folder, as with npx tabraft --serve.`;
+    return `${GENERAL} Browsers may block workers on file: pages, so serve the folder, for example with npx tabraft --serve.`;
   const policy = 'A Content-Security-Policy must allow it, with';
   if (isForeign(file))
     return `${GENERAL} A file of another origin needs CORS. ${policy} worker-src blob: ${file.origin}, and that origin in script-src.`;

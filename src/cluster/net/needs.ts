@@ -32,7 +32,7 @@ export async function findMissingNeed(): Promise<MissingNeed | null> {
   if (cause === null) return null;
   return {
     kind: 'storage',
-    reason: `This browser lets ${location.origin} store nothing: ${cause}.`,
+    reason: `This browser does not let ${location.origin} store data: ${cause}.`,
   };
 }
 
@@ -42,13 +42,13 @@ export function findMissingPage(): MissingNeed | null {
     return {
       kind: 'page',
       reason:
-        'A cluster can be opened in the page of a browser only. For tests in Node, jsdom or happy-dom, use tabraft/testing.',
+        'A cluster can only be opened in a browser page. For tests in Node, jsdom or happy-dom, use tabraft/testing.',
     };
   const { origin } = location;
   if (!isSecureContext)
     return {
       kind: 'secure-address',
-      reason: `${origin} is not secure: a cluster needs https: or localhost, also for each page around a frame.`,
+      reason: `${origin} is not secure: a cluster needs https: or localhost. In an iframe, so does every parent page.`,
     };
   return null;
 }

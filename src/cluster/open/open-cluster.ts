@@ -19,7 +19,7 @@ import type { Cluster } from '../api/types.ts';
 import { browserPlatform } from '../browser/platform.ts';
 
 const GUEST_TAB =
-  'This tab has a guest’s link, so it creates no room. Open this page in a new tab to create one.';
+  'This tab has a guest’s link, so it cannot create a room. Open this page in a new tab to create one.';
 
 /** Each call opens one more cluster: a page may have several, of one app or of many. */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {

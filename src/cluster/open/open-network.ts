@@ -31,8 +31,8 @@ function openIceServers({
   // The reason may quote credentials, so a logger does not get it.
   const onFailure = (reason: string): void =>
     log
-      ? log('warn', 'The function iceServers gave no new servers.', { type: 'notice' })
-      : tell({ level: 'warning', text: `The function iceServers gave no new servers: ${reason}` });
+      ? log('warn', 'The iceServers function returned no new servers.', { type: 'notice' })
+      : tell({ level: 'warning', text: `The iceServers function returned no new servers: ${reason}` });
   if (typeof source === 'function') return new IceServers([], source, onFailure);
   checkIceServers(source ?? []);
   return new IceServers(source, null, onFailure);

@@ -3,7 +3,7 @@ import { electionTimeoutOf } from '../supervisor/votes.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
 
 const STILL_OPEN =
-  'The other side of the fork is still open, so the report stays. Its tabs must join this side, or close.';
+  'The other side of the fork is still open, so the fork cannot be dismissed. Its tabs must join this side, or close.';
 /** A restored cluster that has closed still counts as open for less than this, and so many election timeouts. */
 const CLOSING_MS = 6000;
 const CLOSING_TIMEOUTS = 3;

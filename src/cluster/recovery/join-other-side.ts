@@ -7,7 +7,7 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 
 const NO_OTHER_SIDE = 'This tab knows of no other side, so there is nothing to join.';
 export const NO_LINK =
-  'The other side is a room of its own, because one of the two was restored from a backup. Ask its owner for the member’s link.';
+  'The other side is a separate room, because one of the two was restored from a backup. Ask its owner for the member’s link.';
 
 export function dropsWritesOf(options: JoinOptions | undefined): boolean {
   // An app may use the bound method as an event listener.

@@ -91,7 +91,7 @@ export class RecoveryCalls {
     this.#failed = {
       name,
       cancel,
-      text: lacksSpace ? error.message : 'That has just failed, so wait a moment.',
+      text: lacksSpace ? error.message : 'The last attempt failed. Wait a moment before trying again.',
     };
   }
 

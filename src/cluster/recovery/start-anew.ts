@@ -11,7 +11,7 @@ const CHOICES = ['join', 'force', 'ignore'] as const;
 type SuccessorChoice = (typeof CHOICES)[number];
 
 const HAS_ENDED =
-  'The report of the fork has ended already. To found a cluster, call startAnew() without options.';
+  'The fork has already been dismissed. To create a cluster, call startAnew() without options.';
 
 export function choiceOf(options: StartAnewOptions | undefined): SuccessorChoice {
   // An app may use the bound method as an event listener.

@@ -70,6 +70,6 @@ export function createCommonSeam(
     openScope: (source) => openScope(data, source),
     toJson,
     checkText: (text, maxBytes = valueBytes) =>
-      typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a text',
+      typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a string',
   };
 }

@@ -28,7 +28,7 @@ export class ChangeLog {
     this.#run = run;
     if (former !== null && former !== run) {
       this.#resent = 0;
-      this.log('info', 'This tab starts its node again.', {
+      this.log('info', 'This tab is restarting its node.', {
         type: 'retry',
         of: 'node',
         count: ++this.#restarts,

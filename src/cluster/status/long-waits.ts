@@ -9,8 +9,8 @@ export type WaitCause = 'cluster' | 'executor' | 'hand-over';
 
 export const WAIT_MESSAGES = {
   cluster: 'The other tabs are slow to respond. The network may be slow.',
-  executor: 'An action waits for the tab that executes it. That tab may be busy, or the network slow.',
-  'hand-over': 'This tab waits until the others have taken over.',
+  executor: 'An action is waiting for the tab that executes it. That tab may be busy, or the network slow.',
+  'hand-over': 'This tab is waiting for the others to take over.',
 } as const satisfies Record<WaitCause, string>;
 
 /** The calls that began to wait for the same thing within one period. They share it, because thousands may be in flight. */

@@ -126,11 +126,11 @@ function hasId(members: readonly Voter[], wanted: string): boolean {
 }
 
 const CAUSES = {
-  election: 'The tabs choose a leader. Until there is one, nothing can be changed.',
+  election: 'The tabs are electing a leader. Until there is one, nothing can be changed.',
   stalled:
-    'Enough tabs are open, but this tab finds no leader, so nothing can be changed. Some tabs may not reach each other. Check the network connection.',
+    'Enough tabs are open, but this tab cannot find a leader, so nothing can be changed. Some tabs may not reach each other. Check the network connection.',
   'leader-unreachable':
-    'The other tabs have a leader, but this tab cannot reach it, so it can change nothing. The network may block that connection.',
+    'The other tabs have a leader, but this tab cannot reach it, so it cannot make changes. The network may block that connection.',
   'cut-off': 'This tab cannot reach the other tabs, so nothing can be changed. Check the network connection.',
   'needs-reload':
     'This tab cannot take over from a closed tab, perhaps because the app was updated. Reload the page.',

@@ -18,15 +18,15 @@ import type { ForkSources, StatusSources } from './status-sources.ts';
 /** Chooses the message and the advice of a member's status. */
 
 const NO_CONNECTION =
-  'Another tab is there, but no connection to it comes about. The network may block connections between devices.';
-const SILENT_SIBLING =
-  'This tab waits for another tab of this browser, which does not respond. Switch to that tab once, or close it.';
+  'Another tab is open, but this tab cannot connect to it. The network may block connections between devices.';
+const SILENT_SIBLING = 'Another tab in this browser is not responding. Switch to that tab once, or close it.';
 const PERMISSION = {
-  prompt: 'The browser asks whether this page may use the local network. Allow that to reach the other tabs.',
+  prompt:
+    'The browser is asking whether this page may use the local network. Allow that to reach the other tabs.',
   denied:
-    'The browser keeps this page from the local network. Allow that in the site’s settings to reach the other tabs.',
+    'The browser is blocking access to the local network. Allow it in the site’s settings to reach the other tabs.',
 };
-const OUTDATED = 'This page runs an older version of the app, and can run no actions.';
+const OUTDATED = 'This page runs an older version of the app and cannot run actions.';
 const FORK_CAUSES = {
   'started-anew': 'A tab has started anew',
   'copied-browser': 'A browser was restored or copied',
@@ -50,7 +50,7 @@ const REPLACED =
   'Too many tabs have left, and the room was restored from a backup elsewhere. Ask its owner for the new link.';
 const KEEPER_LOST = 'If that storage is lost for good, this tab can start anew.';
 const RENEWING =
-  'This tab replaces its copy of the data by that of another tab, because a browser was restored or copied.';
+  'This tab is replacing its data with another tab’s copy, because a browser was restored or copied.';
 
 const OUTAGE_ADVICE = {
   election: 'wait',
@@ -71,13 +71,13 @@ export function problemOf(phase: MemberPhase, outage: Outage | null, sources: St
   }
   switch (phase) {
     case 'starting':
-      return wait(stoppedReason ?? 'This tab opens its storage.');
+      return wait(stoppedReason ?? 'This tab is opening its storage.');
     case 'joining':
       return whileJoining(sources);
     case 'no-quorum':
       return outage && duringOutage(outage, sources);
     case 'removed':
-      return wait('This tab joins the cluster again as a new member.');
+      return wait('This tab is rejoining the cluster as a new member.');
     case 'stopped':
       return {
         message: stoppedReason ?? '',
@@ -139,7 +139,7 @@ function whileJoining(sources: StatusSources): Problem {
   const unconnected = whyUnconnected(sources);
   if (unconnected !== null) return follow(unconnected);
   if (!isLinked || (findsNoCopy && sources.isOutageLong)) {
-    const search = 'This tab looks for another tab of its cluster. At least one must be open.';
+    const search = 'This tab is looking for other tabs in its cluster. At least one must be open.';
     const lost = lossOf(sources.signaling);
     const hasList = ['connected', 'none'].includes(sources.signaling.state);
     const isAlone = hasList && (listed.length === 0 || isLinked);
@@ -156,7 +156,7 @@ function whileJoining(sources: StatusSources): Problem {
     knowsVoters && (sources.isKeeper || status?.lastIndex !== 0 || sources.standIns.length > 0);
   if (outage?.cause === 'keeper-away' || (outage?.cause === 'others-left' && mayStartAnew))
     return withoutMajority(describeOutage(outage), outage.cause, sources);
-  return wait('This tab waits until the others add it. Most of them must be open for that.');
+  return wait('This tab is waiting for the others to add it. A majority of them must be open.');
 }
 
 function duringOutage(outage: Outage, sources: StatusSources): Problem {
@@ -179,7 +179,7 @@ function whileReady(sources: StatusSources): Problem | null {
   if (outdated !== null) return { message: `${OUTDATED} ${outdated.text}`, advice: outdated.advice };
   if (waitMessage !== null) return wait(waitMessage);
   const lost = lossOf(sources.signaling);
-  if (lost !== null) return wait(`Tabs of other devices cannot join now. ${lost}`);
+  if (lost !== null) return wait(`Tabs on other devices cannot join now. ${lost}`);
   const unconnected = whyUnconnected(sources);
   return unconnected === null ? null : follow(unconnected);
 }

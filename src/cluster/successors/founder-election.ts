@@ -142,7 +142,7 @@ export class FounderElection {
     this.#stage = 'asking';
     const responses = await this.#survey(this.deps.mesh.connectedPages());
     if (responses.some(([, { hasQuorum }]) => hasQuorum))
-      throw invalid('Another tab reaches a majority of the voters, so the cluster goes on.');
+      throw invalid('Another tab reaches a majority of the voters, so the cluster is still available.');
     if (responses.some(([, { isAhead }]) => isAhead)) this.#deferToOtherFounder();
     this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);

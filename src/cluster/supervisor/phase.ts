@@ -60,7 +60,7 @@ export function whyNotStartAnew(
   status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed' | 'voting'> | null,
 ): string | null {
   if (status === null) return 'This tab’s node is still starting.';
-  if (status.removed) return 'The cluster has removed this tab, and goes on without it.';
+  if (status.removed) return 'The cluster has removed this tab and is continuing without it.';
   if (!status.hasQuorum && missingVotes(status, reachableOf(status)) > 0) return null;
-  return 'This tab reaches a majority of the voters, so its cluster goes on.';
+  return 'This tab reaches a majority of the voters, so its cluster is still available.';
 }

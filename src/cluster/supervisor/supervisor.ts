@@ -166,7 +166,7 @@ export class Supervisor<R extends Supervised> {
       if (former.memberId !== null)
         this.deps.platform.tabStorage.setItem(this.deps.memoryKey, former.memberId);
       await this.#start(false);
-      throw new Error(`The new cluster could not be founded: ${reason}`);
+      throw new Error(`The new cluster could not be created: ${reason}`);
     });
   }
 
@@ -262,7 +262,7 @@ export class Supervisor<R extends Supervised> {
     const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));
     if (!isRestarting) this.#givenUp = run;
     const outlook = isRestarting
-      ? 'This tab’s node starts again by itself.'
+      ? 'This tab’s node will restart automatically.'
       : `This tab’s node was started again ${ATTEMPTS} times, and stopped each time. ${advice}`;
     const text = `${reason} ${outlook}`;
     this.deps.onNotice({ level: isRestarting ? 'warning' : 'error', text });
@@ -274,7 +274,8 @@ export class Supervisor<R extends Supervised> {
     this.#change(async () => {
       if (run !== this.run) return; // another caller has restarted it
       await run.end(false);
-      if (await this.#start(true)) this.deps.onNotice({ level: 'info', text: 'This tab’s node runs again.' });
+      if (await this.#start(true))
+        this.deps.onNotice({ level: 'info', text: 'This tab’s node is running again.' });
     }).catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }));
   }
 
@@ -298,7 +299,7 @@ export class Supervisor<R extends Supervised> {
 
   #onJoined(): void {
     this.#remember().catch((error: unknown) => {
-      const text = `This browser does not remember the cluster for tabs to come: ${messageOf(error)}`;
+      const text = `This browser could not save the cluster for new tabs: ${messageOf(error)}`;
       this.deps.onNotice({ level: 'warning', text });
     });
   }

@@ -22,9 +22,9 @@ type Right = keyof typeof MAX_BYTES;
 /** Null: the name, the label and all rights are present and valid. */
 export function checkTerms(terms: Partial<Record<Right | 'name' | 'label', unknown>>): string | null {
   if (terms.name !== null && checkKey(terms.name, MAX_OWN_NAME_BYTES) !== null)
-    return `name: expected a text of 1 to ${MAX_OWN_NAME_BYTES} bytes`;
+    return `name: expected a string of 1 to ${MAX_OWN_NAME_BYTES} bytes`;
   if (checkValue(terms.label, MAX_LABEL_BYTES) !== null)
-    return `label: expected a text of at most ${MAX_LABEL_BYTES} bytes`;
+    return `label: expected a string of at most ${MAX_LABEL_BYTES} bytes`;
   const right = (Object.keys(MAX_BYTES) as Right[]).find((each) => !isListOf(each, terms[each]));
   if (right === undefined) return null;
   const what = hasPrefixes(right) ? 'prefixes' : 'names';

@@ -118,7 +118,7 @@ class BackupReader {
   #takeHeader({ format, version, app }: BackupRecord): string | null {
     this.#stage = 'keys';
     this.#hasInvitations = version === VERSION_WITH_INVITATIONS;
-    if (format !== FORMAT) return 'it is no backup of tabraft';
+    if (format !== FORMAT) return 'it is not a tabraft backup';
     if (version !== VERSION && !this.#hasInvitations)
       return `it has version ${String(version)}, and this release reads versions ${VERSION} and ${VERSION_WITH_INVITATIONS}`;
     return app === this.app ? null : `it is a backup of the app "${String(app)}"`;
@@ -129,7 +129,7 @@ class BackupReader {
     const isReserved = typeof key === 'string' && key.startsWith(RESERVED);
     const problem =
       checkKey(key, limits.keyBytes + (isReserved ? RESERVED_PREFIX_BYTES : 0)) ??
-      (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a text');
+      (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a string');
     return problem ?? this.#add(key as string, value as string);
   }
 
@@ -201,13 +201,13 @@ async function readRecords(file: Blob, take: (record: object) => string | null):
       if (line.trim() === '') continue;
       const record = parsed(line);
       if (record === undefined && count > 0)
-        throw rejection(isLast && at === lines.length - 1 ? TRUNCATED : `line ${number}: it is no JSON`);
+        throw rejection(isLast && at === lines.length - 1 ? TRUNCATED : `line ${number}: it is not JSON`);
       add(record, `line ${number}`);
     }
   }
   if (array === null) return;
   const records = parsed(array.join('')) as unknown[] | undefined;
-  if (records === undefined) throw rejection('it is truncated, or no JSON');
+  if (records === undefined) throw rejection('it is truncated or not JSON');
   for (const [at, record] of records.entries()) add(record, `element ${at + 1}`);
 }
 

@@ -13,7 +13,7 @@ export async function loadOpfs(): Promise<typeof Opfs> {
     return globalThis.tabraftOpfs ?? exported;
   } catch (error) {
     const advice =
-      'The file worker-opfs.js of tabraft must be beside its worker.js. ' +
+      'tabraft’s worker-opfs.js must be next to worker.js. ' +
       "A Content-Security-Policy of worker.js must allow it, with script-src 'self'.";
     throw new StorageError('io', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
       cause: error,

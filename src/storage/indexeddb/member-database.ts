@@ -65,7 +65,8 @@ export async function openDatabase(
           transaction.abort();
         } else upgrade(created, oldVersion, newVersion, transaction, identity);
       },
-      blocking: () => onLost(new StorageError('lost', 'Another tab deletes or upgrades this tab’s storage.')),
+      blocking: () =>
+        onLost(new StorageError('lost', 'Another tab is deleting or upgrading this tab’s storage.')),
       terminated: () => onLost(takenAway()),
     });
   const fail = (error: unknown): never => {

@@ -131,7 +131,7 @@ export class TabNemesis implements NemesisTarget {
   async start(): Promise<void> {
     await this.#findMembers();
     if (this.appTabs.length === 0 && this.kinds.every((kind) => PAGE_ENDS.includes(kind)))
-      throw new Error('The nemesis closes and crashes only tabs that have got their app through tab.run.');
+      throw new Error('The nemesis closes and crashes only tabs whose app was started with tab.run.');
     if (this.#possibleKinds().length === 0)
       throw new Error(`The nemesis needs more tabs with an open cluster: there are ${this.members.length}.`);
     await new Promise<void>((resolve, reject) => {

@@ -37,7 +37,7 @@ export function checkHistories(log: CallLog, errorMs: number, now: () => number)
 /** Null: the history is linearizable. */
 export function problemOf({ result, ofRanges = null }: CheckedHistory): string | null {
   if (result === null)
-    return 'The history cannot be checked: its cluster was founded outside of this test, so its initial state is not known.';
+    return 'The history cannot be checked: its cluster was created outside this test, so its initial state is not known.';
   if (result.verdict === 'linearizable') return ofRanges;
   const headline =
     result.verdict === 'unknown'

@@ -219,7 +219,7 @@ describe('bad input fails with `invalid`', () => {
         [['timer', 't', { action: 'add', at: 'soon' }], 'expected a time'],
         [['timer', 't', { action: 'add', at: 1, args: 'n' }], 'a list in args'],
         [['timer', 't', { action: 'add', in: 1 }], 'there is no "in"'],
-        [['timer', 7, { action: 'add', at: 1 }], 'id: expected a text'],
+        [['timer', 7, { action: 'add', at: 1 }], 'id: expected a string'],
         [['timer', 'x'.repeat(2000), { action: 'add', at: 1 }], 'at most 1000 bytes'],
       ];
       for (const [given, message] of cases) {

@@ -19,5 +19,5 @@ it.each([
 
 it('a value may be empty or absent, and a key may not', () => {
   expect([checkValue('', 10), checkValue(null, 10)]).toEqual([null, null]);
-  for (const key of ['', null]) expect(checkKey(key, 10)).toBe('key: expected a text that is not empty');
+  for (const key of ['', null]) expect(checkKey(key, 10)).toBe('key: expected a non-empty string');
 });

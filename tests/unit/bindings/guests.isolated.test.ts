@@ -184,7 +184,7 @@ test('without members, a provider says why it opens no member', async () => {
   expect(errorFallback).toHaveLastReturnedWith(expect.stringContaining('This is a member’s link'));
   show(h(ClusterProvider, { options, create: true, errorFallback }));
   await settle();
-  expect(errorFallback).toHaveLastReturnedWith(expect.stringContaining('a guest creates no cluster'));
+  expect(errorFallback).toHaveLastReturnedWith(expect.stringContaining('a guest cannot create a cluster'));
   expect(() => show(h(ClusterProvider, { options, members: library as never }))).toThrow(
     'members: expected a function',
   );

@@ -79,7 +79,7 @@ test('the nemesis ends no page whose app it cannot start again', async () => {
     await network.openTabs(2, { app: 'test' });
     await network.sleep(1000);
   };
-  await expect(explore(scenario, { faults: ['crash-tab'] })).rejects.toThrow('through tab.run');
+  await expect(explore(scenario, { faults: ['crash-tab'] })).rejects.toThrow('started with tab.run');
 });
 
 test('by default, the nemesis closes and crashes the tabs that run an app, and no others', async () => {

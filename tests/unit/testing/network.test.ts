@@ -42,7 +42,7 @@ describe('faults', () => {
     await network.crashWorker(c);
     await network.sleep(5000);
     expect(await c.cluster.get('key', { consistency: 'local' })).toBeNull();
-    expect(c.warnings.join()).toContain('starts again by itself');
+    expect(c.warnings.join()).toContain('will restart automatically');
     await network.heal();
     await network.until(() => c.cluster.get('key', { consistency: 'local' }));
   });

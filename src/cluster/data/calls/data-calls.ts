@@ -26,7 +26,7 @@ const OTHER_HISTORY: Failure = {
   outcome: 'failed',
   code: 'not-running',
   reason:
-    'This tab has taken another copy of the data, so the revisions and tokens in this write no longer count.',
+    'This tab has switched to another copy of the data, so the revisions and tokens in this write are no longer valid.',
 };
 const HELD: Failure = {
   outcome: 'failed',

@@ -11,7 +11,7 @@ export function keyRangeOf(range: Range): KeyRange {
   if (problem !== null) throw invalid(problem);
   const { prefix, from, to, limit = Number.MAX_SAFE_INTEGER, reverse = false } = range;
   for (const [name, text] of Object.entries({ prefix, from, to }))
-    if (text !== undefined && typeof text !== 'string') throw invalid(`${name}: expected a text`);
+    if (text !== undefined && typeof text !== 'string') throw invalid(`${name}: expected a string`);
   if (!Number.isSafeInteger(limit) || limit < 1) throw invalid(`limit: expected an integer from 1`);
   if (typeof reverse !== 'boolean') throw invalid('reverse: expected true or false');
   const within = boundsOfPrefix(prefix ?? '');

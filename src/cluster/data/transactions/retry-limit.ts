@@ -61,7 +61,7 @@ export class RetryLimit {
 
   onConflict(): void {
     this.conflicts += 1;
-    this.data.deps.log?.('debug', 'Other writes came in between, so a transaction starts over.', {
+    this.data.deps.log?.('debug', 'A transaction conflicted with other writes and is being retried.', {
       type: 'retry',
       of: 'transaction',
       count: this.conflicts,
@@ -70,7 +70,11 @@ export class RetryLimit {
 
   #expired(): ClusterError {
     if (this.conflicts > 0)
-      return new ClusterError('conflict', 'failed', 'Other writes came in between until the deadline.');
+      return new ClusterError(
+        'conflict',
+        'failed',
+        'The transaction kept conflicting with other writes until it timed out.',
+      );
     const reason = 'The transaction did not end before its deadline.';
     return this.data.deps.errorOf({ code: 'timed-out', outcome: 'failed', reason });
   }

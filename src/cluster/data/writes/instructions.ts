@@ -88,7 +88,7 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas |
   if ('deletePrefix' in change) {
     if (typeof change.deletePrefix === 'string' && Object.keys(change).length === 1)
       return { op: 'DELETE_PREFIX', key: change.deletePrefix };
-    throw invalid('expected a text as the prefix to delete, and nothing else');
+    throw invalid('expected a string as the prefix to delete, and nothing else');
   }
   const {
     put,
@@ -123,7 +123,7 @@ function storedText<V>(
   codec: Codec<V>,
   schemas: Schemas | undefined,
 ): string {
-  if (typeof key !== 'string') throw invalid('key: expected a text that is not empty');
+  if (typeof key !== 'string') throw invalid('key: expected a non-empty string');
   // The library parses the values of its own keys, and a backup omits some of them.
   if (key.startsWith(RESERVED)) throw invalid('key: expected a key that is not reserved');
   const text = textOf(key, value === undefined ? value : checked(schemas, key, value), codec);
@@ -164,6 +164,6 @@ function encode<V>(key: string, value: V, codec: Codec<V>): string {
   }
   if (typeof text === 'string') return text;
   throw invalid(
-    `value: expected a text for the key "${key}", received ${typeof text}; for other values, set the option codec`,
+    `value: expected a string for the key "${key}", received ${typeof text}; for other values, set the option codec`,
   );
 }

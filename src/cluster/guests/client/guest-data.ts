@@ -217,7 +217,7 @@ export class GuestData<V> extends ReadableData<V> {
 
   #timeoutError(): ClusterError {
     const { hasQuorum, message } = this.connection.status();
-    const text = `The read got no answer in time. ${message ?? ''}`.trim();
+    const text = `The read timed out. ${message ?? ''}`.trim();
     return new ClusterError(hasQuorum ? 'timed-out' : 'no-leader', 'failed', text);
   }
 }

@@ -15,7 +15,7 @@ export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: Gu
     message: 'This page cannot connect. Check your internet connection. If it works, tell the site’s owner.',
   },
   'no-host': { phase: 'waiting', advice: 'wait', message: 'No host has this room open. Waiting for one.' },
-  'host-silent': { phase: 'waiting', advice: 'wait', message: 'No host responds. Waiting for one.' },
+  'host-silent': { phase: 'waiting', advice: 'wait', message: 'No host is responding. Waiting for one.' },
   'no-quorum': {
     phase: 'no-quorum',
     advice: 'wait',
@@ -24,7 +24,7 @@ export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: Gu
   full: {
     phase: 'waiting',
     advice: 'wait',
-    message: 'The hosts serve as many guests as they can. Waiting for a free place.',
+    message: 'The hosts cannot accept more guests. Waiting for a free place.',
   },
   'no-path': {
     phase: 'waiting',

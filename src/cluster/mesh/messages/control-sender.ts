@@ -41,7 +41,7 @@ export class ControlSender {
   send(path: ControlPath, text: string): boolean {
     if (text.length <= PART_CHARS) return path.sendControl(text);
     const bytes = new TextEncoder().encode(text).length;
-    if (text.length > MAX_MESSAGE_CHARS) return this.#reject(bytes, 'no tab takes so much at once');
+    if (text.length > MAX_MESSAGE_CHARS) return this.#reject(bytes, 'it exceeds the message size limit');
     if (path.isOpen && path.bufferedBytes + bytes > MAX_BUFFERED_BYTES)
       return this.#reject(bytes, 'the connection is too slow for it');
     if (this.reads('part')) {

@@ -46,7 +46,7 @@ describe('an invitation', () => {
     [
       'without its fragment',
       'https://example.org/app/',
-      'This is no invitation: it has to end with #c= and 22 characters.',
+      'This is not an invitation: it has to end with #c= and 22 characters.',
     ],
     ['with another fragment', 'https://example.org/app/#top', 'it has to end with #c='],
     ['that lost its last character', `https://example.org/#c=${SECRET.slice(0, -1)}`, 'The link is damaged'],
@@ -133,7 +133,11 @@ describe('options', () => {
     ['an address of another kind', { app: 'x', signaling: 'ftp://x' }, 'received "ftp://x"'],
     ['an address that is none', { app: 'x', signaling: 'wss://' }, 'received "wss://"'],
     ['a port in place of an address', { app: 'x', signaling: 8080 }, 'signaling: expected'],
-    ['an invitation that is no text', { app: 'x', invitation: 7 }, 'invitation: expected a text, received 7'],
+    [
+      'an invitation that is no text',
+      { app: 'x', invitation: 7 },
+      'invitation: expected a string, received 7',
+    ],
     [
       'one ICE server without a list',
       { app: 'x', iceServers: { urls: 'stun:x' } },

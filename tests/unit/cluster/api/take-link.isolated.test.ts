@@ -171,6 +171,6 @@ describe('redactLinks', () => {
   });
 
   it('names what it expects', () => {
-    expect(() => redactLinks({} as never)).toThrow('redactLinks: expected a text');
+    expect(() => redactLinks({} as never)).toThrow('redactLinks: expected a string');
   });
 });

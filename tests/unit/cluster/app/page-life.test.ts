@@ -4,7 +4,7 @@ import { inTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const SUSPENDED_MS = 1000;
 const PAUSED = { phase: 'starting', hasQuorum: false, message: expect.stringContaining('hidden') as unknown };
-const SILENT = /another tab of this browser, which does not respond/;
+const SILENT = /Another tab in this browser is not responding/;
 
 const hasWorker = ({ tab }: OpenTab): boolean => tab.worker?.thread.isAlive === true;
 

@@ -9,7 +9,7 @@ import { roomIdOf } from '../../../../src/tools/keep/links.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
-const UNKNOWN = { code: 'bad-invitation', message: expect.stringContaining('its link') as string };
+const UNKNOWN = { code: 'bad-invitation', message: expect.stringContaining('the room’s link') as string };
 
 const storageOf = (tab: SimTab) => (tab.hook().simulated?.platform ?? expect.unreachable()).tabStorage;
 
@@ -63,7 +63,7 @@ it(
       UNKNOWN,
     );
     await expect(device.openCluster({ ...OPTIONS, roomId: 7 as never })).rejects.toThrow(
-      'roomId: expected a text',
+      'roomId: expected a string',
     );
     expect(await device.listClusters(OPTIONS)).toEqual([]);
 
@@ -181,7 +181,7 @@ it(
     take(tab, options.invitation);
     await tab.openGuest(options);
     await expect(tab.openGuest({ ...options, app: 'other' })).rejects.toThrow('another app');
-    await expect(tab.openCluster(options)).rejects.toThrow('creates no room');
+    await expect(tab.openCluster(options)).rejects.toThrow('cannot create a room');
     expect(await tab.listClusters(OPTIONS)).toEqual([]);
     const { roomId } = await tabs.openTab(tab.browser).createCluster(OPTIONS);
     expect(await roomAfterReload(tab, options)).toBe(roomId);

@@ -28,7 +28,7 @@ describe('what a page lacks', () => {
     ['nothing in a jsdom that has all features', JSDOM, undefined, ''],
     ['a browser in a jsdom', { ...JSDOM, Worker: undefined }, 'page', 'tabraft/testing'],
     ['a browser in an insecure jsdom', { ...JSDOM, isSecureContext: false }, 'page', 'tabraft/testing'],
-    ['a page in a worker', { document: undefined }, 'page', 'in the page of a browser'],
+    ['a page in a worker', { document: undefined }, 'page', 'in a browser page'],
     ['a secure address', { isSecureContext: false }, 'secure-address', 'https://app.test is not secure'],
     ['features', { Worker: undefined, indexedDB: undefined }, 'feature', 'lacks Worker, indexedDB:'],
     ['locks', { navigator: { userAgent: '' } }, 'feature', 'lacks navigator.locks:'],
@@ -125,7 +125,7 @@ describe('a worker', () => {
   it('that cannot be created gives an error with the cause and an advice', () => {
     stubWorkers(new DOMException('blocked', 'NetworkError'));
     expect(() => workerStarter(null)()).toThrow(
-      /has failed: blocked\. Its address is \S+ The file worker\.js/,
+      /has failed: blocked\. Its address is \S+ tabraft’s worker\.js/,
     );
   });
 

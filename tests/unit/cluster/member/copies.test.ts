@@ -48,7 +48,8 @@ async function fork(tabs: SimTabs) {
   return { ada, bob };
 }
 
-const isRenewing = ({ cluster }: OpenTab) => cluster.status.message?.includes('replaces its copy') === true;
+const isRenewing = ({ cluster }: OpenTab) =>
+  cluster.status.message?.includes('is replacing its data') === true;
 
 afterEach(() => vi.restoreAllMocks());
 

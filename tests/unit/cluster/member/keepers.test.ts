@@ -216,6 +216,6 @@ it(
     await founder.cluster.close();
     const newcomers = [await tabs.open(), await tabs.open()];
     await tabs.sleep(4000);
-    for (const { cluster } of newcomers) expect(cluster.status.message).toContain('until the others add it');
+    for (const { cluster } of newcomers) expect(cluster.status.message).toContain('for the others to add it');
   }),
 );

@@ -84,7 +84,7 @@ it.each([
 
     // The second restart waits a second, in which the other tab opens.
     tab.worker?.crash();
-    await tabs.until(() => tab.notices.some((text) => text.includes('runs again')));
+    await tabs.until(() => tab.notices.some((text) => text.includes('is running again')));
     await cluster.ready();
     tab.worker?.crash();
     await tabs.until(() => cluster.status.phase === 'starting');
@@ -116,7 +116,9 @@ it(
     await cluster.put('before', 'closing');
     for (let restarts = 1; restarts <= 5; restarts += 1) {
       tab.browser.storage.close();
-      await tabs.until(() => tab.notices.filter((text) => text.includes('runs again')).length === restarts);
+      await tabs.until(
+        () => tab.notices.filter((text) => text.includes('is running again')).length === restarts,
+      );
     }
     tab.browser.storage.close();
     await tabs.until(() => cluster.status.phase === 'stopped');

@@ -121,7 +121,7 @@ describe.each(Object.keys(ABSENCES) as (keyof typeof ABSENCES)[])('a removed mem
         ]);
         expect(view.getSnapshot()).toMatchObject({ entries: [{ value: 'Salad' }], error: null });
         for await (const { value } of watch) if (value === 'Salad') break;
-        expect(messages).toContain('This tab joins the cluster again as a new member.');
+        expect(messages).toContain('This tab is rejoining the cluster as a new member.');
         expect([...messages].join()).not.toMatch(/reload|wipe/i);
         await tabs.sleep(3000);
         expect(phone.status).toMatchObject({ phase: 'ready', message: null });

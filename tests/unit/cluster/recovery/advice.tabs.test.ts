@@ -138,7 +138,7 @@ describe('a room without its majority', () => {
       await tabs.sleep(29_000);
       expect(ada.cluster.status).toMatchObject({
         advice: 'wait',
-        message: expect.stringContaining('just failed') as string,
+        message: expect.stringContaining('last attempt failed') as string,
       });
       await tabs.sleep(2000);
       expect(adviceOf(ada)).toEqual(['join-other-side']);
@@ -530,7 +530,9 @@ describe('dismissFork()', () => {
       await tabs.sleep(1000);
       if (call === 'ignore') {
         await person.cluster.startAnew({ successor: 'ignore' });
-        await expect(person.cluster.startAnew({ successor: 'ignore' })).rejects.toThrow('ended already');
+        await expect(person.cluster.startAnew({ successor: 'ignore' })).rejects.toThrow(
+          'already been dismissed',
+        );
       } else for (const { cluster } of [person, person]) await cluster.dismissFork();
       const restarted = await open(tabs, invitation, keeper, true);
       await tabs.sleep(5000);

@@ -70,7 +70,7 @@ describe('the status of a member that is ready', () => {
     const fault = await network.hold({ messages: ['action'] });
     const call = run('add', 'n');
     await network.sleep(2000);
-    expect(follower.cluster.status.message).toMatch(/^An action waits for the tab that executes it/);
+    expect(follower.cluster.status.message).toMatch(/^An action is waiting for the tab that executes it/);
     await fault.heal();
     expect(await call).toBe(3);
   });
@@ -83,7 +83,7 @@ describe('the status of a member that is ready', () => {
     leader.cluster.addEventListener('change', ({ status }) => messages.push(status.message));
     await leader.cluster.close();
     expect(messages).toEqual([
-      'This tab waits until the others have taken over.',
+      'This tab is waiting for the others to take over.',
       'This cluster was closed.',
     ]);
   });

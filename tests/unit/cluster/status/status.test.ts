@@ -93,7 +93,7 @@ function told(status: NodeStatus | null, others: Partial<StatusSources> = {}): T
 
 describe('the status of a cluster', () => {
   it('is `starting` until the node reports', () => {
-    const expected = { phase: 'starting', message: 'This tab opens its storage.', hasQuorum: false };
+    const expected = { phase: 'starting', message: 'This tab is opening its storage.', hasQuorum: false };
     expect(told(null)).toEqual(expected);
     expect(told(null, { signaling: LOST })).toEqual(expected);
   });
@@ -103,9 +103,9 @@ describe('the status of a cluster', () => {
       (permission) => told(JOINING, { permission, failedConnections: 1 }).message,
     );
     expect(messages).toEqual([
-      expect.stringMatching(/^The browser asks whether this page may use the local network/),
-      expect.stringMatching(/^The browser keeps this page from the local network/),
-      'Another tab is there, but no connection to it comes about. The network may block connections between devices.',
+      expect.stringMatching(/^The browser is asking whether this page may use the local network/),
+      expect.stringMatching(/^The browser is blocking access to the local network/),
+      'Another tab is open, but this tab cannot connect to it. The network may block connections between devices.',
     ]);
   });
 
@@ -141,13 +141,13 @@ describe('the status of a cluster', () => {
   });
 
   it('is `joining` while the tab looks for others, and says why it may find none', () => {
-    const message = 'This tab looks for another tab of its cluster. At least one must be open.';
+    const message = 'This tab is looking for other tabs in its cluster. At least one must be open.';
     expect(told(JOINING)).toEqual({ phase: 'joining', message, hasQuorum: false });
     expect(told(JOINING, { signaling: LOST }).message).toBe(`${message} ${UNREACHABLE}`);
   });
 
   it('is `joining` while others are there and have not added the tab: no server is needed for that', () => {
-    const message = 'This tab waits until the others add it. Most of them must be open for that.';
+    const message = 'This tab is waiting for the others to add it. A majority of them must be open.';
     expect(told(JOINING, { isLinked: true })).toEqual({ phase: 'joining', message, hasQuorum: false });
     expect(told(JOINING, { isLinked: true, signaling: LOST }).message).toBe(message);
   });
@@ -158,7 +158,7 @@ describe('the status of a cluster', () => {
     // Learners have no vote.
     ['A B! c d', left('Tab B has', 'it is')],
     ['B! C! a', left('Tabs B and C have', 'they are')],
-    ['A B C!', 'The tabs choose a leader. Until there is one, nothing can be changed.'],
+    ['A B C!', 'The tabs are electing a leader. Until there is one, nothing can be changed.'],
   ])('is `no-quorum` without a leader, and says what it takes: %s', (text, message) => {
     expect(told(leaderless(text))).toEqual({ phase: 'no-quorum', message, hasQuorum: false });
   });
@@ -212,7 +212,7 @@ describe('the status of a cluster', () => {
       expect(told(status)).toEqual(ready);
       expect(told(status, { signaling: { state: 'connecting', detail: null } })).toEqual(ready);
       expect(told(status, { signaling: { state: 'connected' } })).toEqual(ready);
-      const message = `Tabs of other devices cannot join now. ${UNREACHABLE}`;
+      const message = `Tabs on other devices cannot join now. ${UNREACHABLE}`;
       expect(told(status, { signaling: LOST })).toEqual({ ...ready, message });
       const full = { ...LOST, detail: 'a room has at most 32 peers', refusal: 'full' } as const;
       expect(told(status, { signaling: full }).message).toContain(
@@ -236,7 +236,7 @@ describe('the status of a cluster', () => {
   });
 
   it('is `removed` where the cluster goes on without this tab, and says how to come back', () => {
-    const message = 'This tab joins the cluster again as a new member.';
+    const message = 'This tab is rejoining the cluster as a new member.';
     const stoppedReason = 'This member was removed. Wipe its storage to come back.';
     const status = node({ role: 'stopped', hasQuorum: false, removed: true, stoppedReason });
     expect(told(status, { stoppedReason })).toEqual({ phase: 'removed', message, hasQuorum: false });
@@ -289,5 +289,5 @@ it('a joining tab says how much of the data it has, for as long as it hears a le
   // An observer was rejected as a member.
   expect(messageOf({ arriving, joinRefusal: 'The cluster is full.' })).toContain('30 %');
   expect(messageOf({ arriving: 'entries' })).toBe('This tab is getting the cluster’s data.');
-  expect(messageOf({})).toMatch(/^This tab waits until the others add it/);
+  expect(messageOf({})).toMatch(/^This tab is waiting for the others to add it/);
 });

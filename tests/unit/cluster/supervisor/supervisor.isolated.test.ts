@@ -182,7 +182,7 @@ describe('a tab that joins a cluster', () => {
   it('goes on where the browser cannot remember the cluster, and says so', async () => {
     const supervisor = await startMember({ remember: () => Promise.reject(new Error('The disk is full.')) });
     runOf(supervisor).options.onJoined();
-    const warning = 'warning: This browser does not remember the cluster for tabs to come: The disk is full.';
+    const warning = 'warning: This browser could not save the cluster for new tabs: The disk is full.';
     await vi.waitFor(() => expect(happened()).toContain(warning));
   });
 
@@ -338,14 +338,14 @@ describe('a tab that starts anew from its data', () => {
     const stop = { reason: 'It has crashed.', canRestart: true, advice: '' };
     expect(runOf(supervisor).options.onStopped(stop).isRestarting).toBe(true);
     running.open();
-    await expect(founded).rejects.toThrow('could not be founded');
+    await expect(founded).rejects.toThrow('could not be created');
     expect(runOf(supervisor).options.onStopped({ ...stop, canRestart: false }).isRestarting).toBe(false);
   });
 
   it('returns to its member if the new one cannot run', async () => {
     plans = [{}, { member: null }];
     const supervisor = await startMember();
-    await expect(supervisor.startAnew()).rejects.toThrow('could not be founded');
+    await expect(supervisor.startAnew()).rejects.toThrow('could not be created');
     expect(happened()).toEqual(['end new 1', 'found with null from its data', 'wipe null', 'start new 1']);
     expect(supervisor.keys.secret).toBe(SECRET);
   });
@@ -368,8 +368,8 @@ it('a run that has been replaced can neither wipe the next member nor have its c
 
 describe('a node that has stopped', () => {
   const LOST = { reason: 'The storage was closed.', canRestart: true, advice: 'Reload the page.' };
-  const AGAIN = 'The storage was closed. This tab’s node starts again by itself.';
-  const RESTARTED = ['end new 1', 'start new 1', 'info: This tab’s node runs again.'];
+  const AGAIN = 'The storage was closed. This tab’s node will restart automatically.';
+  const RESTARTED = ['end new 1', 'start new 1', 'info: This tab’s node is running again.'];
 
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

@@ -210,7 +210,7 @@ describe('a lock request at its node', () => {
   it.each([
     [false, {}, 'Somebody else'],
     [false, { ifAvailable: true }, 'Somebody else'],
-    [true, {}, 'not in touch'],
+    [true, {}, 'disconnected for too long'],
   ])('is lost when its entry is gone (lease expired: %s, %j)', (isLeaseExpired, wish, reason) => {
     const rig = new Rig();
     const { log } = rig.request(wish);

@@ -60,7 +60,7 @@ export class CallHandler<V> {
       checkValue(args, member.data.deps.config.limits.valueBytes) !== null ||
       !Array.isArray(JSON.parse(args))
     )
-      throw new Error('The arguments are no list, or too long.');
+      throw new Error('The arguments are too long or not an array.');
   }
 
   #chargeFor({ first, calls }: GuestCalls): void {

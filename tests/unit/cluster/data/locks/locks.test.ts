@@ -195,7 +195,9 @@ describe('a lock request in the page', () => {
     const holder = rig.hold();
     rig.grant(1);
     rig.clock.advance(1e6);
-    expect(await holder.ended).toMatchObject({ message: expect.stringContaining('not in touch') as string });
+    expect(await holder.ended).toMatchObject({
+      message: expect.stringContaining('disconnected for too long') as string,
+    });
   });
 
   it('rejects at the end of the cluster, and so do later ones', async () => {

@@ -83,7 +83,7 @@ describe('guests', () => {
       await tabs.sleep(40_000);
       expect(phases).toEqual(['ready', 'joining', 'no-quorum']);
       tab.browser.blocked.add(c.tab.browser);
-      await tabs.until(() => guest.status.message === 'No host responds. Waiting for one.');
+      await tabs.until(() => guest.status.message === 'No host is responding. Waiting for one.');
       tabs.links.paths.isServerDown = true;
       await tabs.until(() => guest.status.code === 'offline');
       await expect(guest.ready({ signal: AbortSignal.abort('enough') })).rejects.toBe('enough');

@@ -261,7 +261,7 @@ describe('a guest’s link', () => {
       for (const text of [link.slice(0, -1), `${link}x`])
         await expect(visit(tabs, text)).rejects.toMatchObject(says('damaged'));
       for (const text of ['', '#g=7'])
-        await expect(visit(tabs, text)).rejects.toMatchObject(says('no guest’s link'));
+        await expect(visit(tabs, text)).rejects.toMatchObject(says('not a guest link'));
       await expect(visit(tabs, undefined as never)).rejects.toThrow(TypeError);
       expect(isGuestLink(undefined as never)).toBe(false);
       const { guest } = await visit(tabs, link.slice(0, -22) + 'A'.repeat(22));

@@ -216,7 +216,7 @@ describe('a member', () => {
       const crowd = await Promise.all(times(248, () => rawGuest(tabs, link)));
       expect(new Set(typesOf(crowd))).toEqual(new Set(['welcome']));
       const late = await visit(tabs, link);
-      await tabs.until(() => late.guest.status.message?.includes('as many guests as they can') === true);
+      await tabs.until(() => late.guest.status.message?.includes('cannot accept more guests') === true);
       await (await visit(tabs, await cluster.invite({}))).guest.ready();
       await tabs.sleep(100);
       expect(crowd.filter(({ stream }) => stream.isClosed)).toHaveLength(1);

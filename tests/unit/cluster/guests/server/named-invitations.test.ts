@@ -18,7 +18,7 @@ it(
       'the invitation "pupils" exists, and differs in read and label',
     );
     for (const name of ['', 1, 'x'.repeat(257)])
-      await expect(b.cluster.invite({ name: name as string })).rejects.toThrow('name: expected a text');
+      await expect(b.cluster.invite({ name: name as string })).rejects.toThrow('name: expected a string');
     expect(await a.cluster.invite({ ...PUPILS, name: 'parents' })).not.toBe(links[0]);
     expect(await a.cluster.invitations()).toMatchObject([{ ...PUPILS, link: links[0] }, { name: 'parents' }]);
   }),

@@ -136,7 +136,7 @@ describe('a page sends a large message', () => {
     expect(sent).toEqual([]);
     expect(refused.map((reason) => reason.split('because ')[1])).toEqual([
       'the connection is too slow for it',
-      'no tab takes so much at once',
+      'it exceeds the message size limit',
     ]);
   });
 });
