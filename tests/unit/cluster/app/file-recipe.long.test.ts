@@ -5,7 +5,7 @@ import type { Cluster } from '../../../../src/cluster/index.ts';
 import { play } from '../../../support/play-block.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'A file of 1 MB');
+const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'Store a file');
 
 const MB = 2 ** 20;
 
