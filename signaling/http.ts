@@ -184,10 +184,7 @@ function checkApp(appDir: string, configFile: string | null): void {
   if (!existsSync(appDir)) throw new StartProblem(`${appDir} does not exist: build the app first`);
   if (!existsSync(join(appDir, 'index.html'))) {
     const wayOut = existsSync(join('dist', 'index.html')) ? '--serve dist' : null;
-    throw new StartProblem(
-      `${appDir} has no index.html: name the folder of the app's build that has it`,
-      wayOut,
-    );
+    throw new StartProblem(`${appDir} has no index.html: specify the app's build folder`, wayOut);
   }
   // Only the native call resolves another case of a name on macOS, and a short name on Windows.
   if (configFile !== null && isInside(realpathSync.native(appDir), realpathSync.native(configFile))) {
@@ -200,7 +197,10 @@ function throwStunProblem(error: unknown, { port, host }: StunAddress): never {
   if (!isTaken) throw new StartProblem(messageOf(error));
   const address = host === null ? '' : `${isIPv6(host) ? `[${host}]` : host}:`;
   const wayOut = `--stun ${address}${port === 3480 ? 3481 : 3480}`;
-  throw new StartProblem(`${messageOf(error)}. Stop what uses it, or choose another`, wayOut);
+  throw new StartProblem(
+    `${messageOf(error)}. Stop the program that is using it, or choose another port`,
+    wayOut,
+  );
 }
 
 function serveAuthority(authority: string, response: ServerResponse): void {
@@ -256,18 +256,19 @@ function listen(server: Server, port: number, host: string): Promise<Server> {
 function toStartProblem(error: unknown, { port, host }: ServerOptions): unknown {
   if (isCode(error, 'EADDRINUSE')) {
     return new StartProblem(
-      `Port ${port} is taken: stop what uses it, or choose another`,
+      `Port ${port} is taken: stop the program that is using it, or choose another port`,
       `--port ${port === 5174 ? 5175 : 5174}`,
     );
   }
   if (isCode(error, 'EACCES')) {
-    if (port <= 1023) return new StartProblem(`Port ${port} needs more rights: choose one above 1023`);
+    if (port <= 1023)
+      return new StartProblem(`Port ${port} requires elevated privileges: choose one above 1023`);
     // Windows reserves whole ranges for Hyper-V and WSL, so the next port would fail too.
     return new StartProblem(`The system reserves port ${port}: let it choose a free one`, '--port 0');
   }
   if (isCode(error, 'EADDRNOTAVAIL') || isCode(error, 'ENOTFOUND')) {
     return new StartProblem(
-      `"${host ?? ''}" is not an address of this machine: use one of its own, or 0.0.0.0`,
+      `"${host ?? ''}" is not an address of this machine: use a local address or 0.0.0.0`,
     );
   }
   return error;

@@ -116,7 +116,7 @@ async function findCertificate({ here, elsewhere }: Reach, directory: string): P
   } catch (error) {
     const reason = messageOf(error);
     throw new StartProblem(
-      `A certificate cannot be made, because ${basename(directory)}/ cannot be used: ${reason}`,
+      `Cannot create a certificate because ${basename(directory)}/ cannot be used: ${reason}`,
     );
   }
 }
@@ -132,20 +132,22 @@ function greeting(
   const urls = (hosts: readonly string[]) => hosts.map((host) => urlOf(scheme, host, port));
   return [
     ...urls(here).map((url) => `tabraft: ${url}`),
-    ...urls(elsewhere).map((url) => `tabraft: ${url} from any device in this network`),
-    ...(stunPort === null ? [] : [`STUN answers on UDP port ${stunPort}. The firewall must let it through.`]),
+    ...urls(elsewhere).map((url) => `tabraft: ${url} from any device on this network`),
+    ...(stunPort === null
+      ? []
+      : [`STUN is listening on UDP port ${stunPort}. Open this port in your firewall.`]),
     ...(certificate === null ? [] : aboutCertificate(certificate)),
     ...(elsewhere.length === 0 ? [] : aboutNetwork(certificate, urls(elsewhere), appDir !== null)),
     appDir === null
-      ? 'Open it in three tabs: they form a cluster. Ctrl-C stops the server.'
-      : `It serves ${appDir}, with signaling at ${SIGNALING_PATH}. Ctrl-C stops the server.`,
+      ? 'Open it in three tabs to form a cluster. Ctrl-C stops the server.'
+      : `Serving ${appDir}, with signaling at ${SIGNALING_PATH}. Ctrl-C stops the server.`,
   ];
 }
 
 function aboutCertificate({ madeBecause, fingerprint }: Certificate): string[] {
   return [
-    ...(madeBecause === null ? [] : [`A new certificate was made, because ${madeBecause}.`]),
-    'The certificate is this machine’s own, so each browser warns about it once. Its SHA-256 fingerprint:',
+    ...(madeBecause === null ? [] : [`Created a new certificate because ${madeBecause}.`]),
+    'The certificate is locally generated, so each browser shows a warning once. Its SHA-256 fingerprint:',
     `  ${fingerprint}`,
   ];
 }
@@ -153,7 +155,7 @@ function aboutCertificate({ madeBecause, fingerprint }: Certificate): string[] {
 /** iPhones block the page's connections until the authority is trusted. Accepting the warning is not enough. */
 function aboutAuthority(authority: string, url: string): string[] {
   return [
-    `iPhones and iPads must trust this machine first, as docs/joining.md shows: ${new URL(AUTHORITY_PATH, url).href}`,
+    `iPhones and iPads must trust this certificate authority first (see docs/configuration.md): ${new URL(AUTHORITY_PATH, url).href}`,
     `  ${new X509Certificate(authority).fingerprint256}`,
   ];
 }
@@ -166,8 +168,8 @@ function aboutNetwork(certificate: Certificate | null, [url]: readonly string[],
   const { authority } = certificate;
   return [
     ...(authority === null || url === undefined ? [] : aboutAuthority(authority, url)),
-    'Open the page at an address of this network, not at localhost, for a member’s link that other devices can use.',
-    'Everyone in this network who has the member’s link can read, write and remove everything in the cluster.',
-    'Tabs connect to this server and to each other, and to other servers only if the configuration names them.',
+    'To get a link that other devices can use, open the network address instead of localhost.',
+    'Anyone on this network who has the link can read, write and delete all data in the cluster.',
+    'Tabs connect only to this server, to each other, and to servers listed in the configuration.',
   ];
 }

@@ -124,7 +124,7 @@ export class Fleet {
     const server = this.#find(room, to)?.server;
     if (server === undefined) return false;
     const reject = (): void => {
-      const reason = `${to} is at another server, which cannot be reached now`;
+      const reason = `${to} is on another server, which is unreachable`;
       this.own.onUndelivered(room, sender, { code: 'no-such-peer', reason });
     };
     this.#publish(server, { type: 'relay', from: this.#id, room, sender, to, payload }).catch(reject);

@@ -32,7 +32,7 @@ export interface BusHandlers {
 export class MissingClient extends Error {
   constructor() {
     super(
-      'Redis needs the package @redis/client, which tabraft does not install. Install it where tabraft is installed: npm install @redis/client',
+      'Redis support requires the optional @redis/client package. Install it alongside tabraft: npm install @redis/client',
     );
   }
 }
@@ -50,9 +50,7 @@ export function openRedis(
     if (isLost) return;
     isLost = true;
     const reason = error instanceof Error ? error.message || error.name : String(error);
-    log.error(
-      `Redis cannot be reached, so this server does not introduce tabs to those of others: ${reason}`,
-    );
+    log.error(`Redis cannot be reached, so tabs on this server cannot find tabs on other servers: ${reason}`);
   };
   const onConnected = (): void => {
     if (!publisher.isReady || !listener.isReady) return;

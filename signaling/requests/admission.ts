@@ -60,14 +60,14 @@ export class Admission {
 
   #whyForeign(origin: string): string {
     const { advice } = this.options;
-    const refusal = `pages of ${origin.slice(0, MAX_SHOWN)} may not use this server`;
-    const forAll = `to let the pages of all sites, ${advice('*')}`;
+    const refusal = `pages from ${origin.slice(0, MAX_SHOWN)} may not use this server`;
+    const forAll = `to allow all origins, ${advice('*')}`;
     // Any site can make such a page, so an entry for `null` would only hide that it admits all.
     if (origin === 'null')
       return `pages without an origin, such as files and sandboxed frames, may not use this server; ${forAll}`;
     if (RANDOM_ORIGIN.test(origin))
-      return `${refusal}, and each installation of that extension has another origin; ${forAll}`;
-    return `${refusal}; ${canBeListed(origin) ? `to let them, ${advice(origin)}` : forAll}`;
+      return `${refusal}, and each installation of that extension has a different origin; ${forAll}`;
+    return `${refusal}; ${canBeListed(origin) ? `to allow them, ${advice(origin)}` : forAll}`;
   }
 
   /**
@@ -88,7 +88,7 @@ export class Admission {
     const shown = host.slice(0, MAX_SHOWN);
     const site = `https://${host}`;
     const remedy = nameAdvice?.((name ?? host).slice(0, MAX_SHOWN)) ?? advice(canBeListed(site) ? site : '*');
-    const reason = `this server does not know the name ${shown}; if the name is its own, ${remedy}`;
+    const reason = `this server does not recognize the host name ${shown}; if the name belongs to this server, ${remedy}`;
     return this.#log({ code: 'unknown-host', reason });
   }
 

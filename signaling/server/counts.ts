@@ -73,13 +73,13 @@ export class Counts {
   toMetrics({ connections, rooms, peers, relay, stun }: SignalingHealth, otherServers: number): string {
     const rejected = REJECTION_CODES.map((code) => [code, this.#rejected.get(code) ?? 0] as const);
     return [
-      ...gauge('tabraft_connections', 'Open connections of pages.', connections),
+      ...gauge('tabraft_connections', 'Open client connections.', connections),
       ...gauge('tabraft_rooms', 'Rooms with at least one page. Each cluster has one.', rooms),
-      ...gauge('tabraft_peers', 'Pages in all rooms together.', peers),
+      ...gauge('tabraft_peers', 'Pages across all rooms.', peers),
       ...gauge('tabraft_other_servers', 'Servers that share their rooms with this one.', otherServers),
       ...counter(
         'tabraft_messages_total',
-        'Valid messages of pages.',
+        'Valid messages received from pages.',
         'type',
         Object.entries(this.#messages),
       ),
@@ -87,12 +87,12 @@ export class Counts {
       ...total('tabraft_relay_frames_total', 'Frames that pages have sent to the relay.', relay.frames),
       ...total('tabraft_relay_bytes_total', 'Bytes that pages have sent to the relay.', relay.bytes),
       ...counter('tabraft_relay_drops_total', 'Dropped frames.', 'reason', Object.entries(relay.drops)),
-      ...counter('tabraft_relay_pauses_total', 'Pauses of senders.', 'rate', Object.entries(relay.pauses)),
+      ...counter('tabraft_relay_pauses_total', 'Throttling events.', 'rate', Object.entries(relay.pauses)),
       ...total('tabraft_relay_closed_readers_total', 'Closed slow readers.', relay.closedReaders),
-      ...gauge('tabraft_relay_queued_bytes', 'What waits for receivers.', relay.queuedBytes),
+      ...gauge('tabraft_relay_queued_bytes', 'Bytes queued for receivers.', relay.queuedBytes),
       ...counter(
         'tabraft_stun_packets_total',
-        'Packets at the STUN port.',
+        'Packets received on the STUN port.',
         'outcome',
         Object.entries({ ...stun }),
       ),

@@ -71,7 +71,8 @@ export class Relay implements OwnRelay {
     const connection = this.rooms.find(room, sender);
     if (connection?.hasCircuits !== true) return;
     connection.send(writeCircuitFrame(to, new Uint8Array()));
-    if (reason === 'busy') connection.notify({ code: 'peer-busy', reason: `${to} does not read its frames` });
+    if (reason === 'busy')
+      connection.notify({ code: 'peer-busy', reason: `${to} is not reading its frames` });
   }
 
   /** Frees the byte rates of idle rooms and addresses. */

@@ -137,7 +137,7 @@ export class Rooms implements OwnRooms {
     }
     const fits = roleOf(room, from) === 'guest' || receiver.hasRoomFor(payload.length);
     if (fits && this.#pass(room, from, receiver, { type: 'relayed', from, payload })) return null;
-    return { code: 'peer-busy', reason: `${to} does not read its messages` };
+    return { code: 'peer-busy', reason: `${to} is not reading its messages` };
   }
 
   onUndelivered(room: string, peer: string, rejection: JoinRejection): void {

@@ -237,8 +237,8 @@ export class Server implements SignalingServer {
     this.#hasWarnedOfProxy = true;
     const { log, proxyOption } = this.surroundings;
     log.warn(
-      'tabraft seems to run behind a reverse proxy, so all clients share the limits of one address. ' +
-        `Let the proxy send X-Forwarded-For, and name it with ${proxyOption} (docs/signaling.md).`,
+      'tabraft appears to be running behind a reverse proxy, so all clients share the limits of one address. ' +
+        `Configure the proxy to send X-Forwarded-For, and trust it with ${proxyOption} (docs/signaling.md).`,
     );
   }
 
@@ -292,7 +292,7 @@ export class Server implements SignalingServer {
     connection.reject(rejection);
     if (VIOLATIONS.has(rejection.code)) connection.violations += 1;
     if (connection.violations > this.#limits.violations) {
-      const reason = `${connection.violations} messages that a correct client never sends`;
+      const reason = `${connection.violations} protocol violations`;
       this.#dismiss(connection, { code: 'too-many-violations', reason });
     }
   }

@@ -93,20 +93,21 @@ function defectOf(pair: Pair, names: readonly string[], nowMs: number): string |
   if (defect !== null) return defect;
   const certificate = new X509Certificate(pair.cert);
   const missing = names.filter((name) => !covers(certificate, name));
-  return missing.length === 0 ? null : `the last one is not for ${missing.join(', ')}`;
+  return missing.length === 0 ? null : `the previous one does not cover ${missing.join(', ')}`;
 }
 
 function validityDefectOf({ cert, key }: Pair, nowMs: number, leftDays: number): string | null {
   let certificate: X509Certificate;
   try {
     certificate = new X509Certificate(cert);
-    if (!certificate.checkPrivateKey(createPrivateKey(key))) return 'the last one is of another key';
+    if (!certificate.checkPrivateKey(createPrivateKey(key)))
+      return 'the previous one does not match the private key';
   } catch {
-    return 'the last one is damaged'; // It does not matter which file is damaged, because both are replaced.
+    return 'the previous one is corrupt'; // It does not matter which file is damaged, because both are replaced.
   }
-  if (Date.parse(certificate.validFrom) > nowMs) return 'the last one is not valid yet';
+  if (Date.parse(certificate.validFrom) > nowMs) return 'the previous one is not valid yet';
   if (Date.parse(certificate.validTo) < nowMs + leftDays * DAY_MS)
-    return `the last one ends on ${certificate.validTo}`;
+    return `the previous one expires on ${certificate.validTo}`;
   return null;
 }
 

@@ -50,7 +50,7 @@ export class PageFiles {
     if (copy === 'changing' || (copy === 'missing' && name === '/index.html')) {
       response.setHeader('Retry-After', REFRESH_SECONDS);
       response.setHeader('Refresh', REFRESH_SECONDS);
-      respond(response, 503, 'The page is being built. It loads by itself once it is there.\n');
+      respond(response, 503, 'The page is being built. It will load automatically when it is ready.\n');
     } else if (copy === 'missing') {
       respond(response, 404, 'Not found\n');
     } else {

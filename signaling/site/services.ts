@@ -181,7 +181,7 @@ export function readConfig(file: string | null, turnSecret: string | null = null
 }
 
 export function wrongConfig(configFile: string | null, problems: string): string {
-  return `${basename(configFile ?? 'The built-in configuration')} is wrong:${problems}`;
+  return `${basename(configFile ?? 'The built-in configuration')} is invalid:${problems}`;
 }
 
 export function respond(

@@ -93,7 +93,7 @@ test('pages of a static host use a signaling server elsewhere if it knows them',
     await page.locator('tabraft-banner-list summary').last().click();
     await expect(
       page.getByText(
-        `It says: pages of https://foreign.test:${host.port} may not use this server; to let them, start`,
+        `It says: pages from https://foreign.test:${host.port} may not use this server; to allow them, start`,
       ),
     ).toBeVisible();
   } finally {

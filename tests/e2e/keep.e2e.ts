@@ -113,7 +113,7 @@ test('tabraft keep holds a room open through crashes, a deploy and the loss of i
 
     // The first browser could close in order. This one cannot.
     killTreeOf(Number(await readFile(join(profile, 'browser.pid'), 'utf8')));
-    expect((await keeper.until('failed')).message).toContain('The browser has ended');
+    expect((await keeper.until('failed')).message).toContain('The browser exited');
     await keeper.until('ready');
     await untilMore();
     stop.abort();

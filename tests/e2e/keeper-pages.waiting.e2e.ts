@@ -143,7 +143,7 @@ test('a keeper’s actions go on through broken deploys and a good one', async (
   await test.step('a deploy that raises the version and then hangs leaves the old actions in force', async () => {
     const after = 'await appCluster.ready(); setTimeout(() => { for (;;); }, 1000);';
     Object.assign(site, { folder: '/2/', script: scriptOf({ version: 2, after }) });
-    await until(/^bad-deploy: .*does not answer/);
+    await until(/^bad-deploy: .*is not responding/);
   });
 
   await test.step('a good deploy takes over, and the closed pages leave no copy', async () => {
@@ -152,7 +152,7 @@ test('a keeper’s actions go on through broken deploys and a good one', async (
     stop.abort();
     const count = await stream;
     expect(await guest.evaluate(async () => (await appCluster.get('count'))?.value)).toBe(String(count));
-    expect(lines.join('\n')).not.toMatch(/^failed|outdated|check for deploys/m);
+    expect(lines.join('\n')).not.toMatch(/^failed|outdated|deploy check/m);
     await expect.poll(() => browser.pages().length).toBe(1);
     await expect.poll(() => copiesIn(browser), { timeout: 60_000 }).toHaveLength(copies);
   });

@@ -15,29 +15,29 @@ export const KEEP_HELP = `${usageOf(
   '--profile DIR --restore FILE [--room ID] [--site URL]',
 )}
 
-Keeps rooms open: it opens the app's page with each link in a headless Chromium, as the room's keeper.
+Keeps rooms online by opening each link in headless Chromium and joining the room as its keeper.
 
-  --profile DIR        the folder for the browser's data
-  --links FILE         one member's link on each line; # starts a comment; the keeper rereads it
-  --origin URL         accept only links to this site; may be repeated
-  --max-rooms N        accept at most so many rooms
-  --backups DIR        the folder for backups (default: backups, beside the links)
-  --backup-every TIME  the time between two backups of a room (default: 60m)
-  --backup-count N     how many backups of each room stay (default: 24)
-  --deploy-every TIME  the time between two checks for a new deploy (default: 30s)
-  --timeout TIME       how long a page may take to load, open its room or answer (default: 30s)
+  --profile DIR        browser data folder
+  --links FILE         file with one member's link per line and # comments; reloaded when it changes
+  --origin URL         accept only links to this origin; may be repeated
+  --max-rooms N        maximum number of rooms
+  --backups DIR        backup folder (default: backups, next to the links file)
+  --backup-every TIME  interval between backups (default: 60m)
+  --backup-count N     number of backups to retain per room (default: 24)
+  --deploy-every TIME  interval between checks for a new deploy (default: 30s)
+  --timeout TIME       time limit for a page to load, open its room or respond (default: 30s)
   --json               print each line as JSON${HOME.aboutJson}
 
-These commands work whether the keeper runs or not, except --health. They use the options of its last start.
+The following commands use the options from the keeper's last start. Only --health needs it to be running.
 
-  --health             print the states of the rooms; exit with 0 only if they are ready
-  --add                keep the room whose member's link is on standard input
-  --backup-now ID      write a backup of a room
-  --release ID         give a room back to its members, of whom one must have it open
-  --forget ID          delete a room's copy, backups and line, and ask no member
-  --restore FILE       replace a room by its backup, and write the new link into the links
-  --room ID            the room to check, or to replace (default: the backup's room)
-  --site URL           the address of the app's page, if the links lack the room of the backup
+  --health             print each room's state; exit with 0 only if the rooms are ready
+  --add                add a room, reading its member's link from standard input
+  --backup-now ID      back up a room
+  --release ID         hand a room back to its members, one of whom must be online
+  --forget ID          delete a room's replica, backups and link without handing it back
+  --restore FILE       replace a room with a backup, and write the new link to the links file
+  --room ID            room to check or replace (default: the backup's room)
+  --site URL           the app's URL, if the backup's room is not in the links file
 
 See ${HOME.doc('keepers.md')}.`;
 
@@ -93,13 +93,13 @@ export function parseKeepCommand(args: string[]): KeepCommand | null {
     /\b[cg]=[\w-]{16}/.test(arg) || (arg.includes('://') && !isAddress(at) && !isAddress(at - 1));
   if (args.some(isLink))
     throw new UsageError(
-      'A link is a password, and other users can see arguments. Put it into the file of --links, or pass it to --add on standard input.',
+      'A link is a password, and other users can see command-line arguments. Put it in the --links file, or pass it to --add on standard input.',
     );
   const { values, tokens } = parseArgs({ args, options: FLAGS, tokens: true });
   if (values.help) return null;
   const names = tokens.flatMap((token) => (token.kind === 'option' ? token.name : []));
   const repeated = COMMANDS.find((name) => names.indexOf(name) !== names.lastIndexOf(name));
-  if (repeated !== undefined) throw new UsageError(`--${repeated}: expected one room for each command`);
+  if (repeated !== undefined) throw new UsageError(`--${repeated}: expected one room per command`);
   const profile = pathOf('--profile', values.profile);
   const task = taskOf(values);
   const links = values.links === undefined && task.kind !== 'keep' ? null : pathOf('--links', values.links);
@@ -168,5 +168,5 @@ function addressOf(option: string, text: string): URL {
 
 function idOf(option: string, text = ''): string {
   if (/^[\da-f]{8}$/.test(text)) return text;
-  throw new UsageError(`${option}: expected the id of a room as the keeper prints it, such as 3fa9c1d2`);
+  throw new UsageError(`${option}: expected a room id from the keeper’s output, such as 3fa9c1d2`);
 }

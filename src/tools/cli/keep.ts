@@ -28,9 +28,10 @@ import { exitStatusOf } from './usage.ts';
 const STOP_TIMEOUT_MS = 5000;
 const HEALTH_TIMEOUT_MS = 10_000;
 const BUSY: KeeperAnswer = {
-  error: 'No keeper runs on this profile, and another command is using it. Try again.',
+  error: 'No keeper is running on this profile, and another command is using it. Try again.',
 };
-const NO_ANSWER = 'The keeper has ended before it answered. Its next start finishes or undoes the command.';
+const NO_ANSWER =
+  'The keeper exited before responding. It will complete or undo the command when it next starts.';
 
 const START_FOLDER = process.cwd();
 
@@ -56,10 +57,10 @@ async function checkHealth({ profile, json }: KeepCommand, room: string | null):
   if (!existsSync(profile)) throw new Error(`There is no profile at ${profile}.`);
   process.chdir(profile);
   const all = await ask({ kind: 'health' }, HEALTH_TIMEOUT_MS);
-  if (!Array.isArray(all)) throw new Error('No keeper runs on this profile.');
+  if (!Array.isArray(all)) throw new Error('No keeper is running on this profile.');
   const reports = all.filter((report) => room === null || report.room === room);
   if (room !== null && reports.length === 0) throw new Error(`The keeper has no room ${room}.`);
-  if (reports.length === 0 && !json) console.log('The keeper runs, and has no rooms.');
+  if (reports.length === 0 && !json) console.log('The keeper is running and has no rooms.');
   for (const report of reports) print(report, json);
   return isHealthy(reports) ? 0 : 1;
 }
@@ -99,10 +100,10 @@ async function change(command: KeepCommand, task: RoomTask): Promise<void> {
   await enter(profile);
   const isChanged = settings.links === former?.links && !isDeepStrictEqual(settings, former);
   if (isChanged && Array.isArray(await ask({ kind: 'health' }, HEALTH_TIMEOUT_MS)))
-    throw new Error('The keeper runs with other options. Leave them out, or restart it with them.');
+    throw new Error('The keeper is running with different options. Omit yours, or restart it with them.');
   const answered = await ask({ ...task, links }, 0);
   if (Array.isArray(answered))
-    throw new Error('The keeper that runs is of an older release. Restart it first.');
+    throw new Error('The running keeper is from an older release. Restart it first.');
   if (answered !== null) {
     if ('error' in answered) throw new Error(answered.error);
     tell(answered.result);
@@ -163,7 +164,7 @@ async function enter(profile: string): Promise<void> {
 }
 
 async function readInput(): Promise<string> {
-  if (process.stdin.isTTY) console.error('Paste the member’s link, and press Enter and Ctrl-D.');
+  if (process.stdin.isTTY) console.error('Paste the member’s link, then press Enter and Ctrl-D.');
   return decodeText(await buffer(process.stdin));
 }
 
@@ -218,7 +219,7 @@ function findBrowser(profile: string, { timeoutMs }: KeeperSettings): KeptBrowse
   delete process.env['PWDEBUG'];
   const { chromium, executablePath } = findInstallation();
   const hasSandbox = process.getuid?.() !== 0;
-  if (!hasSandbox) console.error('Chromium runs without its sandbox, because this user is root.');
+  if (!hasSandbox) console.error('Chromium is running without its sandbox because the user is root.');
   if (process.pid === 1) console.error(NO_INIT);
   return new KeptBrowser({ chromium, executablePath, profile, hasSandbox, timeoutMs });
 }

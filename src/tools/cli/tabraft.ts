@@ -18,7 +18,7 @@ interface Tool {
 const TOOLS: readonly Tool[] = [
   {
     name: 'check',
-    about: 'check whether histories of clients are linearizable',
+    about: 'check client histories for linearizability',
     run: () => import('./check.ts'),
   },
   {
@@ -28,7 +28,7 @@ const TOOLS: readonly Tool[] = [
   },
   {
     name: 'client',
-    about: 'run consistency tests on a cluster of real tabs; needs Playwright and a Chromium',
+    about: 'run consistency tests on a cluster of real tabs; requires Playwright and Chromium',
     run: async () => (await import('./client.ts')).runClient(PACKAGE_ASSETS),
   },
   {
@@ -38,12 +38,12 @@ const TOOLS: readonly Tool[] = [
   },
   {
     name: 'replay',
-    about: "run a node's recorded inputs again, and compare the effects",
+    about: "replay a node's recorded inputs and compare the effects",
     run: () => import('./replay.ts'),
   },
   {
     name: 'keep',
-    about: "keep an app's rooms open, and back them up; needs Playwright and a Chromium",
+    about: "keep an app's rooms open, and back them up; requires Playwright and Chromium",
     run: () => import('./keep.ts'),
   },
 ];

@@ -17,10 +17,9 @@ const COMMANDS = {
   /** In a checkout of the project. */
   start: {
     line: 'npm start --',
-    does: 'Installs missing packages, builds the page, and serves it with the signaling server on one port.',
-    config: 'the options of the cluster (default: config.json)',
-    aboutConfig:
-      'docs/configuration.md lists the options of the cluster. An edit of config.json needs no restart.',
+    does: 'Installs missing packages, builds the lab, and serves it with the signaling server on one port.',
+    config: 'configuration file (default: config.json)',
+    aboutConfig: 'docs/configuration.md lists the keys of config.json. Most changes need no restart.',
   },
   /** The installed package, by `npx`. */
   npx: installed('npx tabraft'),
@@ -31,10 +30,10 @@ const COMMANDS = {
 function installed(line) {
   return {
     line,
-    does: 'Without a subcommand, it serves the page, whose tabs form a cluster, and the signaling server on one port.',
-    config: 'the options of the cluster, as JSON (default: the built-in ones)',
+    does: 'Without a subcommand, tabraft serves the lab or your app, with the signaling server on the same port.',
+    config: 'JSON configuration file (default: built-in settings)',
     aboutConfig:
-      'docs/configuration.md in the package lists the options of the cluster. An edit of FILE needs no restart.',
+      'docs/configuration.md in the package lists the configuration keys. Most changes need no restart.',
   };
 }
 
@@ -78,35 +77,35 @@ function helpOf(command, subcommands) {
 ${aboutSubcommands(command, subcommands)}
 ${does}
 
-  --serve FOLDER  serve this build of your app, such as dist, in place of the page (docs/deploying.md)
-  --https         use HTTPS, with this machine's own certificate from .certificates/
-  --host ADDRESS  listen on this address; 0.0.0.0 for the whole network (default: only this machine)
-  --port N        the port; 0 for any free one (default: 5173)
-  --origin URL    let pages of this site use the server, such as https://example.org or app://bundle;
-                  needed for pages of a static host, an extension or a native app, and for the lab
-                  behind a reverse proxy; may be repeated
+  --serve FOLDER  serve your app's build folder, such as dist, instead of the lab (docs/deploying.md)
+  --https         use HTTPS with a locally generated certificate, stored in .certificates/
+  --host ADDRESS  listen on this address; 0.0.0.0 for all interfaces (default: localhost only)
+  --port N        listen on this port; 0 for any free port (default: 5173)
+  --origin URL    allow pages from this origin, such as https://example.org or app://bundle;
+                  required for static hosting, extensions, native apps, and the lab behind a
+                  reverse proxy; may be repeated
   --trust-proxy PROXIES
-                  take each client's address from these reverse proxies: their number, or their addresses,
-                  such as loopback or 10.0.0.0/8,192.0.2.7 (default: none); /healthz?address shows
-                  the address that the server sees (docs/signaling.md)
+                  trust X-Forwarded-For from these reverse proxies: a hop count, or addresses such as
+                  loopback or 10.0.0.0/8,192.0.2.7 (default: none); /healthz?address shows the
+                  resulting client address (docs/signaling.md)
   --config FILE   ${config}
   --stun [[ADDRESS:]PORT]
-                  answer STUN on this UDP port, so that more tabs connect directly (default: 3478, on all
-                  addresses, whatever --host says)
-  --no-relay      do not carry the traffic of tabs that cannot connect directly
+                  run a STUN server so that more tabs connect directly (default: UDP port 3478 on all
+                  addresses, regardless of --host)
+  --no-relay      do not relay traffic for tabs that cannot connect directly
   --turn-secret SECRET
-                  make credentials that expire for the TURN servers of the configuration, which must
-                  know the same secret (docs/deploying.md)
-  --redis URL     share clusters with other servers over this Redis, such as redis://10.0.0.5
+                  issue temporary credentials for the configured TURN servers, which must share this
+                  secret (docs/deploying.md)
+  --redis URL     share rooms with other servers through Redis, such as redis://10.0.0.5
                   (docs/signaling.md)
-  --log json      write one JSON object a line, for programs that read logs (default: text)
-  --help          print this text
+  --log json      log one JSON object per line (default: text)
+  --help          show this help
 
-The environment variables HOST, PORT and TURN_SECRET do the same as --host, --port and --turn-secret.
-The options take precedence. Other users of this machine can read its command lines, but no variables.
-With --serve, a port from PORT is open to the whole network, as hosting platforms expect.
-Browsers run the page only at http://localhost or over HTTPS. For other devices, use
-${commandLine(command, '--https --host 0.0.0.0')} (docs/joining.md).
+The environment variables HOST, PORT and TURN_SECRET set defaults for --host, --port and --turn-secret.
+Prefer TURN_SECRET, because other users on this machine can read command lines.
+With --serve and PORT, the server listens on all interfaces, as hosting platforms expect.
+Browsers require HTTPS except on localhost. To connect other devices, run
+${commandLine(command, '--https --host 0.0.0.0')} (docs/configuration.md).
 ${aboutConfig}
 SIGINT (Ctrl-C) and SIGTERM stop the server.
 Exit status: 0 the server was stopped; 1 it could not start; 2 an argument is invalid.`;

@@ -28,7 +28,7 @@ interface ListedRoom {
 }
 
 const REMOVED =
-  'The room is no longer in the file, so its page is closed. It cannot write without its keeper. Put the line back, and use --release or --forget.';
+  'The room was closed because it is no longer in the links file. It cannot write without its keeper. Put the line back, then use --release or --forget.';
 
 /** The open rooms of one profile. `sync` makes them those of the file of links. */
 export class Keeper {
@@ -83,7 +83,7 @@ export class Keeper {
       .then(() => this.#sync())
       .catch((error: unknown) => {
         // The file may only be missing for a moment, so the rooms stay open.
-        const problem = `The file of links cannot be read: ${causeOf(error)}`;
+        const problem = `The links file cannot be read: ${causeOf(error)}`;
         this.#setProblems([{ line: 0, problem, ids: [] }]);
       });
     return this.#syncing;
@@ -129,7 +129,7 @@ export class Keeper {
       if (!room.diagnosis?.node?.appliedIndex) return;
       backups.isStopping = true;
       await room.backUp().catch((error: unknown) => {
-        const message = `The last backup has failed: ${withoutSecrets(causeOf(error), link.secret)}`;
+        const message = `The final backup failed: ${withoutSecrets(causeOf(error), link.secret)}`;
         this.deps.print(reportOf(link, { state: 'no-backup', message }));
       });
     };
@@ -172,7 +172,7 @@ export class Keeper {
       if (pending?.step === 'leave' || pending?.step === 'unlist')
         problems.push({
           line: link.line,
-          problem: 'A command for this room has not ended yet.',
+          problem: 'A command for this room has not finished yet.',
           ids: [link.id],
         });
       else if (isFree(link.id)) this.open(link);

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 // socket when the process dies, so a lock is never stale.
 
 const IN_USE =
-  'The profile is in use by another tabraft keep. Wait for its end, stop it, or give this one its own --profile.';
+  'The profile is in use by another tabraft keep. Wait for it to exit, stop it, or use a different --profile.';
 /** The health check of release 0.5.0 sends nothing, and waits for the answer. */
 const SILENCE_MS = 2000;
 const IS_WINDOWS = process.platform === 'win32';
@@ -61,7 +61,7 @@ export async function askHolder(folder: string, request: string, timeoutMs: numb
   for (const path of await socketsOf(folder)) {
     const socket = await reach(path);
     if (socket === null) continue;
-    socket.setTimeout(timeoutMs, () => socket.destroy(new Error('The keeper does not answer.')));
+    socket.setTimeout(timeoutMs, () => socket.destroy(new Error('The keeper is not responding.')));
     socket.write(`${request}\n`);
     return text(socket);
   }

@@ -34,9 +34,9 @@ export interface TaskResult {
 }
 
 const POLL_MS = 100;
-const NO_BACKUP = '--restore: the file is damaged, or is not a backup.';
+const NO_BACKUP = '--restore: the file is corrupt or is not a backup.';
 const UNKNOWN_ROOM =
-  '--restore: the file does not name its room. Add --room ID to replace a kept room, or add --site with the address of the app’s page.';
+  '--restore: the file does not identify its room. Add --room ID to replace an existing room, or add --site with the app’s URL.';
 
 /** Carries a command out, whether or not the keeper has its rooms open. The caller syncs afterwards. */
 export async function runTask(keeper: Keeper, task: RoomTask): Promise<TaskResult> {
@@ -64,14 +64,14 @@ async function addRoom(keeper: Keeper, text: string): Promise<TaskResult> {
   if ('problem' in link) throw new Error(link.problem);
   const { id, url } = link;
   await keeper.expectWritableFile();
-  let message = `Room ${id} is kept already.`;
+  let message = `Room ${id} was already added.`;
   await afterEarlierTask(keeper, id, () =>
     file.add(url, (lines) => {
       const others = lines.filter((line) => 'id' in line);
       if (others.some((other) => other.id === id)) return false;
       const refusal = refusalOf(link, others.length, limits);
       if (refusal !== null) throw new Error(refusal);
-      message = `Room ${id} is added. Keep a tab of it open until it is ready.`;
+      message = `Room ${id} was added. Keep it open in a tab until it is ready.`;
       return true;
     }),
   );
@@ -86,7 +86,7 @@ async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
       cause: error,
     });
   });
-  return { room: id, state: 'backed-up', message: `Room ${id} is backed up in ${file}` };
+  return { room: id, state: 'backed-up', message: `Room ${id} was backed up to ${file}` };
 }
 
 /** Gives a room back to its other members. */
@@ -102,7 +102,11 @@ async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
     if ((await keeper.deps.journal.read(id)) === null) throw error;
   });
   const left = await finishTask(keeper, id);
-  return { room: id, state: 'released', message: withLeftover(`Room ${id} is back with its members.`, left) };
+  return {
+    room: id,
+    state: 'released',
+    message: withLeftover(`Room ${id} was released to its members.`, left),
+  };
 }
 
 /** It also finds what is left of a room that was released or restored. */
@@ -119,11 +123,12 @@ async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   await keeper.expectWritableFile();
   await journal.write(id, { step: 'unlist', url, note: null });
   const left = await finishTask(keeper, id);
-  if (left !== null)
-    throw new Error(withLeftover(`The line and the backups of room ${id} are deleted.`, left));
+  if (left !== null) throw new Error(withLeftover(`The link and backups of room ${id} were deleted.`, left));
   const also =
-    former.length === 0 ? '' : ` So are those of the rooms that it has replaced: ${former.join(', ')}.`;
-  return { room: id, state: 'forgotten', message: `Room ${id} and its backups are deleted.${also}` };
+    former.length === 0
+      ? ''
+      : ` The backups of the rooms that it replaced were also deleted: ${former.join(', ')}.`;
+  return { room: id, state: 'forgotten', message: `Room ${id} and its backups were deleted.${also}` };
 }
 
 /** Founds a room from a backup. Nobody can use it before its link is in the file, so an undone restore loses no write. */
@@ -178,7 +183,7 @@ async function restoreRoom(
         );
       });
     const subject = named === null ? 'The backup' : `Room ${id}`;
-    const restored = `${subject} is restored as ${room}. Its new member’s link is in ${file.path}.`;
+    const restored = `${subject} was restored as ${room}. Its new member’s link is in ${file.path}.`;
     const message = withLeftover(restored, unsaved);
     return { room, state: 'restored', message: withLeftover(message, await finishTask(keeper, id)) };
   });
@@ -187,7 +192,7 @@ async function restoreRoom(
 async function expectNotRestored(keeper: Keeper, id: string): Promise<void> {
   const note = await keeper.deps.file.noteOf(id);
   if (note?.text.includes('restored') === true)
-    throw await noSuchRoom(keeper, id, ' To replace a later room by this backup, name it with --room.');
+    throw await noSuchRoom(keeper, id, ' To replace a later room with this backup, specify it with --room.');
 }
 
 /** Throws if the backup belongs to a kept room other than the one that it replaces. */
@@ -196,7 +201,7 @@ async function expectNoFork(keeper: Keeper, backup: BackupFile, replaced: string
   const [room] = rooms;
   if (room === undefined || rooms.includes(replaced)) return;
   throw new Error(
-    `The file is a backup of the kept room ${room}. A second room from it would be a fork. To replace that room, use --room ${room}.`,
+    `The file is a backup of the existing room ${room}. Restoring it as a second room would create a fork. To replace that room, use --room ${room}.`,
   );
 }
 
@@ -211,7 +216,7 @@ async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | n
   return room.backUp().then(
     () => null,
     (error: unknown) =>
-      `The replaced copy could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
+      `The old replica could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
   );
 }
 
@@ -219,11 +224,7 @@ async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | n
 async function linkAtSite(keeper: Keeper, id: string, site: string | null): Promise<RoomLink> {
   const { file, limits } = keeper.deps;
   if (site === null)
-    throw await noSuchRoom(
-      keeper,
-      id,
-      ' To restore it without its link, add --site with the address of the app’s page.',
-    );
+    throw await noSuchRoom(keeper, id, ' To restore it without its link, add --site with the app’s URL.');
   const link = linkOf(new URL(`#c=${randomBytes(16).toString('base64url')}`, site).href);
   const refusal = refusalOf(link, (await file.rooms()).length, limits);
   if (refusal !== null) throw new Error(refusal);

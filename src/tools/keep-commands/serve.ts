@@ -25,7 +25,7 @@ export async function serve(
   const read = (): Promise<string | null> => file.text().catch(() => null);
   const resume = async (id: string): Promise<void> => {
     const left = await keeper.exclusively(id, () => finishTask(keeper, id)).catch(messageOf);
-    if (!keeper.isStopped) tell(id, left ?? 'An interrupted command has ended now.');
+    if (!keeper.isStopped) tell(id, left ?? 'Recovered from an interrupted command.');
     await keeper.sync();
   };
   let synced = await read();
@@ -60,7 +60,7 @@ export async function answer(
     if (request.kind === 'health') return await keeper.health();
     const { path } = keeper.deps.file;
     if (request.links !== null && request.links !== path)
-      throw new Error(`The keeper of this profile runs with --links ${path}.`);
+      throw new Error(`This profile’s keeper is running with --links ${path}.`);
     const result = await runTask(keeper, request).finally(() => keeper.sync());
     onResult(result);
     return { result };

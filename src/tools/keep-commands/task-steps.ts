@@ -30,7 +30,7 @@ export async function finishTask(keeper: Keeper, id: string): Promise<string | n
       try {
         await erase(keeper, linkOf(task.url), task.step === 'found' ? task.stored : null);
       } catch (error) {
-        return `The profile still has a copy, which the keeper deletes as soon as it can: ${causeOf(error)}`;
+        return `The profile still has a copy, which the keeper will delete as soon as possible: ${causeOf(error)}`;
       }
       await journal.write(id, null);
     }

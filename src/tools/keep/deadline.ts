@@ -3,7 +3,7 @@ import { after } from '../../base/clock.ts';
 /** Rejects if `work` takes too long. Most calls of Playwright wait for ever for a process that hangs. */
 export function withTimeout<T>(who: 'page' | 'browser', timeoutMs: number, work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const cancel = after(timeoutMs, () => reject(new Error(`The ${who} does not answer.`)));
+    const cancel = after(timeoutMs, () => reject(new Error(`The ${who} is not responding.`)));
     work.finally(cancel).then(resolve, reject);
   });
 }

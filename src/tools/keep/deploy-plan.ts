@@ -96,7 +96,7 @@ export class DeployPlan {
   /** Adds what is known of deploys to the serving page's state, before it is printed. A problem of that page comes first. */
   withDeployState(own: KeptState): KeptState {
     if (this.#failure !== null) {
-      const failed = `The new deploy has failed, so the old page stays. ${this.#failure.cause}`;
+      const failed = `The new deploy failed, so the old page is still running. ${this.#failure.cause}`;
       if (own.state === 'ready') return { state: 'bad-deploy', message: failed };
       return { state: own.state, message: own.message === null ? failed : `${own.message} ${failed}` };
     }
@@ -105,6 +105,6 @@ export class DeployPlan {
     // The state stays `ready`. Otherwise a health check might restart the keeper, which then could not load the app.
     const { count, cause } = this.#failedChecks;
     if (count < REPORTED_FAILURES) return own;
-    return { state: 'ready', message: `The check for deploys keeps failing: ${cause}` };
+    return { state: 'ready', message: `The deploy check keeps failing: ${cause}` };
   }
 }

@@ -10,7 +10,7 @@ const FULL_BYTES = 64e6;
 const WARNING_SHARE = 0.1;
 const WARNING_BYTES = 2e9;
 
-const DISK_FULL: KeptState = { state: 'disk-full', message: 'The profile’s disk is full, or nearly so.' };
+const DISK_FULL: KeptState = { state: 'disk-full', message: 'The profile’s disk is full or nearly full.' };
 const DISK_LOW: KeptState = {
   state: 'disk-low',
   message: 'The profile’s disk is filling up. The room still works. Free some space.',

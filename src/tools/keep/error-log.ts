@@ -24,6 +24,6 @@ export class ErrorLog {
   flush(): void {
     const omitted = this.#count - LINES_PER_MINUTE;
     this.#count = 0;
-    if (omitted > 0) this.print(`Further errors in this minute, which are not shown: ${omitted}.`);
+    if (omitted > 0) this.print(`Additional errors suppressed in the last minute: ${omitted}.`);
   }
 }

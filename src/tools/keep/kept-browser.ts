@@ -110,7 +110,7 @@ export class KeptBrowser {
       const session = await withTimeout('browser', START_TIMEOUT_MS, prepare(context));
       const pid = await withTimeout('browser', START_TIMEOUT_MS, pidOf(session));
       await writeFile(this.#pidFile, String(pid));
-      if (state === 'ended') throw new Error('It has ended at once.');
+      if (state === 'ended') throw new Error('It exited immediately.');
       state = 'running';
       const kill = (): void => {
         // After the browser's end, another process may have its id.
@@ -156,7 +156,7 @@ export class KeptBrowser {
 /** Opens a DevTools session with a new browser, and closes its initial tab. */
 async function prepare(context: BrowserContext): Promise<CDPSession> {
   const session = await context.browser()?.newBrowserCDPSession();
-  if (session === undefined) throw new Error('Playwright gives no access to it.');
+  if (session === undefined) throw new Error('Playwright could not attach to it.');
   // The first, empty tab would keep a process of its own, and its memory.
   for (const page of context.pages()) await page.close();
   return session;
@@ -166,7 +166,7 @@ async function prepare(context: BrowserContext): Promise<CDPSession> {
 async function pidOf(session: CDPSession): Promise<number> {
   const processes = await session.send('SystemInfo.getProcessInfo');
   const main = processes.processInfo.find(({ type }) => type === 'browser');
-  if (main === undefined) throw new Error('It does not name its process.');
+  if (main === undefined) throw new Error('It did not report its process id.');
   return main.id;
 }
 

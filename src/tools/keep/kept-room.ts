@@ -123,7 +123,7 @@ export class KeptRoom {
     if (this.#page === null || this.diagnosis === null) return;
     // This bypasses the rate limit, so that the app's errors cannot hide it.
     const report = (file: string): void =>
-      deps.onError(`Recovery has discarded data that the room may lack. It is saved in ${file}`);
+      deps.onError(`Recovery discarded data that may be missing from the room. It was saved to ${file}`);
     try {
       await this.#page.withRollbacks((rollbacks) => deps.backups.addRollbacks(rollbacks, report));
     } catch (error) {
@@ -139,7 +139,7 @@ export class KeptRoom {
     const page = this.#page;
     if (page === null || this.diagnosis === null) throw new Error('No page has the room open.');
     if (this.diagnosis.phase === 'ready') return page.export().catch(() => page.export('local'));
-    if (!this.diagnosis.node?.appliedIndex) throw new Error('This profile has no data of the room.');
+    if (!this.diagnosis.node?.appliedIndex) throw new Error('This profile has no data for the room.');
     return page.export('local');
   }
 
@@ -276,7 +276,7 @@ export class KeptRoom {
     } catch (error) {
       // This throws if the page itself has failed. The next page then makes the backup at once.
       await page.poll(0);
-      this.#failedBackup = { at: clock.now(), message: `The backup has failed: ${causeOf(error)}` };
+      this.#failedBackup = { at: clock.now(), message: `The backup failed: ${causeOf(error)}` };
     }
   }
 

@@ -37,9 +37,9 @@ const SECRETS = /(?<![\w-])c=([\w-]{22})/g;
 /** Appending to a file that lacks its last line end joins the new link to a link or a comment. */
 const JOINED_LINK = /#.*[^\s#:(<"'=]https?:\/\/\S*c=[\w-]{22}/i;
 
-const NO_ROOM = 'The address names no room. Append the room’s `invitation`, which starts with #c=.';
-const NO_ADDRESS = 'The line is no whole link. It has to start with the address of the app’s page: https://…';
-const TWO_LINKS = 'The line has a further link. Put each link on a line of its own.';
+const NO_ROOM = 'The URL does not identify a room. Append the room’s `invitation`, which starts with #c=.';
+const NO_ADDRESS = 'The line is not a complete link. It must start with the app’s URL: https://…';
+const TWO_LINKS = 'The line contains more than one link. Put each link on its own line.';
 
 /** Computes the same `roomId` as the library, but synchronously. The library uses WebCrypto, which is asynchronous. */
 export function roomIdOf(secret: string): string {
@@ -74,7 +74,7 @@ export function parseLink(text: string, line: number): RoomLink | BadLink {
   if (isGuestLink(text)) return refuse('This is a guest’s link. A keeper needs the member’s link, with #c=.');
   const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
   if (url === null) return refuse(NO_ADDRESS);
-  if (/\s/.test(text)) return refuse('The line has more than a link. Start a comment with #.');
+  if (/\s/.test(text)) return refuse('The line contains text other than the link. Start comments with #.');
   if (ids.length > 1) return refuse(TWO_LINKS);
   const fragment = parseFragment(url.hash);
   if (fragment.kind === 'invalid') return refuse(DAMAGED_LINK);
@@ -89,9 +89,9 @@ export function refusalOf(
   { origins, maxRooms }: LinkLimits,
 ): string | null {
   if (origins.length > 0 && !origins.includes(new URL(url).origin))
-    return `The link leads to another site than --origin allows: ${origins.join(', ')}.`;
+    return `The link’s origin is not one of those allowed by --origin: ${origins.join(', ')}.`;
   return count >= (maxRooms ?? Infinity)
-    ? `The keeper has as many rooms as --max-rooms allows: ${maxRooms}.`
+    ? `The keeper has reached its --max-rooms limit: ${maxRooms}.`
     : null;
 }
 

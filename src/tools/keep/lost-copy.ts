@@ -4,8 +4,8 @@ import type { KeptState } from './room-state.ts';
 
 const LOST = 'The browser has lost its copy of the room.';
 const CURE =
-  'Unless other members can write without this keeper, start anew in a member’s tab, or use --restore.';
-const FETCHED = 'The browser had lost its copy of the room, and has got it again from other members.';
+  'Unless other members can write without this keeper, call startAnew() in a member’s tab, or use --restore.';
+const FETCHED = 'The browser lost its copy of the room and downloaded it again from other members.';
 const PERHAPS_LOST = 'If this profile was that keeper, it has lost its copy.';
 
 /**

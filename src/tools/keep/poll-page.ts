@@ -23,11 +23,11 @@ const PAUSE_MS = 250;
 /** The error for a page that is stuck, by its state. */
 const OVERDUE = {
   'no-room':
-    'The page opens no room. It must call openCluster of tabraft 0.5.0 or newer by itself, without a click or a login, and not in a frame.',
+    'The page did not open a room. It must call openCluster (tabraft 0.5.0 or newer) on load, without a click or a login, and not in a frame.',
   'other-room':
-    'The page opens another room than its link’s. It must pass the link to openCluster as `invitation`.',
-  opening: 'The page’s call of openCluster does not end.',
-  open: 'The room’s worker does not answer.',
+    'The page opened a different room from the one in its link. It must pass the link to openCluster as `invitation`.',
+  opening: 'The page’s openCluster call timed out.',
+  open: 'The room’s worker is not responding.',
 };
 
 /**

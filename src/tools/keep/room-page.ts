@@ -114,8 +114,7 @@ export class ChromiumPage implements RoomPage {
       .catch((error: unknown) => {
         throw new Error(`The page cannot be loaded: ${causeOf(error)}`);
       });
-    if (response?.ok() === false)
-      throw new Error(`The app’s server answers with status ${response.status()}.`);
+    if (response?.ok() === false) throw new Error(`The app’s server returned status ${response.status()}.`);
   }
 
   /** Before the navigation: injects the scripts, and begins to record the page's code, by which deploys are detected. */
@@ -251,7 +250,7 @@ export class ChromiumPage implements RoomPage {
       if (/(?:Target|Page) crashed/.test(causeOf(error)))
         throw new Error('The page has crashed.', { cause: error });
       if (causeOf(error).includes('browser has been closed'))
-        throw new Error('The browser has ended, or closed the page.', { cause: error });
+        throw new Error('The browser exited or closed the page.', { cause: error });
       throw error;
     }
   }

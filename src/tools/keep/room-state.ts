@@ -42,18 +42,18 @@ export interface KeptReport {
 
 const NO_COPY =
   'This profile has no copy of the room yet. Open the room in its members’ browsers, or use --restore if its keeper’s profile is lost.';
-const NO_VOTES = 'The keepers do not have the votes yet. If this lasts, reload the members’ tabs.';
-const FORKED = 'The room exists twice. Changes in one version do not reach the other.';
-const REPLACED = 'This version of the room cannot write, and the members use another one.';
+const NO_VOTES = 'The keepers do not have the votes yet. If this persists, reload the members’ tabs.';
+const FORKED = 'The room has forked (split brain). Changes on one side do not reach the other.';
+const REPLACED = 'This side of the room cannot write, and the members are using another side.';
 /** Unlike `joinOtherSide()`, `--forget` neither checks for writes nor saves a rollback. */
 const MOVE =
-  'Run --backup-now, and copy the room’s files out of the backup folder. Then pass this room’s id to --forget, which deletes them, and a member’s link of the other version to --add.';
+  'Run --backup-now, and copy the room’s files out of the backup folder. Then pass this room’s id to --forget, which deletes them, and a member’s link from the other side to --add.';
 const MOVE_WITHOUT_DATA =
-  'Pass a member’s link of the other version to --add. Once that room is ready, pass this room’s id to --forget, which deletes its backups.';
-const JOIN = `This version should join the other one, which may lack its last changes. ${MOVE}`;
-const DROP = `This version should join the other one, and loses its own changes. ${MOVE}`;
+  'Pass a member’s link from the other side to --add. Once that room is ready, pass this room’s id to --forget, which deletes its backups.';
+const JOIN = `This side should join the other one, which may be missing this side’s latest changes. ${MOVE}`;
+const DROP = `This side should join the other one, and will lose its own changes. ${MOVE}`;
 const STAY =
-  'Only this version has new changes, so keep it. Bring its missing voters back, or call startAnew() in a member’s tab of this version.';
+  'Only this side has new changes, so keep it. Bring its missing voters back, or call startAnew() in a member’s tab on this side.';
 export const NO_ACTIONS = 'The room has actions, but the page has not called withActions.';
 const MAX_MESSAGE_LENGTH = 500;
 
@@ -68,7 +68,8 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
     const step = forkStepOf(diagnosis);
     return { state: 'forked', message: step === null ? FORKED : `${FORKED} ${step}` };
   }
-  if (signaling === 'none') return { state: 'offline', message: 'The app names no signaling server.' };
+  if (signaling === 'none')
+    return { state: 'offline', message: 'The app has no signaling server configured.' };
   if (signaling === 'lost') return { state: 'offline', message: 'The signaling server cannot be reached.' };
   if (signaling === 'connecting') return { state: 'starting', message: null };
   if (phase !== 'ready' && diagnosis.hasSuccessor)
@@ -95,10 +96,10 @@ function forkStepOf(diagnosis: Diagnosis): string | null {
   if (diagnosis.hasSuccessor || advice === 'join-other-side' || advice === 'drop-writes')
     return successorStepOf(diagnosis);
   if (advice === 'dismiss-fork')
-    return 'The other version is closed now. If nobody needs it, call dismissFork() in any member’s tab.';
+    return 'The other side is now offline. If it is no longer needed, call dismissFork() in any member’s tab.';
   // During an outage, `wait` and `ask-owner` can be about the missing voters.
   if (advice === 'wait' && phase === 'ready')
-    return 'The tabs of the other version are asked to join this one.';
+    return 'Tabs on the other side have been asked to join this one.';
   if (advice === 'ask-owner' && (phase === 'ready' || fork?.kind === 'restored-backup'))
     return 'A restored room is open alongside its original. Delete one of them, with --forget on its keepers, and with deleteCluster() in its members’ browsers.';
   return message;
@@ -114,8 +115,8 @@ function successorStepOf({ advice = 'join-other-side', node }: Partial<Diagnosis
 /** The message for a page whose actions are older than the room's. Null: they are not, or the page has none. */
 export function outdatedMessage({ actions }: Diagnosis): string | null {
   if (actions === null || actions.version >= (actions.highestVersion ?? 0)) return null;
-  const versions = `version ${actions.version} of the actions, and the room needs ${actions.highestVersion}`;
-  return `The page has ${versions}. Deploy that or a higher one, also for a rollback.`;
+  const versions = `version ${actions.version} of the actions, but the room requires ${actions.highestVersion}`;
+  return `The page has ${versions}. Deploy that version or a higher one, even when reverting a deploy.`;
 }
 
 /** Shortens an error for a room's message: its first line, without the name of Playwright's call. */

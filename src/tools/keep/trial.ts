@@ -78,12 +78,13 @@ function obstacleOf({ diagnosis, roomActions }: OpenRoom, serving: Diagnosis | n
   if (outdated !== null) throw new Error(outdated);
   const lacksQuorum = serving?.phase === 'ready' && phase !== 'ready';
   const lacksSignaling = serving?.signaling === 'connected' && signaling !== 'connected';
-  if (lacksQuorum || lacksSignaling || phase === 'starting') return message ?? 'The room does not get ready.';
+  if (lacksQuorum || lacksSignaling || phase === 'starting')
+    return message ?? 'The room did not become ready.';
   // Actions are functions of the app that the keeper must run. The new page needs them if the room or the old page has
   // any.
   if (actions === null && (roomActions === 'some' || serving?.actions)) return NO_ACTIONS;
   // A ready and connected page has the state `starting` only while it finds out about the room's actions.
   return phase === 'ready' && signaling === 'connected' && state === 'starting'
-    ? 'The actions do not load.'
+    ? 'The actions did not load.'
     : null;
 }

@@ -53,7 +53,7 @@ describe.each<[string, 'only it' | 'all']>([
   async function expectAdmitted(site: { readonly port: number }, reason: string): Promise<void> {
     expect(await visit(site, { origin })).toBe('joined');
     const admitsAll = (await visit(site, STRANGER)) === 'joined';
-    expect([admitsAll, reason.includes('all sites')]).toEqual([admitted === 'all', admitted === 'all']);
+    expect([admitsAll, reason.includes('all origins')]).toEqual([admitted === 'all', admitted === 'all']);
   }
 
   test('joins with the advised flag', async () => {
@@ -112,7 +112,7 @@ describe.each(['tabs.example', 'tabs.example:8443', 'tabs.example.'])('under the
 
 test('the server listens on the address that it advises in place of a foreign one', async () => {
   const problem = await serveFolder('an app', {}, { host: '192.0.2.1' }).then(String, String);
-  const { host } = readStartOptions(['--host', adviceIn(problem, /one of its own, or (\S+)$/)], {});
+  const { host } = readStartOptions(['--host', adviceIn(problem, /a local address or (\S+)$/)], {});
   expect(await visit(await serveFolder('an app', {}, { host }), {})).toBe('joined');
 });
 
@@ -122,8 +122,8 @@ test('each client of a proxy has its own limits once the operator has followed t
   expect(await visit(before, { headers: { 'x-real-ip': '192.0.2.1' } })).toBe('joined');
   expect(await visit(before, { headers: { 'x-real-ip': '192.0.2.2' } })).toContain('from one address');
 
-  const header = adviceIn(warnings.join(), /Let the proxy send ([\w-]+)/);
-  const { trustProxy } = readStartOptions([adviceIn(warnings.join(), /name it with (\S+)/), 'loopback'], {});
+  const header = adviceIn(warnings.join(), /the proxy to send ([\w-]+)/);
+  const { trustProxy } = readStartOptions([adviceIn(warnings.join(), /trust it with (\S+)/), 'loopback'], {});
   const after = await serveFolder('an app', {}, { limits, trustProxy });
   for (const client of ['192.0.2.1', '192.0.2.2'])
     expect(await visit(after, { headers: { [header]: client } })).toBe('joined');

@@ -71,7 +71,7 @@ test('the command for a folder without a page names the build', async () => {
 test('no command is advised that has just failed', async () => {
   const project = await projectWith('dist/browser/index.html');
   expect(await run(project, '--serve dist --port 0')).toBe(
-    "dist has no index.html: name the folder of the app's build that has it",
+    "dist has no index.html: specify the app's build folder",
   );
 });
 

@@ -20,11 +20,11 @@ const LOCK_FILES = ['SingletonLock', 'SingletonSocket', 'SingletonCookie'];
 export async function endFormerBrowser(pidFile: string, folder: string, clock: Clock): Promise<void> {
   const pid = Number(await textOf(pidFile));
   for (let waitedMs = 0; await usesFolder(pid, folder); waitedMs += POLL_MS) {
-    if (waitedMs > GIVE_UP_AFTER_MS) throw new Error(`Process ${pid} still uses the profile.`);
+    if (waitedMs > GIVE_UP_AFTER_MS) throw new Error(`Process ${pid} is still using the profile.`);
     if (waitedMs > KILL_AFTER_MS) killTreeOf(pid);
     await sleep(clock, POLL_MS);
   }
-  if (await isLockHeld(folder)) throw new Error('Another Chromium uses the profile.');
+  if (await isLockHeld(folder)) throw new Error('Another Chromium process is using the profile.');
   // Chromium never takes over a lock with another host's name, and each new container has a new name.
   for (const name of LOCK_FILES) await rm(join(folder, name), { force: true });
 }

@@ -19,7 +19,7 @@ ${SEE_MANUAL}`;
 export const NO_SANDBOX = `Chromium’s sandbox cannot start. Debian: install ${DEBIAN_PACKAGES}. Ubuntu: install Google Chrome, and set CHROMIUM_PATH to it. Docker: pass a seccomp profile that allows user namespaces. ${SEE_MANUAL}`;
 
 /** Orphans become children of process 1, and Node cannot wait for a child that it has not started. */
-export const NO_INIT = `The keeper is process 1, so the processes of an ended browser stay as zombies. Start it with an init, such as tini. ${SEE_MANUAL}`;
+export const NO_INIT = `The keeper is process 1, so exited browser processes will remain as zombies. Run it under an init process such as tini. ${SEE_MANUAL}`;
 
 /**
  * Finds Playwright and a Chromium when `tabraft keep` first needs a page. If one is missing, it throws an error that

@@ -97,7 +97,7 @@ export class DeployWatch {
     if (cached && status === 304) return cached.digests;
     if (file.kind === 'script' && REMOVED.includes(status)) return [];
     if (status !== 200)
-      throw new Error(`The ${file.kind} ${new URL(file.url).pathname} has status ${status}.`);
+      throw new Error(`The ${file.kind} ${new URL(file.url).pathname} returned status ${status}.`);
     const digests = digestsOf(file.kind, text);
     if (etag !== null) this.#cache.set(file, { etag, digests });
     return digests;

@@ -87,7 +87,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
     async open(opening) {
       agent.isHookCalled = true;
       if (scope.location.origin !== origin)
-        throw agent.refuse(`The link leads to another site. Use the final address: ${scope.location.origin}`);
+        throw agent.refuse(`The link redirects to another site. Use the final URL: ${scope.location.origin}`);
       // The app may open further rooms. They get no keeper, and are reported only while the wanted room is missing.
       if (opening.secret !== secret) {
         if (pageState.kind === 'no-room') page.set({ kind: 'other-room' });

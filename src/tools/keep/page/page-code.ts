@@ -55,7 +55,7 @@ export class PageCode {
     const { url } = request;
     // A missing script throws no error in the page, but may be why the app does not start.
     if (resourceType === 'Script' && status >= 400)
-      this.onError(`The script ${new URL(url).pathname} has status ${status}.`);
+      this.onError(`The script ${new URL(url).pathname} returned status ${status}.`);
     if (status !== 200 || !url.startsWith(`${this.origin}/`) || frameId !== this.#frameId) return;
     const type = response.responseHeaders?.find(({ name }) => /^content-type$/i.test(name))?.value ?? '';
     if (resourceType === 'Other' && !type.includes('javascript')) return;

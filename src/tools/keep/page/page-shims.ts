@@ -43,7 +43,7 @@ export function fakeServiceWorker(scope = globalThis): void {
         return Promise.resolve(null);
       },
       subscribe() {
-        return Promise.reject(new DOMException('A keeper gets no push messages.', 'NotAllowedError'));
+        return Promise.reject(new DOMException('A keeper cannot receive push messages.', 'NotAllowedError'));
       },
     },
     update(): Promise<unknown> {

@@ -271,7 +271,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     await north.close();
     await until(bob, { type: 'peer-left', peer: ALICE });
     expect(errors).toHaveBeenCalledWith(
-      expect.stringContaining('Redis cannot be reached, so this server does not introduce tabs'),
+      expect.stringContaining('Redis cannot be reached, so tabs on this server cannot find tabs'),
     );
   });
 

@@ -105,7 +105,7 @@ describe('the signaling server of an app', () => {
 
   test('tells the page and, once, the log what to configure', async () => {
     const reason =
-      'pages of https://evil.example may not use this server; to let them, add "https://evil.example" to the option origins of createSignalingServer, or signaling.origins of tabraft/vite';
+      'pages from https://evil.example may not use this server; to allow them, add "https://evil.example" to the option origins of createSignalingServer, or signaling.origins of tabraft/vite';
     const origins: string[] = [];
     expect(await visit(FOREIGN, { origins })).toEqual({ type: 'refused', code: 'foreign-origin', reason });
     await visit(FOREIGN);
@@ -177,7 +177,7 @@ describe('the server of npm start', () => {
     await start();
     const { status, body } = await configFor('evil.example:5173');
     const reason =
-      'this server does not know the name evil.example:5173; if the name is its own, start it with --origin https://evil.example:5173, or add "https://evil.example:5173" to signaling.origins in its configuration';
+      'this server does not recognize the host name evil.example:5173; if the name belongs to this server, start it with --origin https://evil.example:5173, or add "https://evil.example:5173" to signaling.origins in its configuration';
     expect([status, JSON.parse(body)]).toEqual([403, { problems: [reason] }]);
     expect(logged).toEqual([`tabraft refused a page: ${reason}`]);
     const health: unknown = await (await fetch(`http://127.0.0.1:${running.port}/healthz`)).json();

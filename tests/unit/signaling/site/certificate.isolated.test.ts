@@ -76,21 +76,21 @@ describe('a certificate that was kept', () => {
     const last = await inDays(365 - RENEW_DAYS - 1);
     expect(last.cert).toBe(first.cert);
     const next = await inDays(365 - RENEW_DAYS + 1);
-    expect(next.madeBecause).toMatch(/^the last one ends on /);
+    expect(next.madeBecause).toMatch(/^the previous one expires on /);
     expect(next.fingerprint).not.toBe(first.fingerprint);
-    expect((await inDays(-10)).madeBecause).toBe('the last one is not valid yet');
+    expect((await inDays(-10)).madeBecause).toBe('the previous one is not valid yet');
   });
 
   test('is replaced where it is not for a name', async () => {
     await inDays(0);
     const next = await inDays(0, [...NAMES, '10.0.0.5', 'table.local']);
-    expect(next.madeBecause).toBe('the last one is not for 10.0.0.5, table.local');
+    expect(next.madeBecause).toBe('the previous one does not cover 10.0.0.5, table.local');
     expect((await inDays(0, ['table.local'])).madeBecause).toBeNull();
   });
 
   test.each([
-    ['damaged', 'certificate.pem', 'nonsense', 'the last one is damaged'],
-    ['without a key that can be read', 'private-key.pem', '', 'the last one is damaged'],
+    ['damaged', 'certificate.pem', 'nonsense', 'the previous one is corrupt'],
+    ['without a key that can be read', 'private-key.pem', '', 'the previous one is corrupt'],
   ])('is replaced where it is %s', async (_name, file, text, reason) => {
     await inDays(0);
     await writeFile(join(directory, file), text);
@@ -103,7 +103,7 @@ describe('a certificate that was kept', () => {
     await rm(join(directory, 'private-key.pem'));
     expect((await inDays(0)).madeBecause).toBe('there was none');
     await writeFile(join(directory, 'private-key.pem'), key);
-    expect((await inDays(0)).madeBecause).toBe('the last one is of another key');
+    expect((await inDays(0)).madeBecause).toBe('the previous one does not match the private key');
     expect(await readFile(join(directory, 'private-key.pem'), 'utf8')).not.toBe(key);
   });
 

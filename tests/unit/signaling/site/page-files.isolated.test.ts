@@ -87,7 +87,7 @@ test.each([
   const { status, text, headers } = await load('/page.js');
   expect([status, text, headers.get('retry-after')]).toEqual([
     503,
-    'The page is being built. It loads by itself once it is there.\n',
+    'The page is being built. It will load automatically when it is ready.\n',
     '2',
   ]);
 });

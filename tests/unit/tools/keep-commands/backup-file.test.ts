@@ -7,7 +7,7 @@ import { roomIdOf, withSecret } from '../../../../src/tools/keep/links.ts';
 import { FakeMachine } from '../../../support/fake-keeper.ts';
 import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
-const FORK = `would be a fork. To replace that room, use --room ${LINK.id}.`;
+const FORK = `would create a fork. To replace that room, use --room ${LINK.id}.`;
 
 function backupOf(header: object, dish = 'Crème', guestKeys?: string): string {
   const keys = [{ key: 'dish', value: dish }];
@@ -93,7 +93,7 @@ test('a rollback replaces a kept room only with --room', async () => {
 });
 
 test.each(['', '<html>', '[{"format":'])('the file %j is reported as damaged', async (text) => {
-  await expect(keptRoom().restore(text, { site: null })).rejects.toThrow('is damaged');
+  await expect(keptRoom().restore(text, { site: null })).rejects.toThrow('is corrupt');
 });
 
 test('a backup that is named after another kept room does not replace that room', async () => {

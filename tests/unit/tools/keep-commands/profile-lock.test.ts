@@ -30,6 +30,6 @@ test('the health check of 0.5.0, which sends nothing, gets an answer', async () 
 test('a holder that does not answer fails the question', async () => {
   const folder = keepersFolder();
   const holder = await lockProfile(folder, () => new Promise(() => undefined));
-  await expect(askHolder(folder, 'asked', 1)).rejects.toThrow('does not answer');
+  await expect(askHolder(folder, 'asked', 1)).rejects.toThrow('is not responding');
   holder.close();
 });

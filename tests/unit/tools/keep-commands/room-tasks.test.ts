@@ -165,7 +165,7 @@ describe('a keeper that runs', () => {
     expect(machine.backups.filter((name) => name.includes('-last'))).toHaveLength(2);
     machine.failing.add('export');
     await keeper.stop();
-    const failures = machine.log.filter((line) => line.includes('last backup has failed'));
+    const failures = machine.log.filter((line) => line.includes('final backup failed'));
     expect(failures).toHaveLength(2);
     expect(machine.log.join()).not.toContain(SECRET);
   });
@@ -204,7 +204,7 @@ describe('a restore', () => {
       '--origin',
     );
     const { message } = await runTask(keeper, task);
-    expect(message).toMatch(room === null ? /^The backup is restored as/ : /^Room \w{8} is restored as/);
+    expect(message).toMatch(room === null ? /^The backup was restored as/ : /^Room \w{8} was restored as/);
     expect(parseLinks(machine.links)).toMatchObject([
       { url: `https://app.test/list?a=1#c=${[...machine.stored].join()}` },
     ]);
@@ -264,7 +264,7 @@ describe('a restore', () => {
     const machine = machineWithRooms();
     machine.failing.add('export');
     const { message } = await runTask(machine.start(), restoreOf(machine));
-    expect(message).toMatch(/is restored as .* could not be backed up: export has failed/);
+    expect(message).toMatch(/was restored as .* could not be backed up: export has failed/);
     expect(message).not.toContain(SECRET);
   });
 
@@ -272,7 +272,9 @@ describe('a restore', () => {
     const machine = machineWithRooms();
     const file = join(machine.folder, `${OTHER_ID}-20260504T180002114Z.jsonl`);
     writeFileSync(file, BACKUP);
-    await expect(runTask(machine.start(), restoreOf(machine, { file }))).rejects.toThrow('would be a fork');
+    await expect(runTask(machine.start(), restoreOf(machine, { file }))).rejects.toThrow(
+      'would create a fork',
+    );
   });
 
   test('is forgotten without the room that it has replaced, if that one is kept again', async () => {
@@ -289,10 +291,10 @@ describe('a restore', () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     const first = await runTask(keeper, restoreOf(machine));
-    await expect(runTask(keeper, restoreOf(machine))).rejects.toThrow('name it with --room');
+    await expect(runTask(keeper, restoreOf(machine))).rejects.toThrow('specify it with --room');
     const { room } = await runTask(keeper, restoreOf(machine, { room: first.room }));
     const { message } = await runTask(keeper, { kind: 'forget', room });
-    expect(message).toContain(`has replaced: ${LINK.id}, ${first.room}.`);
+    expect(message).toContain(`replaced were also deleted: ${LINK.id}, ${first.room}.`);
     expect([machine.links, machine.backups]).toEqual([`# Friday\r\n${OTHER_URL}`, []]);
   });
 
@@ -307,7 +309,7 @@ describe('a restore', () => {
     machine.failing.clear();
     machine.run();
     await eventually(() => expect(machine.stored.has(SECRET)).toBe(false));
-    await eventually(() => expect(machine.log.join()).toContain('An interrupted command has ended'));
+    await eventually(() => expect(machine.log.join()).toContain('Recovered from an interrupted command'));
   });
 });
 

@@ -62,8 +62,8 @@ test('a check between two deploys cannot tell, and a rollback shows at once', as
 });
 
 test.each<[CodeFile['kind'], number, unknown]>([
-  ['document', 404, 'Error: The document /document has status 404.'],
-  ['script', 502, 'Error: The script /script has status 502.'],
+  ['document', 404, 'Error: The document /document returned status 404.'],
+  ['script', 502, 'Error: The script /script returned status 502.'],
   ['script', 404, 0],
 ])('a %s with status %i gives %j', async (kind, status, result) => {
   expect(await resultsOf([fileOf(kind, 'old')], () => served('Sorry', status))).toEqual(

@@ -68,7 +68,7 @@ test('a browser that ends while it starts is replaced, and so is the next one', 
   onCommand.mockImplementation((method) => {
     if (method === 'SystemInfo.getProcessInfo' && contexts.length === 1) contexts[0]?.emit('close');
   });
-  await expect(kept.newPage(SITE)).rejects.toThrow('The browser did not start: It has ended at once.');
+  await expect(kept.newPage(SITE)).rejects.toThrow('The browser did not start: It exited immediately.');
   await kept.newPage(SITE);
   contexts[1]?.emit('close');
   await kept.newPage(SITE);
@@ -137,7 +137,7 @@ describe.skipIf(process.platform !== 'linux')('the browser of an earlier command
     const { kept, contexts, profile, folder } = rig();
     const holder = createServer().listen(leaveLock(profile, folder));
     await once(holder, 'listening');
-    await expect(kept.newPage(SITE)).rejects.toThrow('Another Chromium uses the profile.');
+    await expect(kept.newPage(SITE)).rejects.toThrow('Another Chromium process is using the profile.');
     expect([contexts.length, readdirSync(folder).length]).toEqual([0, 2]);
     await once(holder.close(), 'close');
     await kept.newPage(SITE);

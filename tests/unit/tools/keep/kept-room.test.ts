@@ -22,8 +22,8 @@ test.each<[object, RegExp]>([
   [{ phase: 'starting', name: null, message: 'It opens.' }, /^starting: It opens.$/],
   [{ isForked: true }, /^forked: .* reach the other.$/],
   [{ isForked: true, advice: 'wait' }, /^forked.*asked to join this one/],
-  [{ isForked: true, advice: 'join-other-side' }, /^forked.*may lack its last changes.*--forget.*--add/],
-  [{ isForked: true, advice: 'drop-writes' }, /^forked.*loses its own.*--backup-now.*--forget.*--add/],
+  [{ isForked: true, advice: 'join-other-side' }, /^forked.*may be missing.*latest changes.*--forget.*--add/],
+  [{ isForked: true, advice: 'drop-writes' }, /^forked.*lose its own.*--backup-now.*--forget.*--add/],
   [{ isForked: true, advice: 'follow-message', message: 'Reload all tabs.' }, /^forked.*Reload all tabs.$/],
   [{ isForked: true, phase: 'no-quorum', advice: 'wait', message: 'C is away.' }, /^forked.*C is away.$/],
   [
@@ -32,11 +32,11 @@ test.each<[object, RegExp]>([
   ],
   [{ isForked: true, phase: 'no-quorum', hasSuccessor: true, advice: 'wait' }, /^forked.*so keep it/],
   [{ phase: 'no-quorum', hasSuccessor: true, advice: 'start-anew' }, /^no-quorum(?!.*--forget).*so keep it/],
-  [{ phase: 'no-quorum', hasSuccessor: true, advice: 'drop-writes' }, /loses its own.*--backup-now.*--add.$/],
+  [{ phase: 'no-quorum', hasSuccessor: true, advice: 'drop-writes' }, /lose its own.*--backup-now.*--add.$/],
   [{ isForked: true, advice: 'ask-owner' }, /^forked.*restored room.*deleteCluster/],
   [{ isForked: true, advice: 'dismiss-fork' }, /^forked.*dismissFork/],
   [{ signaling: 'lost' }, /^offline.*cannot be reached/],
-  [{ signaling: 'none' }, /^offline.*names no/],
+  [{ signaling: 'none' }, /^offline.*has no signaling server/],
   [{ signaling: 'connecting' }, /^starting$/],
   [{ phase: 'starting', gaps: [SILENT_NODE] }, /^starting$/],
   [{ phase: 'joining', name: null, message: 'It looks.' }, /^joining.*no copy.*--restore/],
@@ -58,9 +58,9 @@ test.each<[object, RegExp]>([
 
 test.each<[string, number, PageState]>([
   ['without a click', 5000, { kind: 'no-room' }],
-  ['another room', 5000, { kind: 'other-room' }],
-  ['does not end', 50_000, { kind: 'opening' }],
-  ['worker does not answer', 5000, openRoom({ gaps: [SILENT_NODE] })],
+  ['different room', 5000, { kind: 'other-room' }],
+  ['timed out', 50_000, { kind: 'opening' }],
+  ['worker is not responding', 5000, openRoom({ gaps: [SILENT_NODE] })],
   ['older tabraft', 0, { kind: 'failed', reason: 'older tabraft' }],
   ['corrupt', 0, openRoom({ phase: 'stopped', message: 'corrupt' })],
 ])('a page fails with "%s" after %d ms, and a new one replaces it', async (cause, afterMs, pageState) => {
@@ -129,7 +129,7 @@ test('a failed backup is unhealthy until the next attempt, and the page stays', 
   deps.backups.isDue.mockResolvedValue(true);
   deps.backups.add.mockRejectedValueOnce(new Error('ENOSPC: no space left on device'));
   await pass(59_750);
-  expect(lines).toEqual(['starting', 'no-backup: The backup has failed: The disk is full.']);
+  expect(lines).toEqual(['starting', 'no-backup: The backup failed: The disk is full.']);
   await pass(250);
   expect(lines.at(-1)).toBe('ready');
   expect(page.close).not.toHaveBeenCalled();
@@ -219,7 +219,7 @@ test('errors are printed ten times a minute at most, and the others are counted'
   };
   const minuteOf = (omitted: number) => [
     ...Array<string>(10).fill('Boom'),
-    `Further errors in this minute, which are not shown: ${omitted}.`,
+    `Additional errors suppressed in the last minute: ${omitted}.`,
   ];
   fail(500);
   await pass(59_750);

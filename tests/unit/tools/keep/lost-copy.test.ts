@@ -38,13 +38,13 @@ test.each([null, new Error('EACCES')])(
 );
 
 test('the keeper names a loss that other members have made up for', async () => {
-  expect(await lineFor(LOST)).toMatch(/^ready: The browser had lost its copy/);
+  expect(await lineFor(LOST)).toMatch(/^ready: The browser lost its copy/);
   expect(await lineFor({ ...EMPTY, ...LOST, node: { lastIndex: 3 } })).toBe('joining: Waiting.');
 });
 
 test('the keeper advises no restore of a room that was started anew', async () => {
   expect(await lineFor({ ...EMPTY, ...LOST, hasSuccessor: true })).toMatch(
-    /^joining(?!.*--restore).*use another one. Pass a member’s link/,
+    /^joining(?!.*--restore).*are using another side. Pass a member’s link/,
   );
 });
 

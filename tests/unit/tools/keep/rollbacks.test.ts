@@ -67,5 +67,5 @@ test('a rollback that cannot be written fails the health check until a retry sav
   expect(deps.backups.add).toHaveBeenCalledOnce();
   expect(lines.at(-1)).toMatch(/^no-backup: .*rollback could not be saved: The disk is full/);
   await pass(5000);
-  expect([lines.at(-1), errors]).toEqual(['ready', [expect.stringContaining('saved in saved.jsonl')]]);
+  expect([lines.at(-1), errors]).toEqual(['ready', [expect.stringContaining('saved to saved.jsonl')]]);
 });

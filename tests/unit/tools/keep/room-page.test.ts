@@ -32,7 +32,7 @@ test.each<[object, string[], string | null]>([
   [typed('text/javascript'), ['script'], null],
   [typed('image/png'), [], null],
   [{ request: { url: 'https://app.test.example/main' } }, [], null],
-  [{ responseStatusCode: 404 }, [], 'The script /main has status 404.'],
+  [{ responseStatusCode: 404 }, [], 'The script /main returned status 404.'],
   [{ responseStatusCode: 302 }, [], null],
   [{ responseStatusCode: 404, resourceType: 'Other' }, [], null],
 ])('a response with %j is recorded as %j, with the error %j', async (changes, kinds, error) => {
@@ -74,5 +74,5 @@ test('a poll says that the browser has ended, although Playwright has already dr
       },
     },
   });
-  await expect(page.poll(0)).rejects.toThrow('The browser has ended');
+  await expect(page.poll(0)).rejects.toThrow('The browser exited');
 });

@@ -49,12 +49,12 @@ test.each([
 test.each<[string, PageState]>([
   ['has not called withActions', NO_ACTIONS],
   ['has not called withActions', openRoom()],
-  ['actions do not load', withActions(1, null)],
-  ['also for a rollback', withActions(0)],
-  ['no room', { kind: 'no-room' }],
+  ['actions did not load', withActions(1, null)],
+  ['even when reverting', withActions(0)],
+  ['did not open a room', { kind: 'no-room' }],
   ['older tabraft', { kind: 'failed', reason: 'older tabraft' }],
   ['corrupt', withActions(1, 1, { phase: 'stopped', message: 'corrupt' })],
-  ['does not get ready', withActions(1, 1, { phase: 'no-quorum' })],
+  ['did not become ready', withActions(1, 1, { phase: 'no-quorum' })],
   ['signaling server', withActions(1, 1, { signaling: 'lost' })],
 ])('a deploy fails with "%s", and the old page stays', async (cause, shown) => {
   const { page, lines, pass, deploy } = await start();
@@ -71,9 +71,9 @@ test('a deploy that hangs just after it has its actions fails, and its errors ar
   const next = deploy(['new'], withActions(2));
   await pass(11_500);
   next.onError('Boom');
-  next.poll.mockRejectedValue(new Error('The page does not answer.'));
+  next.poll.mockRejectedValue(new Error('The page is not responding.'));
   await pass(1000);
-  expect(lines.at(-1)).toMatch(/^bad-deploy: .*does not answer/);
+  expect(lines.at(-1)).toMatch(/^bad-deploy: .*is not responding/);
   expect(errors).toEqual(['In the second page: Boom']);
   expect(page.close).not.toHaveBeenCalled();
 });
@@ -152,7 +152,7 @@ test('an outdated page tries a new one at once, and then every five minutes', as
   page.poll.mockResolvedValue(withActions(1, 2));
   await pass(300_000);
   expect(next.load).toHaveBeenCalledOnce();
-  expect(lines.slice(2)).toEqual([expect.stringMatching(/^outdated: The page has version 1 .* needs 2/)]);
+  expect(lines.slice(2)).toEqual([expect.stringMatching(/^outdated: The page has version 1 .* requires 2/)]);
   next.poll.mockResolvedValue(withActions(2, 2));
   await pass(3000);
   expect(lines.slice(3)).toEqual(['ready']);
@@ -164,7 +164,7 @@ test('a page that a bad deploy has made outdated names both', async () => {
   await pass(11_000);
   page.poll.mockResolvedValue(withActions(1, 2));
   await pass(250);
-  expect(lines.at(-1)).toMatch(/^outdated: .*needs 2.*deploy has failed.*Broken.$/);
+  expect(lines.at(-1)).toMatch(/^outdated: .*requires 2.*deploy failed.*Broken.$/);
 });
 
 test('only two rooms have a second page at a time', async () => {
@@ -213,5 +213,5 @@ test('the third failed check in a row is reported, and the room stays healthy', 
   await pass(20_000);
   deps.deploys.findNewCode.mockResolvedValue([]);
   await pass(10_000);
-  expect(lines.slice(2)).toEqual(['ready: The check for deploys keeps failing: Failed to fetch', 'ready']);
+  expect(lines.slice(2)).toEqual(['ready: The deploy check keeps failing: Failed to fetch', 'ready']);
 });
