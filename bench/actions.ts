@@ -55,7 +55,8 @@ class Counter {
 
   async check(): Promise<void> {
     const count = await this.tabs.leader.evaluate(() => window.counter.read());
-    if (count !== this.#expected) throw new Error(`${this.#expected} increments have counted to ${count}.`);
+    if (count !== this.#expected)
+      throw new Error(`The counter is ${count} after ${this.#expected} increments.`);
   }
 }
 

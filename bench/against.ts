@@ -26,7 +26,7 @@ export async function against(context: BenchContext, benchmark: Benchmark, commi
       : compareLoads(context, benchmark, { commit, earlier });
   const first = await compare(true);
   if (context.isQuick || !first.some(isClearlyWorse)) return first;
-  context.tell('a figure is clearly worse, so it measures again');
+  context.tell('a figure is clearly worse; measuring again');
   return (await compare(false)).map((row) => ({
     ...row,
     isRegression:

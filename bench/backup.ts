@@ -14,7 +14,7 @@ type Costs = Record<'restore' | 'export', Cost>;
 
 export const backup: Benchmark = {
   name: 'backup',
-  about: 'a backup with values of 1 KB is restored and exported, beside one of a tenth of its size',
+  about: 'restoring and exporting a backup of 1 KB values, compared with one a tenth of the size',
   isLong: true,
   note: `A ratio of 10 is linear growth. Memory is the peak growth of the anonymous memory of the browser's renderers, sampled every
 ${SAMPLE_MS} ms. It includes garbage, and for a restore the new state itself.`,

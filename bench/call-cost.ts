@@ -61,7 +61,7 @@ const WORKLOADS: readonly Workload[] = [
 
 export const callCost: Benchmark = {
   name: 'call-cost',
-  about: 'the CPU time of one call among many invitations or keys, beside the same among a tenth of them',
+  about: 'CPU time per call with many invitations or keys, compared with a tenth as many',
   note: `One simulated tab makes the calls one after the other. The time includes its page, its worker and the simulator. The views show all
 invitations or keys. Each snapshot has its own array, and that copy still grows with the size.`,
   importsSources: true,

@@ -13,7 +13,7 @@ const READY_TIMEOUT_MS = 120_000;
 
 export const catchUp: Benchmark = {
   name: 'catch-up',
-  about: `a wiped member until it votes again, with ${STATE_BYTES / 1e6} MB of state`,
+  about: `time until a wiped member votes again, with ${STATE_BYTES / 1e6} MB of state`,
   run: (context) =>
     context.testbed.withBoth({ tabs: TABS }, async (cluster, baseline) => {
       const bytes = context.isQuick ? STATE_BYTES_IF_QUICK : STATE_BYTES;

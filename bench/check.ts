@@ -23,7 +23,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 
 export const check: Benchmark = {
   name: 'check',
-  about: 'the checker: CPU time for each operation of short and long histories, with reading the file',
+  about: 'the checker’s CPU time per operation for short and long histories, including parsing',
   importsSources: true,
   run: async ({ isQuick, runs, tell, checkInterrupt }) => {
     const rows: Row[] = [];

@@ -13,7 +13,7 @@ const LOST_MS = 30_000;
 
 export const churn: Benchmark = {
   name: 'churn',
-  about: 'people come and go: the time without writes in simulated meetings',
+  about: 'write downtime in simulated meetings where users join and leave',
   isLong: true,
   note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. Somebody arrives or closes their tab once a minute
 on average, and a tenth of them go without a goodbye. People may come back. The longest present one writes every 100 ms, and a gap

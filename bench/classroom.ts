@@ -24,7 +24,7 @@ const REST_MS = 3000;
 
 export const classroom: Benchmark = {
   name: 'classroom',
-  about: 'tabs opened in turn: what each costs the others, and writes at the leader (Linux)',
+  about: 'the cost of each additional tab, and write latency on the leader (Linux)',
   note: `An idle tab replies to heartbeats and pings, and writes its trace. On a slow CPU, twenty tabs and the page in the foreground
 can keep a core busy, so that a write waits for it.`,
   run: async (context) => {

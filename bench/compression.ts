@@ -12,7 +12,7 @@ const IN_FLIGHT = 16;
 /** The tabs draw nothing, because a page takes longer to show JSON than random letters. */
 export const compression: Benchmark = {
   name: 'compression',
-  about: 'writes of JSON, which is compressed, beside values of the same size that cannot be (Linux)',
+  about: 'writes of compressible JSON, compared with incompressible values (Linux)',
   run: async (context) => {
     await using tabs = await context.testbed.openApp();
     const rows: Row[] = [];

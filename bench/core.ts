@@ -41,7 +41,7 @@ interface Node {
  */
 export const core: Benchmark = {
   name: 'core',
-  about: 'three nodes in one process, memory for disks, calls for a network: entries of 100 bytes',
+  about: 'the Raft core alone: three nodes in one process, with 100-byte entries and no I/O',
   importsSources: true,
   run: async ({ runs, isQuick, checkInterrupt }) => {
     const rows: Row[] = [];

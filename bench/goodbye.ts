@@ -7,7 +7,7 @@ const LEAD_MS = 500;
 
 export const goodbye: Benchmark = {
   name: 'goodbye',
-  about: 'the pause of writes after the leader’s tab closes, beside that after it is killed',
+  about: 'write downtime when the leader’s tab closes, compared with a crash',
   isLong: true,
   note: 'Three people each have a browser context of their own, which keeps IndexedDB in memory.',
   run: async (context) => [await pauseAfterLeader(context)],

@@ -51,12 +51,12 @@ interface Round {
 
 export const guestCrowd: Benchmark = {
   name: NAME,
-  about: `a write at the leader with ${GUESTS} guests on three members, beside the same without guests`,
+  about: `write latency on the leader with ${GUESTS} guests on three members, and without guests`,
   note: `The members are three tabs of one browser with a disk, as in \`commit\`. Each guest has its own id, its own WebRTC connection and a live
 view of one key. The crowd leaves for each run of the baseline. The time until the last guest shows a write starts at the call of \`put\`.
 Each member's guests are counted once all have a direct path, so some may still move. A CPU time includes what the tabs do between writes.
 
-Two cores cannot run ${GUESTS} tabs, so the guests share ${PAGES} pages in other browser contexts. **They compete with the members for the CPU**, which
+Two cores cannot run ${GUESTS} tabs, so the guests share ${PAGES} pages in other browser contexts. They compete with the members for the CPU, which
 guests on their own devices would not. The rest of the browser is mainly its network process, which carries the packets of both.
 
 The simulated rows give each member and guest its own device, with 2 to 20 ms for a message and 1 to 10 ms for a disk write. Code takes no

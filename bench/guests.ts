@@ -16,7 +16,7 @@ const MAX_FAR_RUNS = 3;
 
 export const guests: Benchmark = {
   name: NAME,
-  about: 'the time until a guest is ready, beside that of a new member',
+  about: 'time until a guest is ready, compared with a new member',
   note: `Three voters are open. Each newcomer has a fresh browser context, whose page has loaded the library. Its times start at the call
 of \`openGuest\` or \`openCluster\`. They end when \`ready()\` resolves, and when a live view of one key shows that key. A member's time includes
 the download of its worker. The large state has values of ${VALUE_BYTES / 1000} KB, which the guest may not read. The contexts keep IndexedDB in memory.

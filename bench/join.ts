@@ -88,5 +88,5 @@ async function untilPath(page: Page, path: Path): Promise<void> {
     if ((await page.evaluate(() => window.paths())).includes(path)) return;
     await pause(POLL_MS);
   }
-  throw new Error(`The tabs have not got the path ${path}.`);
+  throw new Error(`The tabs did not switch to the path ${path}.`);
 }

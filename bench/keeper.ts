@@ -41,8 +41,7 @@ type Figures = Record<
 
 export const keeper: Benchmark = {
   name: 'keeper',
-  about:
-    'what `tabraft keep` takes for idle rooms, for a deploy, and while guests come and go for 30 minutes',
+  about: 'resource use of `tabraft keep` with idle rooms, a deployment, and 30 minutes of guest traffic',
   isLong: true,
   note: `Idle memory is the proportional set size of all processes of the keeper's browser, which is \`chromium-headless-shell\` if the system has it. The benchmark runs no other browser then, which would share
 its code. A new guest comes every ${GUEST_EVERY_MS / 1000} s, runs an action and goes. Those rows compare the anonymous memory in the last third of the time with that in the second.

@@ -26,7 +26,7 @@ interface MachineCosts extends Costs {
 /** Measures what keys cost the state machine alone, and whether a key among many costs more than one among few. */
 export const keys: Benchmark = {
   name: 'keys',
-  about: 'the state machine alone with up to a million keys, beside a plain Map: CPU time',
+  about: 'CPU time of the state machine with up to a million keys, compared with a plain Map',
   importsSources: true,
   run: async ({ runs, isQuick, tell, checkInterrupt }) => {
     const rows: Row[] = [];

@@ -10,7 +10,7 @@ const TURNS_IF_QUICK = 5;
 
 export const lock: Benchmark = {
   name: 'lock',
-  about: 'a lock goes from one tab to another that waits for it, beside the time of a commit',
+  about: 'lock handover between two tabs, compared with a commit',
   run: async (context) => {
     await using tabs = await context.testbed.openApp();
     const { leader, follower } = tabs;

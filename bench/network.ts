@@ -28,7 +28,7 @@ const NONE: Target = { bound: 'at most', limit: 0, of: 'value' };
 
 export const network: Benchmark = {
   name: 'network',
-  about: `writes of three people, over an emulated round trip of ${FAR.roundTripMs} ms`,
+  about: `writes between three devices, over an emulated round trip of ${FAR.roundTripMs} ms`,
   note: `The three voters use the library in separate browser contexts, which keep IndexedDB in memory. Chromium delays and
 drops their WebRTC packets. The baseline is the round trip that \`getStats()\` reports, so a ratio counts round trips. The
 percentiles with loss are those of one series, with ${PLAN.lossyWrites} writes for each run.`,
@@ -86,7 +86,7 @@ async function lossRows(context: BenchContext, tabs: AppTabs): Promise<Row[]> {
   const roundTrips: number[] = [];
   for (let run = 0; run < context.runs; run += 1) {
     const { latenciesMs, failures } = await write(tabs.follower, planOf(context).lossyWrites);
-    if (failures > 0) context.tell(`${failures} writes have failed, and count with the time until then`);
+    if (failures > 0) context.tell(`failed writes: ${failures} (timed until they failed)`);
     latencies.push(...latenciesMs);
     roundTrips.push(...(await trafficOf(tabs.follower)).roundTripsMs);
   }

@@ -22,7 +22,7 @@ const SERIES_LIMIT_MS = 300_000;
 
 export const relayed: Benchmark = {
   name: NAME,
-  about: 'writes and traffic of people whose links go through the signaling server',
+  about: 'write latency and traffic over the signaling server’s relay',
   note: `Each person has a browser context, and a round trip of ${ROUND_TRIP_MS} ms to the server. A relayed path has twice that.
 The pages find no ICE candidates, and keep trying. The baseline of a write is two echoes of a bare WebSocket server at the same distance.
 

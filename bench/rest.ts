@@ -48,7 +48,7 @@ const value = (limit: number): Target => ({ bound: 'at most', limit, of: 'value'
 
 export const rest: Benchmark = {
   name: NAME,
-  about: `idle rooms, beside ${RELEASE.name} and Dexie (Linux)`,
+  about: `idle rooms, compared with ${RELEASE.name} and Dexie (Linux)`,
   isLong: true,
   findMissing: findMissingPeers,
   note: `Each room has three voters, each with a view, and a browser of its own. All rooms run at the same time. The figures per second are those of ${PLAN.periodMs / 1000} s, after a rest of

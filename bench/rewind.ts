@@ -5,7 +5,7 @@ const MINUTE_MS = 60_000;
 
 export const rewind: Benchmark = {
   name: 'rewind',
-  about: 'the lab rewinds a simulated minute of five busy nodes, beside that minute',
+  about: 'time to rewind one simulated minute of five busy nodes in the lab',
   note: 'Four clients write and read. The run is replayed from its start to just before its end, and the view is built. This runs in Node.',
   importsSources: true,
   run: async ({ runs, checkInterrupt }) => {

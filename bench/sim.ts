@@ -7,7 +7,7 @@ const SEEDS_IF_QUICK = 4;
 
 export const sim: Benchmark = {
   name: 'sim',
-  about: 'the simulator: virtual seconds of a cluster in a real one',
+  about: 'simulator speed, in virtual seconds per real second',
   importsSources: true,
   run: async ({ runs, isQuick, checkInterrupt }) => {
     const values: number[] = [];

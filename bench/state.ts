@@ -54,13 +54,13 @@ export const state: Benchmark = {
   about: 'large states: memory, a reload, a snapshot and a new tab, each with its pauses',
   isLong: true,
   note: `The targets for memory and reloads apply to states from ${LARGE_STATE_BYTES / 1e6} MB on, with values of ${LARGE_VALUE_BYTES / 1000} KB or more. For small
-values, the table has the bytes that one tab needs for each key. These are mostly overhead ([the design page](../decisions/snapshots.md)).
+values, the table has the bytes that one tab needs for each key. These are mostly overhead (docs/decisions/snapshots.md).
 
-- **Memory** is that of whole tabs, with the lab's page, its traces and the load. It is measured after the writes, not at its peak.
+- Memory is that of whole tabs, with the lab's page, its traces and the load. It is measured after the writes, not at its peak.
   The baseline counts only the bytes of keys and values.
-- **A starting node** restores its state and applies its log in short tasks. It builds the log itself in one task, which grows
+- A starting node restores its state and applies its log in short tasks. It builds the log itself in one task, which grows
   with the number of entries. The node has no links at that time. The benchmark does not measure OPFS, whose log is read in one task.
-- **A new tab** is in the foreground while it receives the state. A hidden tab pauses several times as long while it catches up
+- A new tab is in the foreground while it receives the state. A hidden tab pauses several times as long while it catches up
   with many small entries.`,
   run: (context) => measureStates(context, state.name, [memory, reload, snapshot, join]),
 };

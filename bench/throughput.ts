@@ -26,7 +26,7 @@ const THROUGH_FOLLOWER = `${nameOf(USUAL_DEPTH)} through a follower`;
 export const throughput: Benchmark = {
   name: 'throughput',
   about:
-    'writes a second with 16, 256 and 2,048 in flight, with 256 of 4 KiB, and with 256 through a follower',
+    'writes per second with 16, 256 and 2,048 in flight, with 256 of 4 KiB, and with 256 through a follower',
   pairedLoads: [
     ...DEPTHS.map(
       (depth) => ({ ...depth, figure: nameOf(depth), through: 'leader', of: 'perSecond' }) as const,
@@ -47,7 +47,7 @@ export const throughput: Benchmark = {
 export const bulk: Benchmark = {
   name: 'bulk',
   about:
-    'writes a second in transactions of 128 puts and as single puts, with 256 and 2,048 writes in flight',
+    'writes per second in transactions of 128 puts and as single puts, with 256 and 2,048 writes in flight',
   run: (context) =>
     inLibrary(context, 'leader', async (stage) => {
       await stage.cluster(bulkLoad(context, USUAL_DEPTH.inFlight));

@@ -25,7 +25,7 @@ const FIGURES = [
 
 export const views: Benchmark = {
   name: 'views',
-  about: `a write beside ${MANY} views of one key each, and closing them, beside the same with ${FEW}`,
+  about: `writing with ${MANY} single-key views open, and closing them, compared with ${FEW} views`,
   note: `This is the CPU time of one simulated tab, with its page and its worker. A write touches one view. Linear closing has a ratio of 8.`,
   importsSources: true,
   run: async (context) => {

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { plural } from '../src/text/plural.ts';
 import { AREAS, LAYERS, type Area } from './areas.ts';
 import { typeCheckOf } from './compiler.ts';
 import { diffOf, editsOf, shuffled, type Edit } from './edits.ts';
 import { Sources, type Changes } from './sources.ts';
 import { defaultTestFiles, testFilesIn } from './suites.ts';
 import { Trials, type Verdict } from './trial.ts';
-import { plural } from '../src/tools/cli/plural.ts';
 import { exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
 
 const NAMES = Object.keys(AREAS);
@@ -17,7 +17,7 @@ const SOURCE = /^(src|signaling)\/.*\.(ts|mjs)$/;
 const HELP = `Usage: npm run mutate -- [--count 20] [--seed 1] [--since COMMIT] [--only ID,ID] [--list]
                          [--tests PATH] [--budget 15] [AREA | PATH]...
 
-Makes small random edits, one at a time, and reports those that no test notices
+Makes small random edits, one at a time, and reports those that no test detects
 (docs/testing/mutants.md). The working tree does not change. A path names a file or a folder.
 The areas are ${NAMES.join(', ')}
 (default: ${LAYERS.join(', ')}).
@@ -85,7 +85,7 @@ function sampleOf(all: readonly Edit[], seed: number, count: number): Edit[] {
     if (compiles(edit)) sample.push(edit);
     else rejected += 1;
   }
-  console.log(`The compiler has rejected ${plural(rejected, 'edit')} while the sample was drawn.`);
+  console.log(`The compiler rejected ${plural(rejected, 'edit')} during sampling.`);
   return sample;
 }
 

@@ -81,7 +81,8 @@ export class Trials {
     for (const group of processesOf(files.map((file) => ({ file })))) {
       await this.#bundle(recorderOf(report), group, probed);
       const { outcome, output } = await this.#run(Infinity);
-      if (outcome !== 'passed') throw new Error(`The tests have ${outcome} without an edit.\n${output}`);
+      if (outcome !== 'passed')
+        throw new Error(`The tests do not pass without an edit (${outcome}).\n${output}`);
       parts.push(JSON.parse(readFileSync(report, 'utf8')) as Baseline);
     }
     return { tests: parts.flatMap(({ tests }) => tests), loaded: parts.flatMap(({ loaded }) => loaded) };
@@ -105,7 +106,7 @@ export class Trials {
       let run = await attempt(chosen, edited);
       if (run.outcome === 'failed' && DEADLINE.test(run.output)) run = await attempt(chosen, edited);
       if (run.outcome === 'passed') continue;
-      const reason = /FAIL .*? > (.*)/.exec(run.output)?.[1] ?? `the tests have ${run.outcome}`;
+      const reason = /FAIL .*? > (.*)/.exec(run.output)?.[1] ?? `test run ${run.outcome}`;
       if (run.outcome === 'undecided') return { outcome: 'undecided', reason, cpuMs };
       // A test may fail only because an earlier test of its file was left out, and may hang on a machine that is too busy.
       const named = chosen.filter(({ file }) => reason.startsWith(`${file} >`));

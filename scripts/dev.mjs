@@ -27,7 +27,7 @@ const server = await createServer({ root: ROOT, clearScreen: false });
 try {
   await server.listen();
   server.printUrls();
-  console.log('Open it in three tabs: they form a cluster. Ctrl-C stops the server.');
+  console.log('Open it in three tabs to form a cluster. Ctrl-C stops the server.');
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exit(1); // File watchers and timers would keep the process alive.

@@ -27,12 +27,10 @@ const ROOT = join(import.meta.dirname, '..');
 
 const HELP = `Usage: npm run size [-- --json]
 
-Measures the size of the lab's page and of the library, minified and compressed with gzip. The page counts
-with everything that it loads at first: its scripts, their static imports and its node's worker. The library
-counts with the module that an app imports and the worker of its node. That worker loads one more file for
-a member in OPFS, which is listed apart, and so are the add-on for actions and tabraft/guest. Fails if a
-part exceeds its budget. The library and its worker share ${BUDGET_KB['library and worker']} KB, so the limit of each is what the
-other one leaves.
+Measures the lab's page and the library, minified and gzipped, and fails if a part exceeds its budget.
+The page's size includes everything that it loads at startup: its scripts, their static imports and its worker.
+The library and its worker share a budget of ${BUDGET_KB['library and worker']} KB. The OPFS module, which loads on demand,
+tabraft/actions and tabraft/guest are listed separately.
 
   --json   print JSON: parts with their limits, and files with their sizes, in bytes
   --help   print this text`;
@@ -139,11 +137,11 @@ function report(pageFiles, libraryFiles) {
   } else {
     for (const { file, gzip } of files) console.log(`${inKb(gzip)}  ${file}`);
     for (const { part, gzip, limit } of parts)
-      console.log(`${inKb(gzip)}  ${part}, of at most ${inKb(limit).trim()}`);
+      console.log(`${inKb(gzip)}  ${part} (budget: ${inKb(limit).trim()})`);
   }
   for (const { part, gzip, limit } of parts) {
     if (gzip <= limit) continue;
-    console.error(`Too large (${part}): by ${inKb(gzip - limit).trim()}. See npm run size -- --help`);
+    console.error(`Over budget (${part}) by ${inKb(gzip - limit).trim()}. See npm run size -- --help`);
     process.exitCode = 1;
   }
 }

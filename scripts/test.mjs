@@ -26,7 +26,7 @@ of the simulator, and the main tests in real tabs. This takes about five minutes
 
   test:quick    runs the unit tests of npm test and the simulator's mutants, without a browser
   test:watch    runs the same tests, then the affected tests after each change, also slow ones, until Ctrl-C
-  test:mutants  runs the simulator's mutants; --save stores the seed that has caught each, so that later searches start there
+  test:mutants  runs the simulator's mutants; --save stores the seed that caught each one, so that later searches start there
 
 After --unit, --e2e and --nemesis, and for the last three commands, further arguments go to the test runner,
 as in npm run test:quick -- tests/paper. The last line is "N passed, N failed", followed by ", N skipped" if
@@ -160,14 +160,14 @@ async function runSuite(name, extraArgs) {
   const mode = { NODE_ENV: name === 'unit' && option !== '--rest' ? 'test' : 'production' };
   const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], { ...env, ...mode });
   if (statSync(reportFile, { throwIfNoEntry: false }) === undefined) {
-    console.error(`${cli} left no report (exit code ${code}, signal ${signal})`);
+    console.error(`${cli} wrote no report (exit code ${code}, signal ${signal})`);
     return { passed: 0, failed: 1, skipped: 0 };
   }
   const results = JSON.parse(readFileSync(reportFile, 'utf8'));
   for (const failure of failures(results).slice(0, 5)) console.log(describeFailure(failure));
   const counts = count(results);
   if (code === 0 || counts.failed > 0) return counts;
-  console.error(`${cli} failed beside its tests (exit code ${code}, signal ${signal})`);
+  console.error(`${cli} failed outside its tests (exit code ${code}, signal ${signal})`);
   return { ...counts, failed: 1 };
 }
 

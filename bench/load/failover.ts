@@ -44,6 +44,6 @@ export async function drawnTimeout(): Promise<number> {
   );
   const heardAt = events[heard]?.time;
   if (began === undefined || heardAt === undefined)
-    throw new Error('The trace does not tell of the election.');
+    throw new Error('The trace does not contain the election.');
   return began.time - heardAt;
 }

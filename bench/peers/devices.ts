@@ -48,11 +48,11 @@ type Products = Readonly<Record<'member' | 'guest' | 'cachingGuest' | 'yjs' | 's
 
 export const peers: Benchmark = {
   name: NAME,
-  about: `beside Yjs and a Durable Object, between devices at a round trip of ${HOME_LINE.roundTripMs} ms`,
+  about: `comparison with Yjs and a Durable Object, between devices with a ${HOME_LINE.roundTripMs} ms round trip`,
   isLong: true,
   findMissing: findMissingPeers,
   note: `Each app is a Vite build that shows ${ENTRIES} entries of ${VALUE_BYTES} bytes. The products take turns in one browser. Each device is a browser context, which
-keeps IndexedDB in memory. It has the network of [\`join\`](#join). The time of a link or a reload starts with the navigation.
+keeps IndexedDB in memory. It has the network of \`join\`. The time of a link or a reload starts with the navigation.
 
 A room has three devices, unless a row names another number. Members are on direct paths, and three of them vote, or one of two. Guests use the relay, and have one host. The peers have no roles, so
 their first device stands for the leader, and their write for an action. Yjs has y-webrtc and y-indexeddb. The Durable Object runs in a local workerd

@@ -21,12 +21,12 @@ type Kind = 'further tab' | 'reload' | 'write confirmed' | 'write shown' | 'memo
 
 export const peersLocal: Benchmark = {
   name: NAME,
-  about: 'beside Dexie, in three tabs of one browser (Linux)',
+  about: 'comparison with Dexie, in three tabs of one browser (Linux)',
   isLong: true,
   findMissing: findMissingPeers,
-  note: `The apps are like those of [\`peers\`](#peers), without a delay and without signaling. The profile is on disk, and one tab is in the foreground.
-Dexie has its default durability, which does not wait for the disk. A further tab of tabraft is a new member.
-The memory is the anonymous memory of all the browser's renderers, after a rest of ${IDLE_MS / 1000} s. [\`rest\`](#rest) has the CPU time of idle tabs.`,
+  note: `The apps are like those of \`peers\`, without a delay and without signaling. The profile is on disk, and one tab is in the foreground.
+Dexie has its default durability, which does not wait for the disk. Each additional tabraft tab is a new member.
+The memory is the anonymous memory of all the browser's renderers, after idling for ${IDLE_MS / 1000} s. \`rest\` has the CPU time of idle tabs.`,
   run: async (context) => {
     const own = new Samples<Kind>('tabraft');
     const dexie = new Samples<Kind>('Dexie');

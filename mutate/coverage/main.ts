@@ -12,14 +12,14 @@ const FOLDERS = ['src/actions', 'src/cluster', 'src/runtime'];
 const ALGORITHMS = [...new Set(SEED_RANGES.map(({ algorithm }) => algorithm))];
 const HELP = `Usage: npm run coverage -- [--algorithm NAME]... [--seeds N] [PATH]...
 
-Runs the simulator's seeds of CI, and lists the branches that none of them takes
+Runs the simulator seeds that CI uses, and lists the branches that none of them takes
 (docs/testing/simulator.md). A path names a file or a folder (default: ${FOLDERS.join(', ')}).
 
   --algorithm NAME  run only the seeds of ${ALGORITHMS.join(', ')}; may be repeated
   --seeds N         run N seeds of each range, instead of CI's number
   --help            print this text
 
-Exit status: 0 all seeds hold; 1 one breaks an invariant; 2 bad usage.`;
+Exit status: 0 all seeds passed; 1 a seed violated an invariant; 2 bad usage.`;
 
 process.exitCode = await exitStatusOf('coverage', main);
 
@@ -66,7 +66,7 @@ async function holds({ sweep }: typeof Simulator, range: SeedRange): Promise<boo
   console.error(`--algorithm ${algorithm} --nodes ${nodes} --from ${from} --seeds ${seeds}`);
   const wanted = { ...range, algorithm: algorithm === 'both' ? null : algorithm };
   const { failure } = await sweep({ ...wanted, mutant: null, onSeed: () => true });
-  if (failure !== null) console.error(`Seed ${failure.seed} breaks "${failure.violation?.invariant}".`);
+  if (failure !== null) console.error(`Seed ${failure.seed} violates "${failure.violation?.invariant}".`);
   return failure === null;
 }
 
@@ -91,7 +91,7 @@ function describe({ file, line, column, arm }: Branch): string {
 }
 
 function shareOf(branches: readonly Branch[]): string {
-  if (branches.length === 0) return 'the simulator loads no branch from there.';
+  if (branches.length === 0) return 'the simulator loads no branches from this path.';
   const taken = branches.filter(({ isTaken }) => isTaken).length;
   return `the seeds take ${taken} of ${branches.length} branches (${((100 * taken) / branches.length).toFixed(1)} %).`;
 }

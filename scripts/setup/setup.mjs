@@ -22,7 +22,7 @@ export function isSupportedNode(version) {
 /** Checks the version of Node. Installs node_modules if it is missing or older than the lock file. */
 export function setUp() {
   if (!isSupportedNode(process.versions.node)) {
-    exit(`tabraft needs Node 20 from 20.19 on, or 22.12 or newer. This is ${process.versions.node}`);
+    exit(`tabraft needs Node 20.19 or a later 20.x, or 22.12 or newer. This is ${process.versions.node}`);
   }
   const wanted = createHash('sha256').update(readFileSync(LOCK_FILE)).digest('hex');
   if (readIfPresent(STAMP_FILE) === wanted) return;

@@ -24,7 +24,7 @@ export function reportCpuTimes(recordsFile) {
   const table = tableOf(readFileSync(recordsFile, 'utf8'));
   writeFileSync(join(ROOT, TABLE_FILE), table.map((line) => `${line}\n`).join(''));
   if (table.length === 0) return;
-  console.log(`\nThe test files that took the most CPU time (${TABLE_FILE} has all):`);
+  console.log(`\nThe test files that took the most CPU time (full list: ${TABLE_FILE}):`);
   console.log(table.slice(0, SHOWN_FILES).join('\n'));
 }
 

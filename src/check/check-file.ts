@@ -13,6 +13,6 @@ export function checkFile({ operations, reordered }: ValidHistory, options: Chec
   if (other.verdict === result.verdict) return { ok: true, result };
   if (other.verdict === 'unknown') return { ok: true, result: other };
   const { field, place } = reordered;
-  const reason = `${field}: it runs backwards, and the verdict depends on that; sort the events by this field, or remove it`;
+  const reason = `${field}: the values are out of order, which affects the verdict; sort the events by this field, or remove it`;
   return { ok: false, ...place, reason };
 }

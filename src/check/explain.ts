@@ -1,3 +1,4 @@
+import { plural } from '../text/plural.ts';
 import { describeOperation } from './describe.ts';
 import type { HistoryOperation } from './history/history.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
@@ -21,10 +22,10 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   const lines = (some: readonly HistoryOperation[]): string[] =>
     some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
   const explained = [
-    `  ${title}: no order explains the first ${prefix.length} operations, once that of ${placeOf(error)} returns:`,
+    `  ${title}: no valid order exists for the first ${plural(prefix.length, 'operation')}, once the call at ${placeOf(error)} returns:`,
     ...lines([error]),
   ];
-  if (!isFirst) explained.push('  fewer may do: there was no time to find out');
+  if (!isFirst) explained.push('  an earlier violation may exist: the search for it timed out');
   const [best = []] = longest;
   if (best.length === 0) return explained;
   const missing = prefix.filter((operation) => operation.outcome === 'ok' && !best.includes(operation));
@@ -32,7 +33,7 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
     ...explained,
     `  the longest partial order has ${best.length} of them, and ends with`,
     ...lines(best.slice(-MAX_LINES)),
-    '  without a place are',
+    '  these operations do not fit into it:',
     ...lines(missing.slice(0, MAX_LINES)),
     ...(missing.length > MAX_LINES ? [`    and ${missing.length - MAX_LINES} more`] : []),
   ];

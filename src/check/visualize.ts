@@ -1,3 +1,4 @@
+import { plural } from '../text/plural.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
 import { drawKey, escapeHtml, ordersOf, PICTURE_STYLE } from './picture.ts';
 
@@ -11,14 +12,14 @@ interface Shown {
 export function renderHtml(shown: readonly Shown[]): string {
   const sections = shown.map(({ file, result }) => {
     const keys = result.keys.map((key) => renderKey(key)).join('\n');
-    return `<section><h1>${escapeHtml(file)}</h1><p>${badge(result.verdict)} ${result.operations} operations, ${result.keys.length} ${result.keys.length === 1 ? 'key' : 'keys'}</p>${keys}</section>`;
+    return `<section><h1>${escapeHtml(file)}</h1><p>${badge(result.verdict)} ${plural(result.operations, 'operation')}, ${plural(result.keys.length, 'key')}</p>${keys}</section>`;
   });
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Linearizability</title><style>${STYLE}</style></head>
 <body><header><button id="jump" type="button">Jump to the first error</button>
-<p>Each bar is an operation from its call to its return. Numbers are the order that explains them. Point at a bar, or
-tab to it, to see why.</p></header>
+<p>Each bar is an operation from its call to its return. The numbers show the linearization order. Hover over a bar or
+focus it for details.</p></header>
 <main>${sections.join('\n')}</main><output id="why" aria-live="polite"></output>
 <script>${SCRIPT}</script></body></html>
 `;

@@ -123,7 +123,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     if (other === undefined) throw new Error('three tabs');
     await expect
       .poll(() => other.page.evaluate(() => window.tabraft.tests.run('read-after-write').catch(String)))
-      .toContain('runs a test or a lesson');
+      .toContain('is running a test or a lesson');
     // Nobody there is urged to heal what the lesson has broken.
     await other.show();
     await expect(other.page.getByRole('button', { name: /^(?:Heal|Resume|Restart)\b/ })).toHaveCount(0);

@@ -83,7 +83,7 @@ for (const algorithm of ['raft', 'abd']) {
     }
     if (algorithm === 'raft')
       expect(reports[0]?.steps).toContainEqual(
-        expect.stringMatching(/^the library: [1-9]\d* transactions, [1-9]\d* locks/),
+        expect.stringMatching(/^library calls: [1-9]\d* transactions?, [1-9]\d* locks?/),
       );
     expect(status).toBe(0);
     await expectGoodTrace(profile);
@@ -110,7 +110,7 @@ test('the same nemesis catches a mutant of each algorithm', async ({ profile }) 
       let result = await run(1);
       for (let seed = 2; seed <= MAX_RUNS && result.reports[0]?.verdict === 'linearizable'; seed += 1)
         result = await run(seed);
-      const error = `Violation of linearizability${algorithm === 'raft' ? ' (§8)' : ''}: the history is judged not linearizable.`;
+      const error = `Violation of linearizability${algorithm === 'raft' ? ' (§8)' : ''}: the history is not linearizable.`;
       expect(result).toMatchObject({
         status: 1,
         reports: [{ algorithm, passed: false, verdict: 'not linearizable', error }],

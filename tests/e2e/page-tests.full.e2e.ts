@@ -26,7 +26,7 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   const faults = page.getByRole('list', { name: 'Faults of the run' }).getByRole('listitem');
   await expect(faults).toHaveText(['A is cut off', 'B is cut off', 'C is cut off']);
   await page.getByRole('button', { name: 'Operations and their order' }).press('Enter');
-  await expect(page.getByText('healed: C read at once what was written without it')).toBeAttached();
+  await expect(page.getByText('healed: C immediately read the write that it had missed')).toBeAttached();
   const bar = page.getByRole('img', { name: /^first writer: put "before"\. Number 1: it finds nothing/ });
   await bar.focus();
   await page.keyboard.press('ArrowRight');
@@ -59,8 +59,8 @@ test('one test at a time, cancelled ones heal what they broke, and so do the oth
 
   const cancelled = run(a, 'nemesis', { durationMs: 60_000, faults: ['isolate'] });
   await expect.poll(() => rules(c)).toHaveLength(2);
-  await expect(run(a, 'read-after-write', {})).rejects.toThrow(/nemesis is under way/);
-  await expect(run(b, 'read-after-write', {})).rejects.toThrow(/The tab of A runs a test/);
+  await expect(run(a, 'read-after-write', {})).rejects.toThrow(/nemesis is already running/);
+  await expect(run(b, 'read-after-write', {})).rejects.toThrow(/The tab of A is running a test/);
   await a.page.evaluate(() => window.tabraft.tests.cancel());
   expect(await cancelled).toMatchObject({ passed: false, cancelled: true, error: 'Cancelled.' });
   for (const tab of tabs) expect(await rules(tab)).toEqual([]);

@@ -58,7 +58,7 @@ test('the monitor’s page has the space-time diagram and the report, and needs 
   const address = pathToFileURL(output).href;
   await page.goto(address);
   await expect(page.getByRole('application', { name: /space-time diagram of A, B, C/i })).toBeVisible();
-  await expect(page.getByText('401 events of 3 nodes')).toBeVisible();
+  await expect(page.getByText('401 events from 3 nodes')).toBeVisible();
   await page.getByRole('button', { name: 'Next error' }).click();
   await expect(page.locator('#chosen')).toContainText('error: </script><b>');
   await page.getByRole('button', { name: 'Range to here' }).click();

@@ -9,7 +9,7 @@ const LIMIT = { timeout: COMMAND_LIMIT_MS };
 describe('npm run sim', () => {
   it('a sweep is summed up for people', LIMIT, async () => {
     const { status, out } = await runCommand('sim', ['--seeds', '3', '--from', '5', '--nodes', '5']);
-    expect(out).toMatch(/^3 seeds, \d+ steps\n\d+ s of virtual time in [\d.]+ s, \d+ to 1\n/);
+    expect(out).toMatch(/^3 seeds, \d+ steps\n\d+ s of virtual time in [\d.]+ s \(\d+ times real time\)\n/);
     expect(status).toBe(0);
   });
 
@@ -18,7 +18,7 @@ describe('npm run sim', () => {
     const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, at) => first + at);
     const from = seedsFrom(1, 100_000).find((first) => !seedsFrom(first, 30).some(hasReplace));
     const { status, out } = await runCommand('sim', ['--seeds', '30', '--from', String(from)]);
-    expect(out).toMatch(/^warning, in a short sweep: "replace" never happened$/m);
+    expect(out).toMatch(/^warning \(short sweep\): "replace" never happened$/m);
     expect(status).toBe(0);
   });
 
@@ -56,7 +56,7 @@ describe('npm run sim', () => {
     const { status, out } = await runCommand('sim', ['--from', '4', '--trace']);
     expect(status).toBe(0);
     expect(out).toMatch(/appendRequest in term/);
-    expect(out).toMatch(/nothing violated, trace [0-9a-f]{16}\n$/);
+    expect(out).toMatch(/no violations, trace [0-9a-f]{16}\n$/);
   });
 
   it.each([

@@ -87,7 +87,7 @@ export function textOf(field: string, value: unknown): string | null {
   if (token !== null) return token.endsWith('M') ? decimalText(token) : doubleText(field, token);
   const name = keywordOf(value);
   if (name !== null) return `:${name}`;
-  throw new EventError(`${field}: expected nil, a number, a text, a keyword, true or false`);
+  throw new EventError(`${field}: expected nil, a number, a string, a keyword, true or false`);
 }
 
 function doubleText(field: string, token: string): string {

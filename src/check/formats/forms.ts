@@ -70,11 +70,11 @@ export class FormSplitter {
   finish(): void {
     const open = this.#open.at(-1) ?? (this.#wrapper?.isOpen === true ? this.#wrapper : null);
     if (open === null) {
-      if (this.#begun !== null) throw new TextError(this.#begun, 'the text ends within this event');
+      if (this.#begun !== null) throw new TextError(this.#begun, 'the input ends inside this event');
       return;
     }
     const { line, column } = open.place;
-    const what = `the text ends before the "${open.bracket}" of line ${line}, column ${column} is closed`;
+    const what = `the input ends before the "${open.bracket}" of line ${line}, column ${column} is closed`;
     throw new TextError(this.#placeOf(0), what);
   }
 

@@ -45,7 +45,7 @@ export class JepsenEvents {
     const kind = kindOf(fields);
     const { type, f } = kind;
     const isVital = (type === 'invoke' && f !== 'get') || (type === 'ok' && f === 'get');
-    if (isVital && !fields.has(':value')) throw new EventError(':value: it is missing');
+    if (isVital && !fields.has(':value')) throw new EventError(':value: this field is required');
     const given = fields.get(':value') ?? null;
     this.#hasPairs ??= Array.isArray(given) && (f !== 'cas' || Array.isArray(given[1]));
     this.#addUnused(fields, kind);
@@ -86,7 +86,7 @@ export class JepsenEvents {
   #split(kind: Kind, given: unknown): { key: string | null; value: OperationValue } {
     if (this.#hasPairs === false) return { key: null, value: valueOf(kind, given) };
     if (!Array.isArray(given) || given.length !== 2)
-      throw new EventError(':value: expected [key value], as the first operation has it');
+      throw new EventError(':value: expected [key value], as in the first operation');
     return { key: textOf(':value', given[0]) ?? 'nil', value: valueOf(kind, given[1]) };
   }
 

@@ -10,10 +10,10 @@ import {
 import { requestOf } from './parse-store-event.ts';
 
 const VALUES: Record<HistoryOperationName, string> = {
-  get: 'a text or null',
-  put: 'a text or null',
-  cas: '[expected, new], each a text or null',
-  append: 'a text',
+  get: 'a string or null',
+  put: 'a string or null',
+  cas: '[expected, new], each a string or null',
+  append: 'a string',
 };
 
 /** The operations that can return with `applied: false`. */
@@ -55,7 +55,7 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
   if (!isOneOf(FUNCTIONS, f) && !isOfStore)
     throw expected(`f: expected one of ${[...FUNCTIONS, ...STORE_FUNCTIONS].join(', ')}`);
   const name = f === 'transact' ? (key ?? '') : key;
-  if (typeof name !== 'string') throw expected('key: expected a text');
+  if (typeof name !== 'string') throw expected('key: expected a string');
   if (f === 'transact' && name !== '') throw expected('key: a transact names its keys in its value');
   if (applied !== undefined && typeof applied !== 'boolean')
     throw expected('applied: expected true or false');
@@ -90,7 +90,7 @@ function revisionOf(f: HistoryEvent['f'], type: HistoryEvent['type'], revision: 
   if (!REVISED.includes(f) || type !== 'ok')
     throw new EventError('revision: only an ok of a transact or entries may have it');
   if (!Number.isSafeInteger(revision) || Number(revision) < 0)
-    throw new EventError('revision: expected an integer from 0');
+    throw new EventError('revision: expected a non-negative integer');
   return Number(revision);
 }
 

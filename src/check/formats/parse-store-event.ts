@@ -11,7 +11,7 @@ import type {
 const CONDITION = '{key, value}, {key, revision}, {key, version} or {lock, token}';
 const CHANGE = '{put, value} or {delete}';
 const ITEM = '{key, value} or {key, value, revision}';
-const TOKEN = 'value: expected a token, which is an integer from 1';
+const TOKEN = 'value: expected a token, which is a positive integer';
 
 /**
  * Checks the value of an event that concerns a lock or several keys. `value` is null if the event has none. Throws an

@@ -24,9 +24,7 @@ export class UnusedFields {
   add(name: string, value: unknown, missing: readonly string[]): void {
     const meant = missing.find((field) => standsFor(wordOf(name), value, wordOf(field)));
     if (meant !== undefined)
-      throw new EventError(
-        `${name}: this field is unknown; rename it to ${meant} if it means that, else remove it`,
-      );
+      throw new EventError(`${name}: this field is unknown; rename it to ${meant} or remove it`);
     if (this.#names.size < MAX_NAMES) this.#names.add(name);
   }
 }

@@ -160,7 +160,7 @@ export class OperationsBuilder {
   }
 
   add(event: HistoryEvent, place: TextPlace): void {
-    if (event.time < this.#lastTime) throw new TextError(place, 'time: it runs backwards');
+    if (event.time < this.#lastTime) throw new TextError(place, 'time: earlier than the previous event');
     this.#lastTime = event.time;
     if (event.type === 'invoke') this.#invoke(event, place);
     else this.#complete(event, place);
@@ -198,7 +198,7 @@ export class OperationsBuilder {
       throw new TextError(place, `process ${process} began a ${operation.f} of "${operation.key}"`);
     const isResponse = ANSWERED.includes(f) && (type === 'ok' || f === 'get');
     if (!isResponse && value !== null && JSON.stringify(value) !== JSON.stringify(operation.input))
-      throw new TextError(place, `process ${process} began a ${f} with another value`);
+      throw new TextError(place, `process ${process} began a ${f} with a different value`);
     this.#open.delete(process);
     operation.outcome = type;
     // The operation may take effect at any later time, or never.

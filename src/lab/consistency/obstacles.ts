@@ -99,11 +99,11 @@ function obstaclesOfRules(ids: readonly string[]): TestObstacle[] {
 
 const CLAUSES: Record<TestObstacle['kind'], string> = {
   isolate: 'was cut off',
-  rule: 'a fault rule was on',
+  rule: 'a fault rule was active',
   pause: 'was paused',
   crash: 'had crashed',
   asleep: 'was asleep',
-  closed: 'was closed or out of reach',
+  closed: 'was closed or unreachable',
   replaced: 'was wiped or left the cluster',
   'too-few': 'too few tabs were open',
 };

@@ -76,11 +76,11 @@ export class Tests {
     const checked = checkOptions(options, algorithm);
     const [other] = this.deps.testers();
     if (this.running !== null)
-      throw new Error(`The test ${this.running} is under way: wait for its end, or cancel it.`);
+      throw new Error(`The test ${this.running} is already running. Wait for it to finish, or cancel it.`);
     if (this.deps.runningLesson() !== null)
-      throw new Error('A lesson is under way: play it to its end, or leave it.');
+      throw new Error('A lesson is running. Finish it or leave it first.');
     if (other !== undefined)
-      throw new Error(`The tab of ${other} runs a test or a lesson: two at a time would disturb each other.`);
+      throw new Error(`The tab of ${other} is running a test or a lesson. Only one can run at a time.`);
     this.#show({ ...startOf(test.name, checked), earlier: reportsOf(this.view) });
     const running = this.#run(test, checked);
     this.#running = running;
@@ -137,7 +137,7 @@ export class Tests {
     const abandoned = new Promise<never>((_, reject) => {
       this.#abandon = reject;
       worker.addEventListener('error', ({ message }) =>
-        reject(new Error(`The tests’ worker has failed: ${message || 'it could not be loaded'}.`)),
+        reject(new Error(`The test worker failed: ${message || 'it could not be loaded'}.`)),
       );
     });
     const { name, voters } = test;
@@ -158,8 +158,8 @@ export class Tests {
 
   /** Stops a test that does not end by itself. */
   async #end(): Promise<void> {
-    const left = 'Its fault rules are cleared; a node that it has paused or crashed stays so.';
-    this.#abandon?.(new Error(`The test did not end when it was told to, and was stopped. ${left}`));
+    const left = 'Its fault rules were cleared, but nodes that it paused or crashed were not restored.';
+    this.#abandon?.(new Error(`The test did not respond to cancellation, and was terminated. ${left}`));
     await this.#running?.catch(() => undefined);
     await this.heal();
   }
@@ -195,7 +195,7 @@ function startOf(name: string, options: TestOptions): TestView {
 function checkOptions(options: TestRunOptions, algorithm: 'raft' | 'abd'): TestOptions {
   const { seed = Math.floor(Math.random() * 1_000_000), durationMs = DEFAULT_DURATION_MS } = options;
   const { faults = [] } = options;
-  if (!Number.isSafeInteger(seed) || seed < 0) throw new TypeError('seed: expected an integer from 0 on');
+  if (!Number.isSafeInteger(seed) || seed < 0) throw new TypeError('seed: expected a non-negative integer');
   if (!(durationMs >= 1000 && durationMs <= MAX_DURATION_MS))
     throw new TypeError(`durationMs: expected a number from 1000 to ${MAX_DURATION_MS}`);
   if (!Array.isArray(faults) || !faults.every((name) => typeof name === 'string'))

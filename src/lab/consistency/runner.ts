@@ -3,6 +3,7 @@ import { operationsOf, type HistoryEvent } from '../../check/history/history.ts'
 import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
 import { createRandom } from '../../core/common/random.ts';
 import type { RunChart } from '../model/run-chart.ts';
+import { plural } from '../../text/plural.ts';
 import { describeObstacles } from './obstacles.ts';
 import type { OpenWrite } from '../model/open-write.ts';
 import {
@@ -82,7 +83,7 @@ export async function runTest(
   // The answers of two clusters make no history.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
   const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
-  if (check !== null) run.step(`the checker: ${check.operations} operations, ${check.verdict}`);
+  if (check !== null) run.step(`history: ${plural(check.operations, 'operation')}, ${check.verdict}`);
   const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;
   const violated = (deps.traces?.takeViolations() ?? []).map((violation) => new PropertyViolated(violation));
   if (deps.traces !== undefined) run.step(describeTraces(traceEvents, violated, unread));
@@ -126,10 +127,10 @@ function describeTraces(
   violated: readonly PropertyViolated[],
   unread: readonly string[],
 ): string {
-  if (events === 0) return 'the traces: unavailable, so no invariant was checked';
+  if (events === 0) return 'traces: unavailable, so no invariant was checked';
   const properties = violated.map(({ violation }) => violation.property).join(', ');
   const missing = unread.length === 0 ? '' : `; the last events of ${unread.join(', ')} are missing`;
-  return `the traces: ${events} events, ${violated.length === 0 ? 'no violation' : `which violate ${properties}`}${missing}`;
+  return `traces: ${plural(events, 'event')}, ${violated.length === 0 ? 'no violation' : `which violate ${properties}`}${missing}`;
 }
 
 /**
@@ -186,12 +187,13 @@ export function errorOf(
   thrown: Error | null = null,
 ): Error | null {
   if (check === null || check.verdict === 'linearizable') return null;
-  if (check.verdict === 'unknown') return new Inconclusive('The history is judged unknown.');
+  if (check.verdict === 'unknown')
+    return new Inconclusive('The checker reached its limit without a verdict.');
   const isNamed = thrown instanceof TestFailure && !(thrown instanceof PropertyViolated);
   return new PropertyViolated({
     property: 'linearizability',
     section: algorithm === 'raft' ? '§8' : null,
-    detail: isNamed ? thrown.message : 'the history is judged not linearizable',
+    detail: isNamed ? thrown.message : 'the history is not linearizable',
   });
 }
 

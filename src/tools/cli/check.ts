@@ -9,6 +9,7 @@ import { foreignOperation, isModelName, MODELS, type ModelName } from '../../che
 import { HistoryReader } from '../../check/formats/read-history.ts';
 import { renderHtml } from '../../check/visualize.ts';
 import { messageOf } from '../../core/common/error-text.ts';
+import { plural } from '../../text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readChunks } from './read-text.ts';
@@ -16,12 +17,12 @@ import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
 
 const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--time-limit 30s] [--html FILE] [--json]\nHISTORY...')}
 
-Checks whether the histories of clients are linearizable. A history is a file of events: JSON lines, one
+Checks whether client histories are linearizable. A history is a file of events: JSON lines, one
 JSON array, or the EDN of Jepsen and Knossos. "-" is standard input. See ${HOME.doc('testing/checker.md')}.
 
   --model NAME       kv (all operations), register (get, put) or cas-register (get, put, cas);
                      each key is a separate register (default: kv)
-  --time-limit TIME  the time for each history, such as 500ms, 30s or 2m (default: 30s); when it is over,
+  --time-limit TIME  the limit per history, such as 500ms, 30s or 2m (default: 30s); if it is reached,
                      the verdict is unknown
   --html FILE        write a page that shows the histories and the verdicts
   --json             print one JSON object per file instead of text${HOME.aboutJson}
@@ -86,7 +87,7 @@ async function judge(file: string, model: ModelName, timeLimitMs: number): Promi
   try {
     history = await read(file);
   } catch (error) {
-    console.error(`${file}: it cannot be read: ${messageOf(error)}`);
+    console.error(`${file}: cannot be read: ${messageOf(error)}`);
     return null;
   }
   if (!history.ok) {
@@ -94,7 +95,7 @@ async function judge(file: string, model: ModelName, timeLimitMs: number): Promi
     return null;
   }
   if (history.operations.length === 0) {
-    console.error(`${file}: there is no operation in it to judge`);
+    console.error(`${file}: the history contains no operations`);
     return null;
   }
   const foreign = foreignOperation(MODELS[model], history.operations);
@@ -139,7 +140,7 @@ function check(file: string, history: ValidHistory, timeLimitMs: number): Checke
   const now = (): number => {
     const time = performance.now();
     const spent = `${Math.floor((time - began) / 1000)} s of at most ${timeLimitMs / 1000} s`;
-    progress.show(`${file}: checking ${history.operations.length} operations, ${spent}`);
+    progress.show(`${file}: checking ${plural(history.operations.length, 'operation')}, ${spent}`);
     return time;
   };
   const result = checkFile(history, { timeLimitMs, now });
@@ -148,7 +149,7 @@ function check(file: string, history: ValidHistory, timeLimitMs: number): Checke
 }
 
 function asText({ file, result, ms, chosen, ignored }: Judged): string {
-  const lines = [`${file}: ${result.verdict} (${result.operations} operations, ${ms} ms)`];
+  const lines = [`${file}: ${result.verdict} (${plural(result.operations, 'operation')}, ${ms} ms)`];
   if (chosen !== undefined) lines.push(`  ${chosen}`);
   if (ignored !== undefined) lines.push(`  ignored fields: ${ignored.join(', ')}`);
   return [...lines, ...explanationOf(result)].join('\n');
@@ -189,7 +190,7 @@ async function writeHtml(file: string, judged: readonly Judged[]): Promise<boole
     await writeFile(file, renderHtml(judged));
     return true;
   } catch (error) {
-    console.error(`${file}: it cannot be written: ${messageOf(error)}`);
+    console.error(`${file}: cannot be written: ${messageOf(error)}`);
     return false;
   }
 }

@@ -11,6 +11,7 @@ import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import { readConfig } from '../../../signaling/site/services.ts';
+import { plural } from '../../text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
@@ -24,8 +25,8 @@ const USAGE = `[--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME].
 const helpOf = (assets: ToolAssets): string => `${usageOf('client', USAGE)}
 
 Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster
-that they form. Without --url, it also serves the page. It needs Playwright and a Chromium: the one that
-CHROMIUM_PATH names, else Playwright's own, else the system's.
+that they form. Without --url, it also serves the page. It needs Playwright and Chromium, and tries
+CHROMIUM_PATH, Playwright's browser and the system's, in that order.
 
   --url URL          the address of a running server (${HOME.serverCommand})
   --tabs N           the number of tabs, from 1 to 9 (default: 3)
@@ -34,7 +35,7 @@ CHROMIUM_PATH names, else Playwright's own, else the system's.
                      finds a safety violation):
 ${TESTS.map(({ name, about }) => `                     ${name}:\n                       ${about}`).join('\n')}
   --seed N           the seed for the random choices of the tests (default: a random one)
-  --duration TIME    how long the nemesis causes faults, such as 30s or 2m (default: 30s)
+  --duration TIME    how long the nemesis injects faults, such as 30s or 2m (default: 30s)
   --fault KIND       a kind of fault for the nemesis; may be repeated (default: all):
                      ${FAULTS.slice(0, 9).join(', ')},
                      ${FAULTS.slice(9).join(', ')}
@@ -49,8 +50,8 @@ Files in DIR:
   NAME.log                           the console output of a node
   NAME.trace.jsonl                   the events of a node, for ${HOME.command('monitor')}
   NAME.recording.jsonl               the last inputs of a node's cores, for ${HOME.command('replay')};
-                                     only of nodes that run at the end
-Each run first removes the nodes' files of the run before.
+                                     written only for nodes that are still running at the end
+Each run first removes the previous run's node files.
 
 WebRTC needs a network interface besides loopback (${HOME.doc('testing/consistency-tests.md')}).
 
@@ -126,7 +127,7 @@ async function main(assets: ToolAssets): Promise<number> {
   if (url !== undefined && !/^https?:\/\/[^#]+$/.test(url))
     throw new UsageError(`--url: expected http:// or https://, without a fragment, received "${url}"`);
   if (url !== undefined && config !== undefined)
-    throw new UsageError('--config is for the server that is started without --url');
+    throw new UsageError('--config cannot be combined with --url');
   if (config !== undefined) expectConfig(config);
   const unknown = values.fault.find((kind) => !FAULTS.includes(kind));
   if (unknown !== undefined)
@@ -190,7 +191,7 @@ async function run(assets: ToolAssets, options: Options): Promise<number> {
     else await expectServer(options.url);
     const url = options.url ?? `http://localhost:${server?.port ?? 0}/`;
     log.clear();
-    console.error(`Opening ${options.tabs} tabs at ${url} …`);
+    console.error(`Opening ${plural(options.tabs, 'tab')} at ${url} …`);
     cluster = await DrivenCluster.open({
       executablePath,
       url,
@@ -324,7 +325,7 @@ function summarize(reports: readonly TestReport[]): void {
       ENDS[endOf(report)].padEnd(width),
       algorithm.padEnd(4),
       name.padEnd(31),
-      `${countOf(report)} operations`.padStart(16),
+      plural(countOf(report), 'operation').padStart(16),
       `${(durationMs / 1000).toFixed(1)} s`.padStart(8),
       violations === undefined
         ? (verdict ?? '')

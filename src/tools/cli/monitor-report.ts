@@ -5,15 +5,15 @@ import {
 } from '../../check/traces/trace-invariants.ts';
 import { countOf, runOf } from '../../trace/events/event.ts';
 import { textTime } from '../../trace/merging/formats.ts';
+import { plural } from '../../text/plural.ts';
 import type { MonitorReport } from './merge-files.ts';
-import { plural } from './plural.ts';
 
 const SHOWN = 10;
 /** A smaller change of a clock's offset within a run is not worth a line. */
 const LEAST_CHANGE_MS = 1000;
 
 const MISSING_MEANS =
-  'MISSING marks events that happened, but that no file has. This is normal after a crash, and if the\n' +
+  'MISSING marks events that happened but are not in any file. This is normal after a crash, or if the\n' +
   'traces were saved at different times. It does not mean that the cluster lost data.';
 const DAMAGED_MEANS = 'DAMAGED marks lines that cannot be read. The monitor skips them.';
 const HOLDS_MEANS =
@@ -25,8 +25,8 @@ const NUMBER_MEANS = 'An event number such as 2:5 means the 5th event after the 
 export function describeReport(report: MonitorReport, notes: readonly string[] = []): string {
   const { files, events, nodes, messages } = report;
   return [
-    `${plural(events, 'event')} of ${plural(nodes.length, 'node')}, ` +
-      `${plural(messages, 'log message')}, from ${plural(files.length, 'file')}`,
+    `${plural(events, 'event')} from ${plural(nodes.length, 'node')}, ` +
+      `${plural(messages, 'log message')}, in ${plural(files.length, 'file')}`,
     ...nodes.map(
       ({ name, events: own, runs }) => `  ${name}: ${plural(own, 'event')} in ${plural(runs, 'run')}`,
     ),

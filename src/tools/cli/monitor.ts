@@ -15,9 +15,9 @@ const HELP = `${usageOf('monitor', '[--log-dir DIR] [--output FILE] [--format te
 
 Merges the recorded events of a cluster's nodes into one trace. It orders them by causality, then by time,
 and corrects the differences between the nodes' clocks. It reports missing and damaged events, and the
-invariants of Raft that the trace violates. See ${HOME.doc('testing/traces.md')}.
+Raft invariants that the trace violates. See ${HOME.doc('testing/traces.md')}.
 
-  --log-dir DIR    the directory with NAME.trace.jsonl of each node and, if there is one, its NAME.log
+  --log-dir DIR    the directory with each node's NAME.trace.jsonl and optional NAME.log
                    (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files,
                    and so does "Export" as jsonl in the page's timeline, under another name
   --output FILE    the file for the merged trace (default: standard output)
@@ -75,7 +75,7 @@ async function main(assets: ToolAssets): Promise<number> {
   const format = FORMATS.find((name) => name === (values.format ?? 'text'));
   if (format === undefined)
     throw new UsageError(`--format: expected ${FORMATS.join(', ')}, received "${values.format}"`);
-  if (values.json && values.output === undefined) throw new UsageError('--json goes with --output');
+  if (values.json && values.output === undefined) throw new UsageError('--json requires --output');
   const output = values.output ?? null;
   // Thousands of events would bury the report.
   const isReportOnly = output === null && values.format === undefined && process.stdout.isTTY;
@@ -89,7 +89,7 @@ async function monitor(options: Options, assets: ToolAssets): Promise<number> {
   const files = findTraceFiles(directory);
   if (files.traces.length === 0)
     throw new UsageError(
-      `--log-dir: ${directory} has no NAME.trace.jsonl; ${HOME.command('client')} leaves some, or export them from the page`,
+      `--log-dir: ${directory} has no NAME.trace.jsonl; create traces with ${HOME.command('client')}, or export them from the page`,
     );
   const target = output === null ? null : openOutput(output);
   const write = (text: string): void => {

@@ -12,6 +12,7 @@ import {
   type ReplayedStep,
 } from '../../trace/recording/replay.ts';
 import { describeState, describeStep } from '../../trace/recording/replay-text.ts';
+import { plural } from '../../text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';
@@ -109,7 +110,7 @@ function read(file: string): string {
   try {
     return readWhole(file);
   } catch (error) {
-    throw new UsageError(`${file}: it cannot be read: ${messageOf(error)}`);
+    throw new UsageError(`${file}: cannot be read: ${messageOf(error)}`);
   }
 }
 
@@ -164,7 +165,7 @@ async function replayAll(
   }
   progress.clear();
   if (until !== null && stoppedAt === null && !isInterrupted)
-    throw new Error(`${file} ends before --until: it has ${replay.total} steps.`);
+    throw new Error(`${file} ends before --until: it has ${plural(replay.total, 'step')}.`);
   return { file, node: header.name ?? header.node, ...counts, others, stoppedAt, rests };
 }
 
@@ -186,12 +187,12 @@ function report(outcome: Outcome, replay: Replay, json: boolean): void {
     console.log(toJson(stoppedAt === null ? outcome : { ...outcome, state: replay.state() }));
     return;
   }
-  const what = `${steps} steps, ${inputs} inputs, ${effects} effects`;
+  const what = `${plural(steps, 'step')}, ${plural(inputs, 'input')}, ${plural(effects, 'effect')}`;
   if (others.length === 0) console.log(`${file} (${node}): ${what}: the same as recorded`);
   else {
     const first = others.slice(0, 10).join(', ');
     console.log(
-      `${file} (${node}): ${what}: DIFFERENT from the recording in ${others.length} steps (${first} …)`,
+      `${file} (${node}): ${what}: DIFFERENT from the recording in ${plural(others.length, 'step')} (${first} …)`,
     );
     console.log(`  to see the first: ${HOME.command('replay', `${shellWord(file)} --until ${others[0]}`)}`);
   }
@@ -201,6 +202,6 @@ function report(outcome: Outcome, replay: Replay, json: boolean): void {
   }
   for (const { core, since } of rests)
     console.log(
-      `  ${core} was not recorded from ${new Date(since).toISOString()} on: its inputs came too fast to keep ten seconds of them`,
+      `  ${core} recording paused at ${new Date(since).toISOString()}: the buffer could not hold ten seconds of input`,
     );
 }

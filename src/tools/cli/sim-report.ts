@@ -58,7 +58,7 @@ export function describeFailure(report: FailureReport): string {
   const schedule = faults.map((fault, at) => `  ${keep[at]}: ${JSON.stringify(fault)}`);
   return [
     `VIOLATED: ${report.invariant}: ${report.detail}`,
-    ...(faults.length === 0 ? [] : ['', `This run keeps these faults of seed ${seed}:`, ...schedule]),
+    ...(faults.length === 0 ? [] : ['', `Remaining faults of seed ${seed}:`, ...schedule]),
     '',
     `The last events of seed ${seed}, whose trace hash is ${report.hash}:`,
     ...report.lastEvents.map((line) => `  ${line}`),

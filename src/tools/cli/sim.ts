@@ -15,12 +15,12 @@ import {
 } from '../../sim/sweep.ts';
 import { SimTraces } from '../../sim/common/traces.ts';
 import { nameOf } from '../../sim/world/world.ts';
+import { plural } from '../../text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 import type { RunResult } from '../../sim/invariants/result.ts';
 import { describeFailure, describeInvariants, reportFailure, type FailureReport } from './sim-report.ts';
-import { plural } from './plural.ts';
 
 const USAGE = usageOf(
   'sim',
@@ -39,13 +39,18 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --from N        the first seed (default: 1)
   --keep LIST     run one seed with only these of its faults, such as 2,5, or "none"
   --nodes 3|5     the number of voters at the start (default: the seed chooses)
-  --algorithm A   what clients use: raft, abd (the registers), coordination (locks, sessions and watches) or
-                  both (default: raft); with both, one seed in eight uses the registers, and one coordination;
-                  tabs runs whole tabs, whose clients make the library's public calls; days lets their
-                  users come and go for several days; guests adds guests, whose invitations come and go;
-                  waits times the calls of members and guests on slow networks and after absences;
-                  copies restores browsers from backups, and copies them; advice lets users do what their
-                  status advises after outages, forks and deploys; rest aims faults at an idle room
+  --algorithm A   the workload (default: raft):
+                    raft          reads and writes through Raft
+                    abd           the quorum registers
+                    coordination  locks, sessions and watches
+                    both          a mix: of eight seeds, one uses abd, one coordination and the others raft
+                    tabs          the public API, in whole simulated tabs
+                    days          users who join and leave over several days
+                    guests        guests, with invitations that expire or are revoked
+                    waits         call latency on slow networks and after absences
+                    copies        browsers that are cloned or restored from backups
+                    advice        users who follow status.advice after outages, forks and deployments
+                    rest          faults in an idle room
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
@@ -58,7 +63,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --help          print this text
 
 Exit status: 0 success; 1 an invariant was violated, a mutant survived, or a sweep of ${MIN_SEEDS_FOR_FULL_COVERAGE} seeds or
-more covered too little; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
+more had insufficient coverage; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
 link to its moment in the lab.`;
 
 let isInterrupted = false;
@@ -124,7 +129,7 @@ async function main(): Promise<number> {
   }
   const mutant = values.mutant === undefined ? null : findMutant(values.mutant);
   if (values.mutant !== undefined && mutant === null)
-    throw new UsageError(`--mutant: there is no "${values.mutant}"; "--mutant list" names all`);
+    throw new UsageError(`--mutant: there is no "${values.mutant}"; "--mutant list" prints all names`);
   if (values.nodes !== undefined && values.nodes !== '3' && values.nodes !== '5')
     throw new UsageError(`--nodes: expected 3 or 5, received "${values.nodes}"`);
   const nodes = values.nodes === undefined ? null : Number(values.nodes);
@@ -206,7 +211,7 @@ function explain(
   const { seed, violation } = failed;
   const options = { seed, nodes, mutant, keep, algorithm: algorithmOf(seed, settings.algorithm) };
   return reportFailure(options, violation?.invariant ?? '', (left) => {
-    progress.show(`seed ${seed} fails; looking for fewer than ${left} faults that cause it`);
+    progress.show(`seed ${seed} failed; shrinking, ${plural(left, 'fault')} left`);
     return mayGoOn();
   });
 }
@@ -214,23 +219,27 @@ function explain(
 function printSweep(result: SweepResult, realMs: number, failure: FailureReport | null): void {
   const virtualS = result.virtualMs / 1000;
   const ratio = Math.round(virtualS / (realMs / 1000));
-  console.log(`${plural(result.seeds, 'seed')}, ${result.steps} steps`);
-  console.log(`${Math.round(virtualS)} s of virtual time in ${(realMs / 1000).toFixed(1)} s, ${ratio} to 1`);
+  console.log(`${plural(result.seeds, 'seed')}, ${plural(result.steps, 'step')}`);
   console.log(
-    `${result.operations} operations, ${result.acknowledged} answered, ${result.committed} entries committed, ${result.elections} elections`,
+    `${Math.round(virtualS)} s of virtual time in ${(realMs / 1000).toFixed(1)} s (${ratio} times real time)`,
   );
-  if (result.lost > 0) console.log(`${result.lost} clusters lost their quorum for good`);
+  console.log(
+    `${plural(result.operations, 'operation')}, ${result.acknowledged} acknowledged, ${plural(result.committed, 'entry', 'entries')} committed, ${plural(result.elections, 'election')}`,
+  );
+  if (result.lost > 0) console.log(`${plural(result.lost, 'cluster')} permanently lost quorum`);
   console.log(`faults: ${counts(result.faults)}`);
   console.log(`coverage: ${counts(result.coverage)}`);
-  const label = coveredTooLittle(result) ? 'TOO LITTLE' : 'warning, in a short sweep';
+  const label = coveredTooLittle(result) ? 'INSUFFICIENT COVERAGE' : 'warning (short sweep)';
   for (const shortcoming of result.shortcomings) console.log(`${label}: ${shortcoming}`);
   if (failure !== null) console.log(`\n${describeFailure(failure)}`);
 }
 
 function counts(counters: Readonly<Record<string, number>>): string {
-  return Object.entries(counters)
-    .map(([what, count]) => `${what} ${count}`)
-    .join(', ');
+  return (
+    Object.entries(counters)
+      .map(([what, count]) => `${what} ${count}`)
+      .join(', ') || 'none'
+  );
 }
 
 function printJson(result: SweepResult, realMs: number, failure: FailureReport | null): void {
@@ -257,7 +266,7 @@ async function watchSeed(
   });
   if (traces !== null && directory !== null) writeFiles(directory, traces.files());
   console.log(
-    violation === null ? `nothing violated, trace ${hash}` : `${violation.invariant}: ${violation.detail}`,
+    violation === null ? `no violations, trace ${hash}` : `${violation.invariant}: ${violation.detail}`,
   );
   return violation === null ? 0 : 1;
 }
@@ -286,7 +295,8 @@ async function runMutants(sweeps: number, maxSeeds: number, from: number, json: 
       return mayGoOn();
     },
     onSweep: (mutant, count, seeds) => {
-      const outcome = seeds === null ? `survived ${maxSeeds} seeds` : `caught after ${plural(seeds, 'seed')}`;
+      const outcome =
+        seeds === null ? `survived ${plural(maxSeeds, 'seed')}` : `caught after ${plural(seeds, 'seed')}`;
       progress.clear();
       console.error(`${placeOf(mutant, count)}: ${outcome}`);
     },
@@ -300,6 +310,8 @@ async function runMutants(sweeps: number, maxSeeds: number, from: number, json: 
 
 function row({ name, bug, caughtBy, seedsNeeded, median }: MutantResult, sweeps: number): string {
   const caught =
-    median === null ? `SURVIVED (${seedsNeeded.length} of ${sweeps} sweeps)` : plural(median, 'seed');
+    median === null
+      ? `SURVIVED (${seedsNeeded.length} of ${plural(sweeps, 'sweep')})`
+      : plural(median, 'seed');
   return `${name.padEnd(26)}${caught.padEnd(14)}${(caughtBy ?? '').padEnd(48)}${bug}`;
 }

@@ -96,9 +96,10 @@ export function* readMessages(file: string, onDamaged: OnDamaged): Generator<Log
     } else if (when !== '') {
       if (message !== null) yield message;
       message = null;
-      onDamaged({ file, line: number, reason: `there is no time ${when}` });
+      onDamaged({ file, line: number, reason: `invalid timestamp ${when}` });
     } else if (message !== null) message = continued(message, line);
-    else if (line !== '') onDamaged({ file, line: number, reason: 'it has no time, and follows on nothing' });
+    else if (line !== '')
+      onDamaged({ file, line: number, reason: 'no timestamp, and no previous message to continue' });
   }
   if (message !== null) yield message;
 }

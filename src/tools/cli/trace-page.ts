@@ -30,7 +30,7 @@ export class TraceHtmlPage {
     const leftOut =
       this.#leftOut === 0
         ? ''
-        : `\nThis page has the last ${this.#lines.length} of these events, and leaves out the ${this.#leftOut} before.`;
+        : `\nThis page shows the last ${this.#lines.length} of these events, and omits the first ${this.#leftOut}.`;
     return `<!doctype html>
 <html lang="en">
 <head>

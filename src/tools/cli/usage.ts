@@ -10,7 +10,7 @@ const MAX_COUNT = 999_999_999;
 /** Parses the whole number of an option. */
 export function integerOf(option: string, text: string, least: number, most = MAX_COUNT): number {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-  const range = most === MAX_COUNT ? `from ${least} on` : `from ${least} to ${most}`;
+  const range = most === MAX_COUNT ? `of at least ${least}` : `from ${least} to ${most}`;
   throw new UsageError(`${option}: expected a number ${range}, received "${text}"`);
 }
 

@@ -111,7 +111,7 @@ export async function untilLoaded(page: Page): Promise<void> {
   } catch (error) {
     if (!(error instanceof loadPlaywright().errors.TimeoutError)) throw error;
     throw new Error(
-      `${page.url()} has not become a page of tabraft within ${LOAD_TIMEOUT_MS / 1000} s: does tabraft’s server serve it?`,
+      `${page.url()} did not load the tabraft lab within ${LOAD_TIMEOUT_MS / 1000} s. Is this the lab’s address?`,
       { cause: error },
     );
   }

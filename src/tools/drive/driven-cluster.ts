@@ -142,7 +142,7 @@ export class DrivenCluster implements ClusterPort {
     if (page === null) return unreached(`No tab runs ${member} at the moment.`);
     const response = page.evaluate(callInPage, [method, args] as const).catch(() => null); // the tab is gone
     const result = await withTimeout(response, timeoutOf(args, OTHERWISE_MS) + GRACE_MS);
-    if (result === null) return unanswered(`The tab of ${member} went away, or did not answer.`);
+    if (result === null) return unanswered(`The tab of ${member} closed or did not respond.`);
     if ('absent' in result) return unreached(`The tab of ${member} is still loading.`);
     if ('threw' in result) throw new Error(result.threw);
     return result.value;

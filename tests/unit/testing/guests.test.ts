@@ -71,7 +71,7 @@ test('a stale read of a guest is not linearizable', async () => {
   expect(await guest.get('open/a')).toBeNull();
   await network.heal();
   await network.sleep(3000);
-  await expect(network.verify()).rejects.toThrow(/is not linearizable.\n.*no order explains.*\n +guest/);
+  await expect(network.verify()).rejects.toThrow(/is not linearizable.\n.*no valid order exists.*\n +guest/);
 });
 
 test('an isolated guest waits, and its view continues after the healing', async () => {

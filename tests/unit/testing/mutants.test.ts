@@ -42,7 +42,9 @@ for (const [read, doRead] of Object.entries(READS))
       await doRead(c.cluster);
       await network.heal();
       await network.sleep(3000);
-      await expect(network.verify()).rejects.toThrow(/is not linearizable.\n.*no order explains.*\n +tab 3/);
+      await expect(network.verify()).rejects.toThrow(
+        /is not linearizable.\n.*no valid order exists.*\n +tab 3/,
+      );
     });
 
 test('two holders of one lock are not linearizable', async () => {

@@ -57,15 +57,14 @@ export const SCENARIOS = [
 export const TESTS = [
   {
     name: 'read-after-write',
-    about: 'writes, updates and deletes at each node; every node reads it at once',
+    about: 'writes, updates and deletes a key on each node, and immediately reads it from every node',
     algorithms: ['raft', 'abd'],
     voters: 1,
   },
   ...SCENARIOS,
   {
     name: 'fault-tolerant-linearizability',
-    about:
-      'isolates each voter in turn, writes at another, reads from the rest, heals, reads at once from it',
+    about: 'isolates each voter in turn and writes without it, then reconnects it and reads from it',
     algorithms: ['raft', 'abd'],
     voters: 3,
   },
@@ -78,21 +77,19 @@ export const TESTS = [
   {
     name: 'state-machine',
     about:
-      'appends Fibonacci numbers by transactions that assert the version before; alone, then clients racing',
+      'appends Fibonacci numbers with compare-and-swap, from one client and then from several concurrently',
     algorithms: ['raft'],
     voters: 1,
   },
   {
     name: 'nemesis',
-    about:
-      'clients use keys, with Raft also transactions, watches and locks, while every fault strikes; the checker judges',
+    about: 'checks reads and writes under random faults; with Raft, also transactions, watches and locks',
     algorithms: ['raft', 'abd'],
     voters: 3,
   },
   {
     name: 'performance',
-    about:
-      '100 pings, writes and reads in sequence at random nodes, and with 64 in flight: rate, median, p99',
+    about: 'measures pings, writes and reads on random nodes, sequentially and with 64 in flight',
     algorithms: ['raft', 'abd'],
     voters: 1,
   },

@@ -43,7 +43,7 @@ export interface TestClientParts {
 const AVOIDED_MS = 1000;
 /** With these codes, another attempt would bring the same answer. */
 const FINAL_CODES: readonly string[] = ['assertion', 'invalid', 'too-large', 'session-expired', 'unreadable'];
-const NOBODY: Failure = { outcome: 'failed', code: 'unreachable', reason: 'There is no member to turn to.' };
+const NOBODY: Failure = { outcome: 'failed', code: 'unreachable', reason: 'No member is available.' };
 
 /** What the client has done for a write until now. */
 interface Attempts {
@@ -145,7 +145,7 @@ export class TestClient {
       return {
         outcome: 'failed',
         code: 'no-leader',
-        reason: 'Nobody opened a session, so nothing was done.',
+        reason: 'No session could be opened, so the operation was not sent.',
       };
     const place = session.begin();
     if (attempts !== undefined) attempts.digest = () => digestOf(place, instructions);
@@ -210,7 +210,7 @@ export class TestClient {
         return {
           ...failure,
           outcome: 'unknown',
-          reason: `${failure.reason} (So the last attempt; what became of an earlier one is not known.)`,
+          reason: `${failure.reason} (This was the last attempt. The outcome of an earlier attempt is unknown.)`,
         };
       }
       if (member !== null) this.#avoidedUntil.set(member, performance.now() + AVOIDED_MS);

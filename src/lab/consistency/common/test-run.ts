@@ -235,9 +235,7 @@ export class TestRun {
       const missing = await this.#missing(voters);
       if (missing === null) return;
       if (performance.now() > deadline)
-        throw new Inconclusive(
-          `The cluster was not in order within ${SETTLE_TIMEOUT_MS / 1000} s: ${missing}.`,
-        );
+        throw new Inconclusive(`The cluster was not ready within ${SETTLE_TIMEOUT_MS / 1000} s: ${missing}.`);
       this.progress(0, `waiting for the cluster: ${missing}`);
       await sleep(POLL_MS, this.signal);
     }
@@ -391,6 +389,6 @@ export class TestRun {
     const left: string[] = [];
     for (const key of this.#keys)
       if (left.length > 0 || (await client.put(key, null)).outcome !== 'ok') left.push(key);
-    if (left.length > 0) this.step(`left behind, as they could not be deleted: ${left.join(', ')}`);
+    if (left.length > 0) this.step(`could not delete these test keys: ${left.join(', ')}`);
   }
 }

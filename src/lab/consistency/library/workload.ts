@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../../../check/history/history.ts';
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import type { TestRun } from '../common/test-run.ts';
+import { plural } from '../../../text/plural.ts';
 import { Bank, describeChanges } from './bank.ts';
 import { Caller } from './caller.ts';
 import { holdLock } from './lock-holder.ts';
@@ -70,7 +71,7 @@ export class LibraryWorkload {
         return this.#bank.applied.size > transfers;
       });
       for (const mirror of this.#mirrors) {
-        await this.#eventually('a watch does not reach the state of the accounts', async () => {
+        await this.#eventually('a watch does not catch up with the accounts', async () => {
           await mirror.update('');
           const entries = await this.#bank.read(caller, run.pick(run.members));
           return entries !== null && describeChanges(entries) === mirror.content;
@@ -81,13 +82,12 @@ export class LibraryWorkload {
       run.addHistory(this.#history.splice(0));
     }
     const batches = this.#mirrors.reduce((sum, { batches: { length } }) => sum + length, 0);
-    run.step(`the library: ${transfers} transactions, ${grants} locks, ${batches} batches of watches`);
+    run.step(
+      `library calls: ${plural(transfers, 'transaction')}, ${plural(grants, 'lock')}, ${plural(batches, 'watch batch', 'watch batches')}`,
+    );
     // Chosen faults may leave the cluster no time at all.
     if (run.options.faults.length === 0)
-      this.run.need(
-        transfers > 0 && grants > 0,
-        'no transaction or no lock succeeded while the faults lasted',
-      );
+      this.run.need(transfers > 0 && grants > 0, 'no transaction or no lock succeeded during the faults');
   }
 
   async endWatches(): Promise<void> {

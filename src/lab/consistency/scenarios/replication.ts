@@ -34,7 +34,7 @@ export async function figure8(stage: Scenario, roles: Roles): Promise<void> {
   const healRival = await stage.fault('drop', ['appendRequest'], { from: rival });
   await stage.elect(rival);
   const index = log.lastIndex(rival);
-  run.step(`only ${rival} has another entry ${index}`);
+  run.step(`only ${rival} has a different entry ${index}`);
 
   await stage.fault('drop', ['appendRequest'], { to: rival });
   await healLeader();

@@ -3,6 +3,7 @@ import type { FaultRule } from '../../model/api.ts';
 import type { TestClient } from '../common/client.ts';
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
+import { plural } from '../../../text/plural.ts';
 import { ScenarioLog } from './event-log.ts';
 
 /** The voters at the start of a scenario. `others` form a majority with either `leader` or `rival`. */
@@ -198,7 +199,10 @@ export class Scenario {
     await this.untilCommitted(run.voters, shared);
     const heal = await this.fault('drop', ['appendRequest'], { from: leader });
     await Promise.all(clients.map(write));
-    await this.until(`${leader} to append ${count} entries`, () => log.lastIndex(leader) >= shared + count);
+    await this.until(
+      `${leader} to append ${plural(count, 'entry', 'entries')}`,
+      () => log.lastIndex(leader) >= shared + count,
+    );
     run.step(`only ${leader} has entries ${shared + 1} to ${log.lastIndex(leader)}`);
     return heal;
   }

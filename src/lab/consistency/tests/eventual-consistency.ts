@@ -15,16 +15,16 @@ export async function eventualConsistency(run: TestRun): Promise<void> {
     const writer = run.client('writer', { at: run.members.filter((name) => name !== isolated) });
     for (const [key, value] of expected) {
       const written = await writer.put(key, value);
-      run.need(written.outcome === 'ok', `a write without ${isolated} came to nothing: ${reasonOf(written)}`);
+      run.need(written.outcome === 'ok', `a write without ${isolated} did not succeed: ${reasonOf(written)}`);
     }
-    run.step(`wrote ${WRITES} keys at the others`);
+    run.step(`wrote ${WRITES} keys on the other nodes`);
   });
   const healedAt = performance.now();
   for (const [position, member] of run.members.entries()) {
     await pollUntilAgreed(run, member, expected, healedAt);
     run.progress((position + 1) / run.members.length, `${member} agrees`);
   }
-  run.step(`healed: all agreed after ${Math.round(performance.now() - healedAt)} ms`);
+  run.step(`healed: all nodes converged after ${Math.round(performance.now() - healedAt)} ms`);
 }
 
 /**

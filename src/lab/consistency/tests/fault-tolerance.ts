@@ -14,24 +14,24 @@ async function isolateOne(run: TestRun, isolated: string): Promise<void> {
   const rest = run.members.filter((name) => name !== isolated);
   const hasLed = run.options.algorithm === 'raft' && (await run.leader()) === isolated;
   const before = await run.client('first writer').put(key, 'before');
-  run.need(before.outcome === 'ok', `the first write came to nothing: ${reasonOf(before)}`);
+  run.need(before.outcome === 'ok', `the first write did not succeed: ${reasonOf(before)}`);
   await run.whileIsolated(isolated, async () => {
-    run.step(`isolated ${isolated}${hasLed ? ', which led' : ''}`);
+    run.step(`isolated ${isolated}${hasLed ? ' (the leader)' : ''}`);
 
     const writer = run.pick(rest);
     const written = await run.client(`writer at ${writer}`, { at: [writer] }).put(key, 'meanwhile');
     run.need(written.outcome === 'ok', `${writer} could not write without ${isolated}: ${reasonOf(written)}`);
     for (const reader of rest) await expectMeanwhile(run, reader, key);
-    run.step(`${writer} wrote, and ${rest.join(', ')} read it`);
+    run.step(`${writer} wrote a value, and ${rest.join(', ')} read it`);
     // The isolated node may not answer at all. If it does, the checker judges the answer.
     const hasty = { attemptMs: 500, totalMs: 500 };
     const alone = await run.client(`reader at ${isolated}`, { at: [isolated], patience: hasty }).get(key);
     run.step(
-      `${isolated}, alone, ${alone.outcome === 'ok' ? `read ${shown(alone.value)}` : 'rightly read nothing'}`,
+      `while isolated, ${isolated} ${alone.outcome === 'ok' ? `read ${shown(alone.value)}` : 'did not serve the read, as expected'}`,
     );
   });
   await expectMeanwhile(run, isolated, key);
-  run.step(`healed: ${isolated} read at once what was written without it`);
+  run.step(`healed: ${isolated} immediately read the write that it had missed`);
   await run.settle(3);
 }
 

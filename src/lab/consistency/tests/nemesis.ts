@@ -5,6 +5,7 @@ import type { FaultRule } from '../../../faults/rule.ts';
 import type { TestClient } from '../common/client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../common/test-run.ts';
+import { plural } from '../../../text/plural.ts';
 import { FAULT_KINDS } from './faults.ts';
 
 type FaultKind = (typeof FAULT_KINDS)[number];
@@ -57,7 +58,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   const wanted = Math.ceil((run.options.durationMs / 1000) * rate);
   run.need(
     completedUnderFaults >= wanted,
-    `only ${completedUnderFaults} operations were completed, of ${wanted} that make a test`,
+    `only ${plural(completedUnderFaults, 'operation')} completed, but the test requires ${wanted}`,
   );
   seen.expectAll(kinds);
 }
@@ -68,7 +69,7 @@ function kindsOf(run: TestRun): FaultKind[] {
   const unknown = faults.filter(
     (name) => !FAULT_KINDS.some((kind) => kind.name === name && isPossible(kind)),
   );
-  run.need(unknown.length === 0, `there is no fault ${unknown.join(', ')} here`);
+  run.need(unknown.length === 0, `these faults are not available here: ${unknown.join(', ')}`);
   return FAULT_KINDS.filter((kind) => (faults.length === 0 ? isPossible(kind) : faults.includes(kind.name)));
 }
 
@@ -93,7 +94,7 @@ async function strikeAll(
     onInjected: ({ name }, what, victim) => {
       seen.add(name);
       run.onFault(name, victim);
-      run.progress(elapsed() / durationMs, `${count()} operations; now ${what}`);
+      run.progress(elapsed() / durationMs, `${plural(count(), 'operation')}; now ${what}`);
     },
     beforeRepair: () => seen.lookAtLinks(),
     recover: () => run.settle(RETURN_TIMEOUT_VOTERS),
@@ -136,7 +137,7 @@ class FaultsSeen {
     const had = [...this.#effects].join(', ') || 'nothing';
     this.run.need(
       missing.length === 0,
-      `${missing.join(', ')}: did not strike, or without effect. Struck: ${this.describe()}; messages were: ${had}`,
+      `${missing.join(', ')}: not injected, or had no effect. Injected: ${this.describe()}; affected messages: ${had}`,
     );
   }
 }

@@ -62,7 +62,7 @@ async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): 
     }),
   );
   const seconds = (performance.now() - start) / 1000;
-  run.need(failed === 0, `${what}: ${failed} of ${asked} came to nothing`);
+  run.need(failed === 0, `${what}: ${failed} of ${asked} did not succeed`);
   times.sort((a, b) => a - b);
   const quantile = (fraction: number): number => times[Math.ceil(fraction * times.length) - 1] ?? 0;
   const figure = {
@@ -74,6 +74,6 @@ async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): 
   };
   run.figures.push(figure);
   run.step(
-    `${what}: ${total}, ${Math.round(figure.perSecond)} a second, median ${figure.medianMs.toFixed(1)} ms, p99 ${figure.p99Ms.toFixed(1)} ms`,
+    `${what}: ${total}, ${Math.round(figure.perSecond)} per second, median ${figure.medianMs.toFixed(1)} ms, p99 ${figure.p99Ms.toFixed(1)} ms`,
   );
 }

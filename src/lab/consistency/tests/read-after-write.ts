@@ -12,9 +12,9 @@ export async function readAfterWrite(run: TestRun): Promise<void> {
       ['deleted', null],
     ] as const) {
       const written = await client.put(key, value);
-      run.need(written.outcome === 'ok', `${writer} ${what} nothing: ${reasonOf(written)}`);
+      run.need(written.outcome === 'ok', `${writer} could not write: ${reasonOf(written)}`);
       await readEverywhere(run, key, value);
-      run.step(`${writer} ${what} a key; ${run.members.join(', ')} read it at once`);
+      run.step(`${writer} ${what} a key; ${run.members.join(', ')} saw the change immediately`);
     }
     run.progress((position + 1) / run.members.length, `${writer} is done`);
   }

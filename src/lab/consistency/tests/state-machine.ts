@@ -16,12 +16,15 @@ export async function stateMachine(run: TestRun): Promise<void> {
   const alone = new Sequence(run, 'alone');
   const client = run.client('appender', { isRecorded: false });
   for (let count = 0; count < ALONE; count += 1) {
-    run.expect(await alone.append(client, count), `number ${count} was refused to the only client there is`);
+    run.expect(
+      await alone.append(client, count),
+      `number ${count} was rejected, although no other client was writing`,
+    );
     run.progress(count / ALONE / 2, `${count + 1} of ${ALONE} numbers`);
   }
   await alone.verify(ALONE);
-  run.step(`one client appended ${ALONE} numbers, each on top of the one before`);
-  run.expect(!(await alone.append(client, 3)), 'a version that is long gone was asserted successfully');
+  run.step(`one client appended ${ALONE} numbers in sequence`);
+  run.expect(!(await alone.append(client, 3)), 'a transaction that asserted an old version was applied');
   run.step('a transaction that asserted an old version changed nothing');
 
   const raced = new Sequence(run, 'raced');
@@ -31,7 +34,7 @@ export async function stateMachine(run: TestRun): Promise<void> {
   const places = won.flat().sort((a, b) => a - b);
   run.expect(
     places.every((place, position) => place === position),
-    `racing clients appended in the places ${places.join(', ')}: some were given twice, or left out`,
+    `racing clients appended at positions ${places.join(', ')}: some are duplicated or missing`,
   );
   await raced.verify(places.length);
   run.step(`${RACERS} racing clients appended ${places.length} numbers: none lost, none repeated`);
@@ -61,7 +64,7 @@ class Sequence {
     if (result.outcome === 'ok') return true;
     this.run.need(
       result.outcome === 'failed' && result.code === 'assertion',
-      `an append came to no end: ${reasonOf(result)}`,
+      `an append did not complete: ${reasonOf(result)}`,
     );
     return false;
   }
@@ -86,14 +89,14 @@ class Sequence {
       const client = this.run.client(`reader at ${member}`, { at: [member], isRecorded: false });
       const version = await client.get(this.#version);
       this.run.need(version.outcome === 'ok', `${member} could not read: ${reasonOf(version)}`);
-      this.run.expect(version.value === String(count), `${member} has another count than ${count}`);
+      this.run.expect(version.value === String(count), `${member} has a count other than ${count}`);
       for (let place = 0; place <= count; place += 1) {
         const expected = place < count ? fibonacci(place) : null;
         const read = await client.get(this.#item(place));
         this.run.need(read.outcome === 'ok', `${member} could not read: ${reasonOf(read)}`);
         this.run.expect(
           read.value === expected,
-          `${member} has another number in place ${place} than ${expected ?? 'none'}`,
+          `${member} has the wrong number at position ${place}: expected ${expected ?? 'none'}`,
         );
       }
     }

@@ -163,15 +163,15 @@ describe('a file that is no history', () => {
   const map = '{:process 0 :type :invoke :f :write :value 1}';
 
   it.each([
-    [`${map}\n{:process 0`, '2:12: the text ends before the "{" of line 2, column 1 is closed'],
-    [`[${map}\n`, '2:1: the text ends before the "[" of line 1, column 1 is closed'],
+    [`${map}\n{:process 0`, '2:12: the input ends before the "{" of line 2, column 1 is closed'],
+    [`[${map}\n`, '2:1: the input ends before the "[" of line 1, column 1 is closed'],
     [`[${map}\r\n {:process 0]`, '2:13: expected }, received ]'],
     [`[${map} 7]`, '1:48: expected an event, which begins with {'],
     [`[${map}]\n]`, '2:1: expected an event, which begins with {'],
     [`{:a ${'['.repeat(10_000)}`, '1:68: it is nested too deeply'],
     [`[{:process 0 :type :begin}]`, '1:2: :type: expected one of :invoke, :ok, :fail, :info'],
     [`[{:process 0 :type :invoke :f :txn}]`, '1:2: :f: expected one of :read, :write, :cas'],
-    [`[{:process 0 :type :invoke :f :write}]`, '1:2: :value: it is missing'],
+    [`[{:process 0 :type :invoke :f :write}]`, '1:2: :value: this field is required'],
     [`[{:process 0 :type :invoke :f :write :value [1 2]} ${map}]`, '1:52: :value: expected [key value]'],
     [`[{:process 0 :type :invoke :f :write :value 1e999}]`, '1:2: :value: 1e999 is too large'],
     [`[{:process 0 :type :invoke :f :write :value {}}]`, '1:2: :value: expected nil, a number'],
@@ -179,7 +179,7 @@ describe('a file that is no history', () => {
     ['[{"index": 0,\n  "time": }]', '2:11: it is not JSON: expected a value'],
     ['[{"index": 0}, 3]', '1:2: time: expected nanoseconds'],
     ['[[]]', '1:2: expected an event, which begins with {'],
-    ['[{"index": 0', '1:13: the text ends before the "{" of line 1, column 2 is closed'],
+    ['[{"index": 0', '1:13: the input ends before the "{" of line 1, column 2 is closed'],
     ['key,value\nx,1\n', '1:1: it is not JSON'],
   ])('%j is rejected with place and cause', (text, problem) => {
     expect(() => operationsIn(text)).toThrow(problem);

@@ -144,7 +144,7 @@ describe('a random history', () => {
       };
       for (const [field, text] of Object.entries(texts))
         expect(outcomeOf(text).split(',')[0], `seed ${seed}\n${text}`).toBe(
-          isAmbiguous ? `${field}: it runs backwards` : oracle(operations),
+          isAmbiguous ? `${field}: the values are out of order` : oracle(operations),
         );
       if (isAmbiguous) rejected += 1;
     }
@@ -170,11 +170,11 @@ it.each([
   [write(':value 1', ':value 1 :key 1'), ':key: expected it in all calls'],
   [write(':value 1 :key 1', ':key 2', ':fail'), 'began a put of "1"'],
   [write(':value [1 5]', ':value [2 5]', ':fail'), 'began a put of "1"'],
-  [write(':value 1', ':value 2', ':info'), 'began a put with another value'],
+  [write(':value 1', ':value 2', ':info'), 'began a put with a different value'],
   [write(':value 1', ':applied false'), ':applied: only a :cas'],
   ['{:process :client :type :invoke :f :add :value 1}', ':f: expected one of'],
   [`#_ #_ ${write(':value 1')}`, '#_: expected one before each'],
-  [`${write(':value 1')}#jepsen.hist`, 'the text ends within this event'],
+  [`${write(':value 1')}#jepsen.hist`, 'the input ends inside this event'],
   [ok('cas', '"aplied":false'), 'aplied: this field is unknown; rename it to applied'],
   [ok('cas', '"success":false'), 'success: this field is unknown'],
   [ok('transact', '"Revision":3'), 'Revision: this field is unknown'],

@@ -55,14 +55,14 @@ describe('a history', () => {
       event({ f: 'delete' }),
       'f: expected one of get, put, cas, append, transact, entries, acquire, release, lose',
     ],
-    [event({ key: 7 }), 'key: expected a text'],
-    [event({ value: 7 }), 'value: expected a text or null'],
-    [event({ f: 'cas' }), 'value: expected [expected, new], each a text or null'],
-    [event({ f: 'append', value: null }), 'value: expected a text'],
+    [event({ key: 7 }), 'key: expected a string'],
+    [event({ value: 7 }), 'value: expected a string or null'],
+    [event({ f: 'cas' }), 'value: expected [expected, new], each a string or null'],
+    [event({ f: 'append', value: null }), 'value: expected a string'],
     [event({ applied: 1 }), 'applied: expected true or false'],
-    [event({ value: undefined }), 'value: expected a text or null'],
+    [event({ value: undefined }), 'value: expected a string or null'],
     [event({ f: 'get', value: '1' }), 'value: expected null'],
-    [event({ f: 'get', type: 'ok', value: undefined }), 'value: expected a text or null'],
+    [event({ f: 'get', type: 'ok', value: undefined }), 'value: expected a string or null'],
     [event({ applied: false }), 'applied: only an ok of a cas, transact or acquire may have it'],
     [event({ type: 'ok' }), 'process c1 has no operation in progress'],
   ])('%s is rejected', (line, reason) => {
@@ -70,11 +70,11 @@ describe('a history', () => {
   });
 
   it.each([
-    [event({ time: 0 }), 'time: it runs backwards'],
+    [event({ time: 0 }), 'time: earlier than the previous event'],
     [event({}), 'process c1 already has an operation in progress'],
     [event({ type: 'ok', key: 'y' }), 'process c1 began a put of "x"'],
     [event({ type: 'ok', f: 'get' }), 'process c1 began a put of "x"'],
-    [event({ type: 'ok', value: '2' }), 'process c1 began a put with another value'],
+    [event({ type: 'ok', value: '2' }), 'process c1 began a put with a different value'],
   ])('%s is rejected behind a call', (line, reason) => {
     expect(parseHistory(`${event({})}\n${line}`)).toEqual({ ok: false, line: 2, column: 1, reason });
   });

@@ -208,14 +208,14 @@ describe('an event of locks or several keys', () => {
     ['c1 invoke transact - {"key":"a"}', 'key: a transact names its keys in its value'],
     ['c1 invoke entries a {"value":[]}', 'value: expected null'],
     ['c1 ok entries a', 'value: expected a list of {key, value} or {key, value, revision}'],
-    ['c1 ok entries a {"value":[],"revision":-1}', 'revision: expected an integer from 0'],
+    ['c1 ok entries a {"value":[],"revision":-1}', 'revision: expected a non-negative integer'],
     ['c1 ok release a {"value":1,"revision":1}', 'revision: only an ok of a transact or entries may have it'],
     [
       'c1 invoke acquire a {"value":{"mode":"own"}}',
       'value: expected null or {mode, ifAvailable, steal}, where mode is "exclusive" or "shared"',
     ],
-    ['c1 ok acquire a', 'value: expected a token, which is an integer from 1'],
-    ['c1 invoke release a', 'value: expected a token, which is an integer from 1'],
+    ['c1 ok acquire a', 'value: expected a token, which is a positive integer'],
+    ['c1 invoke release a', 'value: expected a token, which is a positive integer'],
   ])('%s is rejected', (line, reason) => {
     expect(parseHistory(`\n${history(line)}`)).toEqual({ ok: false, line: 2, column: 1, reason });
   });

@@ -127,7 +127,7 @@ describe('a client', () => {
     expect(await clientOf(fake, 'raft').put('k', 'v')).toMatchObject({
       outcome: 'unknown',
       code: 'no-leader',
-      reason: expect.stringMatching(/what became of an earlier one is not known/) as string,
+      reason: expect.stringMatching(/The outcome of an earlier attempt is unknown/) as string,
     });
   });
 
@@ -214,12 +214,12 @@ describe('the tests', () => {
   it.each<[TestName, Bug, RegExp]>([
     ['read-after-write', staleReads(), /C read .* after .* was acknowledged/],
     ['fault-tolerant-linearizability', staleReads(), /an overwritten value/],
-    ['state-machine', lostWrites(), /refused to the only client|given twice|another (count|number)/],
     [
-      'nemesis',
-      staleReads(),
-      /^Violation of linearizability \(§8\): the history is judged not linearizable\.$/,
+      'state-machine',
+      lostWrites(),
+      /no other client was writing|duplicated or missing|count other than|wrong number/,
     ],
+    ['nemesis', staleReads(), /^Violation of linearizability \(§8\): the history is not linearizable\.$/],
   ])('%s fails on one that is not', async (name, bug, error) => {
     const { report, rules } = await run(name, bug);
     expect(endOf(report)).toBe('failed');
@@ -233,11 +233,11 @@ describe('the tests', () => {
     async () => {
       const { report } = await run('nemesis', undefined, false);
       expect(report).toMatchObject({ passed: false, verdict: 'linearizable' });
-      expect(report.error).toMatch(/^isolate: did not strike, or without effect/);
+      expect(report.error).toMatch(/^isolate: not injected, or had no effect/);
     },
   );
 
-  it('a nemesis on a cluster with stale reads is judged not linearizable', async () => {
+  it('a nemesis on a cluster with stale reads is not linearizable', async () => {
     expect((await run('nemesis', staleReads())).report.verdict).toBe('not linearizable');
   });
 });

@@ -131,11 +131,7 @@ it.each<[string, Bug, string]>([
     inWatch((batch, number) => [number === 5 ? { ...batch, changes: batch.changes.slice(1) } : batch]),
     'shows a total of',
   ],
-  [
-    'a watch that falls silent',
-    inWatch((batch, number) => (number < 5 ? [batch] : [])),
-    'does not reach the state',
-  ],
+  ['a watch that falls silent', inWatch((batch, number) => (number < 5 ? [batch] : [])), 'does not catch up'],
 ])('the workload notices %s', async (_, bug, expected) => {
   expect(await judge(bug)).toContain(expected);
 });

@@ -64,7 +64,7 @@ describe.each(SEEDS)('with seed %i', (seed) => {
           const report = await run(name);
           expect(report.error, [name, ...report.steps].join('\n')).toBeUndefined();
           expect(report).toMatchObject({ passed: true, verdict: 'linearizable' });
-          expect(report.steps.at(-1)).toBe(`the traces: ${report.traceEvents} events, no violation`);
+          expect(report.steps.at(-1)).toBe(`traces: ${report.traceEvents} events, no violation`);
         }
       },
       tabs,
@@ -100,7 +100,7 @@ it('without traces, a scenario is inconclusive, and another test says what it ha
     expect(await run('figure-8')).toMatchObject({ passed: false, inconclusive: true, error });
     const report = await run('read-after-write');
     expect(report).toMatchObject({ passed: true, traceEvents: 0 });
-    expect(report.steps).toContain('the traces: unavailable, so no invariant was checked');
+    expect(report.steps).toContain('traces: unavailable, so no invariant was checked');
   }));
 
 it('a scenario is inconclusive if its messages do not arrive', () =>

@@ -171,7 +171,7 @@ it('a wrong answer fails a test that a fault of the user has stopped', async () 
   const { report } = await cluster.run('nemesis');
   expect([endOf(report), report.error]).toEqual([
     'failed',
-    'Violation of linearizability: the history is judged not linearizable.',
+    'Violation of linearizability: the history is not linearizable.',
   ]);
 });
 

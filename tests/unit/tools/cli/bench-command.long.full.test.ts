@@ -41,7 +41,7 @@ describe('npm run bench', () => {
 
   it.each<[string[], RegExp]>([
     [['speed'], /There is no benchmark "speed", only commit, /],
-    [['--runs', '0'], /--runs: expected a number from 1 on, received "0"/],
+    [['--runs', '0'], /--runs: expected a number of at least 1, received "0"/],
     [['--duration', '5'], /--duration: expected a time such as 500ms/],
     [['--compare', 'nowhere.json'], /--compare: nowhere.json cannot be read/],
     [['--compare', 'package.json'], /--compare: package.json holds no results/],

@@ -58,9 +58,9 @@ describe('npm run check', () => {
 
   it('a history of locks and transactions is explained', LIMIT, async () => {
     const { status, out } = await check('tests/fixtures/histories/lock.jsonl');
-    expect(out).toContain('lock "job" with key "report": no order explains the first 3 operations');
+    expect(out).toContain('lock "job" with key "report": no valid order exists for the first 3 operations');
     expect(out).toContain('if "job" is held with token 7: put "report" "1", at revision 9');
-    expect(out).toMatch(/without a place are\n {4}c2: acquire "job", token 10\n$/);
+    expect(out).toMatch(/do not fit into it:\n {4}c2: acquire "job", token 10\n$/);
     expect(status).toBe(1);
   });
 
@@ -98,7 +98,9 @@ describe('npm run check', () => {
     );
     expect(out).toContain('\n  ignored fields: :error\n');
     expect(out).toContain('independent.edn: not linearizable (4 operations');
-    expect(out).toContain('key "7": no order explains the first 3 operations, once that of line 7 returns');
+    expect(out).toContain(
+      'key "7": no valid order exists for the first 3 operations, once the call at line 7 returns',
+    );
     expect(status).toBe(1);
   });
 
@@ -141,7 +143,7 @@ describe('npm run check', () => {
 
   it('a missing file is named, with status 2', LIMIT, async () => {
     const { status, err } = await check(join(directory, 'missing.jsonl'));
-    expect(err).toContain('it cannot be read');
+    expect(err).toContain('cannot be read');
     expect(status).toBe(2);
   });
 
@@ -149,7 +151,7 @@ describe('npm run check', () => {
     const empty = file('empty.jsonl', '');
     expect(await check(empty)).toMatchObject({
       status: 2,
-      err: `${empty}: there is no operation in it to judge\n`,
+      err: `${empty}: the history contains no operations\n`,
     });
   });
 

@@ -14,7 +14,7 @@ describe('npm run client', () => {
   it.each<[string[], RegExp]>([
     [['--url', 'localhost:5173'], /--url: expected http:/],
     [['--url', 'http://localhost/#c=x'], /without a fragment/],
-    [['--url', 'http://localhost/', '--config', 'config.json'], /--config is for the server that is started/],
+    [['--url', 'http://localhost/', '--config', 'config.json'], /--config cannot be combined with --url/],
     [['--algorithm', 'paxos'], /--algorithm: expected raft, abd or both, received "paxos"/],
     [['--tabs', '0'], /--tabs: expected a number from 1 to 9, received "0"/],
     [['--seed', '-1'], /--seed/],

@@ -51,12 +51,12 @@ test.each([
   ['--origin app.test', '--origin: expected an address'],
   ['--site https://app.test/', '--site needs --restore'],
   ['--forget 1', '--forget: expected a room id'],
-  ['--max-rooms 0', 'from 1 on'],
+  ['--max-rooms 0', 'of at least 1'],
   ['--release 1', '--release: expected a room id'],
   ['--forget 3fa9c1d2 --forget 3fa9c1d3', '--forget: expected one room'],
   ['--room 3fa9c1d2', '--room needs --restore'],
   ['--health --release 3fa9c1d2', 'only one of'],
-  ['--backup-count 0', 'from 1 on'],
+  ['--backup-count 0', 'of at least 1'],
   ['--profile=', '--profile: expected a path'],
 ])('keep refuses %s', (line, cause) => {
   expect(() => parse(line)).toThrow(cause);

@@ -45,7 +45,7 @@ describe('npm run monitor', () => {
     writeTraces(events);
     const { status, out, err } = await monitor();
     expect(out.trimEnd().split('\n')).toHaveLength(events.length);
-    expect(err).toContain('200 events of 3 nodes, 0 log messages, from 3 files');
+    expect(err).toContain('200 events from 3 nodes, 0 log messages, in 3 files');
     expect(err).toMatch(/Clock of [ABC] in run \d: \d+\.\d{3} ms (ahead|behind), ± [\d.]+ ms; corrected/);
     expect(err).not.toMatch(/MISSING|DAMAGED|VIOLATED/);
     expect(status).toBe(0);
@@ -54,7 +54,7 @@ describe('npm run monitor', () => {
   it('the report counts one thing in the singular', LIMIT, async () => {
     writeTraces(events.slice(0, 1));
     const { err } = await monitor();
-    expect(err).toContain('1 event of 1 node, 0 log messages, from 1 file\n');
+    expect(err).toContain('1 event from 1 node, 0 log messages, in 1 file\n');
     expect(err).toContain(': 1 event in 1 run\n');
   });
 
@@ -130,7 +130,7 @@ describe('npm run monitor', () => {
     const { status, out, err } = await monitor();
     expect(out).toContain('message 0');
     expect(out).toContain('message 2');
-    expect(err).toMatch(/DAMAGED.*A\.log:2.*there is no time 2026-13-45/);
+    expect(err).toMatch(/DAMAGED.*A\.log:2.*invalid timestamp 2026-13-45/);
     expect(status).toBe(0);
   });
 
@@ -179,8 +179,10 @@ describe('npm run monitor', () => {
       '        at one',
       '        at two',
     ]);
-    expect(err).toContain('200 events of 3 nodes, 2 log messages, from 4 files');
-    expect(err).toContain(`DAMAGED: ${join(directory, 'A.log')}:1: it has no time, and follows on nothing`);
+    expect(err).toContain('200 events from 3 nodes, 2 log messages, in 4 files');
+    expect(err).toContain(
+      `DAMAGED: ${join(directory, 'A.log')}:1: no timestamp, and no previous message to continue`,
+    );
   });
 
   it('a broken invariant is reported with its events, and gives status 1', LIMIT, async () => {
@@ -211,7 +213,7 @@ describe('npm run monitor', () => {
 
   it.each([
     [['--format', 'pdf'], '--format: expected text, jsonl, shiviz, html, received "pdf"'],
-    [['--json'], '--json goes with --output'],
+    [['--json'], '--json requires --output'],
     [['--log-dir', 'no-such-directory'], 'there is no directory'],
   ])('the command rejects %j', LIMIT, async (args, reason) => {
     expect((await monitor(...args)).err).toContain(reason);
