@@ -43,6 +43,8 @@ const EXCUSED_TRIPS = 32;
 /** One trip reads the receipts and grants of this many callers, or this many timers. */
 const READ_TOGETHER = 64;
 const MAX_STORED_FAILURES = 20;
+/** A command has room for this many conditions in addition to `commitInstructions` and the receipts. */
+const SPARE_CONDITIONS = 256;
 
 /** What outlives a batch. */
 export interface ExecutorState {
@@ -348,7 +350,9 @@ export class ActionBatch {
     if (this.#numbers.hasReadUnknown) return this.#postpone('needs-commits');
     if (!writes.every((write) => this.#numbers.canMerge(write))) return this.#postpone('full');
     const added = [...this.conditions.slice(this.#measuredConditions), ...writes];
-    const size = grown(this.#size, added, this.context.seam.limits.commitInstructions);
+    // An action must not fail because of the batch's own reads, such as the grants of the callers that it has skipped.
+    const spare = this.#isActionAlone ? Math.min(conditionsBefore, SPARE_CONDITIONS) : 0;
+    const size = grown(this.#size, added, this.context.seam.limits.commitInstructions + spare);
     if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);
     this.#size = size;
     this.#measuredConditions = this.conditions.length;
@@ -356,6 +360,11 @@ export class ActionBatch {
       outcome: result.kind === 'returned' ? { value: result.value } : { error: result.error },
       writes,
     };
+  }
+
+  /** The action that has just run builds on no other, so a later batch would have no more room for it. */
+  get #isActionAlone(): boolean {
+    return this.#actions === 1 && this.#inFlight.size === 0;
   }
 
   /** Ends the batch without the action that has just run. */
@@ -367,8 +376,7 @@ export class ActionBatch {
 
   /** The batch ends, because a later read of the same keys would add no condition. The action fails only if it was alone. */
   #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
-    const wasAlone = this.#actions === 1 && this.#inFlight.size === 0;
-    if (!wasAlone) return this.#postpone('needs-commits');
+    if (!this.#isActionAlone) return this.#postpone('needs-commits');
     this.conditions.length = conditionsBefore;
     this.state = 'full';
     const problem = `expected at most ${this.context.seam.limits.commitInstructions} reads and changes, with ${MAX_MEBIBYTES} MiB together`;

@@ -208,3 +208,31 @@ describe('a guest’s call', () => {
     }),
   );
 });
+
+it(
+  'the waiting calls of revoked guests do not count toward the size of another action',
+  inTabs(
+    async (tabs) => {
+      const fill = (tx: Tx, count: number): void => {
+        for (let at = 0; at < count; at += 1) tx.put(`cell/${at}`, at);
+      };
+      const app = { version: 1, actions: { fill, wait: () => tabs.sleep(1500) } };
+      const host = await openWith(tabs, app);
+      const link = await host.cluster.invite({ actions: ['fill'] });
+      const guests = await Promise.all(Array.from({ length: 6 }, () => visitWith(tabs, link, app)));
+      const waiting = host.run('wait');
+      await tabs.sleep(100);
+      const calls = Promise.allSettled(guests.map(({ run }) => run('fill', 1)));
+      await tabs.sleep(500);
+      await host.cluster.revoke(link);
+      await Promise.all([waiting, calls]);
+      expect(await host.cluster.entries({ prefix: 'cell/' })).toEqual([]);
+
+      await host.run('fill', 1);
+      await host.run('fill', 10);
+      await expect(host.run('fill', 11)).rejects.toThrow('at most 10 reads and changes');
+      expect(await host.cluster.entries({ prefix: 'cell/' })).toHaveLength(10);
+    },
+    { limits: { commitInstructions: 10 } },
+  ),
+);
