@@ -5,6 +5,13 @@ import { describeKeys } from './oracle.ts';
 const describe = (changes: readonly KeyChange<string>[]): string =>
   changes.map(({ revision, key, previous, value }) => `${revision}:${key}:${previous}>${value}`).join(' ');
 
+interface WatchConditions {
+  /** Some writes are larger than the cluster's history. */
+  readonly hasBulk?: boolean;
+  /** Whether a guest has resumed the watch over another connection. */
+  readonly hasResumed?: () => boolean;
+}
+
 /** Builds a mirror from one watch, and compares each change with the log. */
 export class WatchClient {
   readonly #mirror = new Map<string, string | null>();
@@ -12,11 +19,11 @@ export class WatchClient {
   readonly #startedAt: number;
   #hasEnded = false;
 
-  /** A `prefix` that ends in a digit is a single key. `hasBulk`: some writes are larger than the cluster's history. */
+  /** A `prefix` that ends in a digit is a single key. */
   constructor(
     private readonly app: App<Pick<Shared, 'watch'>>,
     private readonly prefix: string,
-    private readonly hasBulk = false,
+    private readonly conditions: WatchConditions = {},
   ) {
     this.#startedAt = app.referee.time.now;
     app.referee.finalChecks.push(() => this.#checkEnd());
@@ -58,7 +65,7 @@ export class WatchClient {
         `${this.app.name} went from ${reached} to ${revision}`,
       );
       if (type === 'state') {
-        if (reached !== null) this.#onMissed();
+        if (reached !== null) this.#onMissed(reached, revision);
         this.#mirror.clear();
       } else {
         this.#compare(describe(changes), describe(oracle.between(this.prefix, revision, revision)));
@@ -84,12 +91,14 @@ export class WatchClient {
     ]);
     for (const [key, value] of oracle.at(reached).values) this.#mirror.set(key, value);
     let expected: KeyChange<string>[] = [];
+    let delivered = reached;
     let stateAt = 0;
     let isFirst = true;
     const onMissed = (revision: number, keys: readonly string[]): void => {
-      this.#onMissed(isFirst);
+      this.#onMissed(delivered, revision, isFirst);
       for (const key of this.#mirror.keys()) if (!keys.includes(key)) this.#mirror.delete(key);
       reached = revision;
+      delivered = revision;
       stateAt = revision;
       expected = [];
     };
@@ -98,6 +107,7 @@ export class WatchClient {
       isFirst = false;
       this.#mirror.set(change.key, change.value);
       if (change.revision <= stateAt) continue;
+      delivered = change.revision;
       expected.push(...oracle.between(this.prefix, reached + 1));
       reached = oracle.latest.revision;
       this.#compare(describe([change]), describe(expected.splice(0, 1)));
@@ -105,10 +115,15 @@ export class WatchClient {
     }
   }
 
-  #onMissed(isFromThePast = false): void {
+  /** The watch has skipped from the revision `delivered` to `revision`. */
+  #onMissed(delivered: number, revision: number, isFromThePast = false): void {
     const { referee, name } = this.app;
     referee.note('watch missed', name);
-    const isHistoryShort = this.hasBulk || referee.limits.historyChanges !== undefined;
+    const { hasBulk = false, hasResumed } = this.conditions;
+    const { historyChanges = Infinity } = referee.limits;
+    const skipped = referee.oracle.between('', delivered + 1, revision);
+    if (hasResumed?.() === true && skipped.length > historyChanges) return;
+    const isHistoryShort = hasBulk || historyChanges < Infinity;
     const isExcused = isHistoryShort && (isFromThePast || !referee.isCalmSince(this.#startedAt));
     referee.check(isExcused, 'watch', `${name} kept up, and missed changes`);
   }

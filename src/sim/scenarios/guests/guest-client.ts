@@ -69,7 +69,8 @@ export class GuestClient {
       this.#views.push({ prefix: ownKeys, view: actions.live({ prefix: ownKeys }) });
     if (mayRead(rights, COUNT))
       actions.live({ key: COUNT }).subscribe(({ pending }) => pending && referee.note('guest predicted'));
-    for (const prefix of rights.read) void new WatchClient(app, prefix).run();
+    const hasResumed = (): boolean => scenario.wiretap.hasResumedWatches(stay);
+    for (const prefix of rights.read) void new WatchClient(app, prefix, { hasResumed }).run();
     for (const name of this.#tried(PRESENCES, rights.presence)) this.#join(name);
     const channels = rights.channels.map((name) => ({ name, ...this.#listen(name) }));
     void app.repeat([1, 2500], () => {

@@ -12,6 +12,8 @@ export class Wiretap {
   /** The latest stay in each page. A wire belongs to the stay that has dialled it. */
   readonly stays = new WeakMap<Thread, Stay>();
   readonly #servers = new Map<Stay, Thread>();
+  /** The number of wires that have carried the watches of each stay. */
+  readonly #watchWires = new Map<Stay, number>();
 
   constructor(
     private readonly referee: Referee,
@@ -21,16 +23,26 @@ export class Wiretap {
   listenTo(guest: Thread): WireTap {
     const stay = this.stays.get(guest);
     const tails = new Map<Thread, string>();
+    let carriesWatches = false;
     return (text, member) => {
       if (stay === undefined) return;
       // The first character belongs to the stream, and not to the message.
       const recent = (tails.get(member) ?? '') + text.slice(1);
       tails.set(member, recent.slice(-OVERLAP_CHARS));
       this.#check(stay, recent);
+      if (!carriesWatches && recent.includes('"type":"watch"')) {
+        carriesWatches = true;
+        this.#watchWires.set(stay, (this.#watchWires.get(stay) ?? 0) + 1);
+      }
       if (tagsIn(text).length === 0) return;
       if ((this.#servers.get(stay) ?? member) !== member) this.referee.note('guest moved', stay.name);
       this.#servers.set(stay, member);
     };
+  }
+
+  /** This needs no fault: guests move to balance the load, and a full member drops some. */
+  hasResumedWatches(stay: Stay): boolean {
+    return (this.#watchWires.get(stay) ?? 0) > 1;
   }
 
   #check(stay: Stay, text: string): void {

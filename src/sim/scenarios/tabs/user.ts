@@ -71,7 +71,7 @@ export class User extends MemberPerson {
     new BankClient(app, gathering.tally);
     void stayPresent(app);
     void app.repeat([1, 3000], () =>
-      new WatchClient(app, app.chance(0.25) ? `${KEYS}1` : KEYS, hasBulk).run(),
+      new WatchClient(app, app.chance(0.25) ? `${KEYS}1` : KEYS, { hasBulk }).run(),
     );
     if (hasBulk) void writeBulk(app);
   }

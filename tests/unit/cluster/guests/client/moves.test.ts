@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Guest } from '../../../../../src/cluster/guest.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
@@ -204,5 +204,38 @@ it.each([1350, 1400, 1450, 1500, 1750, 2900])(
       },
       // At about 1,400 ms, WebRTC opens just as the member gives it up. Beyond 1,700 ms, a socket takes over ten seconds.
       { networkMs: [oneWayMs, oneWayMs] },
+    )(),
+);
+
+it.each([
+  { writes: 5, misses: 0, values: [1, 2, 3, 4, 5] },
+  { writes: 20, misses: 1, values: [20] },
+])(
+  'a guest that a full member drops for $writes writes calls onMissed only if the history lacks them',
+  ({ writes, misses, values }) =>
+    inTabs(
+      async (tabs) => {
+        const { cluster } = await tabs.open();
+        await cluster.put('n', '0');
+        const link = await cluster.invite({ read: ['n'] });
+        const otherLink = await cluster.invite({});
+        const watchAsGuest = async () => {
+          const { guest } = await visit(tabs, link);
+          const onMissed = vi.fn();
+          const watch = guest.watch({ key: 'n' }, { onMissed });
+          await watch.next();
+          return { guest, watch, onMissed };
+        };
+        const all = [await watchAsGuest(), await watchAsGuest()];
+        const newcomer = await visit(tabs, otherLink);
+        await newcomer.guest.ready();
+        await tabs.sleep(200);
+        const dropped = all.find(({ guest }) => guest.status.phase !== 'ready') ?? expect.unreachable();
+        for (let value = 1; value <= writes; value += 1) await cluster.put('n', String(value));
+        await newcomer.guest.close();
+        for (const value of values) expect((await dropped.watch.next()).value).toMatchObject({ value });
+        for (const each of all) expect(each.onMissed).toHaveBeenCalledTimes(each === dropped ? misses : 0);
+      },
+      { limits: { guestTabs: 2, historyChanges: 13 } },
     )(),
 );
