@@ -110,6 +110,28 @@ test('Firefox tabs obey fault rules, and a paused or crashed node catches up', a
   expect(await first.get('key')).toEqual({ outcome: 'ok', value: 'after the crash' });
 });
 
+test('a remote crash succeeds in Firefox even if it ends the connection before the answer', async ({
+  firefox,
+  server,
+}) => {
+  const [caller, target] = await openFirefoxCluster(firefox, server.url, 2);
+  if (caller === undefined || target === undefined) throw new Error('two tabs');
+  await expectWorkerChannels([caller, target]);
+  const name = await nameOf(target);
+  // The page stalls as on a busy machine, so the worker's data channel closes first.
+  await target.page.evaluate(() => {
+    const terminate = Reflect.get(Worker.prototype, 'terminate');
+    Worker.prototype.terminate = function () {
+      Worker.prototype.terminate = terminate;
+      this.terminate();
+      const until = performance.now() + 500;
+      while (performance.now() < until);
+    };
+  });
+  await caller.page.evaluate((who) => window.tabraft.node.crash(who), name);
+  expect((await target.status()).role).toBe('stopped');
+});
+
 test('Firefox and Chromium form one cluster, and each of them leads it', async ({
   context: chromium,
   firefox,

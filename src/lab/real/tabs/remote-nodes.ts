@@ -50,6 +50,11 @@ export type RemoteCallOutcome =
 
 interface Calling {
   readonly page: string;
+  /**
+   * Firefox closes the data channels of a terminated worker, which can end the connection before the answer arrives. The
+   * page then reconnects and reports its node as stopped, so that report also confirms a crash.
+   */
+  readonly awaitsCrash: boolean;
   readonly done: (outcome: RemoteCallOutcome) => void;
 }
 
@@ -153,6 +158,9 @@ export class RemoteNodes {
     this.#reports.set(memberId, report);
     this.#lastSights.delete(memberId);
     for (const reports of this.#awaiting) reports.answered(page);
+    if (report.state !== 'stopped') return;
+    for (const call of this.#calling.values())
+      if (call.awaitsCrash && call.page === page) call.done({ kind: 'answered', answer: null });
   }
 
   /** Another tab asks for a call. The answer also reports a failure. */
@@ -180,8 +188,8 @@ export class RemoteNodes {
   /** A page has connected or disconnected. */
   onPages(): void {
     const connected = this.deps.connectedPages();
-    for (const { page, done } of this.#calling.values()) {
-      if (connected.includes(page)) continue;
+    for (const { page, awaitsCrash, done } of this.#calling.values()) {
+      if (awaitsCrash || connected.includes(page)) continue;
       done({ kind: 'ended', reason: 'The connection to that tab was lost meanwhile. It may have done it.' });
     }
     // Drop the reports of pages that are gone: they are no longer true.
@@ -213,6 +221,7 @@ export class RemoteNodes {
     const unsent = { kind: 'unsent', reason: `There is no connection to the tab of ${name}.` } as const;
     const page = this.deps.pageOf(id);
     if (page === null) return unsent;
+    const awaitsCrash = method === 'node.crash' && this.reportOf(id)?.state !== 'stopped';
     const token = this.#nextToken;
     this.#nextToken += 1;
     const outcome = await new Promise<RemoteCallOutcome>((resolve) => {
@@ -222,7 +231,7 @@ export class RemoteNodes {
         clearTimeout(timer);
         resolve(answered);
       };
-      this.#calling.set(token, { page, done });
+      this.#calling.set(token, { page, awaitsCrash, done });
       if (!this.deps.send(page, { type: 'call', token, method, args: [...args] })) done(unsent);
     });
     this.#calling.delete(token);

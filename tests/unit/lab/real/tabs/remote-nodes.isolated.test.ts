@@ -203,6 +203,29 @@ describe('nodes of other tabs', () => {
     expect(await acting).toBe(expected);
   });
 
+  it.each([
+    ['B', 'stopped', /^done$/],
+    ['B', 'running', /^The tab of B did not answer/],
+    ['C', 'stopped', /^The tab of B did not answer/],
+  ] as const)('a crash of B loses its answer, and %s then reports `%s`: %s', async (id, state, expected) => {
+    const { nodes, connected } = rig();
+    const acting = outcome(nodes.act(B, 'crash'));
+    connected.clear();
+    nodes.onPages();
+    nodes.onReport(`page-${id}`, id, { ...RUNNING, state });
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(await acting).toMatch(expected);
+  });
+
+  it('a report does not confirm the crash of a node that had already stopped', async () => {
+    const { nodes } = rig();
+    nodes.onReport('page-B', 'B', { ...RUNNING, state: 'stopped' });
+    const acting = outcome(nodes.act(B, 'crash'));
+    nodes.onReport('page-B', 'B', { ...RUNNING, state: 'stopped' });
+    nodes.onResponse({ type: 'answer', token: 1, answer: null, problem: 'No node.' });
+    expect(await acting).toBe('No node.');
+  });
+
   it('who does not answer may be frozen, who has no connection is not asked', async () => {
     const { nodes } = rig();
     const acting = outcome(nodes.act(B, 'pause'));
