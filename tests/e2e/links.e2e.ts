@@ -36,7 +36,7 @@ const PAGES = {
 test.beforeAll(async ({ site }) => {
   const recipes = [
     `${await recipeOf('library', 'Sign out')} globalThis.signOut = signOut;`,
-    `${await recipeOf('security', 'Keep links out of the address')} globalThis.withoutSecrets = withoutSecrets;`,
+    `${await recipeOf('security', 'Keep links out of the address bar')} globalThis.withoutSecrets = withoutSecrets;`,
   ];
   for (const [name, codeOf] of Object.entries(PAGES)) {
     const scripts = [...recipes, await codeOf()].map((code) => `<script type="module">${code}</script>`);
