@@ -108,7 +108,9 @@ it('an edit is killed, survives or is not reached, and the source stays as it is
     { outcome: 'unreached' },
   ]);
   expect(readFileSync(join(sources.root, 'a.ts'), 'utf8')).toBe(source);
-  await expect(trials.baseline(['fails.test.ts'], edits)).rejects.toThrow('failed without an edit');
+  await expect(trials.baseline(['fails.test.ts'], edits)).rejects.toThrow(
+    'do not pass without an edit (failed)',
+  );
 });
 
 it('a test that needs an earlier one kills no edit by running alone', async () => {
