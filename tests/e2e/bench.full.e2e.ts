@@ -12,7 +12,7 @@ import { ROOT } from './support/fixtures.ts';
 test('npm run bench measures commits, watches and locks in real tabs, beside their baseline', async () => {
   const names = ['commit', 'watch', 'lock'];
   const { status, out, err } = await runCommand('bench', ['--quick', '--json', '--runs', '1', ...names]);
-  expect(err).toContain('commit: begins');
+  expect(err).toContain('commit: starting');
   expect(status).toBe(0);
   const { isQuick, rows } = JSON.parse(out) as Results;
   expect(isQuick).toBe(true);
