@@ -13,8 +13,12 @@ export interface Part {
   readonly children: Map<string, Part>;
 }
 
-/** For each written part, the part that was read. */
-type Pairs = Map<Part, Part>;
+interface Counterparts {
+  /** For each written part, the part that was read. */
+  readonly pairs: Map<Part, Part>;
+  /** The written parts that only an array index identifies. Each may be a replacement rather than an edit. */
+  readonly guesses: Set<Part>;
+}
 
 export function isContainer(value: unknown): value is Container {
   return Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]';
@@ -51,8 +55,9 @@ export function findCounterparts(
   read: readonly Part[],
   written: readonly Part[],
   readPaths: WeakMap<object, string>,
-): Pairs {
-  const pairs: Pairs = new Map();
+): Counterparts {
+  const found: Counterparts = { pairs: new Map(), guesses: new Set() };
+  const { pairs } = found;
   const byPath = uniqueBy(read, ({ path }) => path);
   const byEntity = uniqueBy(read, entityOf);
   for (const part of written) {
@@ -63,10 +68,10 @@ export function findCounterparts(
     const former = pairs.get(part) ?? byEntity.get(entityOf(part));
     if (former === undefined) continue;
     pairs.set(part, former);
-    if (Array.isArray(part.parsed)) pairElements(former, part, pairs);
-    else pairByPlace(former, part, pairs);
+    if (Array.isArray(part.parsed)) pairElements(former, part, found);
+    else pairByPlace(former, part, found);
   }
-  return pairs;
+  return found;
 }
 
 /** A transform that sorts an array separates its elements from their inputs. */
@@ -74,14 +79,18 @@ function isParsedFromInput({ parsed, input }: Part): boolean {
   return Object.keys(parsed).every((name) => textOf(parsed[name]) === textOf((input as Container)[name]));
 }
 
-function pairByPlace(read: Part, written: Part, pairs: Pairs): void {
+function pairByPlace(read: Part, written: Part, { pairs, guesses }: Counterparts): void {
   for (const [name, child] of written.children) {
     const former = read.children.get(name);
-    if (former !== undefined && !pairs.has(child) && idOf(former) === idOf(child)) pairs.set(child, former);
+    if (former === undefined || pairs.has(child) || idOf(former) !== idOf(child)) continue;
+    pairs.set(child, former);
+    const isChangedElement = Array.isArray(written.parsed) && contentOf(child) !== contentOf(former);
+    if (isChangedElement || guesses.has(written)) guesses.add(child);
   }
 }
 
-function pairElements(read: Part, written: Part, pairs: Pairs): void {
+function pairElements(read: Part, written: Part, found: Counterparts): void {
+  const { pairs } = found;
   const elements = [...written.children.values()];
   const byId = uniqueBy(read.children.values(), idOf);
   for (const element of elements) {
@@ -96,7 +105,7 @@ function pairElements(read: Part, written: Part, pairs: Pairs): void {
     return pairs.has(element) ? pairs.get(element) !== here : resemblesAnother(element, here, free);
   };
   if (isSameLength && ![...written.children].some(hasMoved)) {
-    pairByPlace(read, written, pairs);
+    pairByPlace(read, written, found);
     return;
   }
   const byContent = uniqueBy(free, contentOf);

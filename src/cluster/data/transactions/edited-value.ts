@@ -11,6 +11,9 @@ const MAX_TRIED_NAMES = 32;
 const DROPPED =
   'A write dropped stored properties that its schema does not return. That is expected if a transform migrates them. ' +
   'Otherwise give each array element an `id`, or use a loose schema.';
+const GUESSED =
+  'A write changed an array element that has no unique `id`, and kept the stored properties that its schema does not return. ' +
+  'If the element was replaced, they now belong to the wrong one. Give each array element an `id`, or use a loose schema.';
 
 /** A stored property that the schema strips, and the written object that should keep it. */
 interface UnknownProperty {
@@ -59,14 +62,17 @@ export class EditedValue<V> {
   }
 
   #findUnknown(read: readonly Part[], written: readonly Part[]): UnknownProperty[] {
-    const pairs = findCounterparts(read, written, this.#paths);
+    const { pairs, guesses } = findCounterparts(read, written, this.#paths);
     const kept = new Set(pairs.values());
     const removed = read.filter((part) => !kept.has(part));
     const added = written.filter((part) => !pairs.has(part));
     // An object that seems to be removed may really be one that seems to be new, unless their ids differ.
     const removedIds = new Set(removed.map(idOf));
     const isAmbiguous = added.some((part) => removedIds.has(idOf(part)));
-    if (isAmbiguous && removed.some((part) => strippedFrom(part).length > 0)) this.#warn();
+    if (isAmbiguous && removed.some((part) => strippedFrom(part).length > 0)) this.#warn(DROPPED);
+    // Edits are more common than replacements, so dropping these properties would lose more data than keeping them.
+    if ([...pairs].some(([part, former]) => guesses.has(part) && strippedFrom(former).length > 0))
+      this.#warn(GUESSED);
     return [...pairs].flatMap(([{ parsed: target }, former]) =>
       strippedFrom(former)
         .filter(([name]) => !Array.isArray(target) && !Object.hasOwn(target, name))
@@ -87,7 +93,7 @@ export class EditedValue<V> {
       return false;
     };
     if (!tryToAdd(unknown)) {
-      this.#warn();
+      this.#warn(DROPPED);
       const names = [...new Set(unknown.map(({ name }) => name))].slice(0, MAX_TRIED_NAMES);
       for (const tried of names) tryToAdd(unknown.filter(({ name }) => name === tried));
     }
@@ -103,8 +109,8 @@ export class EditedValue<V> {
     }
   }
 
-  #warn(): void {
-    this.data.warnOnce(this.key, DROPPED, `The key is "${this.key}".`);
+  #warn(problem: string): void {
+    this.data.warnOnce(this.key, problem, `The key is "${this.key}".`);
   }
 }
 

@@ -95,7 +95,16 @@ describe('array elements', () => {
   const tagsOf = (items: unknown) => (items as { tag?: number }[]).map(({ tag }) => tag ?? '-').join('');
 
   it.each<[string, Json, (items: Item[]) => Item[], string, number]>([
-    ['edited in their places', itemsOf('abc'), (items) => items.map(edit), '012', 0],
+    ['edited in their places', itemsOf('abc'), (items) => items.map(edit), '012', 1],
+    ['edited in their places with ids', itemsOf('abc', true), (items) => items.map(edit), '012', 0],
+    ['cloned in their places', itemsOf('aab'), (items) => structuredClone(items), '012', 0],
+    [
+      'edited, and only another has unknown ones',
+      [added, ...itemsOf('a')],
+      (items) => items.with(0, edit(added)),
+      '-0',
+      0,
+    ],
     ['equal, and one is removed', itemsOf('aaa'), (items) => items.slice(1), '12', 0],
     [
       'moved and edited in place',
@@ -115,6 +124,17 @@ describe('array elements', () => {
     const { update, raw, warnings } = await setUp(z.array(item), stored);
     await update(change);
     expect([tagsOf(await raw()), warnings.length]).toEqual([tags, warningCount]);
+  });
+
+  it.each<Json>([
+    { text: 'a', style: {}, tag: 1 },
+    { text: 'a', style: { tag: 1 } },
+  ])('warn once if one without an id may have replaced %j', async (stored) => {
+    const { update, warnings } = await setUp(z.array(z.object({ text: z.string(), style: z.object({}) })), [
+      stored,
+    ]);
+    for (const text of ['b', 'c']) await update(() => [{ text, style: {} }]);
+    expect(warnings).toEqual([expect.stringContaining('If the element was replaced')]);
   });
 
   it('keep their properties in another array', async () => {
