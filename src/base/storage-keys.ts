@@ -124,6 +124,8 @@ export const STORAGE_KEYS = {
 
   /** The secret behind a guest's `self.id`. If lost, the browser becomes a new guest. */
   guestSecret: define('localStorage', 'room', (address: string) => `tabraft/guest/${address}`),
+  /** The address of the app's room that the browser last opened as a guest. If lost, creating a room causes no warning. */
+  lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
   /** An invitation's cached views. If lost, views are empty until a member responds. */
   guestCache: define('localStorage', 'room', (invitation: string) => `tabraft/guest-cache/${invitation}`),
   /** The invitations with a cache, most recently used first. If lost, their caches are no longer evicted. */

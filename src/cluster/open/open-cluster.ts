@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { isGuestLink } from '../api/guest-link.ts';
 import { hintStorage } from '../browser/hint-storage.ts';
@@ -20,6 +21,9 @@ import { browserPlatform } from '../browser/platform.ts';
 
 const GUEST_TAB =
   'This tab has a guest’s link, so it cannot create a room. Open this page in a new tab to create one.';
+const GUEST_BROWSER =
+  'This browser is a guest of another room, but this page has no link, so it is creating a new, empty room. ' +
+  'To return to the other room, open the guest link again.';
 
 /** Each call opens one more cluster: a page may have several, of one app or of many. */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
@@ -27,6 +31,8 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const [parsed, platform] = await prepareOpening<V>(options, call);
   const isNew = call === 'createCluster';
   const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
+  // This is not an error, because a guest may want to host a room too.
+  if (!isNew && secret === null && (await isOnlyGuest(platform, parsed.app))) warn(parsed, GUEST_BROWSER);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
   await network.iceServers.renew();
   const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
@@ -54,6 +60,12 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
   return cluster;
+}
+
+/** Whether the browser is a guest in one of the app's rooms, and a member of none. */
+async function isOnlyGuest(platform: Platform, app: string): Promise<boolean> {
+  const isGuest = platform.browserStorage.getItem(STORAGE_KEYS.lastGuestRoom.key(app)) !== null;
+  return isGuest && (await listRooms(platform, app)).length === 0;
 }
 
 /**

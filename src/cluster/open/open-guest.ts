@@ -57,6 +57,8 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
   platform.browserStorage.setItem(secretKey, secret);
+  const lastRoomKey = STORAGE_KEYS.lastGuestRoom.key(parsed.app);
+  platform.browserStorage.setItem(lastRoomKey, address);
   onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
   const paths = openNetwork(parsed, simulated !== undefined);
   const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
@@ -81,6 +83,8 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
       // A tab that was frozen hears of the sign-out late, when the next guest may have stored its secret.
       if (platform.browserStorage.getItem(secretKey) === secret)
         platform.browserStorage.removeItem(secretKey);
+      if (platform.browserStorage.getItem(lastRoomKey) === address)
+        platform.browserStorage.removeItem(lastRoomKey);
       forgetTakenLink(platform.tabStorage, address);
     },
     search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),

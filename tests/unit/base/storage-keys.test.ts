@@ -7,7 +7,7 @@ const RELEASED = {
     tabraft/A/leader tabraft/A/self tabraft/A/clock tabraft/A/step-back tabraft/A/timers tabraft/A/last-voters
     tabraft/A/B/lease tabraft/A/B/seen tabraft/A/copy tabraft/copy/A tabraft/A/successor tabraft/A/outdated
     tabraft/A/base/B tabraft/A/predecessor tabraft/A/predecessors tabraft/A/forked tabraft/A/fork-record
-    tabraft/A/B/reported tabraft/A/B tabraft/version/A tabraft/guest/A tabraft/guest-cache/A tabraft/guest-cache
+    tabraft/A/B/reported tabraft/A/B tabraft/version/A tabraft/guest/A tabraft/guest-of/A tabraft/guest-cache/A tabraft/guest-cache
     tabraft.theme tabraft.details tabraft.lessons tabraft.tour.A.B`,
   sessionStorage: `
     tabraft/link tabraft/room/A tabraft/A/B A/shown tabraft/version/A

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { TabRoom } from '../../../../src/cluster/app/tab-room.ts';
 import { TAKEN_LINK_KEY } from '../../../../src/cluster/api/taken-link.ts';
-import type { ClusterOptions } from '../../../../src/cluster/index.ts';
+import type { ClusterOptions, LogEvent } from '../../../../src/cluster/index.ts';
 import { createSecret, deriveKeys } from '../../../../src/cluster/net/secret.ts';
 import type { Platform } from '../../../../src/cluster/platform.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
@@ -186,6 +186,40 @@ it(
     const { roomId } = await tabs.openTab(tab.browser).createCluster(OPTIONS);
     expect(await roomAfterReload(tab, options)).toBe(roomId);
   }),
+);
+
+it.each([
+  ['opens a page without a link', 1],
+  ['has signed out of an earlier room', 1],
+  ['has signed out', 0],
+  ['opens another app', 0],
+  ['opens a member link', 0],
+  ['has its own room', 0],
+  ['calls createCluster', 0],
+] as const)('a guest browser that %s gets %i warnings about a new room', (situation, count) =>
+  inTabs(async (tabs) => {
+    const { browser } = tabs.openTab();
+    const visit = async () => {
+      const host = await tabs.openTab().createCluster(OPTIONS);
+      const invitation = await host.invite({ read: [''] });
+      return { host, guest: await tabs.openTab(browser).openGuest({ ...OPTIONS, invitation }) };
+    };
+    const { host, guest } = await visit();
+    if (situation === 'has signed out of an earlier room') await visit();
+    if (situation.startsWith('has signed out')) await guest.forget();
+    if (situation === 'has its own room') await tabs.openTab(browser).createCluster(OPTIONS);
+
+    const events: LogEvent[] = [];
+    const options = {
+      ...OPTIONS,
+      ...(situation === 'opens another app' && { app: 'other' }),
+      ...(situation === 'opens a member link' && { invitation: host.invitation }),
+      logger: (event: LogEvent) => events.push(event),
+    };
+    const tab = tabs.openTab(browser);
+    await (situation === 'calls createCluster' ? tab.createCluster(options) : tab.openCluster(options));
+    expect(events.filter(({ message }) => message.includes('new, empty room'))).toHaveLength(count);
+  })(),
 );
 
 it('an id that two rooms have opens neither', async () => {
