@@ -12,24 +12,29 @@ import { createTestNetwork, type TestNetwork } from '../../../src/testing/index.
 import { createScreen, probe } from './support.ts';
 
 // Tabs of two deploys edit one card with every kind of write. Each edit appends a unique word to one property, so the
-// stored card shows which edits took effect, how often, and where. `EDIT_SEEDS=200` runs more seeds.
+// stored card shows which edits took effect, how often, and where. Each deletion has its own target: a key, a property or
+// an array element. `EDIT_SEEDS=200` runs more seeds.
 
 const SEEDS = Array.from({ length: Number(process.env['EDIT_SEEDS'] ?? 6) }, (_, at) => at + 1);
+const STEPS = 80;
 const APP = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
 
 const OLD_ZOD = z.object({
   old: z.string(),
   fields: z.record(z.string(), z.string()),
   steps: z.array(z.object({ name: z.string(), old: z.string() })),
+  tags: z.array(z.object({ name: z.string() })),
 });
 const OLD_VALIBOT = v.object({
   old: v.string(),
   fields: v.record(v.string(), v.string()),
   steps: v.array(v.object({ name: v.string(), old: v.string() })),
+  tags: v.array(v.object({ name: v.string() })),
 });
 const NEW = OLD_ZOD.extend({
   added: z.string().optional(),
   steps: z.array(z.object({ name: z.string(), old: z.string(), added: z.string().optional() })),
+  tags: z.array(z.object({ name: z.string(), added: z.string().optional() })),
 });
 type Card = z.infer<typeof NEW>;
 
@@ -37,6 +42,7 @@ const PLACES = ['card', 'first', 'second'] as const;
 const EMPTY: Card = {
   old: '',
   fields: {},
+  tags: [],
   steps: [
     { name: 'first', old: '' },
     { name: 'second', old: '' },
@@ -85,8 +91,63 @@ const WRITES = {
     room.transact({ then: [{ put: `card/${given.word}`, value: apply(EMPTY, given) }] }),
 } satisfies Record<string, (room: Cluster<Card>, given: Edit) => Promise<unknown>>;
 
+const deleteKey = (tx: Pick<ActionScope<Card>, 'delete'>, key: string): void => tx.delete(key);
+
+const DELETIONS = {
+  delete: (room, name) => room.delete(name),
+  prefix: (room, name) => room.delete({ prefix: name }),
+  transact: (room, name) => room.transact({ then: [{ delete: name }] }),
+  update: (room, name) => room.update(name, () => null),
+  transaction: (room, name) => room.runTransaction((tx) => tx.get(name).then(() => deleteKey(tx, name))),
+  action: (room, name) => actionsOf(room).run('deleteKey', name),
+  property: (room, name) =>
+    room.update('card', (card = EMPTY) => ({
+      ...card,
+      fields: Object.fromEntries(Object.entries(card.fields).filter(([each]) => each !== name)),
+    })),
+  element: (room, name) =>
+    room.update('card', (card = EMPTY) => ({ ...card, tags: card.tags.filter((tag) => tag.name !== name) })),
+} satisfies Record<string, (room: Cluster<Card>, name: string) => Promise<unknown>>;
+type Deletion = keyof typeof DELETIONS;
+
+/** No target is a prefix of another. */
+const targetOf = (step: number): string => `card/target/${step}/`;
+const TARGETS = Array.from({ length: STEPS }, (_, step) => targetOf(step));
+
+/** Stores each target as a key, as a property of the card, and as one of its tags. */
+async function storeTargets(room: Cluster<Card>): Promise<void> {
+  const fields = Object.fromEntries(TARGETS.map((name) => [name, '']));
+  await room.put('card', { ...EMPTY, fields, tags: TARGETS.map((name) => ({ name, added: name })) });
+  await room.transact({ then: TARGETS.map((put) => ({ put, value: EMPTY })) });
+}
+
+async function checkTargets(
+  room: Cluster<Card>,
+  deletions: ReadonlyMap<string, Promise<string>>,
+): Promise<void> {
+  const { fields, tags } = (await room.get('card'))?.value ?? expect.unreachable();
+  const remaining = {
+    key: (await room.entries()).map(({ key }) => key),
+    property: Object.keys(fields),
+    element: tags.map(({ name }) => name),
+  };
+  for (const [form, names] of Object.entries(remaining))
+    for (const name of TARGETS) {
+      const outcome = await deletions.get(`${form} ${name}`);
+      if (outcome !== 'unknown') expect(names.includes(name), `${form} ${name}`).toBe(outcome !== 'ok');
+    }
+  expect(tags.map(({ added }) => added)).toEqual(remaining.element);
+}
+
+function outcomeOf(call: Promise<unknown>): Promise<string> {
+  return call.then(
+    () => 'ok',
+    (error: unknown) => (error as ClusterError).outcome,
+  );
+}
+
 function actionsOf(room: Cluster<Card>) {
-  return withActions(room, { version: 1, actions: { edit } });
+  return withActions(room, { version: 1, actions: { edit, deleteKey } });
 }
 
 const STEP = fc.record({
@@ -105,8 +166,10 @@ const STEP = fc.record({
         'view',
       ),
     },
+    { weight: 4, arbitrary: fc.constant('delete' as const) },
     { weight: 1, arbitrary: fc.constantFrom('stall', 'close') },
   ),
+  deletion: fc.constantFrom(...(Object.keys(DELETIONS) as Deletion[])),
   place: fc.constantFrom(...PLACES),
   stallMs: fc.constantFrom(300, 3000, 12_000, 35_000),
   pauseMs: fc.constantFrom(0, 0, 20, 80, 400),
@@ -140,17 +203,18 @@ test.each(SEEDS)('every edit is stored or reported, and changes nothing else (se
     logged.mockRestore();
   });
   const keeper = await network.openTab().openCluster<Card>({ ...APP, keeper: true });
-  await keeper.put('card', EMPTY);
+  await storeTargets(keeper);
   const everyone: Awaited<ReturnType<typeof openUser>>[] = [];
   for (const schema of [OLD_ZOD, OLD_VALIBOT, NEW])
     everyone.push(await openUser(network, keeper.invitation, schema, `user${everyone.length}`));
   const present = [...everyone];
   const hasStalls = seed % 2 === 0;
   const outcomes = new Map<Edit, Promise<string>>();
+  const deletions = new Map<string, Promise<string>>();
   const background: Promise<unknown>[] = [];
 
-  for (const [number, step] of fc.sample(STEP, { seed, numRuns: 60, unbiased: true }).entries()) {
-    const { kind, place } = step;
+  for (const [number, step] of fc.sample(STEP, { seed, numRuns: STEPS, unbiased: true }).entries()) {
+    const { kind, place, deletion } = step;
     const user = present[step.user] ?? expect.unreachable();
     const { room, views } = user;
     const word = `${kind}${number}`;
@@ -161,6 +225,10 @@ test.each(SEEDS)('every edit is stored or reported, and changes nothing else (se
       const options = { prefix: 'card', predict: true } as const;
       if (views.length === 0) views.push(room.live(options), actionsOf(room).live(options));
       else views.shift()?.close();
+    } else if (kind === 'delete') {
+      const form = deletion === 'property' || deletion === 'element' ? deletion : 'key';
+      const name = targetOf(number);
+      deletions.set(`${form} ${name}`, outcomeOf(DELETIONS[deletion](room, name)));
     } else if (kind === 'stall') {
       const fault = hasStalls ? await network.hold({ from: user.tab }) : null;
       if (fault !== null) background.push(network.sleep(step.stallMs).then(() => fault.heal()));
@@ -176,18 +244,11 @@ test.each(SEEDS)('every edit is stored or reported, and changes nothing else (se
         word,
         property: user.schema === NEW && kind !== 'action' ? 'added' : 'old',
       };
-      const written: Promise<unknown> = WRITES[kind](room, given);
-      outcomes.set(
-        given,
-        written.then(
-          () => 'ok',
-          (error: unknown) => (error as ClusterError).outcome,
-        ),
-      );
+      outcomes.set(given, outcomeOf(WRITES[kind](room, given)));
     }
     if (step.pauseMs > 0) await network.sleep(step.pauseMs);
   }
-  await Promise.all([...background, ...outcomes.values()]);
+  await Promise.all([...background, ...outcomes.values(), ...deletions.values()]);
   await network.until(() => everyone.every(({ field }) => !field().pending));
   await Promise.all(present.map(({ room }) => room.ready()));
   await network.sleep(3000);
@@ -202,6 +263,8 @@ test.each(SEEDS)('every edit is stored or reported, and changes nothing else (se
     );
     if (!hasStalls) expect(outcome, given.word).toBe('ok');
   }
+  await checkTargets(keeper, deletions);
+  if (!hasStalls) for (const [target, outcome] of deletions) expect(await outcome, target).toBe('ok');
   for (const { name, typed, field } of everyone)
     if (!hasStalls || field().error === null) expect(cards[0]?.fields[name], name).toBe(typed);
   for (const { room, views } of present) {
