@@ -24,6 +24,7 @@ async function openRoom(tabs: SimTabs, size: number) {
       add,
       loop,
       addOrLoop: (tx: Tx, loops: boolean) => (loops ? loop() : add(tx, 'n')),
+      addOrLoopLater: (tx: Tx, loops: boolean) => (loops ? tab.page.sleep(100).then(loop) : add(tx, 'n')),
       readAndLoop: (tx: Tx) => tx.get('unread').then(loop),
       waitAndLoop: () => tab.page.sleep(100).then(loop),
       async slow(tx: Tx, waitMs: number) {
@@ -42,7 +43,7 @@ async function openRoom(tabs: SimTabs, size: number) {
   };
   const open = (tab = tabs.openTab()) => openWith(tabs, optionsFor(tab), tab);
   const executor = await open();
-  const link = await executor.cluster.invite({ actions: ['add', 'loop', 'addOrLoop'] });
+  const link = await executor.cluster.invite({ actions: ['add', 'loop', 'addOrLoop', 'addOrLoopLater'] });
   // The guest joins first, so the executor's tab serves it.
   const guestTab = tabs.openTab();
   const guest = await visitWith(tabs, link, optionsFor(guestTab), guestTab);
@@ -166,6 +167,17 @@ describe('an endless loop', () => {
       }
       expect(await failure).toMatchObject(BLAMED);
       expect(looping).toHaveLength(2);
+    }),
+  );
+
+  it(
+    'blocks three pages if it is part of a burst and also follows a wait',
+    inTabs(async (tabs) => {
+      const { guest, looping } = await openRoom(tabs, 5);
+      const burst = Array.from({ length: 10 }, () => guest.run('addOrLoopLater', false));
+      await expect(guest.run('addOrLoopLater', true)).rejects.toMatchObject(BLAMED);
+      await tabs.sleep(60_000);
+      expect([(await Promise.all(burst)).at(-1), looping.length]).toEqual([10, 3]);
     }),
   );
 
