@@ -70,7 +70,7 @@ const LAYERS = {
   'src/sim':
     'common disk nodes invariants platform workload actions coordination world scenarios mutants steered',
   'src/sim/platform': 'device web',
-  'src/sim/scenarios': 'tabs days copies guests waits advice rest',
+  'src/sim/scenarios': 'tabs days copies guests waits advice rest uplink',
   'src/storage': 'common indexeddb wal',
   'src/testing': 'contract history page conductor playwright simulated',
   'src/tools': 'common drive keep keep-commands cli',

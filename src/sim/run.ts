@@ -5,6 +5,7 @@ import { runGuests } from './scenarios/guests/run.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { runRest } from './scenarios/rest/run.ts';
 import { runTabs } from './scenarios/tabs/run.ts';
+import { runUplink } from './scenarios/uplink/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
 import { checkIdleWorld } from './world/idle-world.ts';
 import { withNames } from './world/world.ts';
@@ -20,6 +21,7 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   if (algorithm === 'guests') return runGuests(options);
   if (algorithm === 'waits') return runWaits(options);
   if (algorithm === 'rest') return runRest(options);
+  if (algorithm === 'uplink') return runUplink(options);
   const world = createWorld({ ...options, algorithm });
   // The result and its hash are those of the part that a link to the seed replays.
   const result = await playWorld(world, seed);

@@ -20,6 +20,7 @@ import {
 } from './common/fault-kinds.ts';
 import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
+import { MUST_HAPPEN_ON_UPLINKS } from './scenarios/uplink/run.ts';
 import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
@@ -131,6 +132,7 @@ function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
   if (algorithm === 'rest') return MUST_HAPPEN_AT_REST;
+  if (algorithm === 'uplink') return MUST_HAPPEN_ON_UPLINKS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
 }

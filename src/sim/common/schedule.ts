@@ -25,7 +25,7 @@ import { drawSeries } from './fault-series.ts';
  * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
  * `waits`: whole tabs, whose calls are timed on slow networks and after absences. `copies`: whole tabs, whose browsers are
  * restored or copied. `advice`: whole tabs, whose users do what their status advises. `rest`: whole tabs, whose room is
- * mostly idle.
+ * mostly idle. `uplink`: whole tabs, which transfer bulk data over slow lines.
  */
 export const ALGORITHMS = [
   'raft',
@@ -38,10 +38,11 @@ export const ALGORITHMS = [
   'copies',
   'advice',
   'rest',
+  'uplink',
 ] as const;
 export type SimAlgorithm = (typeof ALGORITHMS)[number];
 
-const SCRIPTED = ['days', 'waits', 'copies', 'advice', 'rest'] as const;
+const SCRIPTED = ['days', 'waits', 'copies', 'advice', 'rest', 'uplink'] as const;
 
 export type TabAlgorithm = 'tabs' | 'guests' | (typeof SCRIPTED)[number];
 

@@ -1,6 +1,7 @@
 import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/platform.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
+import { Uplink } from './uplink.ts';
 import type { DurationRange, VirtualTime } from './virtual-time.ts';
 import type { SimBroadcast } from './broadcast.ts';
 import { WebLocks } from './web-locks.ts';
@@ -31,6 +32,7 @@ export interface SimProfile {
 /** One browser on a device of its own. */
 export class SimBrowser implements Device {
   readonly storage: SiteStorage;
+  readonly uplink: Uplink;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
   /** By the ids of their clusters. */
@@ -65,6 +67,7 @@ export class SimBrowser implements Device {
     diskMs: DurationRange,
   ) {
     this.storage = new SiteStorage(time, diskMs);
+    this.uplink = new Uplink(time);
     this.epochMs = 1e12 + time.draw([0, 3_600_000]);
   }
 

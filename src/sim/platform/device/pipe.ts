@@ -1,3 +1,4 @@
+import type { Uplink } from './uplink.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 export interface PipeRoute {
@@ -7,12 +8,17 @@ export interface PipeRoute {
   run(task: () => void): void;
   /** Absent: always. */
   isUp?(): boolean;
+  /** The line of the sending device. Absent or null: the data does not cross one. */
+  uplink?(): Uplink | null;
 }
 
 /** One direction of a connection. It keeps the order, and holds data while its route is down. */
 export class Pipe {
+  /** The bytes that have not left the sending device, because its uplink is busy. */
+  bufferedBytes = 0;
   readonly #tasks: (() => void)[] = [];
-  #held = 0;
+  /** The sizes of the messages that wait for the route. */
+  readonly #held: number[] = [];
   #arrivesAt = 0;
 
   constructor(
@@ -25,18 +31,31 @@ export class Pipe {
     return this.#arrivesAt;
   }
 
-  send(task: () => void): void {
+  send(task: () => void, bytes = 0): void {
     this.#tasks.push(task);
-    this.#held += 1;
+    this.#held.push(bytes);
     this.flush();
   }
 
   flush(): void {
-    if (this.#held === 0 || this.route.isUp?.() === false) return;
-    for (; this.#held > 0; this.#held -= 1) {
-      this.#arrivesAt = Math.max(this.#arrivesAt, this.route.arrivalAt());
-      this.time.scheduler.at(this.#arrivesAt, this.#arrive);
+    if (this.#held.length === 0 || this.route.isUp?.() === false) return;
+    const uplink = this.route.uplink?.() ?? null;
+    for (const bytes of this.#held.splice(0)) {
+      if (uplink === null || (uplink.limit === null && this.bufferedBytes === 0)) {
+        this.#propagate();
+        continue;
+      }
+      this.bufferedBytes += bytes;
+      uplink.send(this, bytes, () => {
+        this.bufferedBytes -= bytes;
+        this.#propagate();
+      });
     }
+  }
+
+  #propagate(): void {
+    this.#arrivesAt = Math.max(this.#arrivesAt, this.route.arrivalAt());
+    this.time.scheduler.at(this.#arrivesAt, this.#arrive);
   }
 
   /** A receiver that sleeps may run its tasks in another order, so each task takes the oldest data. */

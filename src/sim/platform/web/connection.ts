@@ -46,6 +46,8 @@ export class SimConnection {
     const channel = new SimDataChannel(this.page, {
       arrivalAt: () => this.#arrivalAt(),
       isUp: () => this.hasPath,
+      uplink: () =>
+        this.other === null || this.other.browser === this.browser ? null : this.other.browser.uplink,
     });
     this.channels.set(id, channel);
     return channel;

@@ -7,7 +7,6 @@ type Listener = (event: { readonly data: unknown }) => void;
 /** One end of an `RTCDataChannel`. As in Chromium, a page can transfer it to a worker. */
 export class SimDataChannel extends Transferred {
   readyState: RTCDataChannelState = 'connecting';
-  bufferedAmount = 0;
   onopen: (() => void) | null = null;
   onclose: (() => void) | null = null;
   readonly incoming: Pipe;
@@ -20,8 +19,13 @@ export class SimDataChannel extends Transferred {
     this.incoming = new Pipe(page.time, {
       arrivalAt: () => route.arrivalAt(),
       isUp: () => this.#listener !== null && route.isUp(),
+      uplink: () => route.uplink(),
       run: (task) => this.thread.run(task),
     });
+  }
+
+  get bufferedAmount(): number {
+    return this.#other?.incoming.bufferedBytes ?? 0;
   }
 
   get onmessage(): Listener | null {
@@ -49,7 +53,7 @@ export class SimDataChannel extends Transferred {
     if (!this.thread.isAlive) return;
     other?.incoming.send(() => {
       if (other.readyState === 'open') other.#listener?.({ data });
-    });
+    }, sent.length);
   }
 
   /** The other end learns of it after the last message, if the path works. */

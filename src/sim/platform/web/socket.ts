@@ -22,7 +22,6 @@ export interface SocketServer {
 /** A WebSocket to the signaling server, with its end in that server. */
 export class SimSocket {
   readyState: number = State.connecting;
-  readonly bufferedAmount = 0;
   onopen: (() => void) | null = null;
   onmessage: ((event: { readonly data: string | ArrayBuffer }) => void) | null = null;
   onclose: (() => void) | null = null;
@@ -40,18 +39,22 @@ export class SimSocket {
   ) {
     const { time } = page;
     const arrivalAt = (): number => paths.arrivalAtServer(browser);
-    this.#up = new Pipe(time, { arrivalAt, run: (task) => task() });
+    this.#up = new Pipe(time, { arrivalAt, uplink: () => browser.uplink, run: (task) => task() });
     this.#down = new Pipe(time, { arrivalAt, run: (task) => page.run(task) });
     this.#awakeAt = time.now;
     this.#shakeHands(OPENING_WAYS);
     page.onEnd(() => this.close());
   }
 
+  get bufferedAmount(): number {
+    return this.#up.bufferedBytes;
+  }
+
   send(data: SocketData): void {
     if (this.readyState !== State.open || !this.page.isAlive) return;
     this.#up.send(() => {
       if (!this.hasEnded) this.server.onData(this, data);
-    });
+    }, data.length);
   }
 
   close(): void {

@@ -103,7 +103,7 @@ describe('two pages that the server lists', () => {
 
   it('reject a large message while the buffer is full', async () => {
     const [a, b] = await connected();
-    a.endTo(b).control.bufferedAmount = 8 * 1024 * 1024 - 50_000;
+    Object.defineProperty(a.endTo(b).control, 'bufferedAmount', { value: 8 * 1024 * 1024 - 50_000 });
     const sent = [40_000, 60_000].map((length) =>
       a.mesh.send(pageOf('b'), { ...NOTE, text: 'x'.repeat(length) }),
     );

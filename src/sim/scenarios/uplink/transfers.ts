@@ -1,0 +1,110 @@
+import type { Cluster } from '../../../cluster/index.ts';
+import { bytesPerMs } from '../../platform/device/uplink.ts';
+import type { UplinkMember, UplinkRoom } from './room.ts';
+
+/** The leader's line needs this long for a transfer. That is longer than a lease, and than a default timeout. */
+const LINE_MS = [12_000, 18_000] as const;
+/** A long download shows its progress at least this often. */
+const PROGRESS_STEPS = 3;
+
+type Rows = readonly { readonly put: string; readonly value: string }[];
+
+export interface BulkTransfer {
+  /** What each member must have afterwards. */
+  readonly rows: Rows;
+  /** How often the rows cross the leader's line. */
+  readonly copies: number;
+  /** How long the rows need on another line before the leader can start to send them. */
+  readonly uploadMs?: number;
+  run(): Promise<unknown>;
+}
+
+/** Each function prepares a transfer while the lines are still fast. */
+export const TRANSFERS = {
+  import: (room) => byOneWriter(room, 1000, importRows),
+  burst: (room) => byOneWriter(room, 4000, putRows),
+  'large-transaction': (room) => {
+    const transfer = byOneWriter(room, 65_536, (cluster, rows) => cluster.transact({ then: rows }));
+    return { ...transfer, uploadMs: bytesOf(transfer.rows) / bytesPerMs(room.line.mbps) };
+  },
+  'imports-of-all': (room) => {
+    const { members } = room;
+    const copies = members.length - 1;
+    const rows = drawRows(room, 1000, copies);
+    const shareOf = (at: number): Rows => rows.filter((_, row) => row % members.length === at);
+    return {
+      rows,
+      copies,
+      run: () => Promise.all(members.map(({ cluster }, at) => importRows(cluster, shareOf(at)))),
+    };
+  },
+  newcomer: async (room) => {
+    const rows = drawRows(room, 4000, 1);
+    await putRows(room.leader.cluster, rows);
+    return { rows, copies: 1, run: async () => download(room, await room.join(), rows) };
+  },
+  'returning-member': async (room) => {
+    const { tab, cluster } = await room.join();
+    await cluster.ready();
+    await cluster.close();
+    room.members.pop();
+    const rows = drawRows(room, 4000, 1);
+    await putRows(room.leader.cluster, rows);
+    return { rows, copies: 1, run: async () => download(room, await room.join(tab), rows) };
+  },
+} satisfies Record<string, (room: UplinkRoom) => BulkTransfer | Promise<BulkTransfer>>;
+
+function byOneWriter(
+  room: UplinkRoom,
+  valueBytes: number,
+  write: (cluster: Cluster, rows: Rows) => Promise<unknown>,
+): BulkTransfer {
+  const { cluster, name } = room.pick(room.members);
+  const copies = room.members.length - 1;
+  const rows = drawRows(room, valueBytes, copies);
+  room.referee.note(`${cluster.status.role} writes`, name);
+  return { rows, copies, run: () => write(cluster, rows) };
+}
+
+function drawRows(room: UplinkRoom, valueBytes: number, copies: number): Rows {
+  const { transactionInstructions, valueBytes: maxValueBytes } = room.network.options.config.limits;
+  const lineBytes = room.draw(LINE_MS) * bytesPerMs(room.line.mbps);
+  const bytes = Math.min(lineBytes / copies, transactionInstructions * maxValueBytes);
+  return Array.from({ length: Math.floor(bytes / valueBytes) }, (_, at) => ({
+    put: `row/${at}`,
+    value: room.noise(valueBytes),
+  }));
+}
+
+export function bytesOf(rows: Rows): number {
+  return rows.reduce((sum, { put, value }) => sum + put.length + value.length, 0);
+}
+
+/** Keeps four transactions of 90 rows in flight. */
+async function importRows(cluster: Cluster, rows: Rows): Promise<void> {
+  const left = [...rows];
+  const writeAll = async (): Promise<void> => {
+    while (left.length > 0) await cluster.transact({ then: left.splice(0, 90) });
+  };
+  await Promise.all(Array.from({ length: 4 }, writeAll));
+}
+
+function putRows(cluster: Cluster, rows: Rows): Promise<unknown> {
+  return Promise.all(rows.map(({ put, value }) => cluster.put(put, value)));
+}
+
+export function hasRows({ tab }: UplinkMember, rows: Rows): boolean {
+  const values = tab.worker?.replica?.values;
+  return rows.findLast(({ put, value }) => values?.get(put) !== value) === undefined;
+}
+
+async function download(room: UplinkRoom, member: UplinkMember, rows: Rows): Promise<void> {
+  const { cluster, name } = member;
+  const percentages = new Set<string>();
+  cluster.addEventListener('change', () => {
+    for (const shown of cluster.status.message?.match(/\d+ %/) ?? []) percentages.add(shown);
+  });
+  await room.until(() => hasRows(member, rows));
+  const detail = `the status of ${name} shows ${percentages.size} steps of its download`;
+  room.referee.check(percentages.size >= PROGRESS_STEPS, 'explained', detail);
+}
