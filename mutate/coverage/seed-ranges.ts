@@ -21,6 +21,8 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'advice', nodes: 3, from: 1001, seeds: 40 },
   { algorithm: 'rest', nodes: 3, from: 1101, seeds: 36 },
   { algorithm: 'rest', nodes: 5, from: 1201, seeds: 4 },
+  { algorithm: 'uplink', nodes: 3, from: 1301, seeds: 20 },
+  { algorithm: 'uplink', nodes: 5, from: 1401, seeds: 3 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
   // From seed 10,000 on, the nodes have the rules of an app.
   { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },

@@ -1,13 +1,15 @@
-import { concatenate, DecodeError, Writer } from '../core/common/bytes.ts';
+import { concatenate, DecodeError, type Writer } from '../core/common/bytes.ts';
 import { MAX_FRAME_BYTES } from './link.ts';
 
 /**
  * The first byte of every frame is the version of its layout and of the messages in it. This release reads all from the
  * oldest to the newest. Two tabs use the highest that both read. Release 0.0.1 reads only version 2.
  */
-export const FRAME_VERSIONS = { oldest: 2, newest: 3 };
+export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
 /** From this version on, a message omits its sender and receiver. They make up most of a heartbeat. */
 export const COMPACT_VERSION = 3;
+/** From this version on, a link has flow control: acks, and preloaded commands. */
+export const FLOW_CONTROL_VERSION = 4;
 const HEADER_BYTES = 2;
 /** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
 const PART_HEADER_BYTES = 6;
@@ -17,8 +19,20 @@ const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
  * The second byte of every frame. A message is one `whole` frame, or several `part` frames and a `last` one. Whole
  * messages may come between those parts. Every part names its message and its position, so that a lost frame never
  * joins parts of two messages. A `summary` describes the sender's copy, and goes only to nodes that compare copies.
+ * The other kinds came with flow control. An `ack` holds its sender's time in milliseconds, and `preloads.ts`
+ * describes the rest.
  */
-export const FrameKind = { hello: 0, whole: 1, part: 2, last: 3, summary: 4 } as const;
+export const FrameKind = {
+  hello: 0,
+  whole: 1,
+  part: 2,
+  last: 3,
+  summary: 4,
+  ack: 5,
+  preload: 6,
+  discard: 7,
+  lastWithReferences: 8,
+} as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
 /** The version for a tab that reads frames up to `theirs`. */
@@ -32,38 +46,26 @@ export function beginFrame(writer: Writer, kind: FrameKind, version: number): vo
   writer.byte(kind);
 }
 
-const PART_BYTES = MAX_FRAME_BYTES - HEADER_BYTES - PART_HEADER_BYTES;
-/** One writer for all parts: a carrier no longer needs a frame once `send` returns. */
-const partWriter = new Writer(MAX_FRAME_BYTES);
+/** This bit of the second byte requests an `ack` frame. A frame of any version may have it, if it was queued early. */
+const WANTS_ACK = 0x80;
 
-/** The frames of a message. `number` is its number on this link. Each frame is valid until the next one. */
-export function* framesOf(
-  message: Uint8Array,
-  number: number,
-  version: number,
-): Generator<Uint8Array<ArrayBuffer>> {
-  if (message.length + HEADER_BYTES <= MAX_FRAME_BYTES) {
-    partWriter.clear();
-    beginFrame(partWriter, FrameKind.whole, version);
-    partWriter.raw(message);
-    yield partWriter.view();
-    return;
-  }
-  for (let start = 0; start < message.length; start += PART_BYTES) {
-    const end = start + PART_BYTES;
-    const position = start / PART_BYTES;
-    partWriter.clear();
-    beginFrame(partWriter, end < message.length ? FrameKind.part : FrameKind.last, version);
-    partWriter.word(number);
-    partWriter.byte(position >> 8);
-    partWriter.byte(position);
-    partWriter.raw(message.subarray(start, end));
-    yield partWriter.view();
-  }
+export function requestAck(frame: Uint8Array): void {
+  frame[1] = (frame[1] ?? 0) | WANTS_ACK;
+}
+
+export function wantsAck(frame: Uint8Array): boolean {
+  return (frame[1] ?? 0) >= WANTS_ACK;
+}
+
+/** Follows `beginFrame` in each part of a message. `number` is the message's number on this link. */
+export function writePartHeader(writer: Writer, number: number, position: number): void {
+  writer.word(number);
+  writer.byte(position >> 8);
+  writer.byte(position);
 }
 
 interface Received {
-  readonly kind: 'hello' | 'message' | 'summary';
+  readonly kind: 'hello' | 'message' | 'summary' | 'ack' | 'preload' | 'discard' | 'message-with-references';
   readonly version: number;
   readonly body: Uint8Array;
 }
@@ -75,6 +77,11 @@ export class Assembler {
   #bytes = 0;
 
   constructor(private readonly versions = FRAME_VERSIONS) {}
+
+  /** Only some parts of a message have arrived. */
+  get isIncomplete(): boolean {
+    return this.#parts.length > 0;
+  }
 
   /**
    * Returns the hello or message that this frame completes. Null: more frames must come. Throws `DecodeError` for an
@@ -88,7 +95,7 @@ export class Assembler {
       this.#fail(
         `a frame has version ${version}, and this tab reads ${oldest === newest ? newest : `${oldest} to ${newest}`}`,
       );
-    const kind = bytes[1];
+    const kind = wantsAck(bytes) ? (bytes[1] ?? 0) - WANTS_ACK : bytes[1];
     const body = bytes.subarray(HEADER_BYTES);
     switch (kind) {
       case FrameKind.hello:
@@ -103,6 +110,15 @@ export class Assembler {
       case FrameKind.last:
         this.#add(body);
         return { kind: 'message', version, body: this.#join() };
+      case FrameKind.lastWithReferences:
+        this.#add(body);
+        return { kind: 'message-with-references', version, body: this.#join() };
+      case FrameKind.ack:
+        return { kind: 'ack', version, body };
+      case FrameKind.preload:
+        return { kind: 'preload', version, body };
+      case FrameKind.discard:
+        return { kind: 'discard', version, body };
       default:
         this.#fail(`${kind ?? 'nothing'} is not a kind of frame`);
     }

@@ -1,19 +1,25 @@
+import type { Clock } from '../base/clock.ts';
 import { DecodeError, encoded, lendEncoded, Reader } from '../core/common/bytes.ts';
 import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import { readMemberId, writeMemberId } from '../core/raft/entry-codec.ts';
-import { BulkQueue } from './bulk-queue.ts';
+import { isUrgent } from '../core/session/proposal.ts';
+import { BulkData, BulkQueue, SMALL_FRAME_BYTES } from './bulk-queue.ts';
+import { CreditWindow } from './credit-window.ts';
 import {
   Assembler,
   beginFrame,
   commonVersion,
   COMPACT_VERSION,
+  FLOW_CONTROL_VERSION,
   FRAME_VERSIONS,
   FrameKind,
-  framesOf,
+  wantsAck,
+  writePartHeader,
 } from './framing.ts';
-import { MAX_FRAME_BYTES, type Carrier } from './link.ts';
+import type { Carrier } from './link.ts';
 import { readMessage, writeMessage } from '../core/message-codec.ts';
+import { ReceivedPreloads, REFERENCES, SentPreloads, type Reference } from './preloads.ts';
 import type { LinkStamps } from './stamps.ts';
 
 /**
@@ -21,6 +27,11 @@ import type { LinkStamps } from './stamps.ts';
  * worker and has no handlers there yet.
  */
 const HELLO_PERIOD_MS = 250;
+/** Bulk messages are refused while this much waits. */
+const MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
+const WINDOW = { minBytes: 4096, maxBytes: 2 * 1024 * 1024 };
+/** What all links of a node may send together before they have measured their rates. That takes 0.35 s at 0.75 Mbit/s. */
+const INITIAL_BURST_BYTES = 32 * 1024;
 
 export interface MemberLinkOptions<S> {
   readonly clusterId: string;
@@ -29,8 +40,9 @@ export interface MemberLinkOptions<S> {
   readonly stamps: LinkStamps<S>;
   /** The frames that this side reads. Absent: those of this release. */
   readonly versions?: typeof FRAME_VERSIONS;
-  /** Calls `callback` after `delayMs`. Returns a function that cancels the call. */
-  after(delayMs: number, callback: () => void): () => void;
+  readonly clock: Pick<Clock, 'now' | 'after'>;
+  /** How many links share this node's uplink. Absent: one. */
+  linkCount?(): number;
 }
 
 export interface MemberLinkHandlers<S> {
@@ -40,6 +52,8 @@ export interface MemberLinkHandlers<S> {
   onMessage(message: Message, stamp: S | null): void;
   /** May throw `DecodeError`. Absent: this node compares no copies, so it accepts no link to a copy of itself. */
   onSummary?(summary: Uint8Array): void;
+  /** Bulk data has been queued, received in part, or acknowledged. */
+  onTransfer?(): void;
   /** A frame was dropped, but the link stays open. */
   onRejected(reason: string): void;
   /** Called once, also after `close()`. */
@@ -57,6 +71,8 @@ interface Hello {
 
 /** Exchanges messages with one member over a carrier. Each side first introduces itself by a hello. */
 export class MemberLink<S = never> {
+  readonly preloads: SentPreloads;
+  readonly #receivedPreloads = new ReceivedPreloads();
   readonly #assembler: Assembler;
   /** The version of the frames that this side sends: the oldest, until the other side has announced its version. */
   #version: number;
@@ -74,7 +90,8 @@ export class MemberLink<S = never> {
   ) {
     this.#assembler = new Assembler(options.versions);
     this.#version = this.#versions.oldest;
-    this.#bulk = new BulkQueue(carrier, (delayMs, callback) => options.after(delayMs, callback));
+    this.#bulk = new BulkQueue(carrier, options.clock);
+    this.preloads = new SentPreloads(this.#bulk, options.clock);
     carrier.onOpen = () => this.#sendHello();
     carrier.onFrame = (frame) => this.#onFrame(frame);
     carrier.onClose = () => this.#onClose();
@@ -88,6 +105,39 @@ export class MemberLink<S = never> {
   /** Records the newest frame version that the other side reads. */
   setNewestVersion(theirs: number): void {
     this.#version = commonVersion(this.#versions, theirs);
+    const initialBytes = (): number => INITIAL_BURST_BYTES / (this.options.linkCount?.() ?? 1);
+    if (this.#version >= FLOW_CONTROL_VERSION)
+      this.#bulk.window ??= new CreditWindow(this.options.clock, { ...WINDOW, initialBytes });
+    this.#bulk.resume();
+  }
+
+  /** Holds bulk data until `setNewestVersion`, or for this long. It would otherwise leave without flow control. */
+  awaitVersion(maxMs: number): void {
+    this.#bulk.pause(maxMs);
+  }
+
+  get hasFlowControl(): boolean {
+    return this.#bulk.window !== null;
+  }
+
+  /** What the link carries in about one round trip. Without flow control, it is unlimited unless the link is paused. */
+  get windowBytes(): number {
+    return this.#bulk.window?.limit ?? (this.#bulk.isPaused ? SMALL_FRAME_BYTES : Infinity);
+  }
+
+  /** The size of the messages that wait to be sent. */
+  get backlogBytes(): number {
+    return this.#bulk.backlogBytes;
+  }
+
+  /** Messages of this node still wait here, or the other node is distributing their commands. They must not be resent. */
+  get isDelivering(): boolean {
+    return this.backlogBytes > 0 || this.#receivedPreloads.hasOwn;
+  }
+
+  /** Bulk data is on its way in either direction. */
+  get isTransferring(): boolean {
+    return !this.#bulk.isEmpty || this.#assembler.isIncomplete || !this.#receivedPreloads.isEmpty;
   }
 
   /** Null until the link is open. */
@@ -96,12 +146,20 @@ export class MemberLink<S = never> {
   }
 
   /**
-   * Sends a message. False: it was not sent. Entries and snapshots keep their order, and so do messages of several
-   * frames. While they wait for the carrier, all others overtake them: heartbeats, votes and responses.
+   * Sends a message. False: it was not sent. Entries, snapshots, forwarded writes and large messages keep their order.
+   * While they wait, all others overtake them: heartbeats, votes, responses and lease renewals.
    */
   send(message: Message, stamp: S | null = null): boolean {
     if (this.#member === null || this.#isClosed) return false;
-    if (isBulk(message) && this.#bulk.isBusy) return this.#sendBulk(message, stamp);
+    const isOrdered = isBulk(message);
+    if (isOrdered && this.backlogBytes >= MAX_BACKLOG_BYTES) return false;
+    if (
+      this.preloads.sendWithReferences(message, (append, references) =>
+        this.#enqueue(append, stamp, references),
+      )
+    )
+      return true;
+    if (isOrdered && this.#bulk.freeBytes === 0) return this.#enqueue(message, stamp);
     return lendEncoded(
       (writer) => {
         beginFrame(writer, FrameKind.whole, this.#version);
@@ -109,8 +167,10 @@ export class MemberLink<S = never> {
         writeMessage(writer, message, this.#version >= COMPACT_VERSION);
       },
       (frame) => {
-        if (frame.length > MAX_FRAME_BYTES) return this.#sendBulk(message, stamp);
-        if (!this.carrier.send(frame)) return false;
+        const overtakes = !isOrdered && frame.length <= SMALL_FRAME_BYTES;
+        if (!overtakes && frame.length > this.#bulk.freeBytes)
+          return this.backlogBytes < MAX_BACKLOG_BYTES && this.#enqueue(message, stamp);
+        if (!(overtakes ? this.carrier.send(frame) : this.#bulk.sendNow(frame))) return false;
         this.options.stamps.onSent();
         return true;
       },
@@ -131,24 +191,33 @@ export class MemberLink<S = never> {
   }
 
   /** Sends a message that others may overtake, so its stamp depends on no other. */
-  #sendBulk(message: Message, stamp: S | null): boolean {
-    return lendEncoded(
+  #enqueue(message: Message, stamp: S | null, references?: readonly Reference[]): true {
+    const version = this.#version;
+    const number = (this.#nextMessage += 1);
+    const lastKind = references === undefined ? FrameKind.last : FrameKind.lastWithReferences;
+    lendEncoded(
       (writer) => {
+        if (references !== undefined) REFERENCES.write(writer, references);
         this.options.stamps.writeWhole(writer, stamp);
-        writeMessage(writer, message, this.#version >= COMPACT_VERSION);
+        writeMessage(writer, message, version >= COMPACT_VERSION);
       },
       (bytes) => {
-        if (!this.#bulk.hasRoom(bytes.length)) return false;
-        this.#nextMessage += 1;
-        for (const frame of framesOf(bytes, this.#nextMessage, this.#version)) this.#bulk.add(frame);
-        return true;
+        const data = new BulkData(bytes, (writer, position, isLast) => {
+          beginFrame(writer, isLast ? lastKind : FrameKind.part, version);
+          writePartHeader(writer, number, position);
+        });
+        this.#bulk.addInOrder(data);
+        // The bytes are only lent, so a message that has to wait needs a copy.
+        if (data.leftBytes > 0) data.bytes = bytes.slice();
       },
     );
+    this.handlers.onTransfer?.();
+    return true;
   }
 
   #repeatHello(): void {
     this.#sendHello();
-    this.#cancelHello = this.options.after(HELLO_PERIOD_MS, () => this.#repeatHello());
+    this.#cancelHello = this.options.clock.after(HELLO_PERIOD_MS, () => this.#repeatHello());
   }
 
   #sendHello(): void {
@@ -164,15 +233,52 @@ export class MemberLink<S = never> {
 
   #onFrame(frame: Uint8Array): void {
     if (this.#isClosed) return;
+    // A missing ack would block the sender's window for good.
+    if (wantsAck(frame) && !this.#sendAck()) {
+      this.close();
+      return;
+    }
     try {
-      const received = this.#assembler.receive(frame);
-      if (received?.kind === 'hello') this.#onHello(readHello(received.body));
-      if (received?.kind === 'summary') this.handlers.onSummary?.(received.body);
-      if (received?.kind === 'message') this.#onMessage(new Reader(received.body), received.version);
+      this.#receive(frame);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.handlers.onRejected(error.message);
     }
+  }
+
+  #sendAck(): boolean {
+    const ack = encoded((writer) => {
+      beginFrame(writer, FrameKind.ack, FLOW_CONTROL_VERSION);
+      writer.integer(Math.round(this.options.clock.now()));
+    });
+    return this.carrier.send(ack);
+  }
+
+  #receive(frame: Uint8Array): void {
+    const received = this.#assembler.receive(frame);
+    switch (received?.kind) {
+      case 'hello':
+        this.#onHello(readHello(received.body));
+        return;
+      case 'summary':
+        this.handlers.onSummary?.(received.body);
+        return;
+      case 'message':
+      case 'message-with-references':
+        this.#onMessage(new Reader(received.body), received.version, received.kind !== 'message');
+        return;
+      case 'discard':
+        this.#receivedPreloads.discard(received.body);
+        return;
+      case 'preload':
+        this.#receivedPreloads.addPart(received.body);
+        break;
+      case 'ack':
+        this.#bulk.onAck(new Reader(received.body).integer());
+        break;
+      case undefined:
+    }
+    this.handlers.onTransfer?.();
   }
 
   #onHello({ clusterId, member, acknowledges, isAcknowledged }: Hello): void {
@@ -192,7 +298,8 @@ export class MemberLink<S = never> {
     if (isNew) this.handlers.onOpen(member);
   }
 
-  #onMessage(reader: Reader, version: number): void {
+  #onMessage(reader: Reader, version: number, hasReferences: boolean): void {
+    const references = hasReferences ? REFERENCES.read(reader) : null;
     const stamp = this.options.stamps.read(reader);
     if (this.#member === null) throw new DecodeError('a message comes before the hello');
     const ends = { from: this.#member, to: this.options.self };
@@ -200,7 +307,10 @@ export class MemberLink<S = never> {
     if (message.from !== this.#member)
       throw new DecodeError('a message names another sender than the link’s member');
     if (message.to !== this.options.self) throw new DecodeError('a message is meant for another member');
-    this.handlers.onMessage(message, stamp);
+    this.handlers.onMessage(
+      references === null ? message : this.#receivedPreloads.restore(message, references),
+      stamp,
+    );
   }
 
   #onClose(): void {
@@ -208,12 +318,14 @@ export class MemberLink<S = never> {
     this.#isClosed = true;
     this.#cancelHello();
     this.#bulk.close();
+    this.preloads.close();
     this.handlers.onClose();
   }
 }
 
-function isBulk({ type }: Message): boolean {
-  return type === 'appendRequest' || type === 'snapshotRequest';
+function isBulk(message: Message): boolean {
+  if (message.type === 'forwardRequest') return !isUrgent(message.operation);
+  return message.type === 'appendRequest' || message.type === 'snapshotRequest';
 }
 
 function readHello(body: Uint8Array): Hello {

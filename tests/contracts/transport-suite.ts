@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { systemClock } from '../../src/base/clock.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { Message } from '../../src/core/message.ts';
 import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
@@ -107,10 +108,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
             clusterId: 'cluster-of-tests',
             self,
             stamps: WITHOUT_STAMPS,
-            after(delayMs, callback) {
-              const timer = setTimeout(callback, delayMs);
-              return () => clearTimeout(timer);
-            },
+            clock: systemClock,
           },
           {
             onOpen: (member) => opened.push(`${self} ${member}`),

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { decodeTransaction, encodeTransaction } from '../../src/core/kv/instruction.ts';
 import type { Message } from '../../src/core/message.ts';
-import { after } from '../../src/base/clock.ts';
+import { systemClock } from '../../src/base/clock.ts';
 import { BroadcastNetwork } from '../../src/transport/broadcast.ts';
 import { DataChannelCarrier, MAX_BUFFERED_BYTES } from '../../src/transport/data-channel.ts';
 import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
@@ -177,7 +177,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
           clusterId: 'cluster-of-tests',
           self: self as MemberId,
           stamps: WITHOUT_STAMPS,
-          after,
+          clock: systemClock,
         },
         {
           onOpen: () => undefined,

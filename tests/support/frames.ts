@@ -1,10 +1,6 @@
 import { encoded } from '../../src/core/common/bytes.ts';
-import {
-  beginFrame,
-  FRAME_VERSIONS,
-  FrameKind,
-  framesOf as framesOfMessage,
-} from '../../src/transport/framing.ts';
+import { beginFrame, FRAME_VERSIONS, FrameKind, writePartHeader } from '../../src/transport/framing.ts';
+import { MAX_FRAME_BYTES } from '../../src/transport/link.ts';
 
 function frame(kind: FrameKind, body: Uint8Array): Uint8Array<ArrayBuffer> {
   return encoded((writer) => {
@@ -19,5 +15,14 @@ export function helloFrame(body: Uint8Array): Uint8Array<ArrayBuffer> {
 
 /** The frames of the link's message `number`, each in a buffer of its own. */
 export function framesOf(message: Uint8Array, number: number): Uint8Array<ArrayBuffer>[] {
-  return Array.from(framesOfMessage(message, number, FRAME_VERSIONS.newest), (part) => part.slice());
+  if (message.length + 2 <= MAX_FRAME_BYTES) return [frame(FrameKind.whole, message)];
+  const partBytes = MAX_FRAME_BYTES - 8;
+  const count = Math.ceil(message.length / partBytes);
+  return Array.from({ length: count }, (_, position) =>
+    encoded((writer) => {
+      beginFrame(writer, position < count - 1 ? FrameKind.part : FrameKind.last, FRAME_VERSIONS.newest);
+      writePartHeader(writer, number, position);
+      writer.raw(message.subarray(position * partBytes, (position + 1) * partBytes));
+    }),
+  );
 }

@@ -224,7 +224,7 @@ export class ReleaseCluster {
     const link =
       tab.release === '0.0.1'
         ? new v0_0_1.LinkSession(carrier, wiring, handlers)
-        : new Link(carrier, { ...wiring, stamps: WITHOUT_STAMPS }, handlers);
+        : new Link(carrier, { ...wiring, clock: this.clock, stamps: WITHOUT_STAMPS }, handlers);
     tab.links.set(id(other), link);
   }
 

@@ -1,6 +1,7 @@
 import { build, type Plugin } from 'esbuild';
 import type { openGuest } from '../../src/cluster/guest.ts';
 import type { openCluster } from '../../src/cluster/index.ts';
+import type { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import type { AppKind } from '../../src/node/app-node.ts';
 import type { WorkerPlatform } from '../../src/node/platform/platform.ts';
 import type { WorkerMain } from '../../src/node/worker-main.ts';
@@ -12,6 +13,7 @@ import type { SimTabs } from './sim-tabs.ts';
 const ENTRY = `
   export { openCluster } from './src/cluster/index.ts';
   export { openGuest } from './src/cluster/guest.ts';
+  export { Mesh } from './src/cluster/mesh/mesh.ts';
   export { APP_NODE } from './src/node/app-node.ts';
   export { WorkerMain } from './src/node/worker-main.ts';`;
 
@@ -24,6 +26,7 @@ const WITHOUT_WEBRTC: Plugin = {
 export interface ReleaseCode {
   readonly openCluster: typeof openCluster;
   readonly openGuest: typeof openGuest;
+  readonly Mesh: typeof Mesh;
   readonly APP_NODE: AppKind;
   readonly WorkerMain: typeof WorkerMain;
 }
@@ -44,7 +47,7 @@ export async function loadRelease(version: '0.4.0' | '0.5.0' | '0.6.0'): Promise
   return (await import(`data:text/javascript;base64,${code}`)) as ReleaseCode;
 }
 
-/** Its page and its worker run an earlier release. Its connections are part of the simulated platform. */
+/** Its page, its mesh and its worker run an earlier release. */
 export class ReleaseTab extends SimTab {
   constructor(
     private readonly code: ReleaseCode,
@@ -60,6 +63,10 @@ export class ReleaseTab extends SimTab {
 
   override openGuest(options: unknown): Promise<never> {
     return this.inPage(() => this.code.openGuest(options as never) as Promise<never>);
+  }
+
+  protected override createMesh(...parts: ConstructorParameters<typeof Mesh>): Mesh {
+    return new this.code.Mesh(...parts);
   }
 
   protected override kindOf(): AppKind {

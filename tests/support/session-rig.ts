@@ -1,3 +1,4 @@
+import { afterTimeout } from '../../src/base/deadline.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
 import { ORDER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { commandsOf, joinReplies } from '../../src/core/raft/batch.ts';
@@ -68,7 +69,7 @@ export class Rig {
       isLost = true;
       onLost?.(() => this.clock.soon(expire));
     };
-    this.clock.after(timeoutMs, expire);
+    afterTimeout(this.clock, timeoutMs, expire);
     this.wire.push({ commands: commandsOf(operation), answer: respond, lose });
   };
 

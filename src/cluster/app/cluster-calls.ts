@@ -7,7 +7,7 @@ import { Channels } from '../topics/channels.ts';
 import type { MemberTab } from '../member/member-tab.ts';
 import { invalid } from '../api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
-import { consistencyOf, timeoutOf } from '../data/calls/call-options.ts';
+import { consistencyOf } from '../data/calls/call-options.ts';
 import { createLiveView, liveScopeOf } from '../data/reads/live.ts';
 import { createPredictingView } from '../data/writes/predicting-view.ts';
 import { Presences } from '../data/presence/presence.ts';
@@ -188,7 +188,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     const call = { method: 'capture', consistency: consistencyOf(options) } as const;
     const captured = await data.calls.call(
       call,
-      timeoutOf(options, data.defaultTimeoutMs),
+      data.startTimeout(options),
       // A local export skips ahead of the writes that this tab holds back for another tab's transaction.
       call.consistency === 'local' ? 'first' : 'last',
     );

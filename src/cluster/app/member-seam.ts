@@ -71,7 +71,7 @@ export function createMemberSeam<V>(
     // The executor runs actions as transactions. After a conflict, it takes a *claim*, which asks the other tabs to
     // hold back their writes.
     readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
-    commit: (instructions, place) => data.commit(instructions, data.ownTimeoutMs, place),
+    commit: (instructions, place) => data.commit(instructions, data.startOwnTimeout(), place),
     takeClaim: () => data.calls.claims.take(),
     /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
     pushCommitTo(page) {

@@ -177,6 +177,8 @@ function whileReady(sources: StatusSources): Problem | null {
   if (space !== null) return follow(space);
   if (sources.reported !== null) return duringFork(sources);
   if (outdated !== null) return { message: `${OUTDATED} ${outdated.text}`, advice: outdated.advice };
+  const arrival = status && describeArrival(status);
+  if (arrival !== null) return wait(`${arrival}.`);
   if (waitMessage !== null) return wait(waitMessage);
   const lost = lossOf(sources.signaling);
   if (lost !== null) return wait(`Tabs on other devices cannot join now. ${lost}`);

@@ -1,4 +1,5 @@
 import type { Remote } from 'comlink';
+import { deadlineOf, dueAt, leftMsOf, type Deadline, type Timeout } from '../../base/deadline.ts';
 import { Reader } from '../../core/common/bytes.ts';
 import { IntegerMap } from '../../core/common/integer-map.ts';
 import type { Failure } from '../../base/results.ts';
@@ -35,7 +36,7 @@ export const ENDED: Failure = {
 /** A call that has no result yet. */
 export interface OpenCall {
   readonly call: OperationCall;
-  readonly deadline: number;
+  readonly deadline: Deadline;
   /** Why a member that is being replaced did not do it. The caller gets this only if no other node takes the call. */
   refusal: Failure | null;
   readonly onEnd: (() => void) | undefined;
@@ -103,19 +104,21 @@ export class OperationCalls {
    */
   call<M extends OperationName>(
     call: CallOf<M>,
-    timeoutMs: number,
+    timeout: Timeout,
     onEnd?: () => void,
   ): Promise<OperationResultOf<M>> {
     return new Promise((resolve, reject) => {
       const id = this.#next;
       this.#next += 1;
+      const now = this.clock.now();
+      const idleMs = typeof timeout === 'number' ? 0 : timeout.idleMs;
       try {
-        this.#write((writer) => writeCall(writer, id, call, timeoutMs));
+        this.#write((writer) => writeCall(writer, id, call, leftMsOf(timeout, now), idleMs));
       } catch (error) {
         onEnd?.();
         throw error;
       }
-      const deadline = this.clock.now() + timeoutMs;
+      const deadline = deadlineOf(timeout, now);
       this.#pending.set(id, { call, deadline, refusal: null, onEnd, resolve, reject });
       if (this.hasEnded) this.#settle(id, ENDED);
       else this.#planSweep();
@@ -215,7 +218,7 @@ export class OperationCalls {
 
   #giveUp(now: number, failure: Failure): void {
     const isDue = ({ deadline, refusal }: OpenCall): boolean =>
-      deadline + (refusal === null ? WORKER_GRACE_MS : 0) <= now;
+      dueAt(deadline) + (refusal === null ? WORKER_GRACE_MS : 0) <= now;
     for (const [id, { refusal }] of this.#pending.where(isDue)) this.#settle(id, refusal ?? failure);
   }
 }

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { DownloadProgress, NodeStatus } from '../../node/contract/contract.ts';
 import { missingVotes, reachableOf } from './votes.ts';
 
 /**
@@ -43,12 +43,13 @@ export function phaseOf(
 }
 
 /**
- * Describes the data that a joining tab gets from its leader. The transfer may take minutes. Null: it hears no leader.
+ * Describes the data that a joining or lagging tab gets from its leader. The transfer may take minutes. Null: there is none.
  */
 export function describeArrival({ arriving }: NodeStatus): string | null {
   if (arriving === undefined) return null;
-  const part =
-    arriving === 'entries' ? '' : `: ${arriving.percent} % of ${Math.ceil(arriving.bytes / 1e6)} MB`;
+  const { percent, bytes }: Partial<DownloadProgress> = arriving === 'entries' ? {} : arriving;
+  const size = bytes === undefined ? '' : ` of ${Math.ceil(bytes / 1e6)} MB`;
+  const part = percent === undefined ? '' : `: ${percent} %${size}`;
   return `This tab is getting the cluster’s data${part}`;
 }
 

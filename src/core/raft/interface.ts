@@ -77,6 +77,8 @@ export type Input =
   | { readonly type: 'committed'; readonly index: number; readonly term: number }
   /** A hint to a leader: a client of `member` waits for what is committed, although it has forwarded nothing. */
   | { readonly type: 'supply'; readonly member: MemberId }
+  /** Messages to `member` are still on their way over a reliable link, so they must not be resent yet. */
+  | { readonly type: 'delivering'; readonly member: MemberId }
   /** The longest typical round trip to a voter. The election timeouts follow it. */
   | { readonly type: 'roundTrip'; readonly ms: number }
   /**
@@ -246,6 +248,8 @@ export interface RaftOptions {
   readonly repeatsOnNewLink?: true;
   /** A newcomer sends its first commands right behind its join request, which saves a round trip if that goes to the leader. */
   readonly forwardsWithJoin?: true;
+  /** A leader's snapshot spares the entries that a member in a slow transfer still needs. */
+  readonly retainsForTransfers?: true;
   /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null: never. */

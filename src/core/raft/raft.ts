@@ -14,6 +14,7 @@ import * as reads from './reads.ts';
 import * as replication from './replication.ts';
 import * as requests from './requests.ts';
 import { handleRested } from './rest.ts';
+import { postponeRetries } from './retry.ts';
 import * as receiver from './snapshot-receiver.ts';
 import { snapshotsInTransfer } from './snapshot-sender.ts';
 import * as snapshots from './snapshots.ts';
@@ -128,6 +129,9 @@ function handleInput(raft: Raft, input: Input): void {
       return;
     case 'supply':
       replication.supply(raft, input.member);
+      return;
+    case 'delivering':
+      postponeRetries(raft, input.member);
       return;
     case 'roundTrip':
       handleRoundTrip(raft, input.ms);

@@ -193,7 +193,8 @@ export function broadcastHeartbeat(raft: Raft, leadership: Leadership): void {
       const { calledAtTick } = progress;
       if (raft.ticks - calledAtTick < quiet) continue;
       progress.calledAtTick = raft.ticks - (calledAtTick === 0 ? headStartTicks(raft, configuration, id) : 0);
-      if (isAway(raft, configuration, id, progress)) progressOf.abandonTransfer(progress);
+      if (isAway(raft, configuration, id, progress) && raft.ticks >= progress.retryAtTick)
+        progressOf.abandonTransfer(progress);
     }
     const { id: from, term } = raft;
     const commitIndex = raft.rules.commitIndexForFollower(raft.commitIndex, progress.matchIndex);

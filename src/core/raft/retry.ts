@@ -1,3 +1,4 @@
+import type { MemberId } from '../common/ids.ts';
 import type { Raft } from './state.ts';
 
 /**
@@ -6,7 +7,7 @@ import type { Raft } from './state.ts';
  * slow link with copies, and make it slower still.
  */
 
-/** The rate of the slowest link that gets no copies. */
+/** The rate of the slowest link that gets no copies without flow control. */
 const SLOWEST_BYTES_PER_MS = 128;
 /** Within this time, such a link delivers a message of the default size limit, whatever is queued behind it. */
 const LONGEST_WAIT_MS = 2000;
@@ -18,4 +19,19 @@ export function transitTicks({ options }: Raft, bytes: number): number {
 
 export function retryTick(raft: Raft, bytesInFlight: number): number {
   return raft.ticks + transitTicks(raft, bytesInFlight);
+}
+
+/**
+ * The link to `member` is still delivering, so the wait for a response starts anew. Requests that the core retries by
+ * itself are exempt: they are lease renewals and the like, which do not wait behind bulk data.
+ */
+export function postponeRetries(raft: Raft, member: MemberId): void {
+  const receiver = raft.leadership?.progress.get(member) ?? raft.observers.children.get(member);
+  if (receiver !== undefined)
+    receiver.retryAtTick = Math.max(receiver.retryAtTick, raft.ticks + raft.election.timeoutRange[0]);
+  for (const [, pending] of raft.requests) {
+    const { stage, reportsLoss } = pending;
+    if (reportsLoss && stage.kind === 'forwarded' && stage.to === member)
+      pending.stage = { ...stage, atTick: raft.ticks };
+  }
 }

@@ -6,6 +6,8 @@ import { configurationUpTo, snapshotIndex, trace, type Raft } from './state.ts';
 /** Log compaction (§7; dissertation, chapter 5): taking snapshots. */
 
 const LARGE_STATE_BYTES = 8 * 1024 * 1024;
+/** For a member on a slow link, the log keeps up to this many times `snapshotBytes`. */
+const MAX_NEEDED_FACTOR = 4;
 
 /**
  * Asks the state machine for a snapshot once it has applied enough. Must run before this turn's entries are
@@ -87,7 +89,7 @@ function finishSnapshot(raft: Raft, index: number, content: Content, data: Uint8
   raft.snapshot = { metadata: { ...begun, ...content }, data };
   raft.unwritten.snapshot = true;
   raft.configurations = raft.configurations.filter((known) => known.index >= begun.configurationIndex);
-  const compactTo = oldestRetained(raft, index) - 1;
+  const compactTo = Math.min(oldestRetained(raft, index), oldestNeeded(raft, index)) - 1;
   if (compactTo >= raft.log.firstIndex) {
     raft.log.compactTo(compactTo);
     raft.unwritten.compactTo = compactTo;
@@ -107,6 +109,26 @@ function oldestRetained(raft: Raft, index: number): number {
     bytes += entryBytes(raft.log.at(oldest - 1));
     if (bytes > snapshotBytes) break;
     oldest -= 1;
+  }
+  return oldest;
+}
+
+/**
+ * Keeps the entries that a member on a slow link will need next, within a limit of bytes. It would otherwise get a
+ * snapshot of everything that it has just received.
+ */
+function oldestNeeded({ leadership, log, options, disk, ticks }: Raft, index: number): number {
+  if (leadership === null || options.retainsForTransfers !== true || disk.isShort) return Infinity;
+  const needed = [...leadership.progress.values()]
+    .filter(({ retryAtTick }) => retryAtTick > ticks)
+    .map(({ transfer, nextIndex }) => (transfer === null ? nextIndex : transfer.snapshot.metadata.index + 1));
+  const lowest = Math.max(log.firstIndex, Math.min(...needed));
+  let oldest = Infinity;
+  let bytes = 0;
+  for (let at = index; at >= lowest; at -= 1) {
+    bytes += entryBytes(log.at(at));
+    if (bytes > MAX_NEEDED_FACTOR * options.snapshotBytes) break;
+    if (needed.includes(at)) oldest = at;
   }
   return oldest;
 }

@@ -102,6 +102,11 @@ export function compressEnvelope(bytes: Uint8Array, clusterVersion: number): Uin
   });
 }
 
+/** Whether an encoded envelope may have to follow an earlier command of its session. */
+export function mayBeOrdered(bytes: Uint8Array): boolean {
+  return bytes[0] === COMPRESSED || bytes[0] === ENVELOPE_KINDS.indexOf('ordered');
+}
+
 /** The length of an encoded envelope before it was compressed. */
 export function uncompressedLength(bytes: Uint8Array): number {
   if (bytes[0] !== COMPRESSED) return bytes.length;

@@ -2,7 +2,16 @@ import { decodeEpochCommand } from '../abd/epochs.ts';
 import { DecodeError } from '../common/bytes.ts';
 import { checkTransaction } from '../kv/instruction.ts';
 import type { Operation } from '../raft/message.ts';
-import { compressEnvelope, decodeEnvelope } from './envelope.ts';
+import { compressEnvelope, decodeEnvelope, mayBeOrdered } from './envelope.ts';
+
+const MAX_URGENT_BYTES = 1024;
+
+/** Whether an operation may overtake bulk data, because it is small and follows no other. A lease renewal is one. */
+export function isUrgent(operation: Operation): boolean {
+  if (operation.kind !== 'command') return true;
+  const { command, more } = operation;
+  return more === undefined && command.length <= MAX_URGENT_BYTES && !mayBeOrdered(command);
+}
 
 /**
  * The operation as a node hands it to leaders, with a large command compressed. The version is that of an entry which the node

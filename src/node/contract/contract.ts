@@ -1,3 +1,4 @@
+import type { Timeout } from '../../base/deadline.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
@@ -123,11 +124,8 @@ export interface NodeStatus {
   readonly removedWhileAway: boolean;
   /** Why the leader does not add this node. Null: it is a member, or has not been rejected. */
   readonly joinRefusal: string | null;
-  /**
-   * The data that a joining node is getting from its leader: entries, or a snapshot. Absent: it has joined, or hears no
-   * leader.
-   */
-  readonly arriving?: 'entries' | { readonly bytes: number; readonly percent: number };
+  /** The node is joining, or has lagged for a while, and gets data from its leader. `entries`: the amount is not known. */
+  readonly arriving?: 'entries' | DownloadProgress;
   /** The cluster has as many members as it can have. */
   readonly isFull: boolean;
   /** The node from which an observer gets the log. Null: this node is not an observer. */
@@ -354,10 +352,10 @@ export type OperationHandlers = {
   readonly [M in Exclude<OperationName, 'transact'>]: (
     done: (result: OperationResultOf<M>) => void,
     call: CallOf<M>,
-    timeoutMs: number,
+    timeout: Timeout,
   ) => void;
 } & {
-  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeoutMs: number): void;
+  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeout: Timeout): void;
 };
 
 /**
@@ -439,6 +437,8 @@ export type PageRequest =
 export type NodeEvent =
   | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
   | { readonly type: 'date'; readonly askedOn: number; readonly date: number }
+  /** A transfer that the tab's calls may be waiting for has advanced. */
+  | { readonly type: 'progress' }
   | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
 
 /**
@@ -448,6 +448,12 @@ export type NodeEvent =
  */
 export type WatchResponse =
   'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
+
+export interface DownloadProgress {
+  readonly percent: number;
+  /** The size of a snapshot. Absent: the node gets log entries, and `percent` counts those. */
+  readonly bytes?: number;
+}
 
 export interface SuccessorState {
   readonly state: BootstrapState;

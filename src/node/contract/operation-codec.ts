@@ -23,10 +23,20 @@ const METHODS = [
 const RESPONSES = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
-/** Throws if a value has the wrong type. A part of the call may be written by then. */
-export function writeCall(writer: Writer, id: number, call: OperationCall, timeoutMs: number): void {
+/**
+ * `idleMs`: as in `SlidingDeadline`, or 0 for a fixed timeout. Throws if a value has the wrong type. A part of the call may
+ * be written by then.
+ */
+export function writeCall(
+  writer: Writer,
+  id: number,
+  call: OperationCall,
+  timeoutMs: number,
+  idleMs = 0,
+): void {
   writer.integer(id);
   writer.integer(Math.ceil(timeoutMs));
+  writer.integer(Math.ceil(idleMs));
   writer.byte(METHODS.indexOf(call.method));
   switch (call.method) {
     case 'locks':

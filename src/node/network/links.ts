@@ -27,6 +27,8 @@ export interface LinkTableHandlers<S> {
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
+  /** Bulk data has been queued, received in part, or acknowledged. */
+  onTransfer?(): void;
   onHint?(hint: DepartureHint): void;
   onSeen?(member: MemberId, write: SeenWrite): void;
   onRejected(reason: string): void;
@@ -102,6 +104,11 @@ export class LinkTable<S = never> {
     return this.#capabilities.get(this.#byMember.get(member) ?? '');
   }
 
+  /** The link that carries the messages to a member. */
+  linkTo(member: MemberId): MemberLink<S> | undefined {
+    return this.#sessions.get(this.#byMember.get(member) ?? '');
+  }
+
   /** The number of members with an open link. */
   get openCount(): number {
     return this.#byMember.size;
@@ -165,17 +172,20 @@ export class LinkTable<S = never> {
       {
         clusterId,
         self,
-        after: (...timer) => this.platform.clock.after(...timer),
+        clock: this.platform.clock,
+        linkCount: () => Math.max(1, this.openCount),
         stamps: this.createStamps(),
       },
       {
         ...(guard && { onSummary: (summary: Uint8Array) => guard.onSummary(link, summary) }),
         onOpen: (member) => {
+          if (!this.#capabilities.has(link)) session.awaitVersion(RULES_TIMEOUT_MS);
           guard?.onOpen(link, member, (summary) => session.sendSummary(summary));
           if (this.#withheld.has(link)) this.platform.clock.after(RULES_TIMEOUT_MS, () => this.#use(link));
           else this.#onOpen(link, member);
         },
         onMessage: (message, stamp) => this.#onMessage(link, message, stamp),
+        onTransfer: () => this.handlers.onTransfer?.(),
         onRejected: (reason) => this.handlers.onRejected(reason),
         onClose: () => this.#onClosed(link, session),
       },

@@ -32,6 +32,7 @@ import {
   type NodeHooks,
   type NodeParts,
 } from '../replica/replica.ts';
+import { Download } from './download.ts';
 import { LinkTable } from './links.ts';
 import { loadState, type Loaded } from '../replica/load-state.ts';
 import { NodeOperations } from '../operations/node-operations.ts';
@@ -42,6 +43,8 @@ import type { QuotaState } from '../space/space.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import { roleOf } from '../contract/role.ts';
 import { Subscriptions } from '../operations/subscriptions.ts';
+import { TransferMonitor } from './transfer-monitor.ts';
+import { WriteAdmission } from './write-admission.ts';
 
 const PING_PERIOD_MS = 1000;
 const SILENCE_MS = 3000;
@@ -90,6 +93,9 @@ export class NetworkedReplica<S = never> {
   readonly subscriptions: Subscriptions;
   readonly pinger: Pinger;
   readonly #links: LinkTable<S>;
+  readonly #admission: WriteAdmission;
+  readonly #transfers: TransferMonitor;
+  readonly #download: Download;
   readonly #fullDisks: FullDisks;
   readonly #comeback: Comeback;
   /** Null: this node treats its members as servers. */
@@ -135,6 +141,7 @@ export class NetworkedReplica<S = never> {
       storage,
       send,
       clock,
+      offerWrite: (...write) => this.#admission.offer(...write),
       inShortTasks: parts.platform.inShortTasks,
       maxPausedMessages: MAX_PAUSED_MESSAGES,
       roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
@@ -164,6 +171,14 @@ export class NetworkedReplica<S = never> {
       (ping) => send(this.#fullDisks.marked(ping)),
     );
     const { core, pinger } = this;
+    const flow = { ...core, clock, pinger, linkTo: (member: MemberId) => this.#links.linkTo(member) };
+    this.#admission = new WriteAdmission(flow);
+    this.#transfers = new TransferMonitor({
+      ...flow,
+      isAdmitting: () => !this.#admission.isIdle,
+      onProgress: () => this.subscriptions.onProgress(),
+    });
+    this.#download = new Download(clock, core.raft);
     this.pinger.onEstimate = () => this.#followRoundTrips();
     if (config.voting !== undefined) {
       const guard = new CopyGuard({ ...core, clock, run, onChange: () => this.#links.review() });
@@ -178,7 +193,11 @@ export class NetworkedReplica<S = never> {
         pinger,
         send,
         canRest: (member) => this.#links.capabilitiesOf(member)?.rests === true,
-        isNeeded: () => this.#fullDisks.isAnyFull || this.#departures?.isFlaky === true,
+        isNeeded: () =>
+          !this.#transfers.isIdle ||
+          !this.#admission.isIdle ||
+          this.#fullDisks.isAnyFull ||
+          this.#departures?.isFlaky === true,
       });
     }
     const isBehind = (): boolean => core.raft.appliedIndex < (parts.shownIndex ?? 0);
@@ -209,6 +228,10 @@ export class NetworkedReplica<S = never> {
         this.core.driver.setLinks(linked);
         this.#departures?.onLinks(linked);
         extension?.onLinks(linked);
+      },
+      onTransfer: () => {
+        this.#transfers.start();
+        if (!this.#admission.isIdle) platform.clock.soon(() => this.#admission.review());
       },
       onHint: (hint) => {
         this.#rest?.wake();
@@ -346,6 +369,7 @@ export class NetworkedReplica<S = never> {
     this.pinger.close();
     this.#fullDisks.close();
     this.#links.close();
+    this.#transfers.close();
     this.subscriptions.close();
     this.core.lease.close();
     // Without its commit index, this copy would let a restored leader overwrite its last writes.
@@ -365,6 +389,7 @@ export class NetworkedReplica<S = never> {
     this.pinger.heard(message.from);
     this.#noteAbsence(message);
     if (message.type === 'appendRequest' && message.route) this.#joinedAt ??= message.commitIndex;
+    this.#download.onMessage(message);
     this.core.receive(message);
     this.#comeback.onMessage(message);
   }
@@ -400,6 +425,7 @@ export class NetworkedReplica<S = never> {
       onTurn: () => {
         const write = this.#links.guard?.own.takeNewWrite();
         if (write) this.subscriptions.postSeen(write);
+        this.#admission.onTurn();
         this.#departures?.onTurn();
         this.#rest?.onTurn();
         this.subscriptions.showEarlyCopy();
@@ -435,12 +461,10 @@ export class NetworkedReplica<S = never> {
 
   #arrival(): Pick<NodeStatus, 'arriving'> {
     const { leader } = this.core.raft;
-    const { incoming } = this.core.raft.snapshots;
-    if (this.#role() !== 'joining' || leader === null || !this.pinger.isReachable(leader)) return {};
-    if (incoming === null) return { arriving: 'entries' };
-    const { bytes } = incoming.metadata;
-    // Screen readers read each step aloud, so the percentage moves in steps of ten.
-    return { arriving: { bytes, percent: 10 * Math.floor((10 * incoming.receivedBytes) / bytes) } };
+    if (leader === null || !this.pinger.isReachable(leader)) return {};
+    const { progress, isLong } = this.#download;
+    if (this.#role() === 'joining') return { arriving: progress ?? 'entries' };
+    return progress !== null && isLong ? { arriving: progress } : {};
   }
 
   #role(): Role {

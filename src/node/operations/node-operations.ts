@@ -1,3 +1,4 @@
+import { deadlineOf, leftMsOf, type Timeout } from '../../base/deadline.ts';
 import type { RegisterResult } from '../../core/abd/interface.ts';
 import { assert } from '../../core/common/assert.ts';
 import type { TableView } from '../../core/kv/item-table.ts';
@@ -51,12 +52,12 @@ export class NodeOperations implements OperationHandlers {
 
   constructor(private readonly deps: NodeOperationDeps) {}
 
-  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeoutMs: number): void {
+  transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeout: Timeout): void {
     const { calls, clock } = this.deps;
-    calls.write(new PageWrite(this.deps, respond, id, call, clock.now() + timeoutMs));
+    calls.write(new PageWrite(this.deps, respond, id, call, deadlineOf(timeout, clock.now())));
   }
 
-  items(done: Done<ItemsResult>, { of, consistency, isUnordered }: CallOf<'items'>, timeoutMs: number): void {
+  items(done: Done<ItemsResult>, { of, consistency, isUnordered }: CallOf<'items'>, timeout: Timeout): void {
     if (this.#isLocal(consistency)) {
       done(this.#items(of));
       return;
@@ -64,18 +65,18 @@ export class NodeOperations implements OperationHandlers {
     const responseOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
     const about = 'limit' in of ? of.from : (of[0] ?? null);
     const onRead = this.#traced('read', about, responseOf, done);
-    if (isUnordered) this.deps.calls.readUnordered(timeoutMs, onRead);
-    else this.deps.calls.read(timeoutMs, onRead);
+    if (isUnordered) this.deps.calls.readUnordered(timeout, onRead);
+    else this.deps.calls.read(timeout, onRead);
   }
 
   /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
   capture(
     done: Done<OperationResultOf<'capture'>>,
     { consistency }: CallOf<'capture'>,
-    timeoutMs: number,
+    timeout: Timeout,
   ): void {
     if (this.#isLocal(consistency)) done(this.#capture());
-    else this.deps.calls.read(timeoutMs, (failure) => done(failure ?? this.#capture()));
+    else this.deps.calls.read(timeout, (failure) => done(failure ?? this.#capture()));
   }
 
   takeCapture(name: string): Capture {
@@ -85,25 +86,23 @@ export class NodeOperations implements OperationHandlers {
     return capture;
   }
 
-  locks(done: Done<LocksResult>, _: CallOf<'locks'>, timeoutMs: number): void {
+  locks(done: Done<LocksResult>, _: CallOf<'locks'>, timeout: Timeout): void {
     const { calls, values } = this.deps;
-    calls.read(timeoutMs, (failure) =>
-      done(failure ?? { outcome: 'ok', queues: [...values.locks.queues()] }),
-    );
+    calls.read(timeout, (failure) => done(failure ?? { outcome: 'ok', queues: [...values.locks.queues()] }));
   }
 
-  leave(done: Done<OperationResultOf<'leave'>>, _: CallOf<'leave'>, timeoutMs: number): void {
+  leave(done: Done<OperationResultOf<'leave'>>, _: CallOf<'leave'>, timeout: Timeout): void {
     const { calls, lease, session, raft, clock } = this.deps;
-    const start = (leftMs: number): boolean => {
+    const start = (left: Timeout): boolean => {
       if (lease.id === null) done(LEFT);
       else
-        session.command(encodeTransaction([{ op: 'DISOWN', key: '', owner: lease.id }]), leftMs, () => {
+        session.command(encodeTransaction([{ op: 'DISOWN', key: '', owner: lease.id }]), left, () => {
           // A leader tells the others with its next tick that the entry is committed.
           clock.after(raft.role === 'leader' ? 2 * raft.options.tickMs : 0, () => done(LEFT));
         });
       return true;
     };
-    calls.queue.add({ timeoutMs, start, fail: done });
+    calls.queue.add({ timeout, start, fail: done });
   }
 
   retire(done: Done<OperationResultOf<'retire'>>): void {
@@ -118,18 +117,24 @@ export class NodeOperations implements OperationHandlers {
   readRegister(
     done: Done<OperationResultOf<'readRegister'>>,
     { key }: CallOf<'readRegister'>,
-    timeoutMs: number,
+    timeout: Timeout,
   ): void {
     const onResult = this.#traced('register read', key, registerReadOf, done);
     if (this.deps.registers === null) done(NO_REGISTERS);
-    else this.deps.registers.request({ kind: 'read', key }, timeoutMs, onResult);
+    else
+      this.deps.registers.request({ kind: 'read', key }, leftMsOf(timeout, this.deps.clock.now()), onResult);
   }
 
   /** In the result, `index` is the counter of the write's tag and `term` is the epoch of its replica set. */
-  writeRegister(done: Done<WriteResult>, { key, value }: CallOf<'writeRegister'>, timeoutMs: number): void {
+  writeRegister(done: Done<WriteResult>, { key, value }: CallOf<'writeRegister'>, timeout: Timeout): void {
     const onResult = this.#traced('register write', key, registerWriteOf, done);
     if (this.deps.registers === null) done(NO_REGISTERS);
-    else this.deps.registers.request({ kind: 'write', key, value }, timeoutMs, onResult);
+    else
+      this.deps.registers.request(
+        { kind: 'write', key, value },
+        leftMsOf(timeout, this.deps.clock.now()),
+        onResult,
+      );
   }
 
   #isLocal(consistency: Consistency): boolean {

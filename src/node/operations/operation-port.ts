@@ -1,3 +1,4 @@
+import type { Timeout } from '../../base/deadline.ts';
 import { Reader } from '../../core/common/bytes.ts';
 import { createBatchWriter } from '../../transport/batch-writer.ts';
 import type { OperationHandlers, OperationResponse, PageRequest } from '../contract/contract.ts';
@@ -11,7 +12,7 @@ import type { Subscriptions } from './subscriptions.ts';
 export function serveOperations(
   port: MessagePort,
   handlers: OperationHandlers,
-  subscriptions: Pick<Subscriptions, 'post' | 'postSeen' | 'handle'>,
+  subscriptions: Pick<Subscriptions, 'post' | 'postSeen' | 'handle' | 'timeoutOf'>,
 ): void {
   const write = createBatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
   const respond = (id: number, result: OperationResponse): void =>
@@ -32,16 +33,16 @@ export function serveOperations(
     const reader = new Reader(data);
     while (!reader.isAtEnd) {
       const id = reader.integer();
-      const timeoutMs = reader.integer();
+      const timeout = subscriptions.timeoutOf(reader.integer(), reader.integer());
       const call = readCall(reader);
       try {
         if (call.method === 'transact') {
-          handlers.transact(respond, id, call, timeoutMs);
+          handlers.transact(respond, id, call, timeout);
         } else {
           const done = respond.bind(null, id);
           // The handler's name is the call's method, so the types match.
-          const handle: (onDone: typeof done, call: never, timeoutMs: number) => void = handlers[call.method];
-          handle.call(handlers, done, call as never, timeoutMs);
+          const handle: (onDone: typeof done, call: never, timeout: Timeout) => void = handlers[call.method];
+          handle.call(handlers, done, call as never, timeout);
         }
       } catch (error) {
         write((writer) => writeBug(writer, id, error));

@@ -1,3 +1,4 @@
+import type { Deadline } from '../../base/deadline.ts';
 import { decodeResult, type Rejection } from '../../core/kv/transaction.ts';
 import type { HeldWrite } from '../../runtime/calls/applied-writes.ts';
 import type { Command, CommandResult } from '../../runtime/session/command-queue.ts';
@@ -30,7 +31,7 @@ export class PageWrite implements WriteCall, Command, HeldWrite {
     private readonly port: Respond<WriteResult>,
     private readonly id: number,
     call: CallOf<'transact'>,
-    readonly deadline: number,
+    readonly deadline: Deadline,
   ) {
     this.bytes = call.command;
     this.needsOwner = call.needsOwner === true;

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { Timeout } from '../../base/deadline.ts';
 import type { LockMessage, Release } from '../../runtime/calls/held-locks.ts';
 import type { CopyStanding, NodeEvent, PageRequest, SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -74,6 +75,17 @@ export class Subscriptions {
         this.#releases.get(request.id)?.(() => this.post({ type: 'released', id: request.id }));
         this.#releases.delete(request.id);
     }
+  }
+
+  /** A transfer has advanced, which extends the default timeouts here and in the page. */
+  onProgress(): void {
+    this.replica.progress.onAdvanced();
+    this.post({ type: 'progress' });
+  }
+
+  /** The timeout of a call of the page. `idleMs` 0: it is fixed. */
+  timeoutOf(leftMs: number, idleMs: number): Timeout {
+    return idleMs === 0 ? leftMs : this.replica.progress.timeout(idleMs, leftMs);
   }
 
   /** Call this after each turn, which may have brought the node its copy. */

@@ -53,6 +53,7 @@ export function raftOptions(
     offersCommit: true,
     repeatsOnNewLink: true,
     forwardsWithJoin: true,
+    retainsForTransfers: true,
     level: CLUSTER_VERSION,
     memberNames: servers.map(({ name }) => name),
   };

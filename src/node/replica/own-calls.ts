@@ -1,3 +1,4 @@
+import { TransferProgress } from '../../base/deadline.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { SessionMachine } from '../../core/session/machine.ts';
@@ -28,6 +29,7 @@ export interface OwnCalls {
   readonly lease: Lease;
   readonly locks: HeldLocks;
   readonly applied: AppliedWrites;
+  readonly progress: TransferProgress;
 }
 
 /** Call `onTurn` after each turn of the driver. */
@@ -44,7 +46,8 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
     lease.id !== null && values.revision >= lease.id && machine.lastAppliedOf(lease.id) === null;
   const reads = new OrderedReads(deps);
   const calls = new OrderedCalls({ ...deps, lease, reads });
-  const locks = new HeldLocks({ ...deps, lease, calls, isLeaseExpired });
+  const progress = new TransferProgress(clock);
+  const locks = new HeldLocks({ ...deps, progress, lease, calls, isLeaseExpired });
   values.onLock = (name) => locks.onLock(name);
   machine.beforeCommand = (id, sequence, revision) => {
     if (id !== session.id) return;
@@ -58,5 +61,5 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
     reads.onTurn();
     calls.queue.resume();
   };
-  return { calls, lease, locks, applied, onTurn };
+  return { calls, lease, locks, applied, progress, onTurn };
 }

@@ -10,7 +10,12 @@ import { uncompressedLength } from '../../core/session/envelope.ts';
 import { proposalOf, whyUnreadable } from '../../core/session/proposal.ts';
 import { ClientSessions } from '../../runtime/session/client-sessions.ts';
 import type { Clock, InShortTasks } from '../../base/clock.ts';
-import { Driver, type DriverEvent, type DriverOptions } from '../../runtime/driver/driver.ts';
+import {
+  Driver,
+  type DriverDeps,
+  type DriverEvent,
+  type DriverOptions,
+} from '../../runtime/driver/driver.ts';
 import { Expiry } from '../../runtime/session/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../../runtime/calls/held-locks.ts';
 import type { RegisterRouter } from '../../runtime/driver/register-router.ts';
@@ -36,7 +41,7 @@ export interface NodeState {
   readonly machine: SessionMachine;
 }
 
-export interface NodeParts {
+export interface NodeParts extends Pick<DriverDeps, 'offerWrite'> {
   readonly options: RaftOptions;
   /** The content of `storage` when it was opened. */
   readonly stored: StoredState;
@@ -157,6 +162,7 @@ export function createReplica(parts: NodeParts): Replica {
     machine: hooks.machine?.(machine) ?? machine,
     inShortTasks: parts.inShortTasks,
     send: parts.send,
+    offerWrite: parts.offerWrite,
     onEvent,
     onStep: (inputs, effects) => hooks.onStep?.(inputs, effects),
     onTurn: () => {
@@ -173,12 +179,12 @@ export function createReplica(parts: NodeParts): Replica {
   });
   const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
   const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
-  const request: Request = (operation, timeoutMs, onResult, onLost) =>
-    driver.request(proposalOf(operation, machine.clusterVersion), timeoutMs, onResult, onLost);
+  const request: Request = (operation, timeout, onResult, onLost) =>
+    driver.request(proposalOf(operation, machine.clusterVersion), timeout, onResult, onLost);
   // An observer has compressed its commands by itself.
   const proxy = new ObserverProxy(
     raft,
-    (operation, timeoutMs, onResult) => driver.request(operation, timeoutMs, onResult),
+    (operation, timeout, onResult) => driver.request(operation, timeout, onResult),
     (message) => driver.send(message),
   );
   const session = new NodeSession({

@@ -1,9 +1,10 @@
+import { dueAt, type Deadline } from '../../base/deadline.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { WriteResult } from '../../base/results.ts';
 
 export interface HeldWrite {
-  readonly deadline: number;
+  readonly deadline: Deadline;
   respond(result: WriteResult): void;
 }
 
@@ -19,7 +20,7 @@ export class AppliedWrites {
   /** The write has happened in any case. So a node that was cut off just now responds at the deadline. */
   hold(write: HeldWrite, result: WriteResult): void {
     const { index = 0 } = result;
-    if (this.raft.appliedIndex >= index || this.clock.now() >= write.deadline) write.respond(result);
+    if (this.raft.appliedIndex >= index || this.clock.now() >= dueAt(write.deadline)) write.respond(result);
     else this.#held.push([write, result]);
   }
 

@@ -1,11 +1,19 @@
 import type { Clock } from '../../base/clock.ts';
+import {
+  afterTimeout,
+  deadlineOf,
+  dueAt,
+  timeoutUntil,
+  type Deadline,
+  type Timeout,
+} from '../../base/deadline.ts';
 import type { Failure } from '../../base/results.ts';
 
 export interface QueuedCall {
   /** Infinity: the call waits until it starts or is cancelled. */
-  readonly timeoutMs: number;
+  readonly timeout: Timeout;
   /** Starts the call with the time that it has left. False: it cannot start yet. */
-  start(leftMs: number): boolean;
+  start(left: Timeout): boolean;
   /** The call will never start. */
   fail?(failure: Failure): void;
 }
@@ -20,7 +28,7 @@ const OVERLOADED: Failure = {
 export class CallQueue {
   readonly #waiting = new Map<
     QueuedCall,
-    { readonly deadline: number; readonly cancelTimer: (() => void) | null }
+    { readonly deadline: Deadline; readonly cancelTimer: (() => void) | null }
   >();
   #isStarting = false;
 
@@ -37,15 +45,15 @@ export class CallQueue {
 
   add(call: QueuedCall): void {
     const { clock } = this;
-    const { timeoutMs } = call;
-    if (this.#waiting.size === 0 && call.start(timeoutMs)) return;
-    if (timeoutMs !== Infinity && this.#waiting.size >= this.maxWaiting) {
+    const { timeout } = call;
+    if (this.#waiting.size === 0 && call.start(timeout)) return;
+    if (timeout !== Infinity && this.#waiting.size >= this.maxWaiting) {
       call.fail?.(OVERLOADED);
       return;
     }
     const cancelTimer =
-      timeoutMs === Infinity ? null : clock.after(timeoutMs, () => this.cancel(call, this.timedOut));
-    this.#waiting.set(call, { deadline: clock.now() + timeoutMs, cancelTimer });
+      timeout === Infinity ? null : afterTimeout(clock, timeout, () => this.cancel(call, this.timedOut));
+    this.#waiting.set(call, { deadline: deadlineOf(timeout, clock.now()), cancelTimer });
   }
 
   /** Removes a call that still waits. Returns whether it did. */
@@ -62,9 +70,9 @@ export class CallQueue {
     this.#isStarting = true;
     try {
       for (const [call, { deadline }] of this.#waiting) {
-        const leftMs = deadline - this.clock.now();
-        if (leftMs <= 0) call.fail?.(this.timedOut);
-        else if (!call.start(leftMs)) return;
+        const now = this.clock.now();
+        if (dueAt(deadline) <= now) call.fail?.(this.timedOut);
+        else if (!call.start(timeoutUntil(deadline, now))) return;
         this.#remove(call);
       }
     } finally {
@@ -74,7 +82,7 @@ export class CallQueue {
 
   /** Ends the calls that have a timeout. The others keep waiting. */
   expire(failure: Failure): void {
-    for (const call of this.#waiting.keys()) if (call.timeoutMs !== Infinity) this.cancel(call, failure);
+    for (const call of this.#waiting.keys()) if (call.timeout !== Infinity) this.cancel(call, failure);
   }
 
   #remove(call: QueuedCall): boolean {

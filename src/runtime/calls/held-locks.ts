@@ -1,3 +1,4 @@
+import { dueAt, type Timeout, type TransferProgress } from '../../base/deadline.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import type { LockRequest, LockParameters } from '../../core/kv/locks.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
@@ -66,6 +67,7 @@ export interface HeldLocksDeps {
   readonly session: Pick<NodeSession, 'command' | 'lastSequence'>;
   readonly calls: OrderedCalls;
   readonly lease: Pick<Lease, 'id' | 'ttlMs'>;
+  readonly progress: TransferProgress;
   readonly rules: LockRules;
   /** The log has ended the session of the lease. */
   isLeaseExpired(): boolean;
@@ -94,18 +96,23 @@ export class HeldLocks {
 
   /** `timeoutMs` applies only with `ifAvailable`, and after the release. Any other request waits for a leader. */
   request(name: string, wish: RequestOptions, timeoutMs: number, notify: Request['notify']): Release {
-    const { calls, clock, lease } = this.deps;
+    const { calls, clock, lease, progress } = this.deps;
     const request: Request = { name, wish, notify, id: null, stage: 'sent', isQueued: false };
     const write: WriteCall = {
       bytes: encodeTransaction([{ op: 'LOCK', key: name, owner: 0, ...wish }]),
       needsOwner: true,
-      deadline: wish.ifAvailable ? clock.now() + timeoutMs : Infinity,
-      send: () => this.#send(request, write.bytes, Math.min(write.deadline - clock.now(), lease.ttlMs)),
+      deadline: wish.ifAvailable ? progress.timeout(timeoutMs) : Infinity,
+      send: () =>
+        this.#send(
+          request,
+          write.bytes,
+          progress.timeout(Math.min(dueAt(write.deadline) - clock.now(), lease.ttlMs)),
+        ),
       fail: (failure) => notify({ type: 'failed', failure }),
     };
     const sending = calls.write(write);
     return (done) => {
-      const releasing: QueuedCall = { timeoutMs: Infinity, start: () => this.#release(request, done) };
+      const releasing: QueuedCall = { timeout: Infinity, start: () => this.#release(request, done) };
       calls.queue.add(releasing);
       if (request.id !== null) return;
       // Without a leader, aborted requests would pile up.
@@ -144,12 +151,12 @@ export class HeldLocks {
     for (const request of this.#requests) this.#lose(request, OUT_OF_TOUCH);
   }
 
-  #send(request: Request, command: Uint8Array, timeoutMs: number): void {
+  #send(request: Request, command: Uint8Array, timeout: Timeout): void {
     const { session } = this.deps;
     const before = session.lastSequence;
     let sequence = 0;
     this.#requests.add(request);
-    session.command(command, timeoutMs, (result) => {
+    session.command(command, timeout, (result) => {
       this.#inFlight.delete(sequence);
       if (request.stage === 'sent') this.#onResponse(request, result);
       this.#releaseStrays(request.name);
@@ -210,16 +217,20 @@ export class HeldLocks {
 
   /** Retries until the request has left the queue. */
   #unlock(name: string, id: number, done?: () => void): void {
-    const { clock, session, lease } = this.deps;
+    const { clock, session, lease, progress } = this.deps;
     this.#leaving.add(id);
-    session.command(encodeTransaction([{ op: 'UNLOCK', key: name, id }]), lease.ttlMs / 2, () => {
-      done?.();
-      // By then, this node has applied the entry, too.
-      clock.after(RETRY_MS, () => {
-        this.#leaving.delete(id);
-        if (this.#queueOf(name).some((queued) => queued.id === id)) this.#unlock(name, id);
-      });
-    });
+    session.command(
+      encodeTransaction([{ op: 'UNLOCK', key: name, id }]),
+      progress.timeout(lease.ttlMs / 2),
+      () => {
+        done?.();
+        // By then, this node has applied the entry, too.
+        clock.after(RETRY_MS, () => {
+          this.#leaving.delete(id);
+          if (this.#queueOf(name).some((queued) => queued.id === id)) this.#unlock(name, id);
+        });
+      },
+    );
   }
 
   /** A request whose outcome was unknown may enter the queue later, and would keep others waiting. */

@@ -1,3 +1,4 @@
+import { leftMsOf, timeoutUntil, type Deadline, type Timeout } from '../../base/deadline.ts';
 import { decodeTransaction, encodeTransaction } from '../../core/kv/instruction.ts';
 import { type Raft, configurationInForce } from '../../core/raft/state.ts';
 import { CallQueue, type QueuedCall } from './call-queue.ts';
@@ -27,7 +28,7 @@ export interface WriteCall {
   /** The transaction requests a lock or sets an ephemeral key. This node's lease becomes their owner. */
   readonly needsOwner: boolean;
   /** Infinity: the write waits until it starts or is cancelled. */
-  readonly deadline: number;
+  readonly deadline: Deadline;
   /** Gives the finished transaction to a session. */
   send(): void;
   fail(failure: Failure): void;
@@ -51,38 +52,38 @@ export class OrderedCalls {
     this.queue = new CallQueue(deps.clock, deps.raft.options.maxPendingRequests, NOT_HANDED_OVER);
   }
 
-  read(timeoutMs: number, done: OnRead): void {
-    const start = (leftMs: number): boolean => {
+  read(timeout: Timeout, done: OnRead): void {
+    const start = (left: Timeout): boolean => {
       if (this.#isFounding) return false;
-      this.deps.reads.read(leftMs, done);
+      this.deps.reads.read(left, done);
       return true;
     };
-    this.queue.add({ timeoutMs, start, fail: done });
+    this.queue.add({ timeout, start, fail: done });
   }
 
   /** A linearizable read that waits for no other call of this tab. */
-  readUnordered(timeoutMs: number, done: OnRead): void {
-    this.deps.request({ kind: 'read' }, timeoutMs, (result) => done(result.outcome === 'ok' ? null : result));
+  readUnordered(timeout: Timeout, done: OnRead): void {
+    this.deps.request({ kind: 'read' }, timeout, (result) => done(result.outcome === 'ok' ? null : result));
   }
 
   write(write: WriteCall): QueuedCall {
     const call: QueuedCall = {
-      timeoutMs: write.deadline - this.deps.clock.now(),
-      start: (leftMs) => this.#start(write, call, leftMs),
+      timeout: timeoutUntil(write.deadline, this.deps.clock.now()),
+      start: (left) => this.#start(write, call, left),
       fail: (failure) => write.fail(failure),
     };
     this.queue.add(call);
     return call;
   }
 
-  #start(write: WriteCall, call: QueuedCall, leftMs: number): boolean {
+  #start(write: WriteCall, call: QueuedCall, left: Timeout): boolean {
     if (this.#isFounding) return false;
     const tooNew = rejectTooNew(this.deps.raft, write.bytes);
     if (tooNew !== null) {
       if (!this.#knowsClusterVersion()) return false;
       write.fail(tooNew);
     } else if (write.needsOwner) {
-      const owner = this.#owner(call, leftMs);
+      const owner = this.#owner(call, left);
       if (owner === null) return false;
       write.bytes = ownedBy(write.bytes, owner);
       write.send();
@@ -119,13 +120,13 @@ export class OrderedCalls {
   }
 
   /** The id of the lease. Null: it is being opened. */
-  #owner(call: QueuedCall, leftMs: number): number | null {
+  #owner(call: QueuedCall, left: Timeout): number | null {
     const { clock, lease, session } = this.deps;
     if (lease.id === null && this.#opener === call) return null;
     this.#opener = call;
     // The write needs a session too. Opened after the lease, it would cost two more round trips.
     session.prepare(lease.ttlMs);
-    lease.open(leftMs === Infinity ? lease.ttlMs : leftMs, (result) => {
+    lease.open(left === Infinity ? lease.ttlMs : leftMsOf(left, clock.now()), (result) => {
       if (result.outcome === 'ok') {
         this.#opener = null;
       } else if (isWorthTrying(result) || result.code === 'not-a-member') {

@@ -1,3 +1,4 @@
+import { afterTimeout, deadlineOf, timeoutUntil, type Timeout } from '../../base/deadline.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { SessionMachine } from '../../core/session/machine.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -36,16 +37,18 @@ export class OrderedReads {
 
   constructor(private readonly deps: OrderedReadsDeps) {}
 
-  read(timeoutMs: number, done: OnRead): void {
+  read(timeout: Timeout, done: OnRead): void {
     const { clock, request, session } = this.deps;
     const read: Read = { after: session.lastSequence, done, isConfirmed: false, cancelTimer: null };
-    const deadline = clock.now() + timeoutMs;
+    const deadline = deadlineOf(timeout, clock.now());
     this.#reads.add(read);
-    request({ kind: 'read' }, timeoutMs, (result) => {
+    request({ kind: 'read' }, timeout, (result) => {
       if (result.outcome !== 'ok') this.#end(read, result);
       read.isConfirmed = true;
       if (this.#reads.has(read) && !this.#tryToRespond(read))
-        read.cancelTimer = clock.after(deadline - clock.now(), () => this.#end(read, BLOCKED));
+        read.cancelTimer = afterTimeout(clock, timeoutUntil(deadline, clock.now()), () =>
+          this.#end(read, BLOCKED),
+        );
     });
   }
 

@@ -1,7 +1,8 @@
+import { deadlineOf, type Timeout } from '../../base/deadline.ts';
 import { unreachable } from '../../core/common/assert.ts';
 import type { MemberId, RequestId } from '../../core/common/ids.ts';
 import type { CommandResponse, Effect, Input, RaftEvent } from '../../core/raft/interface.ts';
-import type { Operation, OperationResult, RaftMessage } from '../../core/raft/message.ts';
+import type { CommandOperation, Operation, OperationResult, RaftMessage } from '../../core/raft/message.ts';
 import { step } from '../../core/raft/raft.ts';
 import { uneventfulTicks } from '../../core/raft/idle.ts';
 import { isSpaceScarce } from '../../core/raft/size-limit.ts';
@@ -39,6 +40,12 @@ export interface DriverDeps {
   readonly inShortTasks?: InShortTasks | undefined;
   /** Sends a message to a peer through the proxy. It may get lost. */
   send(message: RaftMessage): void;
+  /**
+   * Decides when the core gets a write, and calls `admit` then. If the write has to wait, it returns a function that
+   * withdraws it. Absent: the core gets each write at once.
+   */
+  readonly offerWrite?:
+    ((origin: MemberId, operation: CommandOperation, admit: () => void) => (() => void) | null) | undefined;
   onEvent(event: DriverEvent): void;
   /** Called after each step of the core, before any of its effects is carried out. */
   onStep?(inputs: readonly Input[], effects: readonly Effect[]): void;
@@ -56,6 +63,12 @@ export type DriverEvent =
   | { readonly kind: 'overflow'; readonly what: string };
 
 type OnResult = (result: OperationResult) => void;
+
+const NOT_ADMITTED = {
+  outcome: 'failed',
+  code: 'timed-out',
+  reason: 'The write could not be sent to the other tabs in time, so nothing was done.',
+} as const;
 
 /**
  * Feeds the core, and carries out its effects under the conditions that `Effect` documents. Only the driver does so.
@@ -81,6 +94,8 @@ export class Driver {
   #isDiskShort = false;
   readonly #outbox: Outbox<RaftMessage>;
   readonly #requests: PendingRequests<OperationResult>;
+  /** The requests that the core has not got yet, each with the function that withdraws it. */
+  readonly #unadmitted = new Map<RequestId, () => void>();
   readonly #snapshots: SnapshotTaker;
   readonly #receiver: SnapshotReceiver;
 
@@ -129,11 +144,18 @@ export class Driver {
       this.deps.onEvent({ kind: 'overflow', what: 'messages to a paused node' });
       return;
     }
-    const isMeasured = message.type === 'forwardRequest' && isSpaceScarce(this.raft);
-    this.#feed({
-      type: 'message',
-      message: isMeasured ? { ...message, operation: this.#measured(message.operation) } : message,
-    });
+    if (message.type !== 'forwardRequest') this.#feed({ type: 'message', message });
+    else
+      this.#offer(message.from, message.operation, (operation) =>
+        this.#feed({
+          type: 'message',
+          message: operation === message.operation ? message : { ...message, operation },
+        }),
+      );
+  }
+
+  noteDelivering(member: MemberId): void {
+    this.#feed({ type: 'delivering', member });
   }
 
   setLinks(linked: readonly MemberId[]): void {
@@ -188,15 +210,47 @@ export class Driver {
    * Runs one client operation, and calls `onResult` exactly once. A read must take its value from the state machine
    * within that call. With `onLost`, the core leaves it to the caller to retry a command.
    */
-  request(operation: Operation, timeoutMs: number, onResult: OnResult, onLost?: OnLost): void {
+  request(operation: Operation, timeout: Timeout, onResult: OnResult, onLost?: OnLost): void {
     const rejection = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
     if (rejection !== null) {
       onResult({ outcome: 'failed', code: 'not-running', reason: rejection });
       return;
     }
-    const request = this.#requests.add(this.deps.clock.now() + timeoutMs, onResult, onLost);
-    const input = { type: 'request', request, operation: this.#measured(operation) } as const;
-    this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
+    const request = this.#requests.add(deadlineOf(timeout, this.deps.clock.now()), onResult, onLost);
+    const withdraw = this.#offer(this.raft.id, operation, (measured) => {
+      this.#unadmitted.delete(request);
+      const input = { type: 'request', request, operation: measured } as const;
+      this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
+    });
+    if (withdraw === null) return;
+    this.#unadmitted.set(request, withdraw);
+    // Only ticks end a request at its deadline.
+    this.wake();
+    this.#ticker.catchUp();
+    this.#schedule();
+  }
+
+  #offer<O extends Operation>(
+    origin: MemberId,
+    operation: O,
+    feed: (measured: O) => void,
+  ): (() => void) | null {
+    const admit = (): void => feed(this.#measured(operation));
+    if (operation.kind === 'command' && this.deps.offerWrite)
+      return this.deps.offerWrite(origin, operation, admit);
+    admit();
+    return null;
+  }
+
+  #expire(request: RequestId): void {
+    const withdraw = this.#unadmitted.get(request);
+    if (withdraw === undefined) {
+      this.#push({ type: 'expire', request });
+      return;
+    }
+    this.#unadmitted.delete(request);
+    withdraw();
+    this.#requests.answer(request, NOT_ADMITTED);
   }
 
   /** Tells whether this disk or another member's has hardly any space left. The node then rejects what needs more. */
@@ -307,7 +361,7 @@ export class Driver {
     const queued = requests.where(({ stage, attempts }) =>
       rules.isCertainlyUndone(stage.kind === 'queued', attempts),
     );
-    return queued.map(([request]) => request);
+    return [...queued.map(([request]) => request), ...this.#unadmitted.keys()];
   }
 
   /** Stops for good, at once. The `unsent` requests fail. Others end as `unknown`, because a leader may have them. */
@@ -344,7 +398,7 @@ export class Driver {
 
   #onTicks(count: number): void {
     for (let told = 0; told < count; told += 1) this.#push({ type: 'tick' });
-    for (const request of this.#requests.due(this.deps.clock.now())) this.#push({ type: 'expire', request });
+    for (const request of this.#requests.due(this.deps.clock.now())) this.#expire(request);
   }
 
   #onGap(gapMs: number): void {

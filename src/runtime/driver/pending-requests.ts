@@ -1,3 +1,4 @@
+import { dueAt, type Deadline } from '../../base/deadline.ts';
 import type { RequestId } from '../../core/common/ids.ts';
 import { IntegerMap } from '../../core/common/integer-map.ts';
 
@@ -7,7 +8,7 @@ export type OnLost = (cancel: () => void) => void;
 interface Pending<R> {
   readonly onLost: OnLost | undefined;
   readonly onResult: (result: R) => void;
-  readonly deadline: number;
+  readonly deadline: Deadline;
 }
 
 /** The requests that wait for a result, with their deadlines. Each gets exactly one. */
@@ -29,11 +30,11 @@ export class PendingRequests<R> {
     return this.#pending.size;
   }
 
-  add(deadline: number, onResult: (result: R) => void, onLost?: OnLost): RequestId {
+  add(deadline: Deadline, onResult: (result: R) => void, onLost?: OnLost): RequestId {
     const request = this.#next;
     this.#next += 1;
     this.#pending.set(request, { onResult, onLost, deadline });
-    if (deadline < this.#earliest) this.#earliest = deadline;
+    this.#earliest = Math.min(this.#earliest, dueAt(deadline));
     return request;
   }
 
@@ -42,8 +43,8 @@ export class PendingRequests<R> {
     if (now < this.#earliest) return [];
     this.#earliest = Number.POSITIVE_INFINITY;
     const due = this.#pending.where(({ deadline }) => {
-      this.#earliest = Math.min(this.#earliest, deadline);
-      return deadline <= now;
+      this.#earliest = Math.min(this.#earliest, dueAt(deadline));
+      return dueAt(deadline) <= now;
     });
     return due.map(([request]) => request);
   }

@@ -1,3 +1,4 @@
+import { timeoutUntil } from '../../base/deadline.ts';
 import type { SessionResult } from '../../base/results.ts';
 import { openingRequest, requestInSession, type SessionPlace } from '../../core/session/client.ts';
 import { ReplyDecoder } from '../../core/session/envelope.ts';
@@ -32,8 +33,8 @@ export class ClientSessions {
 
   /** Like `NodeSession.add`, but the command keeps no order with others, and the core retries it. */
   add(place: SessionPlace, command: Command): void {
-    const leftMs = command.deadline - this.clock.now();
-    this.request(requestInSession(place, command.bytes), leftMs, (result) => {
+    const timeout = timeoutUntil(command.deadline, this.clock.now());
+    this.request(requestInSession(place, command.bytes), timeout, (result) => {
       if (result.outcome !== 'ok') {
         command.onResult(result);
         return;

@@ -1,3 +1,4 @@
+import type { Deadline } from '../../base/deadline.ts';
 import type { OperationResult } from '../../core/raft/message.ts';
 
 /** `revision`: the entry with which the command was applied, if the result's own entry has only repeated it. */
@@ -7,7 +8,7 @@ export type OnResult = (result: CommandResult) => void;
 /** A command of this node that has no result yet. */
 export interface Command {
   bytes: Uint8Array;
-  readonly deadline: number;
+  readonly deadline: Deadline;
   onResult(result: CommandResult): void;
 }
 
@@ -43,7 +44,7 @@ export class Batch {
     return this.sequence + this.commands.length - 1;
   }
 
-  get deadline(): number {
+  get deadline(): Deadline {
     return this.commands[0].deadline;
   }
 }

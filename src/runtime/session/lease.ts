@@ -129,9 +129,13 @@ export class Lease {
 
   wake(): void {
     const held = this.#held;
-    if (held === null) return;
-    const renewedAt = held.endsAt - CERTAIN_SHARE * held.ttlMs;
-    this.#renewIn(held, Math.max(AFTER_REST_MS, renewedAt + RENEW_MS - this.clock.now()));
+    if (held !== null) this.#renewIn(held, Math.max(AFTER_REST_MS, this.#dueInMs(held)));
+  }
+
+  /** A term counts from its request, so the next renewal does too. Otherwise a slow response would be paid for twice. */
+  #dueInMs({ endsAt, ttlMs }: Held): number {
+    const requestedAt = endsAt - CERTAIN_SHARE * ttlMs;
+    return Math.max(0, requestedAt + RENEW_MS - this.clock.now());
   }
 
   /** Opening two sessions does no harm: the unused one expires. */
@@ -176,7 +180,7 @@ export class Lease {
     const held: Held = { session, ttlMs, endsAt: 0, cancel: null };
     this.#held = held;
     confirm(ttlMs);
-    this.#renewIn(held, RENEW_MS);
+    this.#renewIn(held, this.#dueInMs(held));
     return null;
   }
 
@@ -239,7 +243,7 @@ export class Lease {
         return;
       }
       if (reply !== null) confirm(held.ttlMs);
-      this.#renewIn(held, reply === null ? RETRY_MS : RENEW_MS);
+      this.#renewIn(held, reply === null ? RETRY_MS : this.#dueInMs(held));
       if (reply !== null) this.#reportRenewed();
     });
   }

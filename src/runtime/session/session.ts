@@ -1,3 +1,4 @@
+import { afterTimeout, deadlineOf, dueAt, timeoutUntil, type Timeout } from '../../base/deadline.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { hasJsonConditions, withStringConditions } from '../../core/kv/json-fallback.ts';
 import { JSON_VERSION, ORDER_VERSION } from '../../core/common/cluster-version.ts';
@@ -23,7 +24,7 @@ export type { CommandResult, OnResult };
 /** What a session needs from the driver. */
 export type Request = (
   operation: Operation,
-  timeoutMs: number,
+  timeout: Timeout,
   onResult: (result: OperationResult) => void,
   onLost?: OnLost,
 ) => void;
@@ -41,7 +42,7 @@ const MAX_ENVELOPE_BYTES = 32;
 
 export const SESSION_LIMITS = {
   sessionTtlMs: SESSION_TTL_MS,
-  /** With its envelopes, a batch fits into one frame. Later messages may overtake a larger one. */
+  /** With its envelopes, a batch fits into one frame. */
   commandBatchBytes: 60 * 1024,
 };
 
@@ -117,8 +118,8 @@ export class NodeSession {
    * Like `Driver.request`, but the value of an `ok` is the state machine's own reply. Results may arrive in another
    * order than the commands took effect.
    */
-  command(bytes: Uint8Array, timeoutMs: number, onResult: OnResult): void {
-    this.add({ bytes, deadline: this.deps.clock.now() + timeoutMs, onResult });
+  command(bytes: Uint8Array, timeout: Timeout, onResult: OnResult): void {
+    this.add({ bytes, deadline: deadlineOf(timeout, this.deps.clock.now()), onResult });
   }
 
   /** Like `command`. The commands of one task with one deadline form a batch. */
@@ -146,8 +147,8 @@ export class NodeSession {
   }
 
   /** Opens the session in advance, so that the first command need not wait for it. */
-  prepare(timeoutMs: number): void {
-    if (this.#id === null && !this.#isOpening) this.#open(timeoutMs);
+  prepare(timeout: Timeout): void {
+    if (this.#id === null && !this.#isOpening) this.#open(timeout);
   }
 
   #noteUse(): void {
@@ -189,16 +190,17 @@ export class NodeSession {
     if (first === null || batch === null) return false;
     if (this.#isOpening || this.#isBackingOff || this.#isReading) return false;
     const clusterVersion = this.deps.clusterVersion();
-    const leftMs = batch.deadline - this.deps.clock.now();
-    if (leftMs <= 0) this.#timeOut(batch);
-    else if (this.#id === null || this.#probe !== null) this.#open(leftMs);
+    const now = this.deps.clock.now();
+    const timeout = timeoutUntil(batch.deadline, now);
+    if (dueAt(batch.deadline) <= now) this.#timeOut(batch);
+    else if (this.#id === null || this.#probe !== null) this.#open(timeout);
     else if (this.#window.awaitsReply(batch)) this.#queue.cursor = batch.next;
     // An older state machine keeps no order, so it gets one command at a time.
     else if (batch !== first && clusterVersion < ORDER_VERSION) return false;
     else if (clusterVersion < JSON_VERSION && hasJsonConditions(batch.commands[0].bytes))
-      this.#replaceJsonConditions(batch, leftMs);
+      this.#replaceJsonConditions(batch, timeout);
     else if (!this.#window.admits(batch, first.sequence, this.#queue.sentBytes)) return false;
-    else this.#send(batch, operationOf(batch, this.#id, first.sequence), leftMs);
+    else this.#send(batch, operationOf(batch, this.#id, first.sequence), timeout);
     return true;
   }
 
@@ -206,10 +208,10 @@ export class NodeSession {
    * A linearizable read brings this node's copy up to date first. It may also show that the cluster version has risen.
    * Below that version, a batch has one command.
    */
-  #replaceJsonConditions(batch: Batch, timeoutMs: number): void {
+  #replaceJsonConditions(batch: Batch, timeout: Timeout): void {
     const [command] = batch.commands;
     this.#isReading = true;
-    this.deps.request({ kind: 'read' }, timeoutMs, (result) => {
+    this.deps.request({ kind: 'read' }, timeout, (result) => {
       this.#isReading = false;
       if (result.outcome !== 'ok') {
         if (!batch.isEnded)
@@ -222,7 +224,7 @@ export class NodeSession {
     });
   }
 
-  #send(batch: Batch, operation: CommandOperation, timeoutMs: number): void {
+  #send(batch: Batch, operation: CommandOperation, timeout: Timeout): void {
     const { round } = this.#window;
     this.#queue.onSent(batch);
     batch.round = round;
@@ -237,7 +239,7 @@ export class NodeSession {
       else if (!isLost) this.#onFailure(batch, result);
       this.#sendQueued();
     };
-    this.deps.request(operation, timeoutMs, onResult, (cancel) => {
+    this.deps.request(operation, timeout, onResult, (cancel) => {
       isLost = true;
       batch.inFlight -= 1;
       if (batch.isEnded) cancel();
@@ -324,7 +326,7 @@ export class NodeSession {
   #watchDeadline(batch: Batch): void {
     if (batch.isEnded || batch.inFlight > 0) return;
     const { clock } = this.deps;
-    batch.cancelTimer ??= clock.after(Math.max(0, batch.deadline - clock.now()), () => {
+    batch.cancelTimer ??= afterTimeout(clock, timeoutUntil(batch.deadline, clock.now()), () => {
       this.#timeOut(batch);
       this.#sendQueued();
     });
@@ -341,7 +343,7 @@ export class NodeSession {
   }
 
   /** Opens a session, or probes the idle one. */
-  #open(timeoutMs: number): void {
+  #open(timeout: Timeout): void {
     this.#isOpening = true;
     const id = this.#id;
     const sequence = this.#probe;
@@ -349,7 +351,7 @@ export class NodeSession {
       id === null || sequence === null
         ? openingRequest(this.deps.limits.sessionTtlMs)
         : requestInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
-    this.deps.request(operation, timeoutMs, (result) => {
+    this.deps.request(operation, timeout, (result) => {
       this.#isOpening = false;
       if (result.outcome === 'ok') this.#onOpened(this.#replies.decode(result.value));
       // Whatever happened to the session, the commands themselves were never handed to a leader.

@@ -6,6 +6,7 @@ import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
 import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
 import { REST_MUTANTS } from '../scenarios/rest/mutants.ts';
 import { TAB_MUTANTS } from '../scenarios/tabs/mutants.ts';
+import { UPLINK_MUTANTS } from '../scenarios/uplink/mutants.ts';
 import { WAIT_MUTANTS } from '../scenarios/waits/mutants.ts';
 import { WORLD_MUTANTS } from './world-mutants.ts';
 
@@ -18,6 +19,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...COPY_MUTANTS,
   ...ADVICE_MUTANTS,
   ...REST_MUTANTS,
+  ...UPLINK_MUTANTS,
 ];
 
 /** The algorithm whose runs can reveal the bug. */

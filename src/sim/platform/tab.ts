@@ -193,6 +193,10 @@ export class SimTab {
     return APP_NODE;
   }
 
+  protected createMesh(...parts: ConstructorParameters<typeof Mesh>): Mesh {
+    return new Mesh(...parts);
+  }
+
   /** The calls that a new worker offers to its page. */
   protected serve(platform: WorkerPlatform, kind: AppKind, _worker: Thread): Pick<NodeApi, 'claim'> {
     return new WorkerMain(platform, kind, false).api;
@@ -291,7 +295,7 @@ export class SimTab {
       startWorker: () => this.#startWorker(page),
       openSocket: (url) => web.openSocket(url),
       openMesh: (options, host, handlers) =>
-        taps.tapMesh(page, handlers, (tapped) => new Mesh(web, options, host, tapped)),
+        taps.tapMesh(page, handlers, (tapped) => this.createMesh(web, options, host, tapped)),
       createSecret: () => time.createId(),
       deriveKeys: (secret, app) => deriveKeys(secret, app, web.crypto),
       roomIdOf: (secret) => roomIdOf(secret, web.crypto),

@@ -1,7 +1,9 @@
+import type { Random } from '../../core/common/random.ts';
 import type { SimBrowser, SimProfile } from '../../sim/platform/device/browser.ts';
 import type { TestSession } from '../conductor/session.ts';
 import type { SimulatedTab } from './tab.ts';
-import type { BrowserBackup, TabOptions, TestBrowser } from './types.ts';
+import type { BrowserBackup, TabOptions, TestBrowser, UplinkOptions } from './types.ts';
+import { uplinkLimitOf } from './uplinks.ts';
 
 /** The content of each backup. A test gets only a handle. */
 const profiles = new WeakMap<BrowserBackup, SimProfile>();
@@ -12,14 +14,17 @@ export class SimulatedBrowser implements TestBrowser {
   readonly [Symbol.toStringTag] = 'TestBrowser';
   readonly #device: SimBrowser;
   readonly #session: TestSession;
+  readonly #random: Random;
 
   constructor(
     device: SimBrowser,
     session: TestSession,
+    random: Random,
     readonly openTab: (options?: TabOptions) => SimulatedTab,
   ) {
     this.#device = device;
     this.#session = session;
+    this.#random = random;
   }
 
   get date(): number {
@@ -33,6 +38,10 @@ export class SimulatedBrowser implements TestBrowser {
         `setDate: expected a Date after 1970, or its milliseconds, received ${String(date)}`,
       );
     this.#device.epochMs += dateMs - this.date;
+  }
+
+  setUplink(uplink: UplinkOptions | null): void {
+    this.#device.uplink.limit = uplinkLimitOf('setUplink', uplink, this.#random);
   }
 
   backUp(): BrowserBackup {

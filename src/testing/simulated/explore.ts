@@ -30,6 +30,8 @@ export async function explore(scenario: Scenario, options: ExploreOptions = {}):
     'shrink',
     'faults',
     'latencyMs',
+    'unevenLatency',
+    'uplink',
     'virtualTimers',
   ]);
   const { seeds = DEFAULT_SEEDS, shrink: shrinks = true, ...rest } = withVariable(options);

@@ -1,3 +1,4 @@
+import { leftMsOf } from '../../base/deadline.ts';
 import type { AppSetup, TestHook } from '../../cluster/platform.ts';
 import { ClusterError, type Cluster, type ClusterOptions } from '../../cluster/index.ts';
 import type { AppKind } from '../../node/app-node.ts';
@@ -115,14 +116,20 @@ export class InstrumentedTab extends SimTab {
    * Keeps time running until a call's timeout. A call on a page that has ended would wait forever, and only a test can
    * make one.
    */
-  #guard<V>(page: Thread, cluster: Cluster<V>, { data: { calls }, topics }: OpenedTab<V>): void {
+  #guard<V>(page: Thread, cluster: Cluster<V>, { data, topics }: OpenedTab<V>): void {
+    const { calls, progress } = data;
     const { running } = this.deps;
     const call = calls.call.bind(calls);
-    calls.call = (operation, timeoutMs, place) => {
+    calls.call = (operation, timeout, place) => {
       if (!page.isAlive)
         return Promise.resolve({ outcome: 'failed', code: 'closed', reason: this.#ended().message });
-      running.onActivity('of' in operation && isUpkeep(operation.of) ? 0 : timeoutMs);
-      return call(operation, timeoutMs, place);
+      running.onActivity('of' in operation && isUpkeep(operation.of) ? 0 : leftMsOf(timeout, page.now()));
+      return call(operation, timeout, place);
+    };
+    const onAdvanced = progress.onAdvanced.bind(progress);
+    progress.onAdvanced = () => {
+      running.onActivity(data.longTimeoutMs);
+      onAdvanced();
     };
     this.#guardActions(page, cluster);
     const transmit = topics.transmit.bind(topics);

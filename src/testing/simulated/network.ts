@@ -14,7 +14,15 @@ import { InstrumentedTab } from './instrumented-tab.ts';
 import { nextTask, RunningTime } from './running-time.ts';
 import { SimulatedTab } from './tab.ts';
 import type { ShownCall } from './timeline.ts';
-import type { NetworkOptions, TabOptions, TestBrowser, TestNetwork, TestTab } from './types.ts';
+import type {
+  NetworkOptions,
+  TabOptions,
+  TestBrowser,
+  TestNetwork,
+  TestTab,
+  UplinkOptions,
+} from './types.ts';
+import { uplinkLimitOf } from './uplinks.ts';
 
 const POLL_MS = 10;
 const UNTIL_MS = 60_000;
@@ -32,17 +40,27 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   readonly #tabs: SimulatedTab[] = [];
   /** Separate from the platform's generator, so that the test's draws change no delay. */
   readonly #random: Random;
+  readonly #uplink: UplinkOptions | null;
   #isClosed = false;
 
   constructor(options: NetworkOptions) {
-    checkOptions('createTestNetwork', options, ['seed', 'latencyMs', 'virtualTimers']);
-    const { virtualTimers = false } = options;
+    checkOptions('createTestNetwork', options, [
+      'seed',
+      'latencyMs',
+      'unevenLatency',
+      'uplink',
+      'virtualTimers',
+    ]);
+    const { virtualTimers = false, unevenLatency = false, uplink = null } = options;
+    if (typeof unevenLatency !== 'boolean') throw new TypeError('unevenLatency: expected true or false');
     if (typeof virtualTimers !== 'boolean') throw new TypeError('virtualTimers: expected true or false');
     completeGlobals();
     const seed = countOf('seed', options.seed ?? 1);
     if (seed > MAX_SEED) throw new TypeError(`seed: expected at most ${MAX_SEED}, received ${seed}`);
     const latency = options.latencyMs === undefined ? {} : { networkMs: spanOf(options.latencyMs) };
-    const network = new TabNetwork({ seed, ...latency }, nextTask);
+    const network = new TabNetwork({ seed, ...latency, hasUnevenLinks: unevenLatency }, nextTask);
+    // Invalid options throw here, and not with the first browser.
+    uplinkLimitOf('uplink', uplink, network.time.random);
     const running = new RunningTime(network.time);
     const session = new TestSession({
       seed,
@@ -57,6 +75,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     this.seed = seed;
     this.running = running;
     this.#network = network;
+    this.#uplink = uplink;
     this.#random = createRandom(mixSeed(seed, 'test'));
     this.#appTime = new AppTime(network.time, running);
     if (virtualTimers) this.#appTime.replaceGlobals();
@@ -73,9 +92,10 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   openBrowser(): SimulatedBrowser {
     const { time, options } = this.#network;
     const device = new SimBrowser(time, options.diskMs);
-    const browser: SimulatedBrowser = new SimulatedBrowser(device, this.session, (given) =>
+    const browser: SimulatedBrowser = new SimulatedBrowser(device, this.session, time.random, (given) =>
       this.#openTab(browser, device, given),
     );
+    browser.setUplink(this.#uplink);
     return browser;
   }
 

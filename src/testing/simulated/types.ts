@@ -13,11 +13,23 @@ import type {
 } from '../../cluster/index.ts';
 import type { Faults, Milliseconds, NemesisFault, Repeated } from '../contract/types.ts';
 
+/** The upstream line of a device, which all its tabs and connections share. */
+export interface UplinkOptions {
+  /** Megabits per second. With a range, the seed chooses a rate for each device. */
+  readonly mbps: number | readonly [min: number, max: number];
+  /** How long a packet can wait in the modem's queue. Absent: 500. */
+  readonly queueMs?: number;
+}
+
 export interface NetworkOptions {
   /** Decides all delays, ids and random faults. Absent: 1. */
   readonly seed?: number;
   /** The one-way delay between two tabs. Absent: 2 to 20. */
   readonly latencyMs?: Milliseconds;
+  /** Each pair of browsers keeps a delay of its own within `latencyMs`, which the seed chooses. Absent: false. */
+  readonly unevenLatency?: boolean;
+  /** The uplink of each browser. Absent: bandwidth is unlimited. */
+  readonly uplink?: UplinkOptions;
   /** The global `setTimeout`, `setInterval`, `Date` and `performance.now` follow virtual time until the network closes. */
   readonly virtualTimers?: boolean;
 }
@@ -61,6 +73,8 @@ export interface TestBrowser {
   readonly date: number;
   /** Sets the device's date, as its user can. */
   setDate(date: number | Date): void;
+  /** Changes the device's uplink. Null removes its limit. */
+  setUplink(uplink: UplinkOptions | null): void;
   /** Copies the browser's storage. With open tabs, the copy is what a crash at this moment would leave. */
   backUp(): BrowserBackup;
   /** Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open. */

@@ -51,6 +51,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                     copies        browsers that are cloned or restored from backups
                     advice        users who follow status.advice after outages, forks and deployments
                     rest          faults in an idle room
+                    uplink        bulk transfers over slow lines
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and

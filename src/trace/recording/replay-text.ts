@@ -62,6 +62,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'committed':
     case 'campaign':
     case 'hurry':
+    case 'delivering':
     case 'supply':
     case 'roundTrip':
       return input.type;

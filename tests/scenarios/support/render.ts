@@ -117,6 +117,7 @@ function renderInput(node: string, input: Input): string {
       return `${node} measures a round trip of ${input.ms} ms`;
     case 'hurry':
       return `${node} hears that ${input.member === null ? 'a voter is back' : `${nameOf(input.member)} has left`}`;
+    case 'delivering':
     case 'supply':
     case 'tick':
     case 'woke':

@@ -271,7 +271,7 @@ describe('the form of messages', () => {
       onRefused: ignore,
       onClose: ignore,
     };
-    const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, after: () => ignore };
+    const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, clock, after: () => ignore };
     const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
     const old = new releases[release].MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
     clock.advance(0);

@@ -100,10 +100,10 @@ describe('broken sequences of frames', () => {
   });
 
   it.each<[string, Uint8Array]>([
-    ['a frame has version 0, and this tab reads 2 to 3', new Uint8Array()],
-    ['a frame has version 1, and this tab reads 2 to 3', Uint8Array.of(1, 1)],
+    ['a frame has version 0, and this tab reads 2 to 4', new Uint8Array()],
+    ['a frame has version 1, and this tab reads 2 to 4', Uint8Array.of(1, 1)],
     ['nothing is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest)],
-    ['5 is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest, 5, 0)],
+    ['9 is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest, 9, 0)],
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 2)],
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 3, 0, 0, 0, 1, 0, 0)],
     [`a frame has more than ${64 * KIB} bytes`, text(MAX_FRAME_BYTES + 1)],

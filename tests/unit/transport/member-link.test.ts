@@ -93,7 +93,7 @@ class Scene {
         versions,
         self: id(name),
         stamps: traceStamps(),
-        after: (delayMs, callback) => this.clock.after(delayMs, callback),
+        clock: this.clock,
       },
       {
         onOpen: (member) => log.push(`open to ${nameOf(member)}`),
@@ -290,10 +290,10 @@ describe('messages', () => {
     const { a, logB } = scene.introduced();
     scene.ends[0].room = 0;
     const accepted = [1, 2, 3, 4].map((term) => a.send(append('A', 'B', 3_000_000, term)));
-    expect(accepted).toEqual([true, true, false, false]);
+    expect(accepted).toEqual([true, true, true, false]);
     scene.ends[0].room = Number.POSITIVE_INFINITY;
     scene.clock.advance(RETRY_PERIOD_MS);
-    expect(logB).toEqual(['append 1', 'append 2']);
+    expect(logB).toEqual(['append 1', 'append 2', 'append 3']);
   });
 
   it('are dropped with the link, even if they still wait for room', () => {
@@ -344,15 +344,15 @@ describe('releases that read other versions of frames', () => {
     a.session.send(append('A', 'B', 100_000));
     scene.clock.settle();
     // Until the other page has said what it reads, the oldest is certain.
-    expect(versions).toEqual([2, version, version, version]);
+    expect([versions[0], new Set(versions.slice(1))]).toEqual([2, new Set([version])]);
     expect(b.log.slice(1)).toEqual(['ping 1', 'ping 2', 'append 1']);
   });
 });
 
 describe('invalid bytes', () => {
   it.each<[string, Uint8Array<ArrayBuffer>]>([
-    ['a frame has version 0, and this tab reads 2 to 3', new Uint8Array()],
-    ['a frame has version 77, and this tab reads 2 to 3', Uint8Array.of(77, 1, 2, 3)],
+    ['a frame has version 0, and this tab reads 2 to 4', new Uint8Array()],
+    ['a frame has version 77, and this tab reads 2 to 4', Uint8Array.of(77, 1, 2, 3)],
     ['9 is not a kind of frame', Uint8Array.of(2, 9)],
     ['200 is not a type of message', Uint8Array.of(2, 1, 0, 200)],
     ['the data ends too early', Uint8Array.of(2, 1)],

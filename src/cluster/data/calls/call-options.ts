@@ -1,3 +1,4 @@
+import type { Timeout } from '../../../base/deadline.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import type { Consistency } from '../../../base/results.ts';
 import { invalid } from '../../api/cluster-error.ts';
@@ -16,6 +17,11 @@ export function timeoutOf(
   const timeoutMs = options?.timeoutMs ?? defaultMs;
   if (typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS) return timeoutMs;
   throw reject(`timeoutMs: expected a number above 0, at most ${MAX_TIMEOUT_MS}`);
+}
+
+/** The options of a read. The library's own reads pass their running `timeout` in place of `timeoutMs`. */
+export interface OwnReadOptions extends ReadOptions {
+  readonly timeout?: Timeout;
 }
 
 export function consistencyOf(options: ReadOptions | undefined, reject: Reject = invalid): Consistency {

@@ -1,3 +1,4 @@
+import { leftMsOf, timeoutUntil, type Timeout } from '../../../base/deadline.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
 import type { SessionPlace } from '../../../core/session/client.ts';
@@ -94,13 +95,13 @@ export class DataCalls {
   #repeat({ call, deadline, onEnd, resolve }: OpenCall): void {
     onEnd?.();
     resolve(
-      this.#enqueue(call, Math.max(0, deadline - this.clock.now()), () => true, this.#handedBack) as never,
+      this.#enqueue(call, timeoutUntil(deadline, this.clock.now()), () => true, this.#handedBack) as never,
     );
   }
 
   write(
     instructions: readonly Instruction[],
-    timeoutMs: number,
+    timeout: Timeout,
     session: SessionPlace | null = null,
     place: QueuePlace = 'last',
     maxHoldMs = Infinity,
@@ -114,49 +115,49 @@ export class DataCalls {
       comparesRevisions: instructions.some(({ op }) => COMPARISONS.includes(op)),
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
-    if (isHeld === null) return this.call(call, timeoutMs, place);
+    if (isHeld === null) return this.call(call, timeout, place);
     // The write keeps half of its time for itself. It then takes all held writes along, so that another pause follows. If
     // each left at its own time, a steady writer would never pause again.
     const overdueBefore = this.#overdueWrites;
-    const cancel = this.clock.after(Math.min(timeoutMs / 2, maxHoldMs), () => {
+    const cancel = this.clock.after(Math.min(leftMsOf(timeout, this.clock.now()) / 2, maxHoldMs), () => {
       if (mayStart()) return;
       this.#overdueWrites += 1;
       this.#queue.resume();
     });
     const mayStart = (): boolean => this.#overdueWrites > overdueBefore || !isHeld();
-    return this.#enqueue(call, timeoutMs, mayStart).finally(cancel);
+    return this.#enqueue(call, timeout, mayStart).finally(cancel);
   }
 
   call<M extends OperationName>(
     call: CallOf<M>,
-    timeoutMs: number,
+    timeout: Timeout,
     place: QueuePlace = 'last',
   ): Promise<OperationResultOf<M> | Failure> {
     if (this.#node !== null && (place !== 'last' || this.#queue.isEmpty))
-      return this.#node.call(call, timeoutMs, this.waits.begin('cluster'));
-    return this.#enqueue(call, timeoutMs, () => true);
+      return this.#node.call(call, timeout, this.waits.begin('cluster'));
+    return this.#enqueue(call, timeout, () => true);
   }
 
   #enqueue<M extends OperationName>(
     call: CallOf<M>,
-    timeoutMs: number,
+    timeout: Timeout,
     mayStart: () => boolean,
     queue = this.#queue,
   ): Promise<OperationResultOf<M> | Failure> {
     const endWait = this.waits.begin('cluster');
     const { historyChanges } = this;
     return new Promise((resolve) => {
-      const start = (leftMs: number): boolean => {
+      const start = (left: Timeout): boolean => {
         if (this.#node === null || !mayStart()) return false;
         if (historyChanges !== this.historyChanges && comparesRevisions(call)) fail(OTHER_HISTORY);
-        else resolve(this.#node.call(call, leftMs, endWait));
+        else resolve(this.#node.call(call, left, endWait));
         return true;
       };
       const fail = (failure: Failure): void => {
         endWait();
         resolve(failure === STARTING && this.#node !== null ? HELD : failure);
       };
-      if (this.stop === null) queue.add({ timeoutMs, start, fail });
+      if (this.stop === null) queue.add({ timeout, start, fail });
       else fail(this.stop);
     });
   }
@@ -167,7 +168,7 @@ export class DataCalls {
       this.#node?.post(request);
       return this.#node !== null;
     };
-    const call = { timeoutMs: Infinity, start };
+    const call = { timeout: Infinity, start };
     this.#queue.add(call);
     return () => this.#queue.cancel(call);
   }

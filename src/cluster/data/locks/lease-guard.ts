@@ -7,6 +7,8 @@ const MARGIN_MS = 1000;
 const POLL_MS = 200;
 /** A term that seems older than this has waited for the page, or the page's date is ahead of the worker's. */
 const LATE_MS = 1000;
+/** A new holder starts only with this much of a term left. */
+const FRESH_MS = 2500;
 
 /**
  * The page's own view of the lease. It runs out without help from the worker, which may hang or be gone
@@ -34,6 +36,11 @@ export class LeaseGuard {
   get isValid(): boolean {
     this.compareClocks();
     return this.clock.now() < this.#endsAt && this.clock.deviceNow() - this.#aheadMs < this.#endsOnDate;
+  }
+
+  /** After an outage, the first term may be nearly over when it arrives. A lock that starts with it would be lost again. */
+  get isFresh(): boolean {
+    return this.isValid && this.#endsAt - this.clock.now() >= FRESH_MS;
   }
 
   /** Ends the term if the clocks have parted. A date that was set back may hide a sleep of any length (docs/decisions/leases.md). */

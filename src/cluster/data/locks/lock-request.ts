@@ -1,4 +1,5 @@
 import type { DeviceClock } from '../../../base/clock.ts';
+import { afterTimeout, type Timeout } from '../../../base/deadline.ts';
 import { OUT_OF_TOUCH } from '../../../base/results.ts';
 import type { Lock } from '../../api/types.ts';
 import type { LeaseGuard } from './lease-guard.ts';
@@ -36,8 +37,8 @@ export class PageLockRequest {
   }
 
   /** Limits the wait of a request that has no signal. */
-  failAfter(timeoutMs: number, error: () => Error): void {
-    this.#cleanUp = this.deps.clock.after(timeoutMs, () => this.fail(error()));
+  failAfter(timeout: Timeout, error: () => Error): void {
+    this.#cleanUp = afterTimeout(this.deps.clock, timeout, () => this.fail(error()));
   }
 
   grant(token: number): void {

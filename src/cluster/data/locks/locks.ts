@@ -1,3 +1,4 @@
+import type { TransferProgress } from '../../../base/deadline.ts';
 import type { NodeEvent } from '../../../node/contract/contract.ts';
 import type { DeviceClock } from '../../../base/clock.ts';
 import type { Failure } from '../../../base/results.ts';
@@ -13,6 +14,7 @@ export interface LockDeps {
   readonly clock: DeviceClock;
   readonly calls: DataCalls;
   readonly waits: LongWaits;
+  readonly progress: TransferProgress;
   /** Limits `query`, a request with `ifAvailable`, and the wait for a release. */
   readonly timeoutMs: () => number;
   errorOf(failure: Failure): Error;
@@ -46,7 +48,7 @@ export class ClusterLocks implements LockManager {
   }
 
   async request<T>(name: unknown, second: unknown, third?: unknown): Promise<Awaited<T>> {
-    const { clock, calls, timeoutMs } = this.deps;
+    const { clock, calls, progress, timeoutMs } = this.deps;
     const given = parseLockArguments(name, second, third);
     if (calls.stop !== null) throw this.#errorOf(calls.stop);
     given.signal?.throwIfAborted();
@@ -57,13 +59,15 @@ export class ClusterLocks implements LockManager {
       lease: this.#lease,
       release: (over) => this.#release(over),
     });
-    if (given.wish.ifAvailable) request.failAfter(timeoutMs() + WORKER_GRACE_MS, () => this.#errorOf(SILENT));
+    if (given.wish.ifAvailable)
+      request.failAfter(progress.timeout(timeoutMs() + WORKER_GRACE_MS), () => this.#errorOf(SILENT));
     this.#send(request);
     return (await request.result) as Awaited<T>;
   }
 
   async query(): ReturnType<LockManager['query']> {
-    const result = await this.deps.calls.call({ method: 'locks' }, this.deps.timeoutMs());
+    const { calls, progress, timeoutMs } = this.deps;
+    const result = await calls.call({ method: 'locks' }, progress.timeout(timeoutMs()));
     if (result.outcome !== 'ok') throw this.#errorOf(result);
     const found: Record<'held' | 'pending', LockInfo[]> = { held: [], pending: [] };
     for (const [name, queue] of result.queues)
@@ -76,7 +80,7 @@ export class ClusterLocks implements LockManager {
     return found;
   }
 
-  onEvent(event: NodeEvent): void {
+  onEvent(event: Exclude<NodeEvent, { type: 'progress' }>): void {
     if (event.type === 'lease' || event.type === 'date') {
       if (event.type === 'lease') this.#lease.extend(event.term);
       else this.#lease.compareDates(event.askedOn, event.date);
@@ -120,7 +124,7 @@ export class ClusterLocks implements LockManager {
 
   #start(attempt: Attempt): void {
     const { request, token } = attempt;
-    if (request.stage !== 'waiting' || token === null || !this.#lease.isValid) return;
+    if (request.stage !== 'waiting' || token === null || !this.#lease.isFresh) return;
     endWaitOf(attempt);
     request.grant(token);
   }

@@ -75,7 +75,7 @@ export class OwnEntry<V> {
     const { data } = this.deps;
     const stale = [...this.#formerKeys];
     const writes = [...stale.map((key) => writeOfEntry(key, null)), writeOfEntry(this.key, this.#text)];
-    await data.withOwnTimeout((timeoutMs) => data.commit(writes, timeoutMs));
+    await data.withOwnTimeout((timeout) => data.commit(writes, timeout));
     for (const key of stale) this.#formerKeys.delete(key);
   }
 

@@ -1,3 +1,4 @@
+import { dueAt, TransferProgress, type Deadline, type Timeout } from '../../../base/deadline.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
@@ -15,6 +16,7 @@ import { LongWaits } from '../../status/long-waits.ts';
 import { WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
 import type { Platform } from '../../supervisor/platform.ts';
 import type {
+  CallOptions,
   Entry,
   KeyChange,
   Range,
@@ -23,7 +25,7 @@ import type {
   Watched,
   WatchOptions,
 } from '../../api/types.ts';
-import { check, checkOptions } from '../calls/call-options.ts';
+import { check, checkOptions, timeoutOf } from '../calls/call-options.ts';
 import { OpenWrites } from '../calls/open-writes.ts';
 import type { Codec } from '../../api/codec.ts';
 import { keyRangeOf } from './key-range.ts';
@@ -62,6 +64,7 @@ export interface ReadDeps<V> {
 export abstract class ReadableData<V> {
   readonly views = new ScopeIndex<UntilShown>();
   readonly waits: LongWaits;
+  readonly progress: TransferProgress;
   readonly openWrites: OpenWrites;
   /** Each is called after the schemas have been replaced. */
   readonly schemaListeners = new Set<() => void>();
@@ -70,6 +73,7 @@ export abstract class ReadableData<V> {
   readonly #watches = new Set<Watch<unknown>>();
 
   constructor(readonly deps: ReadDeps<V>) {
+    this.progress = new TransferProgress(deps.platform.clock);
     this.waits = new LongWaits(deps.platform.clock);
     this.openWrites = new OpenWrites(deps.platform.clock);
     this.#schemas = deps.schemas;
@@ -111,6 +115,12 @@ export abstract class ReadableData<V> {
     return Math.max(LONG_TIMEOUT_MS, 2 * this.defaultTimeoutMs);
   }
 
+  /** Starts the timeout of a call. An explicit one is fixed, and the default counts from the last progress of a transfer. */
+  startTimeout(options: CallOptions | undefined, defaultMs = this.defaultTimeoutMs): Timeout {
+    const timeoutMs = timeoutOf(options, defaultMs);
+    return timeoutMs === options?.timeoutMs ? timeoutMs : this.progress.timeout(timeoutMs);
+  }
+
   /** The longest round trip that a call may have to wait for. 0: it is not known. */
   protected abstract get callRoundTripMs(): number;
 
@@ -147,9 +157,10 @@ export abstract class ReadableData<V> {
   }
 
   /** Resolves once the views of the written scopes have reached the revision, and at the latest soon after their call's deadline. */
-  async untilShown(written: readonly KeyScope[], revision: number, deadline?: number): Promise<void> {
+  async untilShown(written: readonly KeyScope[], revision: number, deadline?: Deadline): Promise<void> {
     const now = this.deps.platform.clock.now();
-    const withinMs = deadline === undefined ? SHOWN_WITHIN_MS : Math.max(0, deadline + WORKER_GRACE_MS - now);
+    const withinMs =
+      deadline === undefined ? SHOWN_WITHIN_MS : Math.max(0, dueAt(deadline) + WORKER_GRACE_MS - now);
     const views = new Set(written.flatMap((scope) => [...this.views.overlapping(scope)]));
     await Promise.all([...views].flatMap((untilShown) => untilShown(revision, withinMs) ?? []));
   }

@@ -1,3 +1,11 @@
+import {
+  afterTimeout,
+  deadlineOf,
+  dueAt,
+  timeoutUntil,
+  type Deadline,
+  type Timeout,
+} from '../../../base/deadline.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { RetryOptions } from '../../api/types.ts';
@@ -7,7 +15,7 @@ import type { SharedData } from '../writes/shared-data.ts';
 /** The deadline and the abort signal of an `update` or a `runTransaction`, across all its attempts. */
 export class RetryLimit {
   conflicts = 0;
-  readonly deadline: number;
+  readonly deadline: Deadline;
   /** How long a commit may wait for another tab's claim. Later calls wait behind it, so by default it waits as long as a `put`. */
   readonly maxHoldMs: number;
   /** Rejects at the deadline, or when the signal aborts. */
@@ -20,25 +28,25 @@ export class RetryLimit {
   constructor(
     private readonly data: Pick<
       SharedData<unknown>,
-      'deps' | 'openWrites' | 'defaultTimeoutMs' | 'longTimeoutMs'
+      'deps' | 'openWrites' | 'defaultTimeoutMs' | 'longTimeoutMs' | 'startTimeout'
     >,
     options: RetryOptions = {},
   ) {
     check(checkNames(options, ['timeoutMs', 'signal']));
     const { clock } = data.deps.platform;
     const { signal } = options;
-    const timeoutMs = timeoutOf(options, data.longTimeoutMs);
+    const timeout = data.startTimeout(options, data.longTimeoutMs);
     signal?.throwIfAborted();
     const endWrite = data.openWrites.begin();
     this.#signal = signal;
-    this.deadline = clock.now() + timeoutMs;
+    this.deadline = deadlineOf(timeout, clock.now());
     this.maxHoldMs = timeoutOf(options, data.defaultTimeoutMs) / 2;
     let stop: (reason: unknown) => void;
     this.stopped = new Promise<never>((_, reject) => (stop = reject));
     this.stopped.catch(() => undefined); // A commit in flight is not interrupted.
     const onAbort = (): void => stop(signal?.reason);
     signal?.addEventListener('abort', onAbort);
-    const cancel = clock.after(timeoutMs, () => stop(this.#expired()));
+    const cancel = afterTimeout(clock, timeout, () => stop(this.#expired()));
     this.end = () => {
       cancel();
       signal?.removeEventListener('abort', onAbort);
@@ -52,11 +60,11 @@ export class RetryLimit {
   }
 
   /** The options of the next read or write. Throws if the call must end. */
-  options(): { timeoutMs: number } {
+  options(): { timeout: Timeout } {
     this.#signal?.throwIfAborted();
-    const timeoutMs = this.deadline - this.data.deps.platform.clock.now();
-    if (timeoutMs <= 0) throw this.#expired();
-    return { timeoutMs };
+    const now = this.data.deps.platform.clock.now();
+    if (dueAt(this.deadline) <= now) throw this.#expired();
+    return { timeout: timeoutUntil(this.deadline, now) };
   }
 
   onConflict(): void {

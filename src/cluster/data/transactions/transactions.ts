@@ -121,9 +121,9 @@ class Attempt<V> {
       this.instructions = [...conditions, ...writes.values()];
       const problem = checkWrite(this.instructions, data.deps.config.limits);
       if (problem !== null) throw invalid(problem);
-      const { timeoutMs } = limit.options();
+      const { timeout } = limit.options();
       const { maxHoldMs } = limit;
-      const { applied } = await data.commit(this.instructions, timeoutMs, this.#place, { maxHoldMs });
+      const { applied } = await data.commit(this.instructions, timeout, this.#place, { maxHoldMs });
       return applied ? ended : null;
     }
     this.instructions = conditions;
@@ -156,7 +156,7 @@ class Attempt<V> {
     if (keys.length < conditions.length) {
       // Only the state machine compares ranges. Conditions change nothing, so their outcome is never unknown.
       const checked = data
-        .commit(conditions, limit.options().timeoutMs, this.#place)
+        .commit(conditions, limit.options().timeout, this.#place)
         .catch((error: unknown) => {
           throw error instanceof ClusterError ? new ClusterError(error.code, 'failed', error.message) : error;
         });

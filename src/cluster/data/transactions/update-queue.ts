@@ -1,4 +1,5 @@
 import { sleep } from '../../../base/clock.ts';
+import { afterTimeout, dueAt, timeoutUntil } from '../../../base/deadline.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { Consistency, Failure } from '../../../base/results.ts';
@@ -158,16 +159,20 @@ export class UpdateQueue<V> {
     const { platform, errorOf } = this.data.deps;
     const now = platform.clock.now();
     const calls = [...batch.keys()];
-    const deadline = Math.max(...calls.map(({ limit }) => limit.deadline));
+    const deadline = calls
+      .map(({ limit }) => limit.deadline)
+      .reduce((latest, each) => (dueAt(each) > dueAt(latest) ? each : latest));
     const timers = calls
-      .filter(({ limit }) => limit.deadline < deadline)
+      .filter(({ limit }) => limit.deadline !== deadline)
       .map((call) =>
-        platform.clock.after(call.limit.deadline - now, () => this.#remove(call)?.reject(errorOf(IN_FLIGHT))),
+        afterTimeout(platform.clock, timeoutUntil(call.limit.deadline, now), () =>
+          this.#remove(call)?.reject(errorOf(IN_FLIGHT)),
+        ),
       );
     for (const [call, run] of batch) call.onSent(run);
     try {
       const place = first.limit.conflicts > 0 ? 'first' : 'last';
-      const { applied, revision } = await this.data.commit(instructions, deadline - now, place, {
+      const { applied, revision } = await this.data.commit(instructions, timeoutUntil(deadline, now), place, {
         predictedAs: calls.map(({ pending }) => pending),
         maxHoldMs: first.limit.maxHoldMs,
       });

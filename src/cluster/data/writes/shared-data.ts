@@ -1,3 +1,4 @@
+import { deadlineOf, type Deadline, type Timeout } from '../../../base/deadline.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
@@ -12,13 +13,12 @@ import type {
   CallOptions,
   Change,
   PutOptions,
-  ReadOptions,
   Shared,
   Transaction,
   TransactionResult,
   Written,
 } from '../../api/types.ts';
-import { check, checkOptions, consistencyOf, timeoutOf } from '../calls/call-options.ts';
+import { check, checkOptions, consistencyOf, type OwnReadOptions } from '../calls/call-options.ts';
 import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
 import { instructionsOf, instructionsOfChange } from './instructions.ts';
 import { PendingWrites, type PendingWrite } from './pending-writes.ts';
@@ -66,6 +66,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       clock,
       calls: this.calls,
       waits: this.waits,
+      progress: this.progress,
       timeoutMs: () => this.ownTimeoutMs,
       errorOf,
     });
@@ -88,14 +89,18 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return Math.max(this.defaultTimeoutMs, OWN_TIMEOUTS * (this.deps.electionTimeoutMs?.() ?? 0));
   }
 
+  startOwnTimeout(): Timeout {
+    return this.progress.timeout(this.ownTimeoutMs);
+  }
+
   /**
    * Makes a call that may be repeated. It gets another attempt if the round trips have risen while it timed out, or if its
    * lease has ended.
    */
-  async withOwnTimeout<T>(call: (timeoutMs: number) => Promise<T>): Promise<T> {
+  async withOwnTimeout<T>(call: (timeout: Timeout) => Promise<T>): Promise<T> {
     const timeoutMs = this.ownTimeoutMs;
     try {
-      return await call(timeoutMs);
+      return await call(this.startOwnTimeout());
     } catch (error) {
       const code = error instanceof ClusterError ? error.code : null;
       const wasTooShort = (code === 'timed-out' || code === 'no-leader') && this.ownTimeoutMs > timeoutMs;
@@ -106,7 +111,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
 
   async items(
     of: readonly string[] | KeyRange,
-    options: ReadOptions | undefined,
+    options: OwnReadOptions | undefined,
     place: QueuePlace = options?.consistency === 'local' ? 'first' : 'last',
   ): Promise<readonly ItemView[]> {
     const call = {
@@ -115,7 +120,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       consistency: consistencyOf(options),
       ...(place === 'apart' && { isUnordered: true }),
     } as const;
-    const result = await this.calls.call(call, timeoutOf(options, this.defaultTimeoutMs), place);
+    const result = await this.calls.call(call, options?.timeout ?? this.startTimeout(options), place);
     // A read changes nothing, so there is nothing that may have happened.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
     return result.items;
@@ -143,14 +148,14 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const { codec, config, platform } = this.deps;
     const instructions = instructionsOfChange(change, codec, config.limits, this.schemas);
     const [instruction] = instructions as [Instruction];
-    const timeoutMs = timeoutOf(options, this.defaultTimeoutMs);
-    const deadline = platform.clock.now() + timeoutMs;
+    const timeout = this.startTimeout(options);
+    const deadline = deadlineOf(timeout, platform.clock.now());
     const text = 'val' in instruction ? instruction.val : null;
     const pending = this.pendingWrites.create(scopeOf(instruction), () => text);
     const endWrite = this.openWrites.begin();
     try {
       // A view's listener may write too, so this call must have its place before the views learn of it.
-      const written = this.calls.write(instructions, timeoutMs);
+      const written = this.calls.write(instructions, timeout);
       this.pendingWrites.add(pending);
       const result = await written;
       if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, [pending]);
@@ -168,7 +173,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, this.schemas);
     const endWrite = this.openWrites.begin();
     try {
-      return await this.commit(instructions, timeoutOf(options, this.defaultTimeoutMs));
+      return await this.commit(instructions, this.startTimeout(options));
     } finally {
       endWrite();
     }
@@ -177,12 +182,12 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   /** Like `transact`, for instructions that are known to be valid. */
   async commit(
     instructions: readonly Instruction[],
-    timeoutMs: number,
+    timeout: Timeout,
     place?: QueuePlace,
     { predictedAs = [], maxHoldMs }: CommitOptions = {},
   ): Promise<TransactionResult> {
-    const deadline = this.deps.platform.clock.now() + timeoutMs;
-    const result = await this.calls.write(instructions, timeoutMs, null, place, maxHoldMs);
+    const deadline = deadlineOf(timeout, this.deps.platform.clock.now());
+    const result = await this.calls.write(instructions, timeout, null, place, maxHoldMs);
     if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, predictedAs);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)
@@ -193,7 +198,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   async #untilShown(
     instructions: readonly Instruction[],
     { outcome, index }: WriteResult,
-    deadline: number,
+    deadline: Deadline,
     predictedAs: readonly PendingWrite[],
   ): Promise<void> {
     if (index === undefined) return;
@@ -211,7 +216,9 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       // A listener of a lock's signal may have closed the cluster.
       if (node === null) return;
     }
-    if (node !== null) node.onEvent = (event) => this.locks.onEvent(event);
+    if (node !== null)
+      node.onEvent = (event) =>
+        event.type === 'progress' ? this.progress.onAdvanced() : this.locks.onEvent(event);
     this.calls.setNode(node, stop);
   }
 

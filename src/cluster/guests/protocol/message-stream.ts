@@ -1,6 +1,6 @@
 import { Budget } from '../../../base/budget.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { CreditWindow, MAX_WINDOW_BYTES } from '../../net/credit-window.ts';
+import { CreditWindow, MAX_WINDOW_BYTES } from '../../../transport/credit-window.ts';
 import type { Wire } from '../network/network.ts';
 
 /**
@@ -9,6 +9,7 @@ import type { Wire } from '../network/network.ts';
  */
 const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
 const PART_CHARS = 8192;
+const MIN_WINDOW_CHARS = 32 * 1024;
 /** A text counts as this much longer, so the window also limits the number of short ones. */
 const TEXT_COST = 64;
 /** A peer that keeps its credit window never makes this much wait. */
@@ -52,7 +53,7 @@ export class MessageStream {
 
   // Sending
   #outbox: string[] = [];
-  readonly #window = new CreditWindow();
+  readonly #window: CreditWindow;
   /** How many requested acks have not arrived. A peer that sends an unrequested one has broken a rule. */
   #dueAcks = 0;
   readonly #onDrained: (() => void)[] = [];
@@ -83,6 +84,7 @@ export class MessageStream {
     /** Absent: the peer is trusted. */
     private readonly limits?: StreamLimits,
   ) {
+    this.#window = new CreditWindow(clock, { minBytes: MIN_WINDOW_CHARS });
     this.#pings = new Budget(clock, PINGS.perSecond, PINGS.burst);
     wire.onText = (text) => this.#onText(text);
     wire.onClose = () => this.#end();
@@ -161,7 +163,7 @@ export class MessageStream {
   #accept(text: string): boolean {
     switch (text) {
       case Kind.ack:
-        this.#window.onAck(this.clock.now());
+        this.#window.onAck();
         this.#dueAcks -= 1;
         return this.#dueAcks >= 0;
       case Kind.ping:
@@ -221,9 +223,9 @@ export class MessageStream {
       this.queuedChars -= text.length - Kind.part.length;
       this.limits?.output.charge(costOf(text));
       this.#transmit(text);
-      const needsAck = this.#window.add(costOf(text));
+      const needsAck = this.#window.needsAck(costOf(text));
+      this.#window.onSent(costOf(text), needsAck);
       if (needsAck) {
-        this.#window.expectAck(this.clock.now());
         this.#dueAcks += 1;
         this.#transmit(Kind.ackRequest);
       }

@@ -188,7 +188,7 @@ export class GuestAdmission<V> {
       deps.digest(deps.clusterId()),
     ]);
     const grant = { invitation, guest: guestIdOf(guestDigest) };
-    const terms = await member.data.withOwnTimeout((timeoutMs) => readTerms(member, grant, timeoutMs));
+    const terms = await member.data.withOwnTimeout((timeout) => readTerms(member, grant, timeout));
     // The other side of a fork may have made an invitation that this one lacks.
     if (terms === 'revoked' && deps.problems().includes('forked'))
       return { kind: 'refused', reason: 'other-copy' };

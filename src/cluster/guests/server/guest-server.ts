@@ -254,7 +254,7 @@ export class GuestServer<V> implements ServingMember<V> {
       throw new Error('This cluster serves no guests now.');
     }
     // The status still shows a quorum just after its loss. A linearizable read does not.
-    await data.withOwnTimeout((timeoutMs) => data.items([ORIGIN_KEY], { timeoutMs }, 'apart'));
+    await data.withOwnTimeout((timeout) => data.items([ORIGIN_KEY], { timeout }, 'apart'));
     this.#onOtherOrigin();
     return { type: 'origin', isSame: false };
   }

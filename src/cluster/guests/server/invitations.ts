@@ -1,3 +1,4 @@
+import { deadlineOf, timeoutUntil, type Timeout } from '../../../base/deadline.ts';
 import { checkValue } from '../../../base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
@@ -12,7 +13,7 @@ import type {
   ReadOptions,
   RevokeOptions,
 } from '../../api/types.ts';
-import { check, checkOptions, timeoutOf } from '../../data/calls/call-options.ts';
+import { check, checkOptions } from '../../data/calls/call-options.ts';
 import {
   hasExpired,
   invitationIn,
@@ -36,7 +37,7 @@ export class Invitations<V> {
   async invite(options: InviteOptions): Promise<string> {
     const { data, network, tab, sharedClock } = this.server;
     const terms = parseTerms(options, sharedClock.estimate());
-    const timeLeftMs = this.#startTimeout(options);
+    const timeLeft = this.#startTimeout(options);
     const token = tab.setup.platform.createSecret();
     const id = await network.digest(token);
     const stored: StoredInvitation = { terms: { id, ...terms }, token };
@@ -45,10 +46,10 @@ export class Invitations<V> {
 
     // Of two first invitations, one creates the guest keys, and the other starts over. So does one of two with the same name.
     for (;;) {
-      const items = await this.#read(terms.name, timeLeftMs);
+      const items = await this.#read(terms.name, timeLeft);
       // A browser that is new to the cluster has learned the time meanwhile.
       checkExpiry(terms.expiresAt, sharedClock.estimate());
-      const link = await this.#findOrStore(stored, items, timeLeftMs);
+      const link = await this.#findOrStore(stored, items, timeLeft);
       if (link !== null) return link;
     }
   }
@@ -68,22 +69,22 @@ export class Invitations<V> {
     check(checkOptions(options, ['guest', 'timeoutMs']));
     const guest = guestToRemove(options);
     if (typeof given !== 'string') throw invalid('revoke: expected a link, or the id of an invitation');
-    const timeLeftMs = this.#startTimeout(options);
-    const invitation = INVITATION_ID.test(given) ? given : await this.#idOfLink(given, timeLeftMs());
+    const timeLeft = this.#startTimeout(options);
+    const invitation = INVITATION_ID.test(given) ? given : await this.#idOfLink(given, timeLeft());
     const key = invitationKeyOf(invitation);
     const exists: Instruction = { op: 'ASSERT_VERSION', key, version: 1 };
     const change: Instruction =
       guest === null
         ? { op: 'DELETE_PREFIX', key }
         : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
-    const { applied } = await this.server.data.commit([exists, change], timeLeftMs(), 'first');
+    const { applied } = await this.server.data.commit([exists, change], timeLeft(), 'first');
     return applied;
   }
 
   /** Reads the guest keys, the name and its invitation at one revision. This tab's mirror usually knows which one that is. */
-  async #read(name: string | null, timeLeftMs: () => number): Promise<ReadonlyMap<string, ItemView>> {
+  async #read(name: string | null, timeLeft: () => Timeout): Promise<ReadonlyMap<string, ItemView>> {
     const read = async (...keys: string[]): Promise<Map<string, ItemView>> =>
-      byKey(await this.server.data.items([GUEST_KEYS_KEY, ...keys], { timeoutMs: timeLeftMs() }));
+      byKey(await this.server.data.items([GUEST_KEYS_KEY, ...keys], { timeout: timeLeft() }));
     if (name === null) return read();
     const nameKey = NAMES_PREFIX + name;
     let expectedId = this.server.items.get(nameKey)?.value;
@@ -101,7 +102,7 @@ export class Invitations<V> {
   async #findOrStore(
     invitation: StoredInvitation,
     items: ReadonlyMap<string, ItemView>,
-    timeLeftMs: () => number,
+    timeLeft: () => Timeout,
   ): Promise<string | null> {
     const { data, network, expiries, sharedClock } = this.server;
     const { terms, token } = invitation;
@@ -126,14 +127,14 @@ export class Invitations<V> {
     for (const { key } of [...expired, ...(namesake === undefined ? [] : [namesake])])
       instructions.push({ op: 'DELETE_PREFIX', key });
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
-    const { applied } = await data.commit(instructions, timeLeftMs(), 'first');
+    const { applied } = await data.commit(instructions, timeLeft(), 'first');
     return applied ? linkOf({ address: keys.address, token }) : null;
   }
 
-  async #idOfLink(link: string, timeoutMs: number): Promise<string> {
+  async #idOfLink(link: string, timeout: Timeout): Promise<string> {
     const { data, network } = this.server;
     const { address, token } = parseGuestLink(link);
-    const [storedKeys] = await data.items([GUEST_KEYS_KEY], { timeoutMs });
+    const [storedKeys] = await data.items([GUEST_KEYS_KEY], { timeout });
     if (storedKeys === undefined || guestKeysIn(storedKeys).address !== address)
       throw badInvitation('This link belongs to another cluster.');
     return network.digest(token);
@@ -144,11 +145,11 @@ export class Invitations<V> {
   }
 
   /** A call has one timeout for all its steps. The result says how much of it is left. */
-  #startTimeout(options: ReadOptions | undefined): () => number {
-    const { deps, defaultTimeoutMs } = this.server.data;
-    const { platform } = deps;
-    const deadline = platform.clock.now() + timeoutOf(options, defaultTimeoutMs);
-    return () => Math.max(1, Math.round(deadline - platform.clock.now()));
+  #startTimeout(options: ReadOptions | undefined): () => Timeout {
+    const { data } = this.server;
+    const { clock } = data.deps.platform;
+    const deadline = deadlineOf(data.startTimeout(options), clock.now());
+    return () => timeoutUntil(deadline, clock.now());
   }
 }
 

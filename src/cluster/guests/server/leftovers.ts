@@ -90,7 +90,7 @@ export class LeftoverCollector<V> {
     const instructions = leftovers
       .slice(0, this.keysPerCommit)
       .flatMap(({ key, condition }): Instruction[] => [condition, { op: 'SET', key, val: null }]);
-    const { applied } = await data.commit(instructions, data.ownTimeoutMs, 'first');
+    const { applied } = await data.commit(instructions, data.startOwnTimeout(), 'first');
     if (!applied) this.#isDue = true;
   }
 }

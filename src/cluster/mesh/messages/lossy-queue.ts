@@ -1,5 +1,5 @@
 import type { Web } from '../../net/web.ts';
-import { CreditWindow } from '../../net/credit-window.ts';
+import { CreditWindow } from '../../../transport/credit-window.ts';
 
 const MIN_WINDOW_CHARS = 4096;
 /** This holds the largest burst that a tab's channels may send. */
@@ -10,7 +10,7 @@ export const MAX_WAITING_CHARS = 64 * 1024;
  * they would delay the node's frames. If too many wait, the oldest are dropped.
  */
 export class LossyQueue {
-  readonly #window = new CreditWindow(MIN_WINDOW_CHARS);
+  readonly #window: CreditWindow;
   readonly #waiting: string[] = [];
   #waitingChars = 0;
 
@@ -18,7 +18,9 @@ export class LossyQueue {
   constructor(
     private readonly web: Pick<Web, 'clock' | 'inNextTask'>,
     private readonly send: (lines: string) => void,
-  ) {}
+  ) {
+    this.#window = new CreditWindow(web.clock, { minBytes: MIN_WINDOW_CHARS });
+  }
 
   add(text: string): void {
     this.#waiting.push(text);
@@ -33,9 +35,8 @@ export class LossyQueue {
     return this.#waiting.splice(0);
   }
 
-  /** The window grows only while it is too small, so a burst after a quiet time is paced too. */
   onEcho(): void {
-    this.#window.onAck(this.web.clock.now(), this.#waiting.length > 0);
+    this.#window.onAck();
     this.#drain();
   }
 
@@ -44,9 +45,9 @@ export class LossyQueue {
     while (this.#waiting.length > 0 && this.#window.hasCredit) {
       const text = this.#take();
       lines.push(text);
-      if (!this.#window.add(text.length)) continue;
-      this.#window.expectAck(this.web.clock.now());
-      lines.push('{"type":"probe"}');
+      const needsAck = this.#window.needsAck(text.length);
+      this.#window.onSent(text.length, needsAck);
+      if (needsAck) lines.push('{"type":"probe"}');
     }
     if (lines.length > 0) this.send(lines.join('\n'));
   };

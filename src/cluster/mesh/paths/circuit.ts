@@ -5,7 +5,7 @@ import { MAX_BUFFERED_BYTES } from '../../../transport/data-channel.ts';
 import { MAX_FRAME_BYTES } from '../../../transport/link.ts';
 import type { PortMessage } from '../../../transport/port.ts';
 import type { Web } from '../../net/web.ts';
-import { CreditWindow } from '../../net/credit-window.ts';
+import { CreditWindow } from '../../../transport/credit-window.ts';
 import { Path } from '../../net/path.ts';
 import { deriveCircuitKey, type ClusterKeys, type SignalEnvelope } from '../../net/secret.ts';
 
@@ -20,6 +20,9 @@ const WANTS_ACK = 0x80;
 /** The number of the `last` record. A circuit may encrypt several with it, and sends one at most. */
 const LAST_NUMBER = -1;
 const NONCE_BYTES = 16;
+/** An ack holds its sender's time. */
+const TIME_BYTES = 8;
+const MIN_WINDOW_BYTES = 32 * 1024;
 
 /** Each end asks for an ack this often. A circuit closes if it has received nothing for `MAX_SILENT_PERIODS`. */
 const PERIOD_MS = 5000;
@@ -69,7 +72,7 @@ export class Circuit extends Path {
   /** WebCrypto is asynchronous. These promises keep the records in order. */
   #sending = Promise.resolve();
   #receiving = Promise.resolve();
-  readonly #window = new CreditWindow();
+  readonly #window: CreditWindow;
   /** Records that wait for credit. */
   readonly #waiting: Bytes[] = [];
   #port: MessagePort | null = null;
@@ -81,6 +84,7 @@ export class Circuit extends Path {
   constructor(private readonly options: CircuitOptions) {
     super();
     const { opening, web } = options;
+    this.#window = new CreditWindow(web.clock, { minBytes: MIN_WINDOW_BYTES });
     this.link = createId(web.crypto);
     this.#nonce = web.crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
     this.#cancelPeriod = web.clock.after(PERIOD_MS, () => this.#onPeriod());
@@ -168,11 +172,12 @@ export class Circuit extends Path {
     if (!this.isOpen) this.#open();
     this.#silentPeriods = 0;
     const [header = 0] = new Uint8Array(plain);
-    if (header >= WANTS_ACK) this.#send(Uint8Array.of(Record.ack));
+    if (header >= WANTS_ACK) this.#sendAck();
     const body = plain.slice(1);
     switch (header % WANTS_ACK) {
       case Record.ack:
-        this.#window.onAck(this.options.web.clock.now());
+        // Releases before 0.7.0 send no time.
+        this.#window.onAck(body.byteLength === TIME_BYTES ? new DataView(body).getFloat64(0) : undefined);
         this.#drain();
         return;
       case Record.frame:
@@ -218,10 +223,9 @@ export class Circuit extends Path {
       const bytes = record.length - 1;
       this.bufferedBytes -= bytes;
       if (kind === Record.frame) this.#tellWorker({ type: 'taken', bytes });
-      if (this.#window.add(record.length)) {
-        this.#window.expectAck(this.options.web.clock.now());
-        record[0] = kind + WANTS_ACK;
-      }
+      const needsAck = this.#window.needsAck(record.length);
+      this.#window.onSent(record.length, needsAck);
+      if (needsAck) record[0] = kind + WANTS_ACK;
       this.#send(record);
     }
   }
@@ -233,8 +237,14 @@ export class Circuit extends Path {
     else if (this.isOpen) this.#askForAck();
   }
 
+  #sendAck(): void {
+    const time = new DataView(new ArrayBuffer(TIME_BYTES));
+    time.setFloat64(0, this.options.web.clock.now());
+    this.#send(prefixed(Record.ack, new Uint8Array(time.buffer)));
+  }
+
   #askForAck(): void {
-    this.#window.expectAck(this.options.web.clock.now());
+    this.#window.onSent(0, true);
     this.#send(Uint8Array.of(Record.empty + WANTS_ACK));
   }
 

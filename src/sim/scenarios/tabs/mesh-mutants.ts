@@ -1,6 +1,6 @@
 import { isOpening } from '../../../cluster/mesh/paths/circuit.ts';
 import { ControlChannel } from '../../../cluster/mesh/remote/control-channel.ts';
-import { CreditWindow } from '../../../cluster/net/credit-window.ts';
+import { CreditWindow } from '../../../transport/credit-window.ts';
 import { Remote } from '../../../cluster/mesh/remote/remote.ts';
 import { patch, type TabMutant } from './patch.ts';
 

@@ -1,3 +1,4 @@
+import { dueAt } from '../../../base/deadline.ts';
 import { DataCalls } from '../../../cluster/data/calls/data-calls.ts';
 import { LeaseGuard } from '../../../cluster/data/locks/lease-guard.ts';
 import { PageLockRequest } from '../../../cluster/data/locks/lock-request.ts';
@@ -79,7 +80,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
       'write',
       (write, { deps }) =>
         (call) =>
-          write(Object.assign(call, { deadline: Math.min(call.deadline, deps.clock.now() + 5000) })),
+          write(Object.assign(call, { deadline: Math.min(dueAt(call.deadline), deps.clock.now() + 5000) })),
     ),
   },
   {

@@ -21,7 +21,8 @@ export class Bystander {
       if (cluster.status.phase !== 'ready') this.#onDisturbed(`is in the phase ${cluster.status.phase}`);
     });
     void this.#holdLock();
-    void this.#keepCalling();
+    if (room.isIdle) this.#calls.push(this.#call());
+    else void this.#keepCalling();
   }
 
   async stop(): Promise<void> {

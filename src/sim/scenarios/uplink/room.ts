@@ -17,6 +17,8 @@ const LINES: readonly UplinkLimit[] = [
   { mbps: 3, queueMs: 500 },
   { mbps: 5, queueMs: 300 },
 ];
+/** The leader has placed the votes after this time. */
+const PLACEMENT_MS = 3000;
 const POLL_MS = 100;
 
 export interface UplinkMember {
@@ -32,6 +34,8 @@ export class UplinkRoom extends SeededRoom {
   readonly members: UplinkMember[] = [];
   /** The leader's line. No other device has a slower one. */
   readonly line = this.pick(LINES);
+  /** The members only hold locks, so the transfer starts in an idle room, whose heartbeats are rare. */
+  readonly isIdle = this.chance(0.3);
   readonly #isRelayed = this.chance(0.4);
   readonly #size: number;
   #invitation: string | undefined;
@@ -70,6 +74,7 @@ export class UplinkRoom extends SeededRoom {
       `${this.#size} members, ${this.line.mbps} Mbit/s`,
     );
     while (this.members.length < Math.max(2, this.#size)) await (await this.join()).cluster.ready();
+    await this.sleep(PLACEMENT_MS);
   }
 
   limitUplinks(): void {

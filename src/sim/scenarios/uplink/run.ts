@@ -5,10 +5,10 @@ import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { AFTERMATH_MS } from '../../workload/referee.ts';
 import { Bystander } from './bystander.ts';
 import { UplinkRoom } from './room.ts';
-import { bytesOf, hasRows, TRANSFERS, type BulkTransfer } from './transfers.ts';
+import { hasRows, TRANSFERS, type BulkTransfer } from './transfers.ts';
 
 const LIMIT_MS = 600_000;
-/** The members place their votes, move to WebRTC and take their locks within this time. */
+/** Within this time, the members take their locks, and their links forget the rate of the fast lines. */
 const WARM_UP_MS = 10_000;
 /** A transfer may take this multiple of the line's time, and send this multiple of its payload. */
 const MAX_TIME_RATIO = 2;
@@ -40,7 +40,7 @@ export async function runUplink({ seed, nodes, mutant, narrate }: SeedOptions): 
     const bystanders = members.map((member) => new Bystander(room, member));
     await room.sleep(WARM_UP_MS);
     room.limitUplinks();
-    referee.note(kind, `${bytesOf(transfer.rows)} bytes`);
+    referee.note(kind, `${transfer.payloadBytes} bytes`);
     await (fault === null ? measure(room, transfer) : interrupt(room, transfer, fault, bystanders));
     await Promise.all(bystanders.map((bystander) => bystander.stop()));
     await checkIdleTabs(referee, room.network, members, IDLE);
@@ -57,12 +57,11 @@ export async function runUplink({ seed, nodes, mutant, narrate }: SeedOptions): 
 async function measure(room: UplinkRoom, transfer: BulkTransfer): Promise<void> {
   const { referee, term, now: startedAt } = room;
   const { uplink } = room.leader.tab.browser;
-  const { rows, copies, uploadMs = 0 } = transfer;
+  const { payloadBytes, uploadMs = 0 } = transfer;
   await transfer
     .run()
     .catch((error: unknown) => referee.check(false, 'works', `the transfer: ${String(error)}`));
   await checkRows(room, transfer);
-  const payloadBytes = copies * bytesOf(rows);
   const timeRatio = (room.now - startedAt) / (uploadMs + payloadBytes / bytesPerMs(room.line.mbps));
   const bytesRatio = uplink.sentBytes / payloadBytes;
   const detail = `${timeRatio.toFixed(2)} times the line's time, ${bytesRatio.toFixed(2)} times the payload`;

@@ -6,14 +6,15 @@ import type { UplinkMember, UplinkRoom } from './room.ts';
 const LINE_MS = [12_000, 18_000] as const;
 /** A long download shows its progress at least this often. */
 const PROGRESS_STEPS = 3;
+const HISTORY_BYTES = 256 * 1024;
 
 type Rows = readonly { readonly put: string; readonly value: string }[];
 
 export interface BulkTransfer {
   /** What each member must have afterwards. */
   readonly rows: Rows;
-  /** How often the rows cross the leader's line. */
-  readonly copies: number;
+  /** What must cross the leader's line, for all receivers together. */
+  readonly payloadBytes: number;
   /** How long the rows need on another line before the leader can start to send them. */
   readonly uploadMs?: number;
   run(): Promise<unknown>;
@@ -24,7 +25,9 @@ export const TRANSFERS = {
   import: (room) => byOneWriter(room, 1000, importRows),
   burst: (room) => byOneWriter(room, 4000, putRows),
   'large-transaction': (room) => {
-    const transfer = byOneWriter(room, 65_536, (cluster, rows) => cluster.transact({ then: rows }));
+    const writer = room.pick(room.members);
+    const transfer = byOneWriter(room, 65_536, (cluster, rows) => cluster.transact({ then: rows }), writer);
+    if (writer === room.leader) return transfer;
     return { ...transfer, uploadMs: bytesOf(transfer.rows) / bytesPerMs(room.line.mbps) };
   },
   'imports-of-all': (room) => {
@@ -34,14 +37,18 @@ export const TRANSFERS = {
     const shareOf = (at: number): Rows => rows.filter((_, row) => row % members.length === at);
     return {
       rows,
-      copies,
+      payloadBytes: copies * bytesOf(rows),
       run: () => Promise.all(members.map(({ cluster }, at) => importRows(cluster, shareOf(at)))),
     };
   },
   newcomer: async (room) => {
     const rows = drawRows(room, 4000, 1);
     await putRows(room.leader.cluster, rows);
-    return { rows, copies: 1, run: async () => download(room, await room.join(), rows) };
+    return {
+      rows,
+      payloadBytes: downloadBytes(room, rows),
+      run: async () => download(room, await room.join(), rows),
+    };
   },
   'returning-member': async (room) => {
     const { tab, cluster } = await room.join();
@@ -50,7 +57,11 @@ export const TRANSFERS = {
     room.members.pop();
     const rows = drawRows(room, 4000, 1);
     await putRows(room.leader.cluster, rows);
-    return { rows, copies: 1, run: async () => download(room, await room.join(tab), rows) };
+    return {
+      rows,
+      payloadBytes: downloadBytes(room, rows),
+      run: async () => download(room, await room.join(tab), rows),
+    };
   },
 } satisfies Record<string, (room: UplinkRoom) => BulkTransfer | Promise<BulkTransfer>>;
 
@@ -58,12 +69,12 @@ function byOneWriter(
   room: UplinkRoom,
   valueBytes: number,
   write: (cluster: Cluster, rows: Rows) => Promise<unknown>,
+  { cluster, name } = room.pick(room.members),
 ): BulkTransfer {
-  const { cluster, name } = room.pick(room.members);
   const copies = room.members.length - 1;
   const rows = drawRows(room, valueBytes, copies);
   room.referee.note(`${cluster.status.role} writes`, name);
-  return { rows, copies, run: () => write(cluster, rows) };
+  return { rows, payloadBytes: copies * bytesOf(rows), run: () => write(cluster, rows) };
 }
 
 function drawRows(room: UplinkRoom, valueBytes: number, copies: number): Rows {
@@ -76,7 +87,13 @@ function drawRows(room: UplinkRoom, valueBytes: number, copies: number): Rows {
   }));
 }
 
-export function bytesOf(rows: Rows): number {
+/** A snapshot also holds the recent changes, for watches. */
+function downloadBytes(room: UplinkRoom, rows: Rows): number {
+  const { snapshotEntries } = room.network.options.config.limits;
+  return bytesOf(rows) + (rows.length >= snapshotEntries ? HISTORY_BYTES : 0);
+}
+
+function bytesOf(rows: Rows): number {
   return rows.reduce((sum, { put, value }) => sum + put.length + value.length, 0);
 }
 

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import type { Timeout } from '../../../../src/base/deadline.ts';
 import {
   decodeTransaction,
   encodeTransaction,
@@ -34,6 +35,7 @@ function connected(handlers: Partial<OperationHandlers>): {
   const { port1, port2 } = new MessageChannel();
   const messages = { count: 0 };
   serveOperations(port2, handlers as OperationHandlers, {
+    timeoutOf: (leftMs) => leftMs,
     post: () => undefined,
     postSeen: () => undefined,
     handle: () => undefined,
@@ -68,10 +70,10 @@ describe('the port for operations', () => {
   });
 
   it('hands over every call as it was made, and every answer as it was given', async () => {
-    const taken: { call: OperationCall; timeoutMs: number }[] = [];
+    const taken: { call: OperationCall; timeoutMs: Timeout }[] = [];
     const take =
       <R>(response: R) =>
-      (done: (result: R) => void, call: OperationCall, timeoutMs: number): void => {
+      (done: (result: R) => void, call: OperationCall, timeoutMs: Timeout): void => {
         taken.push({ call, timeoutMs });
         done(response);
       };

@@ -13,10 +13,10 @@ function rig(...blockedAtFirst: string[]) {
   const events: string[] = [];
   const add = (name: string, timeoutMs: number, onStart?: () => void): QueuedCall => {
     const call: QueuedCall = {
-      timeoutMs,
+      timeout: timeoutMs,
       start: (leftMs) => {
         if (blocked.has(name)) return false;
-        events.push(`${name} starts with ${leftMs}`);
+        events.push(`${name} starts with ${Number(leftMs)}`);
         onStart?.();
         return true;
       },

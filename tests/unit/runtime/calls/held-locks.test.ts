@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { leftMsOf, timeoutUntil, TransferProgress, type Timeout } from '../../../../src/base/deadline.ts';
 import { decodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { LockTable } from '../../../../src/core/kv/locks.ts';
 import { encodeResult, type MachineResult } from '../../../../src/core/kv/transaction.ts';
@@ -39,7 +40,8 @@ class Rig {
   isLeaseExpired = false;
   readonly #session = {
     lastSequence: 0,
-    command: (bytes: Uint8Array, timeoutMs: number, onResult: OnResult): void => {
+    command: (bytes: Uint8Array, timeout: Timeout, onResult: OnResult): void => {
+      const timeoutMs = leftMsOf(timeout, this.clock.now());
       if (this.isOverloaded) {
         this.clock.soon(() => onResult(failure('overloaded')));
         return;
@@ -54,6 +56,7 @@ class Rig {
     session: this.#session,
     calls: { queue: this.queue, write: (write: WriteCall) => this.#write(write) } as unknown as OrderedCalls,
     lease: this.lease,
+    progress: new TransferProgress(this.clock),
     rules: LOCK_RULES,
     isLeaseExpired: () => this.isLeaseExpired,
   });
@@ -63,7 +66,7 @@ class Rig {
       if (this.hasLeader) write.send();
       return this.hasLeader;
     };
-    const call = { ...write, start, timeoutMs: write.deadline - this.clock.now() };
+    const call = { ...write, start, timeout: timeoutUntil(write.deadline, this.clock.now()) };
     this.writes.push(write);
     this.queue.add(call);
     return call;
@@ -120,7 +123,7 @@ describe('a lock request at its node', () => {
     rig.request();
     rig.request({ ifAvailable: true });
     expect(rig.writes).toMatchObject(
-      [Infinity, rig.clock.now() + 3000].map((deadline) => ({ deadline, needsOwner: true })),
+      [Infinity, { at: rig.clock.now() + 3000 }].map((deadline) => ({ deadline, needsOwner: true })),
     );
     expect([rig.sent.map(({ timeoutMs }) => timeoutMs), rig.locks.isUsed]).toEqual([[10_000, 3000], true]);
   });

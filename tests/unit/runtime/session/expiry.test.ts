@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { Timeout } from '../../../../src/base/deadline.ts';
 import type { Operation, OperationResult } from '../../../../src/core/raft/message.ts';
 import type { Raft } from '../../../../src/core/raft/state.ts';
 import { Expiry } from '../../../../src/runtime/session/expiry.ts';
@@ -16,7 +17,7 @@ function rig() {
     },
   };
   const machine = { nextEndMs: 10_000 as number | null, timeMs: 0 };
-  const requests: { at: number; operation: Operation; timeoutMs: number; commit(): void }[] = [];
+  const requests: { at: number; operation: Operation; timeoutMs: Timeout; commit(): void }[] = [];
   const expiry = new Expiry(clock, raft, machine, (operation, timeoutMs, onResult) => {
     const at = raft.logTimeMs;
     const commit = (): void => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { afterTimeout, type Timeout } from '../../../../src/base/deadline.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
@@ -33,7 +34,7 @@ class Rig {
   });
   startDate = 1e6;
   readonly start: number = this.clock.now();
-  readonly requests: { at: number; operation: Operation; timeoutMs: number }[] = [];
+  readonly requests: { at: number; operation: Operation; timeoutMs: Timeout }[] = [];
   readonly answers: ((result: OperationResult) => void)[] = [];
   readonly ended: number[] = [];
   isUsed = true;
@@ -47,7 +48,7 @@ class Rig {
         isAnswered = true;
       };
       this.answers.push(respond);
-      this.clock.after(timeoutMs, () => respond(timedOut));
+      afterTimeout(this.clock, timeoutMs, () => respond(timedOut));
     },
     {
       isUsed: () => this.isUsed,
@@ -142,7 +143,7 @@ describe('a lease', () => {
   const envelopes = ({ requests }: Rig) =>
     requests.map(({ operation }) => operation.kind === 'command' && decodeEnvelope(operation.command));
 
-  it('counts each term from its request, and retries a failed renewal after half a second', () => {
+  it('counts each term and the next renewal from its request, and retries a failed renewal after half a second', () => {
     const rig = new Rig();
     const terms: LeaseTerm[] = [];
     rig.lease.onTerm = (term) => terms.push(term);
@@ -158,9 +159,9 @@ describe('a lease', () => {
     rig.clock.advance(2500);
     expect(rig.requests.map(({ at, timeoutMs }) => [at, timeoutMs])).toEqual([
       [0, 2500],
-      [2600, 6900],
+      [2500, 7000],
       [3200, 6300],
-      [5900, 6800],
+      [5700, 7000],
     ]);
     expect(terms).toEqual([
       { leftMs: 9400, endsAt: 1_009_500 },

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { Timeout } from '../../../../src/base/deadline.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import type {
   LeaderOperation,
@@ -24,7 +25,7 @@ const REMOVAL: LeaderOperation = { kind: 'change', changes: [{ kind: 'remove', i
 
 let asked: {
   readonly operation: Operation;
-  readonly timeoutMs: number;
+  readonly timeoutMs: Timeout;
   readonly answer: (result: OperationResult) => void;
 }[];
 let sent: RaftMessage[];
@@ -71,7 +72,7 @@ describe('a node that supplies an observer', () => {
     raft.election.timeoutRange = timeoutsFor(raft.options, 6000);
     forward(COMMAND);
     proxy.receive({ type: 'readIndexRequest', ...envelope, batch: 1 });
-    expect(asked.map(({ timeoutMs }) => timeoutMs > 12_000)).toEqual([true, true]);
+    expect(asked.map(({ timeoutMs }) => Number(timeoutMs) > 12_000)).toEqual([true, true]);
   });
 
   it('makes a change once, also if the message comes twice', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Timeout } from '../../../../src/base/deadline.ts';
 import type { Operation, OperationResult } from '../../../../src/core/raft/message.ts';
 import {
   decodeEnvelope,
@@ -12,7 +13,7 @@ import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts'
 
 interface Asked {
   readonly envelope: Envelope;
-  readonly timeoutMs: number;
+  readonly timeoutMs: Timeout;
   readonly answer: (result: OperationResult) => void;
 }
 

@@ -76,7 +76,7 @@ export class PresenceHandler<V> {
     rate.charge(1);
     if (rate.debtMs > 0) await sleep(clock, rate.debtMs);
     await data.calls.claims.untilFree(instructions, data.ownTimeoutMs / 2);
-    return data.withOwnTimeout((timeoutMs) => data.commit(instructions, timeoutMs, 'first'));
+    return data.withOwnTimeout((timeout) => data.commit(instructions, timeout, 'first'));
   }
 
   /** A value that does not decode would put an error into everybody's view. */

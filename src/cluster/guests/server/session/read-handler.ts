@@ -62,9 +62,7 @@ export class ReadHandler<V> {
     const { member, permit } = this.session;
     const { data } = member;
     const consistency = isLocal ? 'local' : 'linearizable';
-    const items = await data.withOwnTimeout((timeoutMs) =>
-      data.items(of, { consistency, timeoutMs }, 'apart'),
-    );
+    const items = await data.withOwnTimeout((timeout) => data.items(of, { consistency, timeout }, 'apart'));
     return items.filter(({ key }) => permit.allows({ key }));
   }
 }

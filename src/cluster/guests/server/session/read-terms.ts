@@ -1,3 +1,4 @@
+import type { Timeout } from '../../../../base/deadline.ts';
 import { byKey } from '../../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../../api/types.ts';
 import {
@@ -21,13 +22,13 @@ export type GrantEnding = 'revoked' | 'removed';
 export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,
   grant: Grant,
-  timeoutMs: number,
+  timeout: Timeout,
 ): Promise<InvitationTerms | GrantEnding> {
-  const items = byKey(await data.items(keysOfGrant(grant), { timeoutMs }, 'apart'));
+  const items = byKey(await data.items(keysOfGrant(grant), { timeout }, 'apart'));
   const now = sharedClock.estimate();
   const key = invitationKeyOf(grant.invitation);
   const stored = items.get(key);
   if (stored !== undefined && hasExpired(invitationIn(stored).terms, now))
-    await data.commit([{ op: 'DELETE_PREFIX', key }], timeoutMs, 'first');
+    await data.commit([{ op: 'DELETE_PREFIX', key }], timeout, 'first');
   return termsOf(grant, items, now) ?? (items.has(removalKeyOf(grant)) ? 'removed' : 'revoked');
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { TransferProgress } from '../../../../../src/base/deadline.ts';
 import { NODE_DEFAULTS } from '../../../../../src/config/node-config.ts';
 import { ClusterError } from '../../../../../src/cluster/api/cluster-error.ts';
 import { DataCalls } from '../../../../../src/cluster/data/calls/data-calls.ts';
@@ -27,6 +28,7 @@ class Rig {
   readonly node = { post: (request: PageRequest) => this.posted.push(request), call: vi.fn() };
   readonly locks = new ClusterLocks({
     waits: this.waits,
+    progress: new TransferProgress(this.clock),
     clock: this.clock,
     calls: this.calls,
     timeoutMs: () => 5000,
@@ -234,7 +236,11 @@ it('a query names holders and waiting requests with their owner, or fails as fai
     held: [{ name: '\ud800', mode: 'shared', clientId: '4' }],
     pending: [{ name: '\ud800', mode: 'exclusive', clientId: '5' }],
   });
-  expect(rig.node.call).toHaveBeenCalledWith({ method: 'locks' }, 5000, expect.any(Function));
+  expect(rig.node.call).toHaveBeenCalledWith(
+    { method: 'locks' },
+    expect.objectContaining({ idleMs: 5000 }),
+    expect.any(Function),
+  );
   rig.node.call.mockResolvedValueOnce(TROUBLE);
   await expect(rig.locks.query()).rejects.toMatchObject({ code: 'timed-out', outcome: 'failed' });
 });

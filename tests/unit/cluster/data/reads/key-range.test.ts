@@ -33,6 +33,7 @@ function keysOf(values: KeyValueMachine, range: Range): string[] {
   );
   reader.integer();
   reader.integer();
+  reader.integer();
   const call = readCall(reader);
   if (call.method !== 'items' || !('limit' in call.of)) throw new Error('expected a range');
   return values.range(call.of).map(([key]) => key);

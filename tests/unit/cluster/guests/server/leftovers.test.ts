@@ -17,7 +17,7 @@ test('only the leader deletes receipts, a thousand at a time, and it tries again
     Promise.resolve(from === RECEIPTS_PREFIX ? [...keys].map((key) => ({ key })) : []);
   let isLeader = false;
   const collector = new LeftoverCollector(
-    { items, commit, ownTimeoutMs: 9, deps: { platform: { clock: new ManualClock() } } } as never,
+    { items, commit, startOwnTimeout: () => 9, deps: { platform: { clock: new ManualClock() } } } as never,
     () => isLeader,
     1000,
   );

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { LossyQueue } from '../../../../../src/cluster/mesh/messages/lossy-queue.ts';
 import { deviceClock } from '../../../../../src/base/clock.ts';
 
-it('the window starts at 4 KB, grows only while messages wait, and shrinks when echoes are late', () => {
+it('the window starts at 4 KB, grows only while it is in use, and shrinks when echoes are late', () => {
   let nowMs = 0;
   let lines: string[] = [];
   const queue = new LossyQueue(
@@ -19,7 +19,7 @@ it('the window starts at 4 KB, grows only while messages wait, and shrinks when 
     probes.forEach(() => queue.onEcho());
     return sent.length - probes.length;
   };
-  for (let round = 0; round < 5; round += 1) expect([add(2).length, roundTrip(100)]).toEqual([2, 2]);
+  for (let round = 0; round < 5; round += 1) expect([add(1).length, roundTrip(100)]).toEqual([1, 1]);
   add(100);
-  expect([100, 100, 500, 500, 500, 500, 500, 500].map(roundTrip)).toEqual([4, 8, 16, 8, 4, 4, 4, 4]);
+  expect([100, 100, 500, 500, 500, 500, 500, 500].map(roundTrip)).toEqual([4, 8, 16, 7, 4, 3, 4, 4]);
 });

@@ -1,0 +1,78 @@
+import type { Clock } from './clock.ts';
+
+/** When a bulk transfer last advanced that the tab's calls may be waiting for. The page and the worker each have one. */
+export class TransferProgress {
+  #advancedAt = -Infinity;
+  #newest: SlidingDeadline | null = null;
+
+  constructor(private readonly clock: Pick<Clock, 'now'>) {}
+
+  get advancedAt(): number {
+    return this.#advancedAt;
+  }
+
+  onAdvanced(): void {
+    this.#advancedAt = this.clock.now();
+  }
+
+  /** Starts a timeout that counts from the last progress. Without any progress, it ends after `leftMs`. */
+  timeout(idleMs: number, leftMs = idleMs): SlidingDeadline {
+    const earliestAt = this.clock.now() + leftMs;
+    // The calls of one task share the object, because only writes with the same deadline form a batch.
+    if (this.#newest?.earliestAt !== earliestAt || this.#newest.idleMs !== idleMs)
+      this.#newest = new SlidingDeadline(this, idleMs, earliestAt);
+    return this.#newest;
+  }
+}
+
+/** The end of a default timeout. It moves while a transfer makes progress, so that a slow line fails no call. */
+export class SlidingDeadline {
+  constructor(
+    private readonly progress: TransferProgress,
+    readonly idleMs: number,
+    readonly earliestAt: number,
+  ) {}
+
+  get at(): number {
+    return Math.max(this.earliestAt, this.progress.advancedAt + this.idleMs);
+  }
+}
+
+/** A number is a fixed duration in milliseconds. */
+export type Timeout = number | SlidingDeadline;
+/** A number is a fixed time of the clock. */
+export type Deadline = number | SlidingDeadline;
+
+export function deadlineOf(timeout: Timeout, now: number): Deadline {
+  return typeof timeout === 'number' ? now + timeout : timeout;
+}
+
+export function timeoutUntil(deadline: Deadline, now: number): Timeout {
+  return typeof deadline === 'number' ? Math.max(0, deadline - now) : deadline;
+}
+
+/** When the deadline passes, unless it moves before. */
+export function dueAt(deadline: Deadline): number {
+  return typeof deadline === 'number' ? deadline : deadline.at;
+}
+
+/** How long the timeout still lasts, unless it moves. */
+export function leftMsOf(timeout: Timeout, now: number): number {
+  return typeof timeout === 'number' ? timeout : Math.max(0, Math.min(timeout.idleMs, timeout.at - now));
+}
+
+/** Like `clock.after`, but it follows a deadline that moves. */
+export function afterTimeout(
+  clock: Pick<Clock, 'now' | 'after'>,
+  timeout: Timeout,
+  callback: () => void,
+): () => void {
+  if (typeof timeout === 'number') return clock.after(timeout, callback);
+  const waitUntil = (at: number): (() => void) =>
+    clock.after(leftMsOf(timeout, clock.now()), () => {
+      if (timeout.at > at) cancel = waitUntil(timeout.at);
+      else callback();
+    });
+  let cancel = waitUntil(timeout.at);
+  return () => cancel();
+}

@@ -1,0 +1,47 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Message } from '../../core/message.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { DownloadProgress } from '../contract/contract.ts';
+
+/** A member that has caught up within this time reports nothing. */
+const LONG_MS = 1500;
+
+/** Tracks how far a node has caught up with what its leader has committed. */
+export class Download {
+  #targetIndex = 0;
+  #start = { index: 0, at: 0 };
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly raft: Raft,
+  ) {}
+
+  /** Call this before the core gets the message. */
+  onMessage(message: Message): void {
+    if (message.type !== 'appendRequest' && message.type !== 'snapshotRequest') return;
+    const { lastIndex } = this.raft.log;
+    if (lastIndex >= this.#targetIndex) this.#start = { index: lastIndex, at: this.clock.now() };
+    this.#targetIndex = message.type === 'appendRequest' ? message.commitIndex : message.metadata.index;
+  }
+
+  get isLong(): boolean {
+    return this.clock.now() - this.#start.at > LONG_MS;
+  }
+
+  /** Null: the node is not known to lack committed entries. */
+  get progress(): DownloadProgress | null {
+    const { snapshots, log } = this.raft;
+    if (snapshots.incoming !== null) {
+      const { bytes } = snapshots.incoming.metadata;
+      return { bytes, percent: percentOf(snapshots.incoming.receivedBytes, bytes) };
+    }
+    if (log.lastIndex >= this.#targetIndex || !this.isLong) return null;
+    const from = Math.min(this.#start.index, log.lastIndex);
+    return { percent: percentOf(log.lastIndex - from, this.#targetIndex - from) };
+  }
+}
+
+/** Screen readers announce each change, so the percentage moves in steps of ten. */
+function percentOf(part: number, whole: number): number {
+  return 10 * Math.floor((10 * part) / whole);
+}

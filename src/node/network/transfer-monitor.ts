@@ -1,0 +1,63 @@
+import type { Clock } from '../../base/clock.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { isVoter } from '../../core/raft/configuration.ts';
+import { configurationInForce, type Raft } from '../../core/raft/state.ts';
+import type { Driver } from '../../runtime/driver/driver.ts';
+import type { Pinger } from '../../runtime/round-trips/pinger.ts';
+import type { MemberLink } from '../../transport/member-link.ts';
+
+const PERIOD_MS = 200;
+/** A transfer survives a silence this long. After that, its member is probably frozen or gone, and the room may rest. */
+const MAX_SILENCE_MS = 10_000;
+
+export interface MonitorDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly driver: Pick<Driver, 'noteDelivering'>;
+  readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
+  linkTo(member: MemberId): Pick<MemberLink, 'isTransferring' | 'isDelivering'> | undefined;
+  /** Whether writes wait for their admission to this node's log. */
+  isAdmitting(): boolean;
+  /** This tab's calls may be waiting for a transfer that is making progress. */
+  onProgress(): void;
+}
+
+/** Reports slow transfers, so that neither Raft nor a call mistakes one for a failure. It has a timer only during one. */
+export class TransferMonitor {
+  #cancel: (() => void) | null = null;
+
+  constructor(private readonly deps: MonitorDeps) {}
+
+  get isIdle(): boolean {
+    return this.#cancel === null;
+  }
+
+  /** Call this when a link handles bulk data. */
+  start(): void {
+    this.#cancel ??= this.deps.clock.after(PERIOD_MS, () => this.#report());
+  }
+
+  close(): void {
+    this.#cancel?.();
+  }
+
+  #report(): void {
+    const { raft, driver, pinger } = this.deps;
+    this.#cancel = null;
+    let hasProgress = false;
+    for (const member of raft.membership.linked) {
+      const link = this.deps.linkTo(member);
+      if (link?.isTransferring !== true || (pinger.silentMs(member) ?? Infinity) > MAX_SILENCE_MS) continue;
+      if (link.isDelivering) driver.noteDelivering(member);
+      hasProgress ||= this.#callsDependOn(member) && pinger.isReachable(member);
+      this.start();
+    }
+    if (hasProgress) this.deps.onProgress();
+  }
+
+  #callsDependOn(member: MemberId): boolean {
+    const { raft } = this.deps;
+    if (raft.leadership === null) return member === raft.leader;
+    return this.deps.isAdmitting() || isVoter(configurationInForce(raft).configuration, member);
+  }
+}

@@ -1,0 +1,174 @@
+import type { Clock } from '../../base/clock.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { commandsOf } from '../../core/raft/batch.ts';
+import { allMembers, electorates, findMember, isQuorum } from '../../core/raft/configuration.ts';
+import { MAX_COMMAND_BYTES } from '../../core/raft/log-entry.ts';
+import type { CommandOperation } from '../../core/raft/message.ts';
+import { isSpaceScarce } from '../../core/raft/size-limit.ts';
+import { configurationInForce, type Raft } from '../../core/raft/state.ts';
+import { isUrgent } from '../../core/session/proposal.ts';
+import type { Pinger } from '../../runtime/round-trips/pinger.ts';
+import type { MemberLink } from '../../transport/member-link.ts';
+import { Preload } from '../../transport/preloads.ts';
+
+/** The log may be this many windows ahead of a link. On a slow line, that is a little less than a second. */
+const MAX_BACKLOG_WINDOWS = 3;
+/** Beyond this, forwarded writes are dropped, and their senders retry. Each sender has a window, so that is rare. */
+const MAX_WAITING_BYTES = 64 * 1024 * 1024;
+/** Roughly what a log entry adds to its command. */
+const ENTRY_BYTES = 16;
+
+type Link = Pick<MemberLink, 'hasFlowControl' | 'windowBytes' | 'backlogBytes' | 'preloads'>;
+
+export interface AdmissionDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly pinger: Pick<Pinger, 'isReachable'>;
+  linkTo(member: MemberId): Link | undefined;
+}
+
+interface WaitingWrite {
+  readonly origin: MemberId;
+  readonly operation: CommandOperation;
+  readonly bytes: number;
+  readonly admit: () => void;
+  /** Null: it has not started. */
+  distribution: Distribution | null;
+}
+
+interface Distribution {
+  readonly preload: Preload;
+  readonly links: Set<Link>;
+  readonly startedAt: number;
+  /** When a quorum first had the commands. */
+  quorumAt: number | null;
+}
+
+/**
+ * Admits writes to the leader's log no faster than its links carry them. An entry blocks all later ones until a quorum has
+ * it, including lease renewals. A write that would take long is therefore preloaded first, while other writes pass it.
+ * The writes of one node keep their order. To Raft, all this is only a delay of the request.
+ */
+export class WriteAdmission {
+  /** By origin. Only the first write of each is distributed. */
+  readonly #queues = new Map<MemberId, Set<WaitingWrite>>();
+  #waitingBytes = 0;
+  /** What was admitted without a preload since the core's last turn, and so has not reached the links yet. */
+  #admittedBytes = 0;
+
+  constructor(private readonly deps: AdmissionDeps) {}
+
+  get isIdle(): boolean {
+    return this.#queues.size === 0;
+  }
+
+  /** Calls `admit`, now or later. If the write has to wait, returns a function that withdraws it. */
+  offer(origin: MemberId, operation: CommandOperation, admit: () => void): (() => void) | null {
+    const { raft } = this.deps;
+    if (isUrgent(operation) || (!this.#queues.has(origin) && !this.#mayDelay(origin))) {
+      admit();
+      return null;
+    }
+    if (this.#waitingBytes >= MAX_WAITING_BYTES && origin !== raft.id) return null;
+    const bytes = commandsOf(operation).reduce((sum, { length }) => sum + length + ENTRY_BYTES, 0);
+    const write = { origin, operation, bytes, admit, distribution: null };
+    const queue = this.#queues.get(origin) ?? new Set();
+    this.#queues.set(origin, queue.add(write));
+    this.#waitingBytes += bytes;
+    this.#advance(queue);
+    return queue.has(write) ? () => this.#remove(write, 'discard') : null;
+  }
+
+  /** Call this after each turn of the driver. */
+  onTurn(): void {
+    this.#admittedBytes = 0;
+    this.review();
+  }
+
+  /** Call this when a link has made progress. */
+  review(): void {
+    for (const queue of this.#queues.values()) this.#advance(queue);
+  }
+
+  /** A node without flow control would take the delay for a loss, and send copies. */
+  #mayDelay(origin: MemberId): boolean {
+    const { raft } = this.deps;
+    if (raft.leadership === null) return false;
+    if (origin === raft.id) return true;
+    const isMember = findMember(configurationInForce(raft).configuration, origin) !== null;
+    return isMember && this.deps.linkTo(origin)?.hasFlowControl === true;
+  }
+
+  /** Without a leader, the writes keep waiting, because this node may be elected again. */
+  #advance(queue: Set<WaitingWrite>): void {
+    const { leader, id, membership } = this.deps.raft;
+    const isDeposed = (leader !== null && leader !== id) || membership.isRemoved;
+    for (const write of queue) {
+      if (write.distribution === null && (isDeposed || this.#needsNoPreload(write)))
+        this.#admittedBytes += write.bytes;
+      else if (!isDeposed && !this.#distribute(write)) return;
+      this.#remove(write, isDeposed ? 'discard' : 'onAdmitted');
+      write.admit();
+    }
+  }
+
+  /** A write that the core may reject for its size gets that answer at once. */
+  #needsNoPreload({ bytes }: WaitingWrite): boolean {
+    if (bytes > MAX_COMMAND_BYTES || isSpaceScarce(this.deps.raft)) return true;
+    return this.#hasQuorum((link) => hasRoom(link, this.#admittedBytes + bytes));
+  }
+
+  /**
+   * Starts the preload on each link that is ready for it, and returns whether the write may be admitted. Once a quorum has
+   * it, the other members get as much time again, so that they do not fall behind where all share the leader's uplink.
+   */
+  #distribute(write: WaitingWrite): boolean {
+    const { raft, clock, pinger } = this.deps;
+    const now = clock.now();
+    write.distribution ??= {
+      preload: new Preload(commandsOf(write.operation)),
+      links: new Set(),
+      startedAt: now,
+      quorumAt: null,
+    };
+    const { preload, links, startedAt } = write.distribution;
+    let isComplete = true;
+    for (const { id } of allMembers(configurationInForce(raft).configuration)) {
+      const link = this.deps.linkTo(id);
+      if (link?.hasFlowControl !== true || !pinger.isReachable(id)) continue;
+      const isOrigin = id === write.origin;
+      // A member that lags must catch up first. The origin needs the preload as a receipt.
+      if (link.preloads.leftBytesOf(preload) === null && (isOrigin || hasRoom(link, 0))) {
+        link.preloads.start(preload, isOrigin);
+        links.add(link);
+      }
+      if ((link.preloads.leftBytesOf(preload) ?? 0) > 0) isComplete = false;
+    }
+    if (!this.#hasQuorum((link) => link.windowBytes === Infinity || link.preloads.leftBytesOf(preload) === 0))
+      return false;
+    const quorumAt = (write.distribution.quorumAt ??= now);
+    return isComplete || now - quorumAt >= quorumAt - startedAt;
+  }
+
+  #hasQuorum(isReady: (link: Link) => boolean): boolean {
+    const { raft } = this.deps;
+    return isQuorum(electorates(configurationInForce(raft).configuration), (id) => {
+      const link = this.deps.linkTo(id);
+      return id === raft.id || (link !== undefined && isReady(link));
+    });
+  }
+
+  #remove(write: WaitingWrite, ending: 'onAdmitted' | 'discard'): void {
+    const { origin, bytes, distribution } = write;
+    const queue = this.#queues.get(origin);
+    queue?.delete(write);
+    if (queue?.size === 0) this.#queues.delete(origin);
+    this.#waitingBytes -= bytes;
+    if (distribution === null) return;
+    for (const { preloads } of distribution.links) preloads[ending](distribution.preload);
+  }
+}
+
+function hasRoom({ backlogBytes, windowBytes }: Link, bytes: number): boolean {
+  return backlogBytes + bytes <= MAX_BACKLOG_WINDOWS * windowBytes;
+}

@@ -1,0 +1,37 @@
+import { TransferProgress } from '../../../base/deadline.ts';
+import { WriteAdmission } from '../../../node/network/write-admission.ts';
+import { Driver } from '../../../runtime/driver/driver.ts';
+import { CreditWindow } from '../../../transport/credit-window.ts';
+import { patch, type TabMutant } from '../tabs/patch.ts';
+
+const BUGS: readonly TabMutant[] = [
+  {
+    name: 'window-ignores-bytes',
+    breaks: 'a transfer causes no election, outage or lost lock',
+    bug: 'a link sends bulk data without waiting for acks',
+    patchTabs: patch(CreditWindow.prototype, 'onSent', () => () => undefined),
+  },
+  {
+    name: 'large-write-blocks-log',
+    breaks: 'a transfer causes no election, outage or lost lock',
+    bug: 'the leader appends every write at once, so lease renewals wait behind large ones',
+    patchTabs: patch(WriteAdmission.prototype, 'offer', () => (_origin, _operation, admit) => {
+      admit();
+      return null;
+    }),
+  },
+  {
+    name: 'resends-while-delivering',
+    breaks: 'a transfer uses its line efficiently',
+    bug: 'a node resends data that its link is still delivering',
+    patchTabs: patch(Driver.prototype, 'noteDelivering', () => () => undefined),
+  },
+  {
+    name: 'timeout-ignores-progress',
+    breaks: 'calls succeed without faults',
+    bug: 'a default timeout expires while a transfer makes progress',
+    patchTabs: patch(TransferProgress.prototype, 'onAdvanced', () => () => undefined),
+  },
+];
+
+export const UPLINK_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'uplink' as const }));
