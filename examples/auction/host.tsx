@@ -33,11 +33,11 @@ export default function Host() {
         <GuestLink label="Projector" invitations={invitations} />
         {/* This link cannot be revoked, so it stays hidden from a room that looks at the screen. */}
         <details>
-          <summary>Co-host: all rights, for ever</summary>
+          <summary>Co-host: permanent full access</summary>
           <CopyableLink label="Co-host" fragment={room.invitation} />
         </details>
         <small>
-          This browser returns to this auction. <a href="?new">Start a new auction</a>
+          This browser remembers this auction. <a href="?new">Start a new auction</a>
         </small>
       </aside>
     </>
@@ -86,7 +86,7 @@ function GuestRow({ id, invitation }: { id: string; invitation: Invitation }) {
     <li>
       <bdi>{name}</bdi>
       <form action={throwOut.submit}>
-        <button aria-label={`Throw out ${name}`}>Throw out</button>
+        <button aria-label={`Remove ${name}`}>Remove</button>
       </form>
       {throwOut.error && <p role="alert">{throwOut.error}</p>}
     </li>

@@ -29,7 +29,7 @@ export function GuestLink({ label, invitations }: GuestLinkProps) {
       {link && <CopyableLink key={link} label={label} fragment={link} />}
       <form action={replace.submit}>
         <button aria-disabled={replace.isBusy}>{link ? 'Replace the link' : 'Create a link'}</button>
-        {link && <small>Its guests will need the new one.</small>}
+        {link && <small>Guests will need the new link.</small>}
       </form>
       {replace.error && <p role="alert">{replace.error}</p>}
     </section>

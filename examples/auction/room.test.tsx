@@ -36,7 +36,7 @@ test('a bid is sealed until the clock closes the lot, which not even the host ca
   await network.until(() => bob.queryByText('1 sealed bid'));
 
   await expect(guest.entries({ prefix: 'sealed/' })).rejects.toMatchObject({ code: 'forbidden' });
-  await expect(host.run('close')).rejects.toThrow('Only the clock closes a lot.');
+  await expect(host.run('close')).rejects.toThrow('Only the timer can close a lot.');
   await network.until(() => bob.queryByText('Sold to <i>Bob</i> for $60'));
   await network.verify();
 });

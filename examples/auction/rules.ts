@@ -7,7 +7,7 @@ import { z } from 'zod';
 export const LOTS = [
   { icon: '♞', title: 'Ebony knight' },
   { icon: '☎', title: 'Bakelite telephone' },
-  { icon: '⚓', title: 'Anchor of a clipper' },
+  { icon: '⚓', title: 'Ship’s anchor' },
   { icon: '♛', title: 'Crown, barely worn' },
 ];
 
@@ -101,7 +101,7 @@ export const actions = {
   },
 
   async close(tx: Tx) {
-    if (tx.timer === null) throw new Error('Only the clock closes a lot.');
+    if (tx.timer === null) throw new Error('Only the timer can close a lot.');
     const { winners } = await readSale(tx);
     const bids = await readBids(tx, winners.length);
     // The highest price wins. Of equal prices, the earlier bid does.

@@ -60,7 +60,7 @@ const actions = {
   /** `previous` is the player whom the caller has seen on that side. Of two who sit down at once, one gets an error. */
   async sit(tx: Tx, side: number, player: string, previous: string) {
     const game = await readGame(tx);
-    if (game.players[side] !== previous) throw new Error('Somebody else has taken this side.');
+    if (game.players[side] !== previous) throw new Error('Another player has taken this side.');
     startTurn(tx, { ...game, players: game.players.with(side, player) });
   },
 

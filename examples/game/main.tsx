@@ -28,7 +28,7 @@ function storedName(): string {
 function showError(error: Error) {
   return (
     <p role="alert">
-      {error.message} <a href="#lobby">To the lobby</a>
+      {error.message} <a href="#lobby">Back to lobby</a>
     </p>
   );
 }

@@ -24,7 +24,7 @@ export function RoomList() {
       <button onClick={createRoom}>New room</button>
       {rooms.map(({ invitation, roomId, openedAt }) => (
         <nav key={roomId}>
-          <a href={`#room/${roomId}`}>Room of {new Date(openedAt).toLocaleString()}</a>
+          <a href={`#room/${roomId}`}>Room opened {new Date(openedAt).toLocaleString()}</a>
           <button onClick={() => void deleteRoom(invitation)}>Delete</button>
         </nav>
       ))}

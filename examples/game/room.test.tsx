@@ -29,7 +29,7 @@ test('a spectator takes over from a player whose tab has crashed, and an unused 
   fireEvent.click(await network.until(() => bob.queryByText('Play Red')));
   await network.until(() => bob.queryByText('Your turn.'));
   fireEvent.click(bob.getByLabelText('Column 4'));
-  await network.until(() => bob.queryByText('The turn passes in 60 s.'));
+  await network.until(() => bob.queryByText('The turn ends in 60 s.'));
   await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 65_000 });
   await network.verify();
 });

@@ -71,7 +71,7 @@ export function Room({ name }: { name: string }) {
         ))}
       </nav>
       <p role="status">{message ?? result ?? nextMove}</p>
-      <p role="timer">{leftMs !== null && `The turn passes in ${leftMs / 1000} s.`}</p>
+      <p role="timer">{leftMs !== null && `The turn ends in ${leftMs / 1000} s.`}</p>
       <Board cells={game.cells} isPending={pending || stale} isMyTurn={isMyTurn} onDrop={dropDisc} />
       {problem && <p role="alert">{problem.message}</p>}
       <p>Watching: {spectators.join(', ') || 'nobody'}</p>

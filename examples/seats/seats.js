@@ -10,7 +10,8 @@ export async function buy(cluster, seat, buyer) {
     return applied ? `You have ${name}.` : `Somebody else has ${name}.`;
   } catch (error) {
     // A write that got no answer may still take effect. The live view will show it.
-    if (error.outcome === 'unknown') return `Did you get ${name}? Wait until it shows a name.`;
+    if (error.outcome === 'unknown')
+      return `Your booking of ${name} is unconfirmed. Wait for the seat to show a name.`;
     return error.message;
   }
 }

@@ -17,7 +17,7 @@ test('a buyer who is cut off gets no seat', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [ada, bob, cleo] = await network.openTabs(3, { app: 'seats' });
   await network.partition([ada], [bob, cleo]);
-  expect(await buy(ada.cluster, 'seat/1', 'Ada')).toContain('Did you get seat 1?');
+  expect(await buy(ada.cluster, 'seat/1', 'Ada')).toContain('Your booking of seat 1 is unconfirmed.');
   expect(await buy(bob.cluster, 'seat/1', 'Bob')).toBe('You have seat 1.');
   await network.heal();
   expect((await ada.cluster.get('seat/1')).value).toBe('Bob');

@@ -18,7 +18,8 @@ export function Lists() {
   }, [room, loaded, title]);
 
   async function signOut() {
-    if (!confirm('Delete all lists from this browser? A list that no other device has is lost.')) return;
+    if (!confirm('Delete all lists from this browser? Lists that are not on another device will be lost.'))
+      return;
     for (const { invitation, roomId } of [room, ...(await listClusters({ app }))]) {
       await deleteCluster({ app, invitation });
       localStorage.removeItem(titleKey(roomId));
@@ -31,12 +32,12 @@ export function Lists() {
       <details className="share">
         <summary>Share this list</summary>
         <input
-          aria-label="Link of the list"
+          aria-label="List link"
           readOnly
           value={location.origin + location.pathname + room.invitation}
           onFocus={({ target }) => target.select()}
         />
-        Anybody with this link can read and change the list, for ever.
+        Anyone with this link has permanent access to read and edit the list.
       </details>
       <nav aria-label="Lists">
         {others.map(({ roomId }) => (

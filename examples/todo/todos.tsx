@@ -34,7 +34,7 @@ export function Todos() {
           <h1>todos</h1>
           <input
             className="list-title"
-            aria-label="Title of the list"
+            aria-label="List title"
             placeholder="Untitled list"
             value={title.value}
             onChange={title.onChange}

@@ -126,7 +126,7 @@ async function takeFirstScreen(page: Page, take: (name: string) => Promise<void>
   }
   await page.emulateMedia({ colorScheme: 'light' });
   await button(page, 'Heal all').click();
-  await untilSaid(page, 'All three copies agree');
+  await untilSaid(page, 'All three replicas agree');
 }
 
 async function takeViews(page: Page, take: (name: string) => Promise<void>): Promise<void> {
@@ -155,11 +155,11 @@ async function takeViews(page: Page, take: (name: string) => Promise<void>): Pro
 
 async function takeFaults(page: Page, take: (name: string) => Promise<void>): Promise<void> {
   await button(page, 'Faults').click();
-  await button(page, /Cut one off/).click();
+  await button(page, /Isolate one/).click();
   await untilSaid(page, 'can still write');
   await take('faults');
   await button(page, 'Heal all').click();
-  await untilSaid(page, 'All three copies agree');
+  await untilSaid(page, 'All three replicas agree');
 }
 
 /** The stage follows its room a frame later. */
@@ -171,7 +171,7 @@ async function resize(page: Page, width: number, height: number): Promise<void> 
 async function toPartC(page: Page): Promise<void> {
   await page.getByRole('dialog').waitFor();
   await page.keyboard.press(' ');
-  const caption = page.getByText('counts the copies');
+  const caption = page.getByText('Node A counts replicas');
   for (let press = 0; press < MAX_PRESSES && !(await caption.isVisible()); press += 1)
     await page.keyboard.press('ArrowRight');
   await caption.waitFor();

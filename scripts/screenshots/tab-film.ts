@@ -13,7 +13,7 @@ const LAST_FRAME_MS = 3000;
 /** Films a follower's tab of a new cluster of three: a write, a crash, a new leader, and a reload. */
 export async function filmTabs(page: Page): Promise<Still[]> {
   await page.setViewportSize(FILM_SIZE);
-  await untilSaid(page, 'All three copies agree');
+  await untilSaid(page, 'All three replicas agree');
   const frames: { png: Buffer; at: number }[] = [];
   const session = await page.context().newCDPSession(page);
   session.on('Page.screencastFrame', ({ data, sessionId }) => {
@@ -43,11 +43,11 @@ async function play(page: Page): Promise<void> {
   await untilSaid(page, 'can still write');
   await pause(LOOK_MS);
   await press(/^Restart/);
-  await untilSaid(page, 'All three copies agree');
+  await untilSaid(page, 'All three replicas agree');
   await pause(LOOK_MS);
   await Promise.all([page.waitForEvent('load'), press('Reload this tab')]);
   await untilLoaded(page);
-  await untilSaid(page, 'All three copies agree');
+  await untilSaid(page, 'All three replicas agree');
   await pause(LOOK_MS);
 }
 

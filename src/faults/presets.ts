@@ -87,7 +87,7 @@ const split: Preset<'split'> = {
 
 const majoritiesRing: Preset<'majorities-ring'> = {
   name: 'majorities-ring',
-  about: 'every member hears from a majority, but no two members from the same one',
+  about: 'every member reaches a majority, but each reaches a different one',
   usage: 'majorities-ring [NAME…]',
   rules({ names, members }) {
     const ring = names.length === 0 ? members : names;
@@ -118,8 +118,7 @@ const bridge: Preset<'bridge'> = {
 
 const oneWay: Preset<'one-way'> = {
   name: 'one-way',
-  about:
-    'the first member hears the others, but they do not hear it: all others, or only those named after it',
+  about: 'drops messages from the first member to the other named members, or to all members',
   usage: 'one-way NAME [NAME…]',
   needsName: true,
   rules({ names: [name, ...others] }) {
@@ -132,7 +131,7 @@ const oneWay: Preset<'one-way'> = {
 
 const flaky: Preset<'flaky'> = {
   name: 'flaky',
-  about: 'links lose a fifth of their messages, repeat a tenth and shuffle a fifth',
+  about: 'links drop 20% of messages, duplicate 10% and reorder 20%',
   usage: 'flaky [NAME…]',
   rules: ({ names }) =>
     [['drop', 0.2] as const, ['duplicate', 0.1] as const, ['reorder', 0.2] as const].flatMap(
@@ -153,7 +152,7 @@ const slow: Preset<'slow'> = {
 const swizzle: Preset<'swizzle'> = {
   name: 'swizzle',
   about:
-    'clogs the members one after the other, then frees them in another order; clogged messages arrive late',
+    'stalls the members one by one, then releases them in a different order; stalled messages arrive late',
   usage: 'swizzle [NAME…]',
   rules({ names, members }) {
     const clogged = names.length === 0 ? members : names;

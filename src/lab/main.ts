@@ -22,14 +22,16 @@ declare global {
 }
 
 const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advice: string]>> = {
-  page: ['This is no page of a browser', 'Open it in a browser.'],
+  page: ['This page requires a browser', 'Open it in a browser.'],
   'secure-address': [
     'This address is not secure',
-    'On the machine of the server, open it at localhost. For other devices, start the server with npm start -- --https --host 0.0.0.0 (in an app with the package: npx tabraft --https --host 0.0.0.0), and open an https: address that it prints.',
+    'On the server’s machine, open it at localhost. For other devices, start the server with npm start ' +
+      '-- --https --host 0.0.0.0 (or npx tabraft --https --host 0.0.0.0 if you installed the package), and ' +
+      'open an https: address that it prints.',
   ],
   feature: ['This browser cannot run a node', 'Update it, or open this page in another one.'],
   storage: [
-    'This browser stores nothing for this page',
+    'Browser storage is unavailable',
     'A node keeps its log in the browser. Allow cookies and site data for this site in the browser’s settings, or free some disk space. Then reload.',
   ],
 };

@@ -46,7 +46,7 @@ const button = (name: string) => page.getByRole('button', { name, exact: true })
 test('a reloaded tab has what was typed and chosen in its forms', async () => {
   await textbox('Key').fill('seat');
   await textbox('Value').fill('Ada');
-  await page.getByText('Compare and set, keys').click();
+  await page.getByText('Compare-and-swap, ephemeral keys').click();
   await page.getByRole('checkbox', { name: 'Expect absent' }).click();
   await page.getByText('Transaction', { exact: true }).first().click();
   await button('Add row').click();
@@ -61,7 +61,7 @@ test('a reloaded tab has what was typed and chosen in its forms', async () => {
   await goTo('data');
   await expect.element(textbox('Key')).toHaveValue('seat');
   await expect.element(textbox('Value')).toHaveValue('Ada');
-  await page.getByText('Compare and set, keys').click();
+  await page.getByText('Compare-and-swap, ephemeral keys').click();
   await expect.element(page.getByRole('checkbox', { name: 'Expect absent' })).toBeChecked();
   await expect.element(button('ABD')).toHaveAttribute('aria-pressed', 'true');
   await expect.element(field('Row 3 key')).toHaveValue('third');
@@ -78,8 +78,8 @@ test('a reloaded tab says that the outcome of an operation in flight is unknown'
   await button('Put').click();
   reload();
   await expect
-    .element(page.getByRole('region', { name: 'Last operations' }))
-    .toHaveTextContent(/put seat = "".*unknown.*reloaded before the answer came/);
+    .element(page.getByRole('region', { name: 'Recent operations' }))
+    .toHaveTextContent(/put seat = "".*unknown.*reloaded before the response arrived/);
 });
 
 test('a tab without what it once stored starts with empty forms', async () => {

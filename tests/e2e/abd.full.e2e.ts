@@ -66,9 +66,9 @@ test('the page’s panel reads and writes registers', async () => {
   const [tab] = tabs;
   await tab.show();
   await goTo(tab.page, 'Use');
-  await tab.page.getByText('Compare and set, keys').click();
+  await tab.page.getByText('Compare-and-swap, ephemeral keys').click();
   await tab.page.getByRole('button', { name: 'ABD', exact: true }).click();
-  await expect(tab.page.getByRole('button', { name: 'Compare and set' })).toBeDisabled();
+  await expect(tab.page.getByRole('button', { name: 'Compare and swap' })).toBeDisabled();
   await tab.page.locator('tabraft-data').getByLabel('Key', { exact: true }).fill('panel');
   await tab.page.locator('tabraft-data').getByLabel('Value', { exact: true }).fill('written');
   await tab.page.getByRole('button', { name: 'Put', exact: true }).click();

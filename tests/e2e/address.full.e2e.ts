@@ -89,11 +89,11 @@ test('pages of a static host use a signaling server elsewhere if it knows them',
     expect(await first.get('greeting')).toMatchObject({ outcome: 'ok', value: 'hello' });
 
     const { page } = await Tab.open(await visit(), `https://foreign.test:${host.port}/${query}`);
-    await expect(page.getByText('Refused by the signaling server')).toBeVisible();
+    await expect(page.getByText('Rejected by the signaling server')).toBeVisible();
     await page.locator('tabraft-banner-list summary').last().click();
     await expect(
       page.getByText(
-        `It says: pages from https://foreign.test:${host.port} may not use this server; to allow them, start`,
+        `Reason: pages from https://foreign.test:${host.port} may not use this server; to allow them, start`,
       ),
     ).toBeVisible();
   } finally {

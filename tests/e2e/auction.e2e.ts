@@ -152,7 +152,7 @@ test('five browsers sell a lot by sealed bids over 200 ms, although the host is 
   ]);
   await expect(projector.getByText('2 sealed bids')).toBeVisible();
   for (const page of [bob, projector]) await expect(page.getByRole('main')).not.toContainText('900');
-  await coHost.getByRole('button', { name: 'Throw out Eve' }).click();
+  await coHost.getByRole('button', { name: 'Remove Eve' }).click();
   // Bob's last bid waits for the host, who has the only vote. It either arrives in time, or finds the lot closed.
   const lastBid = bid(bob, 150, 0.5);
   await expect(eve.getByRole('alert')).toHaveText('A host has removed you from this room.');

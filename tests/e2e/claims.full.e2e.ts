@@ -17,7 +17,7 @@ const button = ({ page }: Tab, name: string): Locator =>
 async function actOn(tab: Tab, name: string, action: string): Promise<void> {
   await card(tab, name).click();
   await tab.page
-    .getByRole('group', { name: `Act on ${name}` })
+    .getByRole('group', { name: `Actions for ${name}` })
     .getByRole('button', { name: action, exact: true })
     .click();
 }
@@ -37,7 +37,7 @@ async function openAndPut(context: BrowserContext, url: string): Promise<[Tab, .
   await leader.page.emulateMedia({ reducedMotion: 'reduce' });
   await leader.show();
   await put(leader, 'saved');
-  await expect(stage(leader)).toContainText('x=saved is on 3 of 3 disks, and committed');
+  await expect(stage(leader)).toContainText('x=saved is on 3 of 3 disks and committed');
   return [leader, ...tabs.filter((tab) => tab !== leader)];
 }
 
@@ -62,14 +62,14 @@ async function expectTruth(
   expect(cards.map((said) => said.charAt(0))).toEqual(expect.arrayContaining([...running.keys()]));
   for (const said of cards) {
     const name = said.charAt(0);
-    expect(/^.: (Stopped|Not heard|Asleep)/.test(said), said).toBe(!running.has(name));
+    expect(/^.: (Stopped|Offline|Asleep)/.test(said), said).toBe(!running.has(name));
     expect(/^.: Stopped/.test(said), said).toBe(crashed.has(name));
     expect(/^.: Leader/.test(said), said).toBe(running.get(name) === 'leader');
     if (running.has(name)) expect(said.includes(`Its value of x is ${value}.`), said).toBe(holders.has(name));
-    else expect(said).toMatch(/As last seen|out of sight/);
+    else expect(said).toMatch(/Last known state|State unknown/);
   }
   const note = await stage(shown).locator('.note').first().innerText();
-  expect(note).toMatch(new RegExp(`x=${value} is (.*, and )?committed`));
+  expect(note).toMatch(new RegExp(`x=${value} is (.* and )?committed`));
   const [, atLeast, disks] = /on (at least )?(\d) of/.exec(note) ?? ['', 'at least', '0'];
   expect(Number(disks), note).toBe(atLeast ? Math.min(Number(disks), holders.size) : holders.size);
 }
@@ -89,7 +89,7 @@ test('the stage of real tabs says only what is true', async ({ context, server }
   };
   const disturb = async (action: string, remedy: string): Promise<void> => {
     const name = 'ABC'.charAt(nextInteger(random, 0, 2));
-    const isBroken = /: (Stopped|Not heard|Asleep)/.test(await card(shown, name).innerText());
+    const isBroken = /: (Stopped|Offline|Asleep)/.test(await card(shown, name).innerText());
     if (isBroken || (await button(shown, `Heal ${name}`).isVisible())) return;
     await actOn(shown, name, action);
     await expect(button(shown, `${remedy} ${name}`)).toBeVisible();
@@ -116,7 +116,7 @@ test('the stage of real tabs says only what is true', async ({ context, server }
     await open();
     await settle();
   }
-  await expect(stage(shown).locator('.say')).toContainText(/copies agree|can still write/);
+  await expect(stage(shown).locator('.say')).toContainText(/replicas agree|can still write/);
   value = 'again';
   holders.clear();
   await put(shown, value);
@@ -133,20 +133,22 @@ test('one click reloads all tabs, and the last tab shows its data without the ot
     ...tabs.map(({ page }) => page.waitForEvent('load')),
     button(shown, 'Reload all tabs').click(),
   ]);
-  await expect(stage(shown).locator('.say')).toContainText(/All are back, with their data\. [ABC] leads\./);
+  await expect(stage(shown).locator('.say')).toContainText(
+    /All members recovered their data\. [ABC] is the leader\./,
+  );
   for (const name of 'ABC')
     await expect(card(shown, name).locator('.face')).toContainText(/x = saved\s+\d+ entries from disk/);
 
   await put(shown, 'last');
-  await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks, and committed');
+  await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks and committed');
   await kept(shown);
   for (const { page } of others) await page.close();
   await server.stop();
   await shown.reload();
-  await expect(stage(shown).locator('.say')).toContainText('A is back, with its data.');
+  await expect(stage(shown).locator('.say')).toContainText('A recovered its data.');
   await expect(card(shown, 'A').locator('.face')).toContainText(/x = last\s+\d+ entries from disk/);
-  await expect(card(shown, 'B').locator('.face')).toContainText('As last seen');
-  await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks, and committed');
+  await expect(card(shown, 'B').locator('.face')).toContainText('Last known state');
+  await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks and committed');
 });
 
 test('the keys of Present work in a tab whose node has crashed', async ({ context, server }) => {

@@ -25,7 +25,7 @@ test('a phone follows the teacher’s lesson, answers its question, and can chan
   await phone.setViewportSize({ width: 390, height: 844 });
   await phone.goto(link);
   await expect(phone.getByRole('button', { name: /^A: Leader/ })).toBeVisible();
-  await expect(page.getByText('1 follower', { exact: true })).toBeVisible();
+  await expect(page.getByText('1 viewer', { exact: true })).toBeVisible();
 
   await goTo(page, 'Learn');
   await page.getByRole('button', { name: 'Begin: The network splits' }).click();
@@ -48,12 +48,12 @@ test('a phone follows the teacher’s lesson, answers its question, and can chan
   for (const option of await responses.locator('wa-button').allInnerTexts()) {
     await responses.getByRole('button', { name: option, exact: true }).click();
     const wrong = page.locator('tabraft-lesson .wrong').filter({ hasText: `${option}: Not so.` });
-    const right = sentence(page).filter({ hasText: 'Right.' });
+    const right = sentence(page).filter({ hasText: 'Correct.' });
     await expect(wrong.or(right)).toBeVisible();
     if (await right.isVisible()) break;
   }
-  await expect(phone.getByRole('list', { name: 'Answers of the class' })).toContainText(
-    'Both: 1 answer, yours among them',
+  await expect(phone.getByRole('list', { name: 'Class answers' })).toContainText(
+    'Both: 1 answer, including yours',
   );
   // It is no member, and its page has no script that could make it one.
   expect((await tab.status()).members).toHaveLength(3);
@@ -73,7 +73,7 @@ test('groups of three get clusters of their own', async ({ context, otherBrowser
     await phone.goto(link);
     phones.push(phone);
   }
-  await expect(page.getByText('3 followers', { exact: true })).toBeVisible();
+  await expect(page.getByText('3 viewers', { exact: true })).toBeVisible();
   await page.getByRole('button', { name: 'Groups of three' }).click();
   await expect(page.getByText('1 group formed.')).toBeVisible();
   const members = phones.map((phone) => new ScriptedTab(phone));
@@ -101,12 +101,12 @@ test('a page that finds the class full says so, and joins once there is room', a
     const link = await page.getByText('#class=').first().innerText();
     const first = await (await otherBrowser()).newPage();
     await first.goto(link);
-    await expect(first.getByText('Watch the picture.')).toBeVisible();
+    await expect(first.getByText('Watch the cluster until')).toBeVisible();
     const second = await (await otherBrowser()).newPage();
     await second.goto(link);
     await expect(second.getByText('The class is full.')).toBeVisible();
     await first.close();
-    await expect(second.getByText('Watch the picture.')).toBeVisible();
+    await expect(second.getByText('Watch the cluster until')).toBeVisible();
   } finally {
     await signaling.close();
     host.close();
@@ -116,6 +116,6 @@ test('a page that finds the class full says so, and joins once there is room', a
 
 test('a damaged link of a class is told, and opens no cluster', async ({ page, server }) => {
   await page.goto(`${server.url}#class=abc`);
-  await expect(page.getByRole('alert', { name: 'The link of the class is damaged' })).toBeVisible();
+  await expect(page.getByRole('alert', { name: 'The class link is invalid' })).toBeVisible();
   expect(await page.evaluate(() => 'tabraft' in window)).toBe(false);
 });

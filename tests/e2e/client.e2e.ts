@@ -39,7 +39,7 @@ test('npm run client leaves the history, and each node’s log, trace and record
         .map((line) => JSON.parse(line) as HistoryEvent),
     ).ok,
   ).toBe(true);
-  expect(await readFile(join(profile, 'A.log'), 'utf8')).toContain('leads term');
+  expect(await readFile(join(profile, 'A.log'), 'utf8')).toContain('is the leader in term');
 });
 
 test('npm run client says so where no cluster can be formed', async ({ server, profile }) => {

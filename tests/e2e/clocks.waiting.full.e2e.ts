@@ -29,8 +29,8 @@ async function expectLively(page: Page, members: readonly string[]): Promise<voi
     await expect
       .poll(async () => Math.abs(await newestAgeMs(page, member)), { message: `events of ${member}` })
       .toBeLessThan(5000);
-  await expect(page.locator('tabraft-timeline-section .flights')).toHaveText(/: [1-9]\d* messages drawn/);
-  await expect(page.locator('tabraft-timeline .counts')).toHaveText(/ [1-9]\d* messages drawn/);
+  await expect(page.locator('tabraft-timeline-section .flights')).toHaveText(/: [1-9]\d* messages? shown/);
+  await expect(page.locator('tabraft-timeline .counts')).toHaveText(/ [1-9]\d* messages? shown/);
 }
 
 test('after a machine slept for an hour, the pictures move on, and so do its traces', async ({

@@ -184,7 +184,7 @@ test('rules outlive the tab that set them, reach who comes later, and a reload',
   await c.page.close();
   await a.show();
   await goTo(a.page, 'Inspect', 'Faults');
-  await expect(a.page.locator('tabraft-faults').getByText('C is away')).toBeVisible();
+  await expect(a.page.locator('tabraft-faults').getByText('C is offline')).toBeVisible();
   const late = (await cluster.tabs()).find((tab) => !tabs.includes(tab));
   if (late === undefined) throw new Error('a new tab');
   const rules = (tab: Tab): Promise<string[]> =>

@@ -48,7 +48,7 @@ test('over HTTPS two tabs form a cluster at an address that is not localhost', a
       await tab.show();
       await openMembers(page);
       await expect(page.getByText(/wss:\/\/table\.test:\d+\/signaling/)).toBeVisible();
-      await expect(page.getByText('Another device cannot open this link')).toHaveCount(0);
+      await expect(page.getByText('Other devices cannot open a localhost link')).toHaveCount(0);
       const rows = page.getByRole('group', { name: /^Member / });
       await expect(rows.filter({ hasText: 'this tab' })).toHaveText(/Chrom\w+ on /);
       await expect(rows.filter({ hasText: 'this browser' })).toHaveText(/Chrom\w+ on /);
@@ -79,9 +79,9 @@ test('what draws the QR code is loaded when it is first shown', async ({ context
     if (request.resourceType() === 'script') scripts.push(request.url());
   });
   await goTo(page, 'Invite');
-  await expect(page.getByText('Another device cannot open this link')).toBeVisible();
+  await expect(page.getByText('Other devices cannot open a localhost link')).toBeVisible();
   await page.getByRole('button', { name: 'QR code' }).click();
-  await expect(page.getByRole('img', { name: /^QR code of the member’s link http:.*#c=/ })).toBeVisible();
+  await expect(page.getByRole('img', { name: /^QR code for the member link http:.*#c=/ })).toBeVisible();
   expect(scripts.length).toBeGreaterThan(0);
 });
 

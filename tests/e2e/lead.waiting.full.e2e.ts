@@ -89,7 +89,7 @@ test('leadership is handed over by the page’s button, and writes go on', async
     await from.show();
     await openMembers(from.page);
     await from.page.getByRole('button', { name: `Make leader: ${name}`, exact: true }).click();
-    await expect(from.page.getByText(`${name} leads now.`)).toBeVisible();
+    await expect(from.page.getByText(`${name} is now the leader.`)).toBeVisible();
     expect(await agreedLeader(tabs)).toBe(to);
     expect((await to.status()).term).toBeGreaterThan(before.term);
     await expect(from.page.getByRole('button', { name: `Make leader: ${name}`, exact: true })).toBeDisabled();
@@ -110,7 +110,7 @@ test('a snapshot is taken by the page’s button, and is there after a reload', 
   await tab.show();
   await openMembers(tab.page);
   await tab.page.getByRole('button', { name: 'Snapshot', exact: true }).click();
-  await expect(tab.page.getByText(/^The snapshot reaches entry \d+ now\.$/)).toBeVisible();
+  await expect(tab.page.getByText(/^Took a snapshot up to entry \d+\.$/)).toBeVisible();
   const { snapshotIndex } = await tab.status();
   expect(snapshotIndex).toBeGreaterThanOrEqual(before.appliedIndex);
   expect((await other.status()).snapshotIndex).toBe(0);

@@ -25,7 +25,7 @@ async function begin(tabs: readonly Tab[], title: string, where: 'leader' | 'fol
   const allLessons = lesson(page).getByRole('button', { name: 'All lessons' });
   if (await allLessons.isVisible()) await allLessons.click();
   // "Again" where somebody has seen it to its end.
-  await page.getByRole('button', { name: new RegExp(`^(?:Begin|Again): ${title}$`) }).click();
+  await page.getByRole('button', { name: new RegExp(`^(?:Begin|Repeat): ${title}$`) }).click();
   return { page, tabs, own, leader };
 }
 
@@ -66,14 +66,14 @@ async function answerWrongly(page: Page, name: string): Promise<void> {
 async function answer(page: Page, name: string): Promise<string> {
   await readOn(page);
   await answers(page).getByRole('button', { name, exact: true }).click();
-  await expect(sentence(page)).toContainText('Right.');
+  await expect(sentence(page)).toContainText('Correct.');
   return readOn(page);
 }
 
 /** It was seen to its end, its rules are gone, and whoever it stopped is back. */
 async function expectHealed(
   { page, tabs }: Reader,
-  end = /Done\s+That was it\. All is healed\./,
+  end = /Done\s+Lesson complete\. All faults are healed\./,
 ): Promise<void> {
   const over = sentence(page).filter({ hasText: 'healed.' });
   await expect(next(page).or(over)).toBeVisible();
@@ -99,18 +99,18 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     test(`Figure 8, read in the tab of a ${where}`, async () => {
       const reader = await begin(tabs, 'Figure 8', where);
       const { page, own } = reader;
-      expect(await press(page, `Cut ${own} off, and write`)).toContain('That is part (a) of the figure.');
-      expect(await press(page, 'Let them elect')).toMatch(/^[ABC] leads in term \d+\..*part \(b\)/);
-      expect(await press(page, `Bring ${own} back`)).toMatch(/^[ABC] leads in term \d+\..*part \(c\)/);
+      expect(await press(page, `Cut off ${own} and write`)).toContain('This is part (a) of the figure.');
+      expect(await press(page, 'Run the election')).toMatch(/^[ABC] is the leader in term \d+\..*part \(b\)/);
+      expect(await press(page, `Reconnect ${own}`)).toMatch(/^[ABC] is the leader in term \d+\..*part \(c\)/);
       const { role, commitIndex, lastIndex } = await page.evaluate(() => window.tabraft.status());
       expect(role).toBe('leader');
       expect(lastIndex).toBe(commitIndex + 2);
       await answerWrongly(page, 'Yes');
       expect(await answer(page, 'No')).toContain(`has committed nothing after entry ${commitIndex}.`);
-      expect(await press(page, `Let entry ${commitIndex + 2} through`)).toContain(
-        `has committed up to entry ${commitIndex + 2}`,
+      expect(await press(page, `Deliver entry ${commitIndex + 2}`)).toContain(
+        `commits entry ${commitIndex + 2}`,
       );
-      expect(await press(page, 'Heal')).toContain('has taken its place');
+      expect(await press(page, 'Heal')).toContain('has been replaced');
       await expectHealed(reader);
     });
 
@@ -129,10 +129,10 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
     await expect(other.page.getByRole('button', { name: /^(?:Heal|Resume|Restart)\b/ })).toHaveCount(0);
     await tabs.find((tab) => tab.page === page)?.show();
     await lesson(page).getByRole('button', { name: 'Leave' }).click();
-    await expectHealed(reader, /You left\. All is healed\./);
+    await expectHealed(reader, /You left the lesson\. All faults are healed\./);
 
-    await lesson(page).getByRole('button', { name: 'Once more' }).click();
-    await expect(sentence(page)).not.toContainText('You left');
+    await lesson(page).getByRole('button', { name: 'Repeat lesson' }).click();
+    await expect(sentence(page)).not.toContainText('You left the lesson');
     await press(page, 'Split the network');
     await page.close();
     const rest = tabs.filter((tab) => tab.page !== page);
@@ -161,14 +161,14 @@ test('all lessons, one after the other, in a browser as a person runs it: the ot
   for (const [at, { title }] of LESSONS.entries()) {
     await expect(lesson(page).getByRole('heading', { name: title, exact: true })).toBeVisible();
     await goOn(page);
-    await expect(sentence(page)).toContainText('That was it. All is healed.');
-    await expect(page.locator('tabraft-lessons')).toContainText(`${at + 1} of 7 seen`);
+    await expect(sentence(page)).toContainText('Lesson complete. All faults are healed.');
+    await expect(page.locator('tabraft-lessons')).toContainText(`${at + 1} of 7 completed`);
     const following = lesson(page).getByRole('button', { name: /^Next: / });
     if (at + 1 < LESSONS.length) await following.click();
     else await expect(following).toHaveCount(0);
   }
   await page.reload();
-  await expect(page.locator('tabraft-lessons')).toContainText('7 of 7 seen');
+  await expect(page.locator('tabraft-lessons')).toContainText('7 of 7 completed');
 });
 
 test('a lesson leaves what the person has set alone, and says what it lacks', async ({ context, server }) => {
@@ -187,17 +187,17 @@ test('a lesson leaves what the person has set alone, and says what it lacks', as
   await page.evaluate(() =>
     window.tabraft.faults.set({ id: 'mine', kind: 'delay', from: 'A', to: 'B', delayMs: [1, 2] }),
   );
-  await expect(lessons).toContainText('Something is broken. Press Heal');
+  await expect(lessons).toContainText('The cluster has active faults. Press Heal');
   await page.getByRole('button', { name: 'Heal all' }).click();
   await lessons.getByRole('button', { name: 'Begin: A stale read' }).click();
   await press(page, 'Set it to blue');
-  await expect(page.evaluate(() => window.tabraft.startAnew())).rejects.toThrow('A test or a lesson runs');
+  await expect(page.evaluate(() => window.tabraft.startAnew())).rejects.toThrow('A running test or lesson');
   await page.evaluate(() =>
     window.tabraft.faults.set({ id: 'mine', kind: 'delay', from: 'A', to: 'B', delayMs: [1, 2] }),
   );
   await press(page, 'Set it to green');
   await lesson(page).getByRole('button', { name: 'Leave' }).click();
-  await expect(sentence(page)).toContainText('You left. All is healed.');
+  await expect(sentence(page)).toContainText('You left the lesson. All faults are healed.');
   const rules = await page.evaluate(() => window.tabraft.faults.list());
   expect(rules.map(({ id }) => id)).toEqual(['mine']);
 });

@@ -8,7 +8,7 @@ async function looked(tabs: readonly Tab[]): Promise<Page> {
   await first.show();
   await first.page.setViewportSize({ width: 1280, height: 900 });
   await goTo(first.page, 'Inspect', 'Logs');
-  await first.page.getByRole('checkbox', { name: 'Every entry and index' }).check();
+  await first.page.getByRole('checkbox', { name: 'All entries and indexes' }).check();
   return first.page;
 }
 

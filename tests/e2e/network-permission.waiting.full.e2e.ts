@@ -49,7 +49,7 @@ for (const relay of [false, true]) {
       const second = await Tab.open(rejected, first.page.url());
       const banners = [
         first.page.getByText('Allow this page to connect'),
-        second.page.getByText('Not allowed to connect'),
+        second.page.getByText('Local network access denied'),
       ];
       if (relay) {
         await second.ready();

@@ -122,7 +122,7 @@ test('a tab to which the signaling server never answers finds the others within 
   const third = await Tab.open(context, server.url, (page) =>
     page.routeWebSocket(/signaling/, () => undefined),
   );
-  await expect(third.page.getByRole('button', { name: 'Signaling server lost' })).toBeVisible();
+  await expect(third.page.getByRole('button', { name: 'Signaling server offline' })).toBeVisible();
   await expectToWriteFor(third, tabs);
 });
 
@@ -324,7 +324,7 @@ test('the signaling server goes away and comes back', async () => {
   await cluster.server.stop();
   for (const tab of tabs) {
     await tab.show();
-    await expect(tab.page.getByRole('button', { name: 'Signaling server lost' })).toBeVisible();
+    await expect(tab.page.getByRole('button', { name: 'Signaling server offline' })).toBeVisible();
     expect(await tab.put('alone', 'still works')).toMatchObject({ outcome: 'ok' });
   }
   await cluster.server.start();
@@ -336,6 +336,6 @@ test('the signaling server goes away and comes back', async () => {
   for (const tab of [...tabs, fourth]) {
     await connectedTo(tab, 3);
     await tab.show();
-    await expect(tab.page.getByRole('button', { name: 'Signaling server lost' })).toHaveCount(0);
+    await expect(tab.page.getByRole('button', { name: 'Signaling server offline' })).toHaveCount(0);
   }
 });

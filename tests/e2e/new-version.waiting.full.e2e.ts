@@ -117,7 +117,7 @@ test('the page takes a changed configuration once the server answers again', asy
     // Without a reload, the page says so, and the browser keeps it for the time when the server is gone again.
     await server.stop();
     await configure(5);
-    await expect(tab.page.getByRole('button', { name: 'Signaling server lost' })).toBeVisible();
+    await expect(tab.page.getByRole('button', { name: 'Signaling server offline' })).toBeVisible();
     await server.start();
     await expect(tab.page.getByText('The configuration has changed')).toBeVisible();
     await server.stop();
@@ -161,12 +161,12 @@ test('the reload that the page offers waits for an operation in flight, and keep
     await other.page.evaluate(() => window.tabraft.node.pause());
     await page.getByRole('button', { name: 'Put' }).click();
     await reload.click();
-    await expect(page.getByText('waiting for the operations in flight')).toBeVisible();
+    await expect(page.getByText('Waiting for pending operations')).toBeVisible();
     const loaded = page.waitForEvent('load');
     await other.page.evaluate(() => window.tabraft.node.resume());
     await loaded;
 
-    await expect(page.getByRole('region', { name: 'Last operations' })).toContainText(
+    await expect(page.getByRole('region', { name: 'Recent operations' })).toContainText(
       /put seat = "Ada".*ok/s,
     );
     await expect(page.getByLabel('Row 1 key')).toHaveValue('half a transaction');

@@ -10,9 +10,9 @@ test('a tab beyond the member limit observes, and uses Raft and the registers', 
   const tab = await Tab.open(context, server.url);
   const { page } = tab;
   expect(await tab.ready()).toMatchObject({ role: 'observer', name: null });
-  await expect(page.getByRole('button', { name: 'This tab observes' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'This tab is an observer' })).toBeVisible();
   const diagram = page.locator('tabraft-stage');
-  await expect(diagram.getByText('1 observer: it gets committed entries, and no vote')).toBeVisible();
+  await expect(diagram.getByText('1 observer (non-voting, receiving committed entries)')).toBeVisible();
 
   expect(await tab.put('key', 'log')).toMatchObject({ outcome: 'ok' });
   expect(await tab.get('key')).toEqual({ outcome: 'ok', value: 'log' });
@@ -32,14 +32,14 @@ test('a tab beyond the member limit observes, and uses Raft and the registers', 
       node.replaceWith(Object.assign(document.createElement('span'), { textContent: node.data }));
   });
   await page.evaluate(() => window.tabraft.raft.transferLeadership('B'));
-  await expect(state).toHaveText('Ready: B leads, this tab observes');
+  await expect(state).toHaveText('Ready: B is the leader, this tab is an observer');
 
   // Fault rules name members, so none can cut this tab off.
   await goTo(page, 'Use');
   await page.locator('tabraft-key-value-form').getByLabel('Key', { exact: true }).fill('key');
   await page.getByRole('button', { name: 'Write while cut off' }).click();
-  await expect(page.getByRole('region', { name: 'Last operations' })).toContainText(
-    /failed.*Only a member can be cut off/s,
+  await expect(page.getByRole('region', { name: 'Recent operations' })).toContainText(
+    /failed.*cannot be cut off because it is not a member/s,
     { timeout: 5000 },
   );
 

@@ -78,13 +78,13 @@ const OBSTACLES: readonly [
 ][] = [
   [
     'has no service workers',
-    'This browser keeps no pages',
+    'This browser does not support offline pages',
     (page) =>
       page.addInitScript(() => delete (Navigator.prototype as { serviceWorker?: unknown }).serviceWorker),
   ],
   [
     'has no space left',
-    'This browser has no space left for this address',
+    'This site’s storage quota is exhausted',
     async (page, url) => {
       const session = await page.context().newCDPSession(page);
       const { origin } = new URL(url);
@@ -97,7 +97,7 @@ for (const [name, reason, prepare] of OBSTACLES) {
   test(`the page works where the browser ${name}, and its footer says so`, async ({ context, server }) => {
     const tab = await Tab.open(context, server.url, (page) => prepare(page, server.url));
     await expect(tab.page.locator('tabraft-footer')).toContainText(
-      new RegExp(`Offline use\\s*not here\\s*${reason}`),
+      new RegExp(`Offline use\\s*unavailable\\s*${reason}`),
     );
     await expectToWork([tab]);
   });
@@ -125,7 +125,9 @@ test('npm run dev at the address of an earlier npm start serves its own page', a
   try {
     await dev.listen();
     const tab = await Tab.open(context, server.url);
-    await expect(tab.page.locator('tabraft-footer')).toContainText('The dev server’s page is never kept');
+    await expect(tab.page.locator('tabraft-footer')).toContainText(
+      'The dev server does not support offline use',
+    );
     const workers = async (): Promise<number> => (await navigator.serviceWorker.getRegistrations()).length;
     await expect.poll(() => tab.page.evaluate(workers)).toBe(0);
   } finally {

@@ -27,9 +27,9 @@ test(
     await expectToWork([...tabs, fourth]);
     expect(fourth.page.url()).toMatch(new RegExp(`\\?heartbeatMs=120#c=`));
     expect(await fourth.get('before')).toEqual({ outcome: 'ok', value: 'kept' });
-    await fourth.page.getByRole('button', { name: 'Signaling server lost' }).click();
+    await fourth.page.getByRole('button', { name: 'Signaling server offline' }).click();
     await fourth.page.locator('tabraft-status-mark').getByText('More', { exact: true }).click();
-    await expect(fourth.page.getByText(/Tabs of this browser find each other/)).toBeVisible();
+    await expect(fourth.page.getByText(/Tabs in this browser can still find each other/)).toBeVisible();
   },
 );
 

@@ -30,7 +30,7 @@ test('nothing is asked of any other origin, and the page’s policy forbids noth
   await button('Add row').click();
   await page.getByLabel('Filter keys').fill('k');
   await goTo(page, 'Inspect', 'Faults');
-  await page.getByText('Add a rule').click();
+  await page.getByText('Add or edit a rule').click();
   await button('Add rule').click();
   await button('Edit rule drop-1').click();
   await button('Cancel').click();

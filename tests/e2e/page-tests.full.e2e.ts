@@ -14,25 +14,23 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   const { page } = tab;
   await tab.show();
   await goTo(page, 'Inspect', 'Tests');
-  await page.getByRole('button', { name: 'Run A member fails with Raft' }).focus();
+  await page.getByRole('button', { name: 'Run Member failure with Raft' }).focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('progressbar')).toBeVisible();
   const result = page.getByRole('status', { name: 'Result' });
   await expect(result).toHaveText(
-    /Consistent\s+A member fails, with Raft. Its 18 operations are linearizable/,
+    /Consistent\s+Member failure, with Raft. The history of 18 operations is linearizable/,
     { timeout: 60_000 },
   );
   await expect(page.getByRole('button', { name: 'with Raft: passed with 18 operations' })).toBeFocused();
-  const faults = page.getByRole('list', { name: 'Faults of the run' }).getByRole('listitem');
+  const faults = page.getByRole('list', { name: 'Faults during the run' }).getByRole('listitem');
   await expect(faults).toHaveText(['A is cut off', 'B is cut off', 'C is cut off']);
   await page.getByRole('button', { name: 'Operations and their order' }).press('Enter');
   await expect(page.getByText('healed: C immediately read the write that it had missed')).toBeAttached();
   const bar = page.getByRole('img', { name: /^first writer: put "before"\. Number 1: it finds nothing/ });
   await bar.focus();
   await page.keyboard.press('ArrowRight');
-  await expect(page.getByRole('status', { name: 'The operation pointed at' })).toHaveText(
-    /writer at .*Number 2/,
-  );
+  await expect(page.getByRole('status', { name: 'Selected operation' })).toHaveText(/writer at .*Number 2/);
 });
 
 test('a test names the user’s fault that is in its way, and passes after the offered healing', async () => {

@@ -10,8 +10,7 @@ import { LAUNCH } from './support/launch.ts';
 import { STILL } from './support/window.ts';
 
 const dialogOf = (page: Page): Locator => page.getByRole('dialog', { name: 'Connect without a server' });
-const codeOf = async (page: Page): Promise<string> =>
-  dialogOf(page).getByLabel('The code as text').inputValue();
+const codeOf = async (page: Page): Promise<string> => dialogOf(page).getByLabel('Code as text').inputValue();
 
 /** Opens the dialog. Returns the link that it shows. */
 async function offer({ page }: Tab): Promise<string> {
@@ -22,7 +21,7 @@ async function offer({ page }: Tab): Promise<string> {
 }
 
 async function enter({ page }: Tab, code: string): Promise<void> {
-  await dialogOf(page).getByLabel('Code of the other device').fill(code);
+  await dialogOf(page).getByLabel('Code from the other device').fill(code);
   await dialogOf(page).getByRole('button', { name: 'Connect', exact: true }).click();
 }
 

@@ -32,11 +32,11 @@ test('a room sees the cluster, and a key writes, kills the leader, splits the vo
   await page.getByRole('button', { name: 'Menu' }).click();
   await page.getByRole('button', { name: 'Present' }).click();
   const says = page.getByRole('status', { name: 'What happens' });
-  await expect(says).toHaveText(`${(await leading.status()).name} leads. All writes go through it.`);
+  await expect(says).toHaveText(`${(await leading.status()).name} is the leader. All writes go through it.`);
   await expect.poll(() => smallestLabel(page)).toBeGreaterThanOrEqual(28);
 
   await page.keyboard.press('c');
-  await expect(says).toHaveText('The write is confirmed: a majority has stored it.');
+  await expect(says).toHaveText('The write is committed: a majority has stored it.');
   expect(await leading.get('presented')).toEqual({ outcome: 'ok', value: '1' });
 
   const { term } = await tab.status();
@@ -73,7 +73,7 @@ test('a room sees the cluster, and a key writes, kills the leader, splits the vo
   await agreedLeader(tabs);
 
   await page.keyboard.press('q');
-  const code = page.getByRole('img', { name: /^QR code of the class/ });
+  const code = page.getByRole('img', { name: /^QR code for the class/ });
   await expect(code).toBeVisible();
   expect((await code.boundingBox())?.height).toBeGreaterThan(800);
   await page.keyboard.press('Escape');

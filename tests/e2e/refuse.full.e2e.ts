@@ -46,7 +46,7 @@ test('a browser that lets the page store nothing is named on the page, with what
     const page = await context.newPage();
     await page.goto(server.url);
     const alert = page.getByRole('alert');
-    await expect(alert).toContainText('This browser stores nothing for this page');
+    await expect(alert).toContainText('Browser storage is unavailable');
     await expect(alert).toContainText('Allow cookies and site data for this site');
   } finally {
     await context.close();
@@ -99,7 +99,7 @@ test('storage of a newer version stops the node, with the reason', async ({ cont
   );
   await tab.page.goto(server.url);
   const banners = tab.page.locator('tabraft-banner-list');
-  await expect(banners).toContainText(/This tab is too old.*newer version of tabraft/s);
+  await expect(banners).toContainText(/This tab is out of date.*newer version of tabraft/s);
   const status = await tab.status();
   expect(status).toMatchObject({ role: 'stopped' });
   expect(status.stoppedReason).toContain('newer version');
@@ -114,7 +114,7 @@ test('storage that is cleared under a running node stops it, with the reason', a
   const { clusterId, memberId } = await tab.ready();
   await tab.page.evaluate((name) => void indexedDB.deleteDatabase(name), `tabraft/${clusterId}/${memberId}`);
   await expect.poll(async () => (await tab.status()).role).toBe('stopped');
-  await expect(tab.page.getByText(/Stopped, because/)).toBeVisible();
+  await expect(tab.page.getByText(/Node stopped/)).toBeVisible();
   expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'failed', code: 'not-running' });
 });
 
@@ -174,7 +174,7 @@ test('a log that cannot be read stops the node, with the reason; wiped, it comes
   );
   await tab.page.goto(cluster.server.url);
   await tab.show();
-  await expect(tab.page.getByText(/Stopped, because.*damaged/)).toBeVisible();
+  await expect(tab.page.getByText(/Node stopped.*damaged/)).toBeVisible();
   expect(await tab.status()).toMatchObject({ role: 'stopped' });
   expect(await tab.get('key')).toMatchObject({ outcome: 'failed', code: 'not-running' });
   await tab.page.evaluate(() => window.tabraft.node.wipe());

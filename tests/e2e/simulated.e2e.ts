@@ -24,13 +24,15 @@ test.describe('offline', () => {
       await tab.reload();
       await goTo(page, 'Learn');
       await button(page, 'Simulate: The leader dies').click();
-      await expect(page.getByRole('status', { name: 'Cluster state' })).toHaveText(/Simulated: you act at A/);
+      await expect(page.getByRole('status', { name: 'Cluster state' })).toHaveText(
+        /Simulated: your node is A/,
+      );
       await expect(next(page)).toBeFocused();
       await expect(sentence(page)).toBeInViewport({ ratio: 1 });
       await goOn(page);
       await button(page, 'Menu').click();
       await button(page, 'Real tabs').click();
-      await expect(page.getByText('A is alone.')).toBeVisible();
+      await expect(page.getByText('A is the only member.')).toBeVisible();
       expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
     },
   );
@@ -50,11 +52,11 @@ test('the simulator loads on demand, and a link opens the same moment in Chromiu
   await button(page, 'Play').click();
   await showDetails(page);
   await page.getByLabel('Nodes').selectOption('5');
-  await page.getByLabel('Busy clients').selectOption('Raft');
+  await page.getByLabel('Client load').selectOption('Raft');
   await button(page, 'Next commit').click();
   await button(page, 'Messages').click();
   await button(page, 'Drop').click();
-  await button(page, /^Let the timer of/)
+  await button(page, /^Trigger an election timeout on/)
     .first()
     .click();
   // By keyboard, and back in time.
@@ -84,7 +86,7 @@ test('the simulator loads on demand, and a link opens the same moment in Chromiu
   await expect.poll(() => fox.evaluate(shown)).toBe(expected);
 
   await other.goto(link.slice(0, -4));
-  await expect(notice(other)).toContainText('This link is damaged.');
+  await expect(notice(other)).toContainText('This link is invalid.');
 });
 
 test('the link of a failing seed leads to its violation, with the hash of the command line', async ({
@@ -98,7 +100,7 @@ test('the link of a failing seed leads to its violation, with the hash of the co
   await page.goto(server.url + fragment);
   await expect(notice(page)).toContainText('The invariant “one vote a term” is violated');
   await expect(hash(page)).toHaveText(printed);
-  await expect(page.getByText(/Violation: .* votes of term/).first()).toBeVisible();
+  await expect(page.getByText(/Violation: .* votes in term/).first()).toBeVisible();
   await showDetails(page);
   for (const name of ['Run', 'Next commit']) await expect(button(page, name)).toBeDisabled();
 });
@@ -122,7 +124,7 @@ test('a reload keeps a challenge, and the steps after its link', async ({ contex
   await button(page, 'Real tabs').click();
   await tab.reload();
   expect(new URL(page.url()).search).toBe('');
-  await expect(page.getByText('A is alone.')).toBeVisible();
+  await expect(page.getByText('A is the only member.')).toBeVisible();
 
   const teacher = await context.newPage();
   const graded = teacher.locator('tabraft-challenges');

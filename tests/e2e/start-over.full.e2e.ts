@@ -10,7 +10,7 @@ test('a fault survives a reload of all tabs, and Start over moves all of them to
   const first = await agreedLeader(tabs);
   const { page } = first;
   const { clusterId } = await first.status();
-  const calls = page.getByRole('log', { name: 'Newest calls' });
+  const calls = page.getByRole('log', { name: 'Recent requests' });
   await first.show();
   await expect(page.locator('.handle .path')).toHaveText(['WebRTC', 'WebRTC', 'WebRTC']);
   await page.getByRole('button', { name: 'Put', exact: true }).click();
@@ -22,7 +22,7 @@ test('a fault survives a reload of all tabs, and Start over moves all of them to
   await Promise.all(tabs.map((tab) => tab.page.goto(`${server.url}favicon.svg`)));
   await Promise.all(tabs.map((tab) => tab.page.goto(address)));
   await first.show();
-  await expect(page.locator('.say')).toHaveText(/^\s*C is cut off\. [AB] leads/);
+  await expect(page.locator('.say')).toHaveText(/^\s*C is cut off\. [AB] is the leader/);
   for (const tab of tabs) expect(await faultsOf(tab)).toHaveLength(2);
 
   await page.evaluate(() => window.tabraft.node.crash('B'));
@@ -32,8 +32,8 @@ test('a fault survives a reload of all tabs, and Start over moves all of them to
   await page.getByRole('button', { name: 'Yes, start over' }).press('Enter');
   await Promise.all(reloads);
   await first.show();
-  await expect(page.locator('.say')).toContainText('All three copies agree.');
-  await expect(calls).toContainText('No calls yet');
+  await expect(page.locator('.say')).toContainText('All three replicas agree.');
+  await expect(calls).toContainText('Press Put to write');
   await expect(page.getByText('1 of 5 done')).toBeVisible();
   const { clusterId: newId } = await first.status();
   expect(newId).not.toBe(clusterId);
@@ -56,7 +56,7 @@ test('the stage names a browser without WebRTC, and Start over takes that browse
   const second = await Tab.open(other, first.page.url());
   await first.show();
   await expect(first.page.locator('.remark')).toHaveText(
-    'No WebRTC: it is turned off or missing in B’s browser.',
+    'No WebRTC: disabled or unsupported in B’s browser.',
   );
 
   const reloads = [first, second].map(({ page }) => page.waitForEvent('load'));

@@ -53,7 +53,7 @@ test('the timeline is walked by keyboard: elections, events, causes, a range and
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press(']');
   await timeline(page).getByRole('combobox', { name: 'Format' }).selectOption('jsonl');
-  const { events, problem } = parseTrace(await exported(page, 'Export the range'));
+  const { events, problem } = parseTrace(await exported(page, 'Export marked range'));
   expect(problem).toBeNull();
   expect(events.length).toBeGreaterThanOrEqual(4);
   const times = events.map(({ time }) => time);
@@ -69,9 +69,9 @@ test('what is left out is not pointed at, and a received message leads to where 
   await timeline(page).getByText('Filter').click();
   for (const group of ['elections', 'log', 'clients', 'storage', 'faults', 'errors', 'votes', 'appends'])
     await timeline(page).getByRole('checkbox', { name: group }).uncheck();
-  await expect(timeline(page).getByText('Filter, 8 left out')).toBeVisible();
+  await expect(timeline(page).getByText('Filter, 8 hidden')).toBeVisible();
   await diagram(page).focus();
-  const button = timeline(page).getByRole('button', { name: 'Where it was sent' });
+  const button = timeline(page).getByRole('button', { name: 'Go to send event' });
   for (let step = 0; step < 20 && !(await button.isVisible()); step += 1) {
     await page.keyboard.press(step === 0 ? 'ArrowDown' : 'ArrowLeft');
     await expect(chosen(page)).toContainText(/heartbeat|ping|pong|read/i);
@@ -106,7 +106,7 @@ test('the view freezes, goes back, steps and plays slowly, while the cluster goe
   await expect(successor).toContainText('Leader');
   await expect(member).toContainText('Follower');
 
-  await bar.getByRole('slider', { name: 'Moment shown' }).focus();
+  await bar.getByRole('slider', { name: 'Playback position' }).focus();
   await page.keyboard.press('Home');
   // On to when it led: at the very beginning, before all links were up, it may have lost an election or two.
   await expect(async () => {
@@ -115,7 +115,7 @@ test('the view freezes, goes back, steps and plays slowly, while the cluster goe
     expect(then).toContain('Leader');
   }).toPass({ intervals: [50] });
   await bar.getByRole('combobox', { name: 'Speed' }).selectOption('1/50');
-  const shown = bar.getByRole('slider', { name: 'Moment shown' });
+  const shown = bar.getByRole('slider', { name: 'Playback position' });
   const moment = await shown.getAttribute('aria-valuetext');
   await expect(shown).not.toHaveAttribute('aria-valuetext', moment ?? '');
   await bar.getByRole('button', { name: 'Freeze' }).click();
@@ -142,7 +142,7 @@ test('a member is acted on on the stage: by mouse, keyboard and touch', async ()
   const [name] = ['B', 'C'].filter((one) => one !== leader.name);
   const stage = page.locator('tabraft-stage');
   const member = stage.getByRole('button', { name: new RegExp(`^${name}:`) });
-  const panel = stage.getByRole('group', { name: `Act on ${name}` });
+  const panel = stage.getByRole('group', { name: `Actions for ${name}` });
   await member.click();
   await panel.getByRole('button', { name: 'Pause' }).click();
   await expect(member).toContainText('paused');
@@ -175,9 +175,9 @@ test('a member is acted on on the stage: by mouse, keyboard and touch', async ()
   await goTo(page, 'Inspect', 'Events');
   await expect(page.locator('tabraft-notice-list li')).toContainText([
     `${name} was paused.`,
-    `${name} came back.`,
-    `A fault began: the isolation of ${name}.`,
-    `A fault ended: the isolation of ${name}.`,
+    `${name} is running again.`,
+    `Fault injected: isolation of ${name}.`,
+    `Fault healed: isolation of ${name}.`,
   ]);
 });
 
@@ -185,10 +185,10 @@ test('the curves tell how fast the cluster commits', async () => {
   const tabs = await cluster.tabs();
   const viewer = await looked(tabs);
   const curves = viewer.page.locator('tabraft-curves');
-  await goTo(viewer.page, 'Inspect', 'Curves');
+  await goTo(viewer.page, 'Inspect', 'Metrics');
   await expect(curves.locator('canvas')).toHaveCount(3);
   // Each is of the newest second in which there was anything: of a second without writes there is less to tell.
-  for (const text of [/^median: [\d.]+ ms, worst \(dashed\): [\d.]+ ms$/, /^committed: [1-9]\d*$/])
+  for (const text of [/^median: [\d.]+ ms, max \(dashed\): [\d.]+ ms$/, /^committed: [1-9]\d*$/])
     await expect
       .poll(async () => {
         for (let at = 0; at < 20; at += 1) await viewer.put(`key${at}`, 'value');
@@ -196,14 +196,14 @@ test('the curves tell how fast the cluster commits', async () => {
       })
       .toBe(true);
   await expect(curves.getByText(/^behind: \d+$/)).toBeVisible();
-  await expect(curves.getByText(/^A typical commit took [\d.]+ m?s\.$/)).toBeVisible();
+  await expect(curves.getByText(/^Median commit latency: [\d.]+ m?s\.$/)).toBeVisible();
 
   // A click chooses the moment that all pictures show.
   await curves.locator('.u-over').first().click();
   await expect(
     curves
       .getByRole('figure', { name: 'Entries committed' })
-      .getByText(/^(?:committed: \d+|nothing measured) at [\d:]+/),
+      .getByText(/^(?:committed: \d+|no data) at [\d:]+/),
   ).toBeVisible();
   await viewer.page.getByRole('button', { name: 'Live' }).click();
   await expect(curves.getByText(/ at [\d:]+/)).toHaveCount(0);

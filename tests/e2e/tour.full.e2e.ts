@@ -62,7 +62,7 @@ async function boxOf(
 }
 
 async function expectFirstScreen(page: Page): Promise<void> {
-  await expect(page.locator('.say')).toHaveText('A leads. All three copies agree.');
+  await expect(page.locator('.say')).toHaveText('A is the leader. All three replicas agree.');
   const cards = await boxOf(page.locator('.card'));
   const share = ((cards.right - cards.left) * (cards.bottom - cards.top)) / (WINDOW.width * WINDOW.height);
   const controls = await page
@@ -149,7 +149,7 @@ for (const [how, press] of [
     expect(distance).toBeLessThanOrEqual(120);
     await press(button(c.page, 'Crash'));
     await expect(c.page.locator('.say')).toHaveText(
-      /A has crashed\. [BC] leads\.\s+Two of three can still write\./,
+      /A has crashed\. [BC] is the leader\.\s+Two of three can still write\./,
     );
     await expectDone(c, 3);
     await press(button(c.page, 'Restart A'));
@@ -168,7 +168,7 @@ for (const [how, press] of [
       await expect(tab.page.locator('.card .value')).toHaveText(Array<string>(3).fill('x = hello'));
     }
     await agreedLeader(tabs);
-    await expect(button(b.page, 'Signaling server lost')).toBeVisible();
+    await expect(button(b.page, 'Signaling server offline')).toBeVisible();
     await expect(b.page.locator('tabraft-banner-list')).toBeHidden();
 
     await press(button(b.page, 'Run the test'));

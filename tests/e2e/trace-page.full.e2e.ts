@@ -64,7 +64,7 @@ test('the monitor’s page has the space-time diagram and the report, and needs 
   await page.getByRole('button', { name: 'Range to here' }).click();
   await page.getByRole('combobox', { name: 'Format' }).selectOption('jsonl');
   const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Export the range' }).click();
+  await page.getByRole('button', { name: 'Export marked range' }).click();
   const exported = parseTrace(await readFile(await (await download).path(), 'utf8'));
   expect([exported.problem, exported.events.length]).toEqual([null, 401]);
   expect(asked.filter((url) => url !== address && !url.startsWith('blob:'))).toEqual([]);

@@ -18,18 +18,18 @@ test('a write of a tab that is cut off ends as unknown, and the page tells why a
   expect(await page.evaluate(() => window.tabraft.faults.list())).toEqual([]);
   await page.getByRole('button', { name: /^Why\?/ }).click();
   const story = page.locator('tabraft-operation-history .story');
-  await expect(story).toContainText(`${name} led term`);
-  await expect(story).toContainText(`The fault “isolate ${name}” disturbed its messages until`);
-  await expect(story).toContainText(`${name} stored it as entry`);
+  await expect(story).toContainText(`${name} was the leader in term`);
+  await expect(story).toContainText(`The fault “isolate ${name}” affected its messages until`);
+  await expect(story).toContainText(`Only ${name} stored it, as entry`);
   // Connected again, either it is committed after all, or another leader has replaced it.
   await agreedLeader(tabs);
   const read = await tab.get('seat');
-  const fate = read.outcome === 'ok' && read.value === 'Ada' ? 'committed after all' : 'it is lost';
+  const fate = read.outcome === 'ok' && read.value === 'Ada' ? 'eventually committed' : 'it is lost';
   await expect(async () => {
-    await page.getByRole('button', { name: 'Ask again' }).click();
+    await page.getByRole('button', { name: 'Check again' }).click();
     await expect(story).toContainText(fate, { timeout: 1000 });
   }).toPass({ timeout: 60_000 });
-  await page.getByRole('button', { name: 'Show it in the timeline' }).click();
+  await page.getByRole('button', { name: 'Show in timeline' }).click();
   await expect(page.locator('tabraft-timeline-section')).toBeVisible();
   await expect(page.locator('tabraft-event-log [aria-selected="true"]')).toContainText('unknown');
 });

@@ -23,7 +23,7 @@ test('Back and Forward move between views without a reload, and an address opens
   await expect(page).toHaveURL(address);
 
   await goTo(page, 'Invite');
-  await expect(page.getByRole('textbox', { name: 'Member’s link' })).toHaveValue(link);
+  await expect(page.getByRole('textbox', { name: 'Member link' })).toHaveValue(link);
   await button(page, 'QR code').click();
   await expect(page.getByRole('dialog')).toBeVisible();
   await page.goBack();
@@ -62,7 +62,7 @@ test('Back stays in a new cluster, and a pasted link leaves it', async ({ contex
   await goTo(page, 'Invite');
   await button(page, 'New cluster').click();
   await button(page, 'Yes, leave').click();
-  await expect(page.getByText('This tab is in a cluster of its own now.')).toBeVisible();
+  await expect(page.getByText('This tab is now in a new cluster.')).toBeVisible();
   await expect(page).toHaveURL(({ hash }) => hash !== new URL(oldLink).hash);
   const newLink = server.url + new URL(page.url()).hash;
   await page.goBack();

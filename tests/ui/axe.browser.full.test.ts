@@ -67,7 +67,7 @@ const STATES: Readonly<Record<string, State>> = {
     const { api } = show({ ...clusterOf(5), rules: splitOf(['A', 'B'], ['C', 'D', 'E']) });
     api.raft.get = () => Promise.resolve({ outcome: 'ok', value: 'word '.repeat(100) });
     await button('Get').click();
-    await expect.element(page.getByRole('region', { name: 'The whole value' })).toBeVisible();
+    await expect.element(page.getByRole('region', { name: 'Full value' })).toBeVisible();
   },
   data: async (_, show) => {
     show({}).store.set('key', 'value');
@@ -77,21 +77,21 @@ const STATES: Readonly<Record<string, State>> = {
   },
   'rules and presets': async (_, show) => {
     show({});
-    await page.getByText('Add a rule').click();
+    await page.getByText('Add or edit a rule').click();
     await page.getByText('More presets').click();
     await page.getByText('Crash or pause a member').click();
   },
   'operations and outcomes': async (_, show) => {
     const controller = show({});
-    await page.getByText('Compare and set, keys').click();
+    await page.getByText('Compare-and-swap, ephemeral keys').click();
     await page.getByRole('textbox', { name: 'Key', exact: true }).fill('k');
     await button('Put').click();
     controller.nextResult = { outcome: 'failed', code: 'assertion', reason: 'k: expected "a"' };
-    await button('Compare and set').click();
+    await button('Compare and swap').click();
     controller.nextResult = { outcome: 'unknown', code: 'timed-out', reason: 'No answer came.' };
     await button('Put').click();
     await page.getByRole('button', { name: /^Why/ }).first().click();
-    await expect.element(button('Ask again')).toBeVisible();
+    await expect.element(button('Check again')).toBeVisible();
   },
   presented: async (app, show) => {
     show({ live: { ...readyView().live, nodes: [liveNode('A'), liveNode('B'), liveNode('C')] } });
@@ -143,13 +143,13 @@ const STATES: Readonly<Record<string, State>> = {
         peers: [peer('B'), peer('C', { state: 'failed', channel: null }), peer('storage-server-1')],
         counters: { 'refused-message': 3, overflows: 1 },
       },
-      notices: (['info', 'warning', 'error'] as const).map((level, i) => notice(i, 'It happened.', level)),
+      notices: (['info', 'warning', 'error'] as const).map((level, i) => notice(i, 'It took effect.', level)),
     });
-    await page.getByText('Each link').click();
+    await page.getByText('Links and message counts').click();
   },
   'a rule that is edited': async (_, show) => {
     show({ rules: [{ id: 'mine', kind: 'delay', from: 'A', to: 'B', delayMs: [50, 200] }] });
-    await page.getByText('Add a rule').click();
+    await page.getByText('Add or edit a rule').click();
     await button('Edit rule mine').click();
   },
   'no quorum, paused, signaling lost': (_, show) => {
@@ -190,7 +190,7 @@ const STATES: Readonly<Record<string, State>> = {
   'a test that measured': async (_, show) => {
     show({ test: measuredTest() });
     await page.getByText('Seed and duration').click();
-    await page.getByText('Run it from a terminal or Playwright').click();
+    await page.getByText('Run from a terminal or Playwright').click();
   },
   'a lesson that may go on': (_, show) => {
     show({ lesson: lessonView({ kind: 'ready', button: 'Split the network' }) });
@@ -199,7 +199,7 @@ const STATES: Readonly<Record<string, State>> = {
     show({ lesson: lessonView({ kind: 'busy', text: 'Waiting for two leaders …' }) });
   },
   'a lesson with a wrong answer': (_, show) => {
-    const wrong = { option: 2, text: 'Not so. Two majorities have a member in common.' };
+    const wrong = { option: 2, text: 'Not quite. Two majorities have a member in common.' };
     show({ lesson: lessonView({ kind: 'asking', options: ['A', 'B', 'Both'], wrong }) });
   },
   'a lesson that is over': (_, show) => {
@@ -209,7 +209,7 @@ const STATES: Readonly<Record<string, State>> = {
   'a command that worked': async (_, show) => {
     show({});
     await button('Snapshot').click();
-    await expect.element(page.getByText('The snapshot reaches entry 128 now.')).toBeVisible();
+    await expect.element(page.getByText('Took a snapshot up to entry 128.')).toBeVisible();
   },
   'a command that failed': async (_, show) => {
     show({}).nextError = new Error('There is no member "A".');
@@ -247,7 +247,7 @@ const STATES: Readonly<Record<string, State>> = {
     const entry = { index: 4, term: 7, kind: 'transaction', data: [{ op: 'SET', key: 'k', val: 'v' }] };
     vi.spyOn(api.raft, 'log').mockResolvedValue([entry]);
     app.dispatchEvent(new RevealEvent({ node, seq }));
-    await expect.element(page.getByText('Entry 4 of term 7:')).toBeVisible();
+    await expect.element(page.getByText('Entry 4 from term 7:')).toBeVisible();
   },
   promises: (_, show) => {
     show({ live: { ...readyView().live, verdicts: violated().verdicts() } });
@@ -284,9 +284,9 @@ const STATES: Readonly<Record<string, State>> = {
   'the code for another device, and a wrong one of it': async (_, show) => {
     show({}).entered = { kind: 'refused', problem: 'damaged' };
     await button('Without a server').click();
-    await page.getByLabelText('Code of the other device').fill('wrong');
+    await page.getByLabelText('Code from the other device').fill('wrong');
     await button('Connect').click();
-    await expect.element(page.getByText(/a character is wrong or missing/)).toBeVisible();
+    await expect.element(page.getByText(/incomplete or contains a typo/)).toBeVisible();
   },
   'a code to scan, without a camera': async (_, show) => {
     show({});
@@ -299,7 +299,7 @@ const STATES: Readonly<Record<string, State>> = {
     const { shownCode } = controller;
     if (shownCode !== null) controller.entered = { kind: 'answer', code: shownCode };
     await button('Without a server').click();
-    await page.getByLabelText('Code of the other device').fill('offer');
+    await page.getByLabelText('Code from the other device').fill('offer');
     await button('Connect').click();
     await expect.element(page.getByText('Show this to the first device')).toBeVisible();
   },
@@ -445,7 +445,8 @@ describe.each([
     );
     expect(found).toEqual([]);
     // A menu covers what is beneath it, until it is closed.
-    if (page.getByRole('group', { name: /^Act on/ }).query() !== null) await userEvent.keyboard('{Escape}');
+    if (page.getByRole('group', { name: /^Actions for/ }).query() !== null)
+      await userEvent.keyboard('{Escape}');
     expectReachable();
     if (width > PHONE.width) return;
     await page.viewport(PHONE.width, PHONE.height);

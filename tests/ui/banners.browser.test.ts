@@ -79,7 +79,7 @@ test.each(Object.entries(STATES))(
 
 test('the rest of a banner unfolds, and stays open while the view changes', async () => {
   await show(cutOff);
-  const rest = page.getByText('Local reads still answer');
+  const rest = page.getByText('Local reads still work');
   await expect.element(page.getByRole('button', { name: 'Open the missing tab' })).toBeVisible();
   await expect.element(rest).not.toBeVisible();
   await page.getByText('More', { exact: true }).click();

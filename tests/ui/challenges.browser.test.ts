@@ -126,7 +126,7 @@ test('on a phone, Play begins with all its places in sight', async () => {
 
 test('a rule has a story, and goes off and on again without leaving its place', async () => {
   app.here = 'rules';
-  const rule = 'A new leader commits an entry before it answers reads';
+  const rule = 'A new leader commits an entry before serving reads';
   const stories: string[] = [];
   app.addEventListener(
     'tabraft-action',
@@ -134,7 +134,7 @@ test('a rule has a story, and goes off and on again without leaving its place', 
   );
   await page.getByRole('button', { name: `Watch the story: ${rule}` }).click();
   expect(stories).toEqual(['early-read-index']);
-  const toggle = page.getByRole('switch', { name: `On in free play: ${rule}` });
+  const toggle = page.getByRole('switch', { name: `Enabled in free play: ${rule}` });
   for (const mutant of ['early-read-index', null]) {
     await toggle.click();
     await drawn();

@@ -33,7 +33,7 @@ test.each(['start', 'data'])('Get shows all of a long value, in the place "%s"',
   open(controller, place);
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('x');
   await button('Get').click();
-  const answer = page.getByRole('region', { name: 'The whole value' });
+  const answer = page.getByRole('region', { name: 'Full value' });
   await expect.element(answer).toHaveTextContent(value);
   expect(answer.element().scrollWidth).toBe(answer.element().clientWidth);
 });

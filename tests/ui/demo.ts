@@ -100,7 +100,9 @@ const STATES: Readonly<Record<string, Change>> = {
   'test-failed': { test: failedTest() },
   'test-measured': { test: measuredTest() },
   lesson: { lesson: lessonView() },
-  'lesson-over': { lesson: lessonView({ kind: 'over', end: 'done', text: 'That was it. All is healed.' }) },
+  'lesson-over': {
+    lesson: lessonView({ kind: 'over', end: 'done', text: 'Lesson complete. All faults are healed.' }),
+  },
   paused: { paused: true, status: { role: 'follower', leader: 'B' } },
   stopped: {
     phase: 'stopped',

@@ -46,7 +46,7 @@ afterEach(() => {
 const tell = (until: number, from = Math.max(0, until - KEPT)): void =>
   controller.change({ live: { ...controller.view.live, events: TRACE.slice(from, until) } });
 
-const list = () => page.getByRole('listbox', { name: 'In words' });
+const list = () => page.getByRole('listbox', { name: 'Event list' });
 const options = () => list().getByRole('option');
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 const log = (): EventLog => {
@@ -189,13 +189,13 @@ describe('the picture in words', () => {
       await new Promise(requestAnimationFrame);
       expect(topOf(read)).toBe(top);
     }
-    await expect.element(page.getByText('20,000 events, held; 2,000 newer')).toBeVisible();
+    await expect.element(page.getByText('20,000 events, paused; 2,000 newer')).toBeVisible();
     expect(topOf(read)).toBe(top);
     expect(scroller().matches(':focus')).toBe(true);
 
-    await button('Follow in words').click();
+    await button('Follow new events').click();
     await expect.poll(() => isSeen(TRACE[KEPT + 1999])).toBe(true);
-    await expect.element(button('Follow in words, on')).toBeVisible();
+    await expect.element(button('Follow new events, on')).toBeVisible();
   });
 
   test('what is left out while it is held does not carry the reader off', async () => {
@@ -213,7 +213,7 @@ describe('the picture in words', () => {
     tell(20);
     await expect.element(options()).toHaveLength(20);
     await options().nth(14).click();
-    await expect.element(button('Let go')).toBeVisible();
+    await expect.element(button('Deselect')).toBeVisible();
     await expect.element(options().nth(14)).toHaveAttribute('aria-selected', 'true');
     await expect.element(page.getByRole('application')).toHaveAccessibleDescription(saying(TRACE[14]));
   });
@@ -265,7 +265,7 @@ describe('the picture in words', () => {
     const chosen = TRACE.find((event) => idOf(event) === chosenId);
     expect(isSeen(chosen)).toBe(true);
     await expect.element(page.getByRole('application')).toHaveAccessibleDescription(saying(chosen));
-    await expect.element(page.getByText('← came before').first()).toBeInTheDocument();
+    await expect.element(page.getByText('← happened before').first()).toBeInTheDocument();
   });
 });
 

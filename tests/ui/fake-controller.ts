@@ -421,7 +421,7 @@ export function lessonView(
 ): LessonView {
   const steps = [
     {
-      tell: 'A leads in term 4. The network is about to split: A here, B and C there. A is not told.',
+      tell: 'A is the leader in term 4. The network is about to split: A here, B and C there. A is not told.',
       seen: 'There are two leaders: A in term 4, and B in term 5.',
       span: { from: 1000, to: 2000 },
     },

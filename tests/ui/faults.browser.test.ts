@@ -24,13 +24,13 @@ afterEach(() => {
 });
 
 test('a picture sets its fault, and Heal ends it and keeps the focus in the panel', async () => {
-  await button('Cut one off isolate').click();
-  await expect.element(heading('One fault is on')).toBeVisible();
-  await expect.element(button('Cut one off isolate')).toHaveAttribute('aria-pressed', 'true');
+  await button('Isolate one isolate').click();
+  await expect.element(heading('One active fault')).toBeVisible();
+  await expect.element(button('Isolate one isolate')).toHaveAttribute('aria-pressed', 'true');
   expectReachable();
   await button('Heal: C is cut off').click();
-  await expect.element(heading('No fault is on')).toBeVisible();
-  expect(heading('No fault is on').element().matches(':focus')).toBe(true);
+  await expect.element(heading('No active faults')).toBeVisible();
+  expect(heading('No active faults').element().matches(':focus')).toBe(true);
   expect(controller.view.rules).toEqual([]);
 });
 

@@ -5,7 +5,7 @@ import { all, button, openPageForEachTest, resize, show, textsOf } from './stage
 
 openPageForEachTest();
 
-const calls = () => page.getByRole('log', { name: 'Newest calls' });
+const calls = () => page.getByRole('log', { name: 'Recent requests' });
 
 test('each read names the algorithm that has answered it', async () => {
   await button('Get').click();

@@ -96,8 +96,11 @@ describe.each(FONTS)('in a %s font', (font) => {
     const before = top();
     const gone = ['A', 'B', 'C'].map((name) => ({ name, state: name === 'C' ? 'gone' : 'running' }) as const);
     const hindrances: [RegExp, () => void][] = [
-      [/Something is broken/, () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] })],
-      [/C is not open/, () => controller.change({ nodes: gone })],
+      [
+        /The cluster has active faults/,
+        () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] }),
+      ],
+      [/C is offline/, () => controller.change({ nodes: gone })],
       [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
     ];
     for (const [text, hinder] of hindrances) {
@@ -114,7 +117,7 @@ describe('a lesson under way', () => {
     await expect.element(page.getByText('Step 1 of 3')).toBeVisible();
     await expect.element(button('Back')).toBeDisabled();
     expect(await readOn()).toEqual([
-      'A leads in term 4.',
+      'A is the leader in term 4.',
       'The network is about to split: A here, B and C there.',
       'A is not told.',
       'There are two leaders: A in term 4, and B in term 5.',
@@ -145,12 +148,12 @@ describe('a lesson under way', () => {
     await expect.element(spoken()).toHaveTextContent('It is split.');
     await button('Details').click();
     await expect.element(page.getByLabelText('Speed', { exact: true })).toHaveValue('20');
-    await button('Show it again, slowly').click();
+    await button('Replay slowly').click();
     // The last sentence stays until the reader goes on.
-    const over = { kind: 'over', end: 'done', text: 'That was it.' } as const;
+    const over = { kind: 'over', end: 'done', text: 'Lesson complete.' } as const;
     controller.change({ lesson: lessonView(over, { steps: seen }) });
     await button('Next').click();
-    await expect.element(spoken()).toHaveTextContent('Done That was it.');
+    await expect.element(spoken()).toHaveTextContent('Done Lesson complete.');
   });
 
   test('asks, and explains a wrong answer', async () => {
@@ -158,9 +161,9 @@ describe('a lesson under way', () => {
     await readOn();
     await button('Both').click();
     expect(acts()).toEqual([{ do: 'answer', option: 1 }]);
-    const wrong = { option: 1, text: 'Not so. Two majorities have a member in common.' };
+    const wrong = { option: 1, text: 'Not quite. Two majorities have a member in common.' };
     show({ kind: 'asking', options: ['A', 'Both'], wrong });
-    await expect.element(page.getByText('Both: Not so. Two majorities')).toBeVisible();
+    await expect.element(page.getByText('Both: Not quite. Two majorities')).toBeVisible();
   });
 
   test('takes the focus along, from button to button', async () => {
@@ -175,10 +178,10 @@ describe('a lesson under way', () => {
     await expect.element(page.getByText('Waiting …')).toBeVisible();
     tell({ kind: 'asking', options: ['One', 'Two'], wrong: null });
     await expect.poll(() => hasFocus('One')).toBe(true);
-    tell({ kind: 'asking', options: ['One', 'Two'], wrong: { option: 1, text: 'Not so.' } });
+    tell({ kind: 'asking', options: ['One', 'Two'], wrong: { option: 1, text: 'Not quite.' } });
     await expect.poll(() => hasFocus('Two')).toBe(true);
-    tell({ kind: 'over', end: 'left', text: 'You left.' });
-    await expect.poll(() => hasFocus('Once more')).toBe(true);
+    tell({ kind: 'over', end: 'left', text: 'You left the lesson.' });
+    await expect.poll(() => hasFocus('Repeat lesson')).toBe(true);
   });
 
   test('by keyboard alone, sentence by sentence', async () => {
@@ -233,8 +236,8 @@ describe('a lesson under way', () => {
     show({ kind: 'ready', button: 'First' });
     await expect.element(button('Next')).toBeVisible();
     show({ kind: 'over', end: 'missed', text: 'Not seen within 20 s: two leaders.' });
-    await expect.element(spoken()).toHaveTextContent('Not seen Not seen within 20 s: two leaders.');
-    await button('Once more').click();
+    await expect.element(spoken()).toHaveTextContent('Aborted Not seen within 20 s: two leaders.');
+    await button('Repeat lesson').click();
     expect(acts()).toEqual([{ do: 'begin', name: 'two-leaders' }]);
     await button('All lessons').click();
     await expect.poll(() => hasFocus('Begin: One value, three copies')).toBe(true);
@@ -242,14 +245,14 @@ describe('a lesson under way', () => {
 
   test('that was answered is marked as seen, in this browser', async () => {
     controller.change({ lesson: lessonView({ kind: 'busy', text: '' }, { isAnswered: true }) });
-    await expect.element(page.getByText(/1 of 7 seen/)).toBeVisible();
+    await expect.element(page.getByText(/1 of 7 completed/)).toBeVisible();
     app.remove();
     await open();
-    await expect.element(button('Again: The network splits')).toBeVisible();
-    await expect.element(page.getByText(/1 of 7 seen/)).toBeVisible();
+    await expect.element(button('Repeat: The network splits')).toBeVisible();
+    await expect.element(page.getByText(/1 of 7 completed/)).toBeVisible();
     // In another tab, whose storage tells all others.
     localStorage.setItem('tabraft.lessons', JSON.stringify(['two-leaders', 'stale-read']));
     window.dispatchEvent(new StorageEvent('storage', { key: 'tabraft.lessons' }));
-    await expect.element(page.getByText(/2 of 7 seen/)).toBeVisible();
+    await expect.element(page.getByText(/2 of 7 completed/)).toBeVisible();
   });
 });

@@ -32,18 +32,16 @@ test('a run of the cluster’s own entries is one cell, which the keyboard reach
   document.body.append(logs);
   onTestFinished(() => logs.remove());
 
-  await expect.element(page.getByText('This page has no current report from B and C.')).toBeVisible();
-  await expect.element(cell('B, entry 31, not known here')).toBeInTheDocument();
+  await expect.element(page.getByText('No recent report from B and C.')).toBeVisible();
+  await expect.element(cell('B, entry 31, unknown')).toBeInTheDocument();
   await cell('A, entry 31,').click();
   expect(page.getByText('epoch').elements()).toEqual([]);
   await userEvent.keyboard('{ArrowLeft}');
-  await expect
-    .poll(() => cell('A, the cluster’s own entries 2 to 30').element().matches(':focus'))
-    .toBe(true);
+  await expect.poll(() => cell('A, internal entries 2 to 30').element().matches(':focus')).toBe(true);
   await userEvent.keyboard('{Enter}{ArrowRight}');
   const third = cell('A, entry 3, term 1, applied, shown as 1 epoch');
   await expect.poll(() => third.element().matches(':focus')).toBe(true);
   await expect.element(third).toBeInViewport();
-  await page.getByRole('checkbox', { name: 'Every entry and index' }).click();
-  await expect.element(cell('A, the cluster’s own entries 2 to 30')).toBeInViewport();
+  await page.getByRole('checkbox', { name: 'All entries and indexes' }).click();
+  await expect.element(cell('A, internal entries 2 to 30')).toBeInViewport();
 });

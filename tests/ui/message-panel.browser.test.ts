@@ -72,7 +72,7 @@ describe('a simulated message', () => {
     expect(controller.player.isPaused).toBe(true);
     expectReachable();
     await button('Deliver').click();
-    await expect.element(panel()).toHaveTextContent('Granted: C has given no other vote in term 2');
+    await expect.element(panel()).toHaveTextContent('Granted: C has not voted for anyone else in term 2');
     await expect.element(button('Drop')).toBeDisabled();
     await button('Done').click();
     await expect.poll(() => controller.player.isPaused).toBe(false);
@@ -87,7 +87,7 @@ describe('a simulated message', () => {
     await userEvent.keyboard('{Tab}{Enter}');
     await expect.element(panel()).toHaveTextContent('voteRequest from A to C');
     await button('Drop').click();
-    await expect.element(panel()).toHaveTextContent('It has not arrived.');
+    await expect.element(panel()).toHaveTextContent('Not delivered yet.');
     expect(inFlight()).toEqual(['voteRequest B']);
     button('Done').element().focus();
     await userEvent.keyboard('{Escape}');
@@ -123,7 +123,7 @@ test('a real message shows its fields, and its buttons set a rule for the next o
   await button('Messages').click();
   await expect.element(panel()).toHaveTextContent(/heartbeat from A to B.*commitIndex\s*7/);
   await expect.element(button('Play')).toBeVisible();
-  await button('Drop the next ones: heartbeat from A to B').click();
+  await button('Drop future messages: heartbeat from A to B').click();
   await expect
     .poll(() => controller.calls.find(({ name }) => name === 'faults.set')?.args)
     .toEqual([{ id: 'heartbeat:A>B', kind: 'drop', from: 'A', to: 'B', messages: ['heartbeat'] }]);

@@ -24,8 +24,8 @@ afterEach(() => {
 });
 
 const button = (name: string) => page.getByRole('button', { name, exact: true });
-const shownText = () => page.getByLabelText('The code as text');
-const entry = () => page.getByLabelText('Code of the other device');
+const shownText = () => page.getByLabelText('Code as text');
+const entry = () => page.getByLabelText('Code from the other device');
 
 /** A code whose end the test decides. */
 function createCode(text: string): { code: ShownCode; end: (isConnected: boolean) => void } {
@@ -76,13 +76,13 @@ describe('the dialog that connects without a server', () => {
   });
 
   test.each<[CodeProblem, RegExp]>([
-    ['damaged', /a character is wrong or missing/],
+    ['damaged', /incomplete or contains a typo/],
     ['foreign', /belongs to another cluster/],
     ['own', /this device’s own code/],
-    ['ended', /has ended/],
-    ['stale', /answers an earlier code/],
+    ['ended', /has expired/],
+    ['stale', /reply to an earlier code/],
     ['offline', /has no network/],
-    ['unreachable', /do not reach each other/],
+    ['unreachable', /cannot reach each other/],
   ])('says what is wrong with a code: %s', async (problem, text) => {
     await open();
     await enter('a code', { kind: 'refused', problem });
@@ -93,7 +93,7 @@ describe('the dialog that connects without a server', () => {
   test('offers to join the cluster that a code leads to', async () => {
     await open();
     await enter('a link', { kind: 'elsewhere', fragment: location.hash });
-    await expect.element(page.getByText(/leads to another cluster/)).toBeVisible();
+    await expect.element(page.getByText(/is for another cluster/)).toBeVisible();
     await expect.element(button('Join that cluster')).toBeVisible();
   });
 
@@ -103,7 +103,7 @@ describe('the dialog that connects without a server', () => {
     await open();
     await expect.element(shownText()).toHaveValue(`${controller.view.joinLink}&pair=FIRST`);
     end(false);
-    await expect.element(page.getByText('The code has ended.')).toBeVisible();
+    await expect.element(page.getByText('The code has expired.')).toBeVisible();
     controller.shownCode = createCode('SECOND').code;
     await button('Show a new code').click();
     await expect.element(shownText()).toHaveValue(`${controller.view.joinLink}&pair=SECOND`);
@@ -115,7 +115,7 @@ describe('the dialog that connects without a server', () => {
     await expect.element(page.getByRole('alert').getByText(/has no network/)).toBeVisible();
     controller.nextError = new Error('This tab runs no node.');
     await button('Show a new code').click();
-    await expect.element(page.getByText('There is no code: This tab runs no node.')).toBeVisible();
+    await expect.element(page.getByText('Could not generate a code: This tab runs no node.')).toBeVisible();
   });
 
   test('works with the keyboard alone', async () => {
@@ -141,9 +141,9 @@ describe('the dialog that connects without a server', () => {
   });
 
   test.each([
-    ['NotAllowedError', /may not use the camera/],
-    ['NotFoundError', /has no camera/],
-    ['NotReadableError', /another program uses it/],
+    ['NotAllowedError', /Camera access is blocked/],
+    ['NotFoundError', /No camera is available/],
+    ['NotReadableError', /Another program is using the camera/],
   ])('says why the camera does not work: %s', async (name, text) => {
     vi.spyOn(navigator.mediaDevices, 'getUserMedia').mockRejectedValue(new DOMException('', name));
     await open();

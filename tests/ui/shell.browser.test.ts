@@ -62,7 +62,7 @@ test.each([
   const controller = new FakeController({ ...readyView(), signaling });
   controller.nextError = new Error('It failed.');
   await open('faults', controller);
-  await page.getByText('Each link').click();
+  await page.getByText('Links and message counts').click();
   await button('A to B: open').click();
   await expect.element(page.getByText('It failed.')).toBeVisible();
   scrollTo(0, 0);

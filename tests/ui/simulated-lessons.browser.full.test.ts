@@ -70,7 +70,7 @@ describe.each([
           ...inDiagram('.table'),
         ])
           expectInSight(part);
-        if (sentence.includes('That was it.')) return;
+        if (sentence.includes('Lesson complete.')) return;
         const [wrong] = inLesson('.wrong');
         const named = namedIn(wrong === undefined ? sentence : wrong.textContent, ['A', 'B', 'C']);
         const marked = inDiagram('.heading .named').map(({ textContent }) => Number(textContent));

@@ -32,7 +32,7 @@ beforeEach(() => {
   });
 });
 
-const menu = (): Locator => page.getByRole('group', { name: /^Act on/ });
+const menu = (): Locator => page.getByRole('group', { name: /^Actions for/ });
 const offer = (name: string): Locator => menu().getByRole('button', { name, exact: true });
 const hasFocus = (control: Locator): boolean => control.element().matches(':focus');
 const setting = (rules: readonly FaultRule[]): Action[] => rules.map((rule) => ({ kind: 'set-rule', rule }));
@@ -56,7 +56,7 @@ async function actionsOf(opener: Locator, name: string): Promise<Action[]> {
 describe('the menu of a member', () => {
   test('has three choices, and the rest under More', async () => {
     await card('B').click();
-    await expect.element(menu()).toHaveAccessibleName('Act on B');
+    await expect.element(menu()).toHaveAccessibleName('Actions for B');
     expect(textsOf('.menu button')).toEqual(['Crash', 'Isolate', 'Pause', 'More']);
     await offer('More').click();
     expect(textsOf('.more button')).toEqual(['Make leader', 'Force election', 'Restart', 'Wipe', 'Remove']);
@@ -109,10 +109,10 @@ describe('the menu of a member', () => {
 describe('the menu of a link', () => {
   test('has three choices, and the rest under More', async () => {
     await link('A', 'B').click();
-    await expect.element(menu()).toHaveAccessibleName('Act on the link between A and B');
+    await expect.element(menu()).toHaveAccessibleName('Actions for the link between A and B');
     expect(textsOf('.menu button')).toEqual(['Cut', 'Slow', 'Lossy', 'More']);
     await offer('More').click();
-    expect(textsOf('.more button')).toEqual(['Hold back', 'Duplicate', 'Reorder', 'Heal']);
+    expect(textsOf('.more button')).toEqual(['Hold', 'Duplicate', 'Reorder', 'Heal']);
     await expect.element(offer('Heal')).toBeDisabled();
   });
 
@@ -121,7 +121,7 @@ describe('the menu of a link', () => {
       Cut: { kind: 'drop' },
       Slow: { kind: 'delay', delayMs: [300, 600] },
       Lossy: { kind: 'drop', probability: 0.3 },
-      'Hold back': { kind: 'hold' },
+      Hold: { kind: 'hold' },
       Duplicate: { kind: 'duplicate' },
       Reorder: { kind: 'reorder' },
     };
@@ -139,7 +139,7 @@ describe('the menu of a link', () => {
     expect(link('B', 'I').query()).toBeNull();
     await card('I').click();
     await userEvent.keyboard('{Escape}{Tab}{Tab}{Enter}');
-    await expect.element(menu()).toHaveAccessibleName('Act on the link between B and I');
+    await expect.element(menu()).toHaveAccessibleName('Actions for the link between B and I');
     await userEvent.keyboard('{Escape}');
     expect(hasFocus(link('B', 'I'))).toBe(true);
   });
@@ -172,7 +172,7 @@ describe.each([
   });
 
   test('closes at a press beside it or on its object, and makes way for another menu', async () => {
-    for (const target of [page.getByText('A leads.', { exact: true }), opener()]) {
+    for (const target of [page.getByText('A is the leader.', { exact: true }), opener()]) {
       await opener().click();
       expect(all('.menu')).toHaveLength(1);
       await target.click();
@@ -180,7 +180,7 @@ describe.each([
     }
     await opener().click();
     await card('C').click();
-    await expect.element(menu()).toHaveAccessibleName('Act on C');
+    await expect.element(menu()).toHaveAccessibleName('Actions for C');
     expect(asked).toEqual([]);
   });
 });
@@ -222,7 +222,7 @@ describe.each(FONTS)('in a %s font', (font) => {
 describe('a link', () => {
   test('says its fault in words, and the direction if it has only one', async () => {
     const told: [readonly FaultRule[], string, string][] = [
-      [[], '', 'The link between A and B works'],
+      [[], '', 'The link between A and B is healthy'],
       [onLink('A', 'B', { kind: 'drop' }), 'cut', 'The link between A and B is cut'],
       [
         onLink('A', 'B', { kind: 'delay', delayMs: [100, 200] }),
@@ -231,14 +231,14 @@ describe('a link', () => {
       ],
       [
         onLink('A', 'B', { kind: 'drop', probability: 0.3 }),
-        'loses 30 %',
-        'The link between A and B loses messages',
+        '30% loss',
+        'The link between A and B is dropping messages',
       ],
-      [onLink('A', 'B', { kind: 'hold' }), 'held back', 'The link between A and B holds messages back'],
+      [onLink('A', 'B', { kind: 'hold' }), 'held', 'The link between A and B is holding messages'],
       [
         [{ id: 'back', kind: 'drop', from: 'B', to: 'A' }],
         'cut B→A',
-        'From A to B the link works, and back it is cut',
+        'The link from A to B is healthy, and the reverse direction is cut',
       ],
     ];
     for (const [rules, words, name] of told) {
@@ -260,8 +260,8 @@ describe('a link', () => {
     await show({ nodes: cluster.nodes.map((each, at) => ({ ...each, paths: paths[at] ?? {} })) });
     await expect
       .element(link('A', 'B'))
-      .toHaveAccessibleName(/works\. It runs through the signaling server$/);
-    await expect.element(link('B', 'C')).toHaveAccessibleName(/works$/);
+      .toHaveAccessibleName(/is healthy\. It runs through the signaling server$/);
+    await expect.element(link('B', 'C')).toHaveAccessibleName(/is healthy$/);
     expect(textsOf('.handle .path')).toEqual(['server', 'TURN']);
   });
 });

@@ -69,7 +69,7 @@ export function card(name: string): Locator {
 
 export function link(one: string, other: string): Locator {
   return page.getByRole('button', {
-    name: new RegExp(`^(The link between ${one} and|From ${one} to) ${other}`),
+    name: new RegExp(`^(The link between ${one} and|The link from ${one} to) ${other}`),
   });
 }
 

@@ -72,7 +72,7 @@ describe('a card', () => {
       await resize(width, 800);
       await show(reloadedAlone());
       expect(textsOf('.card .value')).toEqual(['y = 2', 'x = 1', '?']);
-      expect(textsOf('.source')).toEqual(['8 entries from disk', 'As last seen', 'Disk out of sight']);
+      expect(textsOf('.source')).toEqual(['8 entries from disk', 'Last known state', 'State unknown']);
       expect(all('.source').filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)).toEqual([]);
       expect(textsOf('[data-row="C"] .unseen')).toEqual(['unknown']);
       expect(columnsWith('A', '.committed')).toContain('8');
@@ -82,7 +82,7 @@ describe('a card', () => {
 
   test('does not call an entry from its disk uncommitted', async () => {
     await show(withReport(clusterOf(3), 0, { role: 'follower' }, { restored: { entries: 8, registers: 0 } }));
-    expect(boxAt('A', 8).title).toBe('Entry 8 (y=2) is on disk, and may be committed.');
+    expect(boxAt('A', 8).title).toBe('Entry 8 (y=2) is on disk and may be committed.');
   });
 
   test('of a paused leader keeps its crown beside that of the new leader', async () => {
@@ -107,7 +107,7 @@ describe('a card', () => {
     const campaign = { isPreVote, granted: ['A', 'D'] };
     const cluster = withReport(clusterOf(5), 0, { role: 'candidate' }, { campaign });
     await show({ ...cluster, status: { ...cluster.status, role: 'candidate', leader: null } });
-    await expect.element(card('A')).toHaveAccessibleName(new RegExp(`^A: ${word} .* for it: A, D`));
+    await expect.element(card('A')).toHaveAccessibleName(new RegExp(`^A: ${word} .* received: A, D`));
     expect(textsOf('[data-name="A"] .role')).toEqual([word]);
     expect(textsOf('.term').filter((said) => said.includes('votes'))).toEqual(['term 3, 2/5 votes']);
     expect(page.getByText('Candidate', { exact: true }).elements()).toHaveLength(isPreVote ? 0 : 1);
@@ -140,9 +140,7 @@ describe('Details', () => {
     await show(agreeing());
     expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
     expect(textsOf('[data-row="A"] .box')).toEqual(['⋯', '†colour=blue', 'x=1', '⋯', 'y=2']);
-    expect(boxAt('A', '1–4').title).toBe(
-      'Entries 1 to 4: the cluster’s own, shown under Details. Committed.',
-    );
+    expect(boxAt('A', '1–4').title).toBe('Entries 1 to 4: internal, shown under Details. Committed.');
     await resize(1920, 1080);
     await toggleDetails();
     expect(textsOf('[data-row="A"] .box')).toEqual([
@@ -164,7 +162,7 @@ describe('Details', () => {
       button('Messages'),
       button('Step back'),
       page.getByRole('combobox', { name: 'Speed' }),
-      page.getByText('Members, and this node'),
+      page.getByText('Members and this node'),
     ];
     await expect.element(button('Freeze')).toBeVisible();
     expect(details.flatMap((detail) => detail.elements())).toEqual([]);
@@ -240,7 +238,7 @@ describe('a log', () => {
       expect(look.pattern).not.toBe(stored.pattern);
     }
     expect(textsOf('[data-row="B"] .memory')).toEqual(['← only in memory']);
-    await expect.element(card('B')).toHaveAccessibleName(/Entry 6 of term 2: x=1, not on disk yet\./);
+    await expect.element(card('B')).toHaveAccessibleName(/Entry 6 from term 2: x=1, not on disk yet\./);
   });
 
   test('never draws a folded entry that is only in memory like a stored one', async () => {
@@ -300,18 +298,18 @@ describe('a log', () => {
     await show({ ...cluster, live, observers: { count: 2, self: own.memberId } });
     expect(all('.member').map(({ dataset }) => dataset['row'])).toEqual(['A', 'B', 'C', '·']);
     expect(textsOf('[data-row="·"] .facts b')).toEqual(['Observer']);
-    await expect.element(page.getByText(/2 observers: they get/)).toBeVisible();
+    await expect.element(page.getByText(/2 observers \(non-voting/)).toBeVisible();
     await button('All 20 logs').click();
     expect(all('.member')).toHaveLength(21);
   });
 
   test('does not give an entry the content of another term', () => {
-    expect(boxAt('B', 7).title).toBe('Entry 7 of term 2: content not known here, not committed.');
+    expect(boxAt('B', 7).title).toBe('Entry 7 from term 2: content unknown, not committed.');
   });
 
   test('tells a screen reader its newest write', async () => {
-    await expect.element(card('A')).toHaveAccessibleName(/Entry 8 of term 3: y=2, not committed\./);
-    await expect.element(card('B')).toHaveAccessibleName(/Entry 6 of term 2: x=1, committed\./);
+    await expect.element(card('A')).toHaveAccessibleName(/Entry 8 from term 3: y=2, not committed\./);
+    await expect.element(card('B')).toHaveAccessibleName(/Entry 6 from term 2: x=1, committed\./);
   });
 
   test('shows the same writes in the grid of all logs', async () => {
@@ -334,7 +332,7 @@ describe('the client', () => {
     ];
     await show({ ...cluster, live: { ...cluster.live, calls } });
     expect(all('.calls li').map(textOf)).toEqual([
-      'write x=2 at B → waits…',
+      'write x=2 at B → waiting…',
       'read x at C → 1',
       'local read x at B → nothing',
       'write x=1 at B → unknown',
@@ -387,7 +385,7 @@ describe('a sentence', () => {
     expect(all('.past')).toEqual([]);
     await show(withReport(clusterOf(3), 0, { role: 'follower', term: 4 }));
     await expect.element(card('A')).toHaveAccessibleName(/^A: Leader term 3/);
-    await page.getByRole('button', { name: 'Show now' }).click();
+    await page.getByRole('button', { name: 'Go live' }).click();
     await expect.element(card('A')).toHaveAccessibleName(/^A: Follower term 4/);
   });
 });
@@ -402,7 +400,7 @@ describe('a violation', () => {
     expect(all('.card.marked').map(({ dataset }) => dataset['name'])).toEqual(['A', 'C']);
     await expect
       .element(card('C'))
-      .toHaveAccessibleName(/Involved in the violation\. Marked entry 6 is not in this log\./);
+      .toHaveAccessibleName(/Involved in the violation\. Highlighted entry 6 is not in this log\./);
     await expect.element(page.getByText('Violation: A, C, entry 6.')).toBeVisible();
   });
 
@@ -410,13 +408,13 @@ describe('a violation', () => {
     const cluster = clusterOf(3, 3, { members: ['A'], index: null, term: 3 });
     await show(withReport(cluster, 1, { term: 4 }));
     expect(all('mark').map(({ textContent }) => textContent)).toEqual(['term 3, voted A', 'term 3, voted B']);
-    await expect.element(card('C')).toHaveAccessibleName(/voted B\. This vote is marked\./);
+    await expect.element(card('C')).toHaveAccessibleName(/voted B\. This vote is highlighted\./);
   });
 
   test('shows the log of a member that has crashed since', async () => {
     const cluster = clusterOf(3, 3, { members: ['A'], index: 6, term: null });
     await show(withStates(cluster, { A: 'stopped' }));
-    await expect.element(card('A')).toHaveAccessibleName(/Stopped.*Marked entry 6 of term 2: x=1/);
+    await expect.element(card('A')).toHaveAccessibleName(/Stopped.*Highlighted entry 6 from term 2: x=1/);
   });
 });
 
@@ -481,7 +479,7 @@ describe('motion', () => {
 });
 
 test('the counts of messages are under Inspect, and not on the first screen', async () => {
-  const counts = page.getByText(/0 messages drawn, 0 more under way, 0 left out by the nodes/);
+  const counts = page.getByText(/0 messages shown, 0 more in flight, 0 not reported by the nodes/);
   await expect.element(counts).not.toBeVisible();
   await goTo('timeline');
   await expect.element(counts).toBeVisible();

@@ -107,7 +107,7 @@ test('the opening story moves by itself, and ends with the offer of another tab'
 
 test('an unknown name gives a list of the stories', async () => {
   const dialog = await open('nonsense');
-  await expect.element(page.getByRole('alert')).toHaveTextContent('This version has no story “nonsense”.');
+  await expect.element(page.getByRole('alert')).toHaveTextContent('There is no story named “nonsense”.');
   expect(all(dialog, 'a').map((link) => link.getAttribute('href'))).toEqual(
     [...STORIES.keys()].map((name) => `#story=${name}`),
   );

@@ -82,7 +82,7 @@ async function openData(): Promise<void> {
 const wordsOf = (banner?: Banner): string => `${banner?.text ?? ''} ${banner?.more ?? ''}`.trim();
 async function openMembers(): Promise<void> {
   await button('Details').click();
-  await page.getByText('Members, and this node').click();
+  await page.getByText('Members and this node').click();
 }
 const inMembers = (name: string) =>
   page.getByRole('group', { name: /^(?:Member |This node)/ }).getByRole('button', { name, exact: true });
@@ -92,10 +92,10 @@ const lastCall = () => controller.calls.filter(({ name }) => name !== 'excerpt')
 describe('what the page says', () => {
   test('the node, its role and its leader, in the page, the title and a live region', async () => {
     const status = page.getByRole('status', { name: 'Cluster state' });
-    await expect.element(status).toHaveTextContent('Ready: this tab leads');
+    await expect.element(status).toHaveTextContent('Ready: this tab is the leader');
     expect(document.title).toBe('A · leader · tabraft');
     controller.changeStatus({ role: 'follower', leader: 'B', term: 4 });
-    await expect.element(status).toHaveTextContent('Ready: B leads, this tab follows');
+    await expect.element(status).toHaveTextContent('Ready: B is the leader, this tab is a follower');
     expect(document.title).toBe('A · follower · tabraft');
   });
 
@@ -104,86 +104,91 @@ describe('what the page says', () => {
       'joining',
       { phase: 'joining', phaseDetail: 'Looking' },
       'Joining the cluster',
-      /Looking\. It happens by itself/,
+      /Looking\. This tab will join automatically/,
     ],
-    ['no quorum', { phase: 'no-quorum' }, 'No quorum', /^Reads and writes wait until 2 of the 3 voters/],
-    ['paused before it is a member', { paused: true, status: NO_MEMBER }, 'Paused', /neither sends/],
+    [
+      'no quorum',
+      { phase: 'no-quorum' },
+      'No quorum',
+      /^Reads and writes are blocked until 2 of the 3 voters/,
+    ],
+    [
+      'paused before it is a member',
+      { paused: true, status: NO_MEMBER },
+      'Paused',
+      /not sending or processing/,
+    ],
     [
       'signaling lost',
       { signaling: { state: 'lost', url: 'ws://x', detail: null } },
-      'Signaling server lost',
+      'Signaling server offline',
       /works without it.*press “Without a server”/,
     ],
     [
       'a full room of the signaling server',
       { signaling: { state: 'full', url: 'ws://x', detail: 'a room has at most 32 peers' } },
       'This cluster is full',
-      /^Close a tab.*takes no more of its tabs: a room has at most 32 peers\./,
+      /^Close a tab.*not accepting more tabs for this cluster: a room has at most 32 peers\./,
     ],
     [
       'refused by the signaling server',
       {
         signaling: { state: 'refused', url: 'ws://x', detail: 'pages of https://y may not use this server' },
       },
-      'Refused by the signaling server',
-      /^Until the server lets this tab in.*It says: pages of https:\/\/y may not use this server\./,
+      'Rejected by the signaling server',
+      /^Until the server accepts it.*Reason: pages of https:\/\/y may not use this server\./,
     ],
-    [
-      'stopped',
-      { phase: 'stopped', phaseDetail: 'no space' },
-      'Stopped, because: no space.',
-      /Reload this tab/,
-    ],
+    ['stopped', { phase: 'stopped', phaseDetail: 'no space' }, 'Node stopped: no space.', /Reload this tab/],
     [
       'too old for its cluster',
       { phase: 'stopped', stopCode: 'newer-version', phaseDetail: new NewerVersionError().message },
-      'This tab is too old',
-      /This cluster uses a newer version\. Reload the page\. What it has stored stays/,
+      'This tab is out of date',
+      /This cluster uses a newer version\. Reload the page\. Your stored data is kept/,
     ],
     [
       'crashed before it is a member',
       { phase: 'crashed', status: NO_MEMBER },
-      'Crashed on purpose',
-      /what it had stored is not/,
+      'Crash injected',
+      /its persistent state is intact/,
     ],
-    ['removed', { phase: 'removed' }, 'Removed from the cluster', /comes back only as a new member/],
-    ['replaced', { isReplaced: true }, 'Replaced as a voter', /a learner was given its vote/],
+    ['removed', { phase: 'removed' }, 'Removed from the cluster', /can rejoin as a new member/],
+    ['replaced', { isReplaced: true }, 'Replaced as a voter', /a learner was promoted to replace it/],
     ['discarded', { wasDiscarded: true }, 'This tab was asleep', /save memory.*pin them.*performance/],
     [
       'new version',
       { offline: { state: 'ready', detail: null, update: 'version' } },
       'A new version is ready',
-      /keeps its version until you reload it/,
+      /Reload this tab to update it/,
     ],
     [
       'new configuration',
       { offline: { state: 'ready', detail: null, update: 'configuration' } },
       'The configuration has changed',
-      /keeps the former one until you reload it/,
+      /Reload this tab to apply it/,
     ],
     [
       'a question of the browser',
       { blockedBy: 'prompt' },
       'Allow this page to connect',
-      /choose “Allow”. This tab waits for your answer/,
+      /choose “Allow”. This tab needs that permission/,
     ],
     [
       'a browser that was told to block',
       { blockedBy: 'denied' },
-      'Not allowed to connect',
-      /press the icon before the page’s address/,
+      'Local network access denied',
+      /click the icon next to the page’s address/,
     ],
     [
       'a browser without WebRTC',
       { blockedBy: 'no-webrtc' },
-      'Other devices are out of reach',
-      /reaches the other tabs of this browser only/,
+      'Other devices are unreachable',
+      /can connect only to tabs in this browser/,
     ],
     [
       'a link that may have lost its case',
       { phase: 'joining', joinLink: 'https://example.test/#c=aaecawqfbgcicqolda0odw' },
-      'Joining, but the link may be damaged',
-      /ask for the link again/,
+      'Joining, but the link may be corrupted',
+      /Ask for the link again/,
     ],
   ] satisfies [string, Partial<PageView>, string, RegExp][])(
     '%s has a text of its own',
@@ -199,7 +204,7 @@ describe('what the page says', () => {
       marksOf({ ...readyView(), signaling: { state: 'lost', url, detail: null } })[0];
     for (const host of ['192.168.1.7:5173', '[2001:db8::7]', 'table', 'table.local']) {
       const banner = bannerFor(`wss://${host}/signaling`);
-      expect(banner?.text).toContain('open this page in another tab, and accept the certificate again.');
+      expect(banner?.text).toContain('open this page in another tab and accept the certificate again.');
       expect(banner?.action?.action).toEqual({ kind: 'open-tab' });
     }
     expect(wordsOf(bannerFor('wss://example.org/signaling'))).not.toContain('certificate');
@@ -211,7 +216,7 @@ describe('what the page says', () => {
     const view = { ...readyView(), phase: 'no-quorum' as const, rules };
     // In another tab it is told whose doing it is, and nobody is offered to undo it.
     const [elsewhere] = bannersOf(view);
-    expect(elsewhere?.text).toContain('A lesson in another tab has broken the links');
+    expect(elsewhere?.text).toContain('A lesson in another tab has injected network faults');
     expect(elsewhere?.action).toBeNull();
     expect(bannersOf({ ...view, lesson: lessonView() })).toEqual([]);
     const over = lessonView({ kind: 'over', end: 'done', text: '' });
@@ -226,11 +231,11 @@ describe('what the page says', () => {
       const status = { ...view.status, members, peers: [] };
       return wordsOf(bannersOf({ ...view, phase: 'no-quorum', nodes, status })[0]);
     };
-    const asleep = /The tab of B is asleep.*click on it.*pin them/;
-    const closed = /Open the missing tabs again/;
+    const asleep = /B’s tab is asleep.*Click it.*pin them/;
+    const closed = /Reopen the missing tabs/;
     expect(textWith('running', 'asleep', 'gone')).toMatch(asleep);
     expect(textWith('running', 'asleep', 'gone')).toMatch(closed);
-    expect(textWith('running', 'asleep', 'asleep')).toContain('The tabs of B and C are asleep');
+    expect(textWith('running', 'asleep', 'asleep')).toContain('Tabs B and C are asleep');
     expect(textWith('running', 'asleep', 'asleep')).not.toMatch(closed);
     expect(textWith('running', 'gone', 'gone')).not.toMatch(/asleep/);
   });
@@ -284,7 +289,7 @@ describe('what the page says', () => {
         delayMs: [50, 200],
         probability: 0.3,
       },
-      'delay appendRequest from A to B by 50–200 ms, 30 % of the time',
+      'delay appendRequest from A to B by 50–200 ms, 30% of the time',
     ],
     [
       { id: 'r', kind: 'drop', from: ['A', 'B'], messages: ['ping', 'pong'] },
@@ -299,14 +304,16 @@ describe('how long the browser keeps the data', () => {
   beforeEach(() => goTo('data'));
 
   test('the person is told why to ask for more, and what came of it', async () => {
-    await expect.element(page.getByText('may delete this copy when space runs short')).toBeVisible();
-    await button('Ask it to keep the copy').click();
+    await expect.element(page.getByText('may evict this replica when disk space is low')).toBeVisible();
+    await button('Request persistent storage').click();
     expect(lastCall()).toEqual({ name: 'keepData', args: [] });
-    await expect.element(page.getByText('The browser has refused to keep this copy')).toBeVisible();
-    await expect.element(button('Ask again')).toBeVisible();
+    await expect.element(page.getByText('The browser denied persistent storage')).toBeVisible();
+    await expect.element(button('Request again')).toBeVisible();
     controller.change({ keeping: { state: 'kept', isDeletedUnused: false } });
-    await expect.element(page.getByText('The browser keeps this copy until you delete it')).toBeVisible();
-    await expect.element(button('Ask again')).not.toBeInTheDocument();
+    await expect
+      .element(page.getByText('Storage is persistent: the browser keeps this replica until you delete it'))
+      .toBeVisible();
+    await expect.element(button('Request again')).not.toBeInTheDocument();
   });
 
   test('only in Safari is the page said to be deleted after seven days', async () => {
@@ -334,7 +341,7 @@ describe('operations on data', () => {
 
   test('a key that goes with this tab', async () => {
     await field('Key').fill('online/ada');
-    await field('Put only while this tab is open').click();
+    await field('Ephemeral: delete when this tab closes').click();
     await button('Put').click();
     await vi.waitFor(() =>
       expect(lastCall()).toEqual({ name: 'cluster.put', args: ['online/ada', '', { ephemeral: true }] }),
@@ -345,10 +352,10 @@ describe('operations on data', () => {
   });
 
   test('a lock is taken, shown to all with its token, and let go', async () => {
-    await field('Name of the lock').fill('printer');
-    await button('Take').click();
-    await expect.element(page.getByText(/held by this tab, token \d+/)).toBeVisible();
-    await button('Let go').click();
+    await field('Lock name').fill('printer');
+    await button('Acquire').click();
+    await expect.element(page.getByText(/held by this tab, fencing token \d+/)).toBeVisible();
+    await button('Release').click();
     await expect.element(page.getByText(/held by this tab/)).not.toBeInTheDocument();
   });
 
@@ -359,12 +366,12 @@ describe('operations on data', () => {
     expect(lastCall()).toEqual({ name: 'raft.put', args: ['k', 'v'] });
     await button('Get').click();
     expect(lastCall()).toEqual({ name: 'raft.get', args: ['k', { consistency: 'linearizable' }] });
-    await page.getByLabelText('Consistency of Get').selectOptions('local');
+    await page.getByLabelText('Read consistency').selectOptions('local');
     await button('Get').click();
     expect(lastCall()).toEqual({ name: 'raft.get', args: ['k', { consistency: 'local' }] });
     await field('Expected').fill('v');
     await field('Value').fill('w');
-    await button('Compare and set').click();
+    await button('Compare and swap').click();
     expect(lastCall()).toEqual({ name: 'raft.cas', args: ['k', 'v', 'w'] });
     await button('Delete').click();
     expect(lastCall()).toEqual({ name: 'raft.put', args: ['k', null] });
@@ -372,13 +379,13 @@ describe('operations on data', () => {
 
   test('an empty field is an empty string; the absent toggle is a null', async () => {
     await field('Key').fill('k');
-    await button('Compare and set').click();
+    await button('Compare and swap').click();
     expect(lastCall()?.args).toEqual(['k', '', '']);
     await field('Expect absent').click();
-    await button('Compare and set').click();
+    await button('Compare and swap').click();
     expect(lastCall()?.args).toEqual(['k', null, '']);
     await field('Set absent').click();
-    await button('Compare and set').click();
+    await button('Compare and swap').click();
     expect(lastCall()?.args).toEqual(['k', null, null]);
   });
 
@@ -405,8 +412,8 @@ describe('operations on data', () => {
   test('a button that is disabled does nothing', async () => {
     await button('ABD').click();
     await field('Key').fill('k');
-    await expect.element(button('Compare and set')).toBeDisabled();
-    await button('Compare and set').click({ force: true });
+    await expect.element(button('Compare and swap')).toBeDisabled();
+    await button('Compare and swap').click({ force: true });
     await field('Expected').fill('v');
     await userEvent.keyboard('{Enter}');
     await openMembers();
@@ -460,22 +467,22 @@ describe('operations on data', () => {
     await button('Get').click();
     await expect.element(latest).toHaveTextContent(/unknown the call broke/);
     await expect
-      .element(page.getByRole('region', { name: 'Last operations' }))
+      .element(page.getByRole('region', { name: 'Recent operations' }))
       .toHaveTextContent(/put k = ""/);
   });
 
   test('the local copy follows what is applied, and cuts long values visibly', async () => {
-    const copy = page.getByRole('region', { name: 'This tab’s copy' });
+    const copy = page.getByRole('region', { name: 'This tab’s replica' });
     controller.store.set('long', 'x'.repeat(5000));
     controller.changeStatus({ appliedIndex: 200 });
     await expect.element(copy).toHaveTextContent(/…" \(5,000 characters\)/);
     for (let i = 0; i < 250; i += 1) controller.store.set(`key-${i}`, 'v');
     controller.changeStatus({ appliedIndex: 201 });
-    await expect.element(page.getByText(/Shown are 100 of 251 keys/)).toBeVisible();
+    await expect.element(page.getByText(/Showing 100 of 251 keys/)).toBeVisible();
   });
 
   test('the local copy shows what is blank', async () => {
-    const copy = page.getByRole('region', { name: 'This tab’s copy' });
+    const copy = page.getByRole('region', { name: 'This tab’s replica' });
     controller.store.set(' ', 'two\nlines');
     controller.changeStatus({ appliedIndex: 200 });
     await expect.element(copy.getByRole('rowheader', { name: '" "' })).toBeInTheDocument();
@@ -493,7 +500,7 @@ describe('actions', () => {
     await inMembers('Heal A').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['isolate:A:out', 'isolate:A:in']] });
     await goTo('faults');
-    await page.getByText('Add a rule').click();
+    await page.getByText('Add or edit a rule').click();
     await button('Heal: rule mine').click();
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['mine']] });
   });
@@ -512,7 +519,7 @@ describe('actions', () => {
     await button('Make voter: C').click();
     await button('Yes, promote').click();
     await expect.poll(lastCall).toEqual({ name: 'raft.promote', args: ['C'] });
-    await expect.element(page.getByText('C is a voter now.')).toBeVisible();
+    await expect.element(page.getByText('C is now a voter.')).toBeVisible();
   });
 
   test('a removed member joins as a new one, without a question', async () => {
@@ -530,7 +537,7 @@ describe('actions', () => {
     expect(button('Make leader: C').query()).toBeNull();
     await button('Make leader: B').click();
     await expect.poll(lastCall).toEqual({ name: 'raft.transferLeadership', args: ['B'] });
-    await expect.element(page.getByText('B leads now.')).toBeVisible();
+    await expect.element(page.getByText('B is now the leader.')).toBeVisible();
     controller.nextResult = {
       outcome: 'failed',
       code: 'transfer-failed',
@@ -548,10 +555,10 @@ describe('actions', () => {
     controller.changeStatus({ appliedIndex: 12_345 });
     await button('Snapshot').click();
     await expect.poll(lastCall).toEqual({ name: 'raft.snapshot', args: [] });
-    await expect.element(page.getByText('The snapshot reaches entry 12,345 now.')).toBeVisible();
-    controller.nextError = new Error('No snapshot was taken in the time given.');
+    await expect.element(page.getByText('Took a snapshot up to entry 12,345.')).toBeVisible();
+    controller.nextError = new Error('The snapshot timed out.');
     await button('Snapshot').click();
-    await expect.element(page.getByText('Snapshot: No snapshot was taken in the time given.')).toBeVisible();
+    await expect.element(page.getByText('Snapshot: The snapshot timed out.')).toBeVisible();
     controller.change({ paused: true });
     await expect.element(button('Snapshot')).toBeDisabled();
     controller.change({ paused: false });
@@ -581,10 +588,10 @@ describe('actions', () => {
 
   test('a rule from the form', async () => {
     await goTo('faults');
-    await page.getByText('Add a rule').click();
+    await page.getByText('Add or edit a rule').click();
     await field('Kind').selectOptions('delay');
     await page.getByRole('group', { name: /^From/ }).getByLabelText('A').click();
-    await field('Chance in %').fill('30');
+    await field('Probability (%)').fill('30');
     await field('heartbeat').click();
     await button('Add rule').click();
     expect(lastCall()?.args).toEqual([
@@ -598,25 +605,25 @@ describe('actions', () => {
       },
     ]);
     await expect
-      .element(page.getByText('delay heartbeat from A by 50–200 ms, 30 % of the time', { exact: true }))
+      .element(page.getByText('delay heartbeat from A by 50–200 ms, 30% of the time', { exact: true }))
       .toBeVisible();
   });
 
   test('a rule whose bounds make no sense is not set', async () => {
     await goTo('faults');
-    await page.getByText('Add a rule').click();
+    await page.getByText('Add or edit a rule').click();
     await field('Kind').selectOptions('delay');
-    await field('At least, in ms').fill('300');
+    await field('Min delay (ms)').fill('300');
     await button('Add rule').click();
     expect(controller.asked).toEqual([]);
-    await field('At most, in ms').fill('400');
+    await field('Max delay (ms)').fill('400');
     await button('Add rule').click();
     expect(lastCall()?.args).toEqual([{ id: 'delay-1', kind: 'delay', delayMs: [300, 400] }]);
   });
 
   test('a link is cut by its cell and joined again; its counters are told', async () => {
     await goTo('faults');
-    await page.getByText('Each link').click();
+    await page.getByText('Links and message counts').click();
     await button('A to B: open').click();
     const rule = { id: 'link:A>B', kind: 'drop', from: 'A', to: 'B' };
     expect(lastCall()).toEqual({ name: 'faults.set', args: [rule] });
@@ -630,7 +637,7 @@ describe('actions', () => {
 
   test('the matrix is one stop of the Tab key, and arrows move in it, over the diagonal', async () => {
     await goTo('faults');
-    await page.getByText('Each link').click();
+    await page.getByText('Links and message counts').click();
     await button('A to B: open').click();
     await userEvent.keyboard('{ArrowDown}');
     await expect.poll(() => hasFocus('C to B: open')).toBe(true);
@@ -642,7 +649,7 @@ describe('actions', () => {
 
   test('what rules do to a link is said in words, and a node that does not run is named', async () => {
     await goTo('faults');
-    await page.getByText('Each link').click();
+    await page.getByText('Links and message counts').click();
     controller.change({
       rules: [
         { id: 's', kind: 'delay', from: 'A', to: 'B', delayMs: [1, 2] },
@@ -670,13 +677,13 @@ describe('actions', () => {
   test('presets are for the members ticked; those that make no sense cannot be clicked', async () => {
     await goTo('faults');
     await page.getByText('More presets').click();
-    await expect.element(button('No shared majority majorities-ring')).toBeEnabled();
+    await expect.element(button('Ring of majorities majorities-ring')).toBeEnabled();
     await page
       .getByRole('group', { name: /^Presets/ })
       .getByLabelText('B')
       .click();
-    await expect.element(button('No shared majority tick other members')).toBeDisabled();
-    await button('Only through one bridge').click();
+    await expect.element(button('Ring of majorities select other members')).toBeDisabled();
+    await button('Bridged halves bridge').click();
     expect(lastCall()).toEqual({ name: 'faults.preset', args: ['bridge', 'B'] });
   });
 
@@ -696,12 +703,12 @@ describe('actions', () => {
 
   test('a rule can be edited, and keeps its id', async () => {
     await goTo('faults');
-    await page.getByText('Add a rule').click();
+    await page.getByText('Add or edit a rule').click();
     controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A', to: 'B', probability: 0.4 }] });
     await button('Edit rule mine').click();
     await field('Kind').selectOptions('hold');
-    await field('Chance in %').fill('70');
-    await button('Change rule').click();
+    await field('Probability (%)').fill('70');
+    await button('Update rule').click();
     const rule = { id: 'mine', kind: 'hold', from: 'A', to: 'B', probability: 0.7 };
     expect(lastCall()).toEqual({ name: 'faults.set', args: [rule] });
     await button('Heal all').click();
@@ -718,8 +725,8 @@ describe('actions', () => {
       members: [self, near, { ...away, reachable: false }],
     });
     const status = page.getByRole('status', { name: 'Cluster state' });
-    await expect.element(status).toHaveTextContent('No leader heard: this tab waits for one');
-    await expect.element(page.getByText('No leader heard', { exact: true })).toBeVisible();
+    await expect.element(status).toHaveTextContent('No Raft leader: this tab is waiting for one');
+    await expect.element(page.getByText('No Raft leader', { exact: true })).toBeVisible();
     expect(page.getByText('No quorum', { exact: true }).query()).toBeNull();
     controller.changeStatus({
       members: [self, ...[near, away].map((one) => ({ ...one, reachable: false }))],
@@ -758,9 +765,9 @@ describe('the tests', () => {
 
   test('a cell of the table runs its test with its algorithm', async () => {
     await expect
-      .element(tests().getByRole('row', { name: /Racing transactions/ }))
+      .element(tests().getByRole('row', { name: /Concurrent transactions/ }))
       .toHaveTextContent('Raft only');
-    await button('Run Racing transactions with Raft').click();
+    await button('Run Concurrent transactions with Raft').click();
     expect(lastCall()).toEqual({ name: 'tests.run', args: ['state-machine', { algorithm: 'raft' }] });
     await openOptions();
     await field('Seed').fill('12');
@@ -784,7 +791,7 @@ describe('the tests', () => {
     controller.change({ test: { ...failedTest(), earlier }, nodes: [{ name: 'A', state: 'running' }] });
     await expect.element(button('Run Read after write with Raft: passed with 36 operations')).toBeEnabled();
     await expect.element(button('Run Random faults with Raft: failed')).toBeDisabled();
-    await expect.element(tests()).toHaveTextContent('It needs 3 open tabs.');
+    await expect.element(tests()).toHaveTextContent('Requires 3 open tabs.');
   });
 
   test('nonsense is not run, and what could not be started is told', async () => {
@@ -795,14 +802,16 @@ describe('the tests', () => {
     await field('Seed').fill('');
     controller.nextError = new Error('The tab of B runs a test.');
     await button('Run test').click();
-    await expect.element(page.getByText('Run read-after-write: The tab of B runs a test.')).toBeVisible();
+    await expect
+      .element(page.getByText('Could not run read-after-write: The tab of B runs a test.'))
+      .toBeVisible();
   });
 
   test('its course is shown, and it can be cancelled once', async () => {
     expect(button('Cancel test').query()).toBeNull();
     controller.change({ test: testView() });
     await expect.element(button('Run all')).toBeDisabled();
-    await expect.element(button('Run Speed with ABD')).toBeDisabled();
+    await expect.element(button('Run Performance with ABD')).toBeDisabled();
     const bar = page.getByRole('progressbar', { name: 'Progress of Random faults' });
     await expect.element(bar).toHaveAttribute('aria-valuenow', '40');
     await expect
@@ -814,13 +823,13 @@ describe('the tests', () => {
     expect(lastCall()).toEqual({ name: 'tests.cancel', args: [] });
     controller.change({ test: testView({ isCancelling: true }) });
     await expect.element(button('Cancel test')).toBeDisabled();
-    await expect.element(page.getByText(/cancelling: what was broken is being healed/)).toBeVisible();
+    await expect.element(page.getByText(/cancelling and healing faults/)).toBeVisible();
   });
 
   test('a running test offers to heal the user’s faults, and keeps its own', async () => {
     const rules = ['mine', 'test:own'].map((name) => ({ id: name, kind: 'drop' as const }));
     controller.change({ rules, test: testView({ obstacles: [{ kind: 'pause', member: 'B' }] }) });
-    await expect.element(tests()).toHaveTextContent('This may be in the test’s way: B is paused.');
+    await expect.element(tests()).toHaveTextContent('These faults may interfere with the test: B is paused.');
     await tests().getByRole('button', { name: 'Heal' }).click();
     await expect.poll(lastCall).toEqual({ name: 'node.resume', args: ['B'] });
     await expect.poll(() => controller.view.rules).toEqual(rules.slice(1));
@@ -838,14 +847,12 @@ describe('the tests', () => {
     controller.change({ test: testView({ report }) });
     await expect
       .element(verdict())
-      .toHaveTextContent(
-        /^Inconclusive .* Only 12 operations were completed. It has found no broken guarantee/,
-      );
+      .toHaveTextContent(/^Inconclusive .* Only 12 operations were completed. No violations were found/);
   });
 
   test('the keyboard chooses a moment of the run, and gets to its operation', async () => {
     controller.change({ test: failedTest() });
-    const moment = page.getByRole('slider', { name: 'Moment of the run' });
+    const moment = page.getByRole('slider', { name: 'Time in the run' });
     await expect.element(page.getByRole('img', { name: /^client 2: / })).toHaveAttribute('tabindex', '0');
     moment.element().focus();
     await userEvent.keyboard('{ArrowRight}');
@@ -856,7 +863,7 @@ describe('the tests', () => {
   test('the command that repeats the run can be copied', async () => {
     const write = vi.spyOn(navigator.clipboard, 'writeText').mockResolvedValueOnce();
     controller.change({ test: measuredTest() });
-    await page.getByText('Run it from a terminal or Playwright').click();
+    await page.getByText('Run from a terminal or Playwright').click();
     await button('Copy: Command').click();
     expect(write).toHaveBeenLastCalledWith(
       expect.stringContaining('--test performance --algorithm raft --seed 7'),
@@ -875,7 +882,7 @@ describe('the tests', () => {
     const wrong = page.getByRole('img', { name: /^client 2: .*no order explains the history/ });
     await expect.element(wrong).toBeVisible();
     wrong.element().dispatchEvent(new FocusEvent('focusin', { bubbles: true, composed: true }));
-    const why = page.getByRole('status', { name: 'The operation pointed at' });
+    const why = page.getByRole('status', { name: 'Selected operation' });
     await expect.element(why).toHaveTextContent(/After its return, no order explains the history/);
     await expect.element(why).toHaveTextContent(/Called at \d\d:\d\d:\d\d\.\d{3}, returned at/);
     (wrong.element() as SVGElement).focus();
@@ -894,8 +901,8 @@ describe('the tests', () => {
       ...asked,
     } as TraceEvent;
     controller.change({ test: failedTest(), live: { ...controller.view.live, events: [event] } });
-    await button('What the nodes recorded of this key').click();
-    await expect.element(page.getByRole('list', { name: 'Found' })).toHaveTextContent(/A .*k/);
+    await button('Trace events for this key').click();
+    await expect.element(page.getByRole('list', { name: 'Search results' })).toHaveTextContent(/A .*k/);
   });
 
   test('leads from a write without a response to what became of it, and to the timeline', async () => {
@@ -927,16 +934,18 @@ describe('the tests', () => {
     const entry = { index: 12, term: 5, kind: 'transaction', data: [{ op: 'SET', key: 'k', val: 'v' }] };
     vi.spyOn(controller.api.raft, 'log').mockResolvedValue([entry]);
     await button('Operations and their order').click();
-    const why = button('Why has it no answer?');
+    const why = button('Why was there no response?');
     await expect.element(why).toBeDisabled();
     const bar = page.getByRole('img', { name: /^client 1: .*unknown whether it happened/ }).element();
     (bar as SVGElement).focus();
     await why.click();
     await expect
-      .element(page.getByRole('status', { name: 'What became of it' }))
-      .toHaveTextContent('The client asked A. A led term 5. A stored it as entry 12, and no other tab did.');
-    await button('Show it in the timeline').click();
-    await expect.element(page.getByText('Entry 12 of term 5:')).toBeVisible();
+      .element(page.getByRole('status', { name: 'What happened to it' }))
+      .toHaveTextContent(
+        'The client contacted A. A was the leader in term 5. Only A stored it, as entry 12.',
+      );
+    await button('Show in timeline').click();
+    await expect.element(page.getByText('Entry 12 from term 5:')).toBeVisible();
     await expect.element(page.getByText('SET "k" "v"')).toBeVisible();
   });
 
@@ -944,11 +953,11 @@ describe('the tests', () => {
     controller.change({ test: measuredTest() });
     await expect
       .element(page.getByRole('status', { name: 'Result' }))
-      .toHaveTextContent('Measured Speed, with Raft.');
+      .toHaveTextContent('Measured Performance, with Raft.');
     await expect
       .element(page.getByRole('row', { name: /write, 64 in flight/ }))
       .toHaveTextContent(/1,000\s*1,316\s*44.1 ms\s*102 ms/);
-    expect(tests().getByText('are linearizable').query()).toBeNull();
+    expect(tests().getByText('is linearizable').query()).toBeNull();
   });
 });
 
@@ -970,7 +979,7 @@ describe('the stage', () => {
     };
     await node('B').click();
     await userEvent.keyboard('{Escape}');
-    expect(page.getByRole('group', { name: 'Act on B' }).query()).toBeNull();
+    expect(page.getByRole('group', { name: 'Actions for B' }).query()).toBeNull();
     expect(focused()).toBe('B');
   });
 
@@ -992,7 +1001,7 @@ describe('the stage', () => {
       ],
     });
     await expect.element(node('B')).toHaveTextContent(/Follower, paused/);
-    await expect.element(node('C')).toHaveTextContent(/Not heard/);
+    await expect.element(node('C')).toHaveTextContent(/Offline/);
   });
 
   test('draws a link as the rules leave it', async () => {
@@ -1023,15 +1032,15 @@ describe('the stage', () => {
     };
     const before = top();
     await node('B').click();
-    await expect.element(page.getByRole('group', { name: 'Act on B' })).toBeVisible();
+    await expect.element(page.getByRole('group', { name: 'Actions for B' })).toBeVisible();
     expect(top()).toBe(before);
     if (width === 390) return;
     // To before the first member was known.
     await button('Freeze').click();
-    const moment = page.getByLabelText('Moment shown').element() as HTMLInputElement;
+    const moment = page.getByLabelText('Playback position').element() as HTMLInputElement;
     moment.value = '0';
     moment.dispatchEvent(new InputEvent('input', { bubbles: true, composed: true }));
-    await expect.element(page.getByText('At that moment this tab knew of no member.')).toBeVisible();
+    await expect.element(page.getByText('This tab knew of no members at that time.')).toBeVisible();
     expect(top()).toBe(before);
     controller.change({ paused: true });
     controller.change({ nodes: [{ name: 'A', state: 'paused' }, ...controller.view.nodes.slice(1)] });
@@ -1121,7 +1130,7 @@ describe('the promises', () => {
   const row = (name: string) => page.getByRole('listitem').filter({ hasText: name });
 
   test('are unknown until something tells, then hold, and say by how much', async () => {
-    await expect.element(row('election safety')).toHaveTextContent(/unknown.*nothing to judge by yet/);
+    await expect.element(row('election safety')).toHaveTextContent(/unknown.*no relevant events yet/);
     seen(lead('A', RUN_LENGTH + 1));
     await expect.element(row('election safety')).toHaveTextContent(/holds.*checked 1 time/);
     await expect.element(row('log matching')).toHaveTextContent(/unknown/);
@@ -1146,13 +1155,13 @@ describe('the promises', () => {
     seen(lead('A', RUN_LENGTH + 1), lead('B', 2 * RUN_LENGTH + 5));
     await page.getByRole('button', { name: /B, event 2:5/ }).click();
     await expect.poll(() => find(timeline, '#chosen').textContent).toMatch(/event 2:5|leader/);
-    expect(page.getByText('is not kept').query()).toBeNull();
+    expect(page.getByText('is no longer in memory').query()).toBeNull();
   });
 
   test('have the verdict of the last test beside them', async () => {
-    await expect.element(row('linearizability')).toHaveTextContent(/unknown.*run a test to know/);
+    await expect.element(row('linearizability')).toHaveTextContent(/unknown.*run a test to check/);
     controller.change({ test: failedTest() });
-    await expect.element(row('linearizability')).toHaveTextContent(/violated.*of the last test, nemesis/);
+    await expect.element(row('linearizability')).toHaveTextContent(/violated.*in the last test, nemesis/);
   });
 });
 
@@ -1182,12 +1191,12 @@ describe('the search', () => {
     };
     controller.change({ live });
     await goTo('timeline');
-    await field('Search what happened').fill('votes term 3');
+    await field('Search events').fill('votes term 3');
     await page.getByRole('button', { name: /B votes for A in term 3/ }).click();
     await expect.element(button('Range to here')).toBeVisible();
     await expect.element(button('Play')).toBeVisible();
-    await field('Search what happened').fill('nonsense');
-    await expect.element(page.getByText('Nothing that this page knows of.')).toBeVisible();
+    await field('Search events').fill('nonsense');
+    await expect.element(page.getByText('No matching events.')).toBeVisible();
   });
 });
 
@@ -1206,8 +1215,8 @@ describe('the member’s link', () => {
     await button('Copy link').click();
     await expect
       .element(page.getByRole('status', { name: 'Copying' }))
-      .toHaveTextContent(/The link is selected/);
-    const link = field('Member’s link').element() as HTMLInputElement;
+      .toHaveTextContent(/copy the selected link/);
+    const link = field('Member link').element() as HTMLInputElement;
     expect(deepActiveElement()).toBe(link);
     expect([link.selectionStart, link.selectionEnd]).toEqual([0, controller.view.joinLink.length]);
   });
@@ -1251,7 +1260,7 @@ describe('the QR code', () => {
     await button('QR code').click();
     await expect
       .element(code())
-      .toHaveAccessibleName(`QR code of the member’s link ${controller.view.joinLink}`);
+      .toHaveAccessibleName(`QR code for the member link ${controller.view.joinLink}`);
     const { text, quietModules } = await scan();
     expect(text).toBe(controller.view.joinLink);
     expect(quietModules).toBeGreaterThan(3.5);
@@ -1273,13 +1282,13 @@ describe('the QR code', () => {
     await button('QR code').click();
     await expect
       .element(page.getByRole('alert'))
-      .toHaveTextContent(/The code could not be drawn: .*copy the link/);
+      .toHaveTextContent(/Could not generate the QR code: .*Copy the link/);
     expect(code().query()).toBeNull();
   });
 
   test('where no other device can open the link, the page says so and what to do', async () => {
-    const note = page.getByText(/Another device cannot open this link/);
-    const inDialog = page.getByText(/No other device can open this/);
+    const note = page.getByText(/Other devices cannot open a localhost link/);
+    const inDialog = page.getByText(/Other devices cannot open this link/);
     for (const [host, isHereOnly] of [
       ['localhost:5173', true],
       ['127.0.0.1:5173', true],
@@ -1360,14 +1369,14 @@ describe('what this tab holds', () => {
       true,
     ]);
     await field('Filter keys').fill('plum');
-    await expect.element(page.getByText('No key contains that.')).toBeInTheDocument();
+    await expect.element(page.getByText('No matching keys.')).toBeInTheDocument();
     await field('Filter keys').fill('');
     await expect.element(row('pear')).toBeInTheDocument();
   });
 
   test('moves nothing as its keys become many', async () => {
     await page.viewport(390, 900);
-    const table = page.getByRole('region', { name: 'This tab’s copy' });
+    const table = page.getByRole('region', { name: 'This tab’s replica' });
     const header = (): Element => {
       const found = data().shadowRoot?.querySelector('tabraft-states-table')?.shadowRoot?.querySelector('h3');
       if (!found) throw new Error('the table has no heading');
@@ -1382,7 +1391,7 @@ describe('what this tab holds', () => {
     const before = below();
     for (let key = 0; key < 12_000; key += 1) controller.store.set(`key-${key}`, 'v');
     controller.changeStatus({ appliedIndex: 101 });
-    await expect.element(page.getByText('Shown are 100 of 12,001 keys.')).toBeInTheDocument();
+    await expect.element(page.getByText('Showing 100 of 12,001 keys.')).toBeInTheDocument();
     expect(below()).toBe(before);
   });
 });
@@ -1585,7 +1594,7 @@ describe('a hidden page', () => {
     controller.changeStatus({ role: 'follower', leader: 'B' });
     await expect
       .element(page.getByRole('status', { name: 'Cluster state' }))
-      .toHaveTextContent('Ready: B leads, this tab follows');
+      .toHaveTextContent('Ready: B is the leader, this tab is a follower');
     expect(document.title).toBe('A · follower · tabraft');
     expect(shownLink()).toBe('https://first.example/');
     hidden.mockRestore();

@@ -99,7 +99,7 @@ async function createDetector(): Promise<Detect> {
   const { default: jsQR } = await import('jsqr');
   const canvas = document.createElement('canvas');
   const context = canvas.getContext('2d', { willReadFrequently: true });
-  if (context === null) throw new Error('the browser gives no canvas');
+  if (context === null) throw new Error('canvas is unavailable');
   return (video) => {
     const scale = Math.min(1, MAX_SIDE / Math.max(video.videoWidth, video.videoHeight));
     canvas.width = Math.round(video.videoWidth * scale);

@@ -48,10 +48,10 @@ export class ClusterUnderTest {
 export function unsettled({ members, leader, registers }: Status, voters: number): string | null {
   const wanted = members.filter(({ kind }) => kind === 'voter');
   const away = wanted.filter(({ reachable }) => !reachable).map(({ name }) => name);
-  if (wanted.length < voters) return `${wanted.length} of ${voters} voters are there`;
+  if (wanted.length < voters) return `${wanted.length} of ${voters} voters are present`;
   if (away.length > 0) return `${away.join(', ')} cannot be reached`;
   if (leader === null) return 'no leader is known';
   const isSame =
     wanted.length === registers.replicas.length && wanted.every(({ name }) => registers.ready.includes(name));
-  return isSame ? null : `the registers are still moving (epoch ${registers.epoch})`;
+  return isSame ? null : `the registers are still being transferred (epoch ${registers.epoch})`;
 }

@@ -140,7 +140,7 @@ export class LabNode implements HostedReplica<LabStatus> {
     if (id === null) return { ok: false, reason: `There is no member "${name}".` };
     if (id === this.parts.memberId) return { ok: true, rttMs: 0 };
     const rttMs = await this.#node.pinger.ping(id, timeoutMs);
-    return rttMs === null ? { ok: false, reason: `${name} did not answer in time.` } : { ok: true, rttMs };
+    return rttMs === null ? { ok: false, reason: `${name} did not respond in time.` } : { ok: true, rttMs };
   }
 
   /** Leaves out compacted entries. */
@@ -215,7 +215,7 @@ export class LabNode implements HostedReplica<LabStatus> {
           finish({
             outcome: 'unknown',
             code: 'timed-out',
-            reason: 'No snapshot was taken in the time given.',
+            reason: 'The snapshot timed out.',
           });
       });
       this.plug.awaitingSnapshot.add(check);
@@ -328,8 +328,8 @@ class Plug extends InstrumentPlug {
     super.onRejected(what, reason, isFirst);
     const text =
       what === 'frames'
-        ? `A frame of another tab was dropped: ${reason}.`
-        : `A message was refused (${reason}).`;
+        ? `A frame from another tab was dropped: ${reason}.`
+        : `A message was rejected (${reason}).`;
     if (isFirst) this.parts.onNotice({ level: 'warning', text });
   }
 
@@ -344,7 +344,7 @@ class Plug extends InstrumentPlug {
     const counter = `messages-${what}`;
     const count = (this.counters[counter] ?? 0) + 1;
     this.counters[counter] = count;
-    const text = `A fault rule keeps too many messages; others are lost (${what}).`;
+    const text = `A fault rule’s queue is full, so further messages are dropped (${what}).`;
     if (count === 1) this.parts.onNotice({ level: 'warning', text });
   }
 

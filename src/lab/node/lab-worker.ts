@@ -80,7 +80,7 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
         onFailure: (reason) => warn(`The trace can no longer be stored: ${reason}`),
       });
     } catch (error) {
-      warn(`This node keeps no trace, since its storage cannot be opened: ${messageOf(error)}.`);
+      warn(`Tracing is off because the trace storage cannot be opened: ${messageOf(error)}.`);
       return null;
     }
   }
@@ -96,7 +96,7 @@ async function openTraceStore({
   if (config.storage.kind === 'memory') return new MemoryTrace(bytes);
   const why = await whyNoPrivateFiles();
   if (why === null) return openOpfsTrace(clusterId, memberId, bytes);
-  const text = `This browser has no private files here (${why}). This tab keeps its trace in memory, until it is closed or reloaded.`;
+  const text = `OPFS is unavailable (${why}). This tab keeps its trace in memory until it is closed or reloaded.`;
   onNotice({ level: 'info', text });
   return new MemoryTrace(bytes, null, await countRun(clusterId, memberId));
 }

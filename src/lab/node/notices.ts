@@ -16,26 +16,28 @@ export function describeEvent(
     case 'leader':
       return event.leader === null
         ? warning(`No leader is known in term ${event.term}.`)
-        : info(`${nameOf(event.leader) ?? UNNAMED} leads term ${event.term}.`);
+        : info(`${nameOf(event.leader) ?? UNNAMED} is the leader in term ${event.term}.`);
     case 'role':
-      return event.role === 'candidate' ? info(`This tab campaigns in term ${event.term}.`) : null;
+      return event.role === 'candidate' ? info(`This tab started an election in term ${event.term}.`) : null;
     case 'configuration': {
       const members = event.configuration.members.map(({ name, kind }) =>
         kind === 'voter' ? name : `${name} (learner)`,
       );
-      const change = event.configuration.outgoing === null ? '' : ' (in transition)';
+      const change = event.configuration.outgoing === null ? '' : ' (joint consensus)';
       return info(`Members are now ${members.join(', ')}${change}.`);
     }
     case 'snapshot':
       return event.origin === 'taken'
         ? null
-        : info(`This tab was brought up to date by a snapshot (entry ${event.index}).`);
+        : info(`This tab installed a snapshot up to entry ${event.index}.`);
     case 'quorum-lost':
-      return warning('This tab no longer reaches a majority, and has stopped leading.');
+      return warning('This tab stepped down because it cannot reach a majority.');
     case 'transfer': {
       const to = nameOf(event.to) ?? UNNAMED;
-      if (event.outcome === 'begun') return info(`${to} is about to take the lead.`);
-      return event.outcome === 'done' ? info(`${to} has taken over.`) : warning(`${to} has not taken over.`);
+      if (event.outcome === 'begun') return info(`Transferring leadership to ${to}.`);
+      return event.outcome === 'done'
+        ? info(`${to} took over as leader.`)
+        : warning(`The leadership transfer to ${to} failed.`);
     }
     case 'removed':
       return warning('This member was removed from the cluster.');
@@ -44,7 +46,7 @@ export function describeEvent(
     case 'paused':
       return info('This node is paused.');
     case 'resumed':
-      return info('This node runs again.');
+      return info('This node resumed.');
     case 'overflow':
       return warning(`Lost for lack of space: ${event.what}.`);
     case 'vote':

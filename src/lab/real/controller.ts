@@ -123,7 +123,7 @@ export class LabController implements PageController {
     document.addEventListener('visibilitychange', this.#look);
     void this.#keeping.look();
     if (this.#wasDiscarded)
-      this.#notify({ level: 'warning', text: 'The browser had discarded this tab to save memory.' });
+      this.#notify({ level: 'warning', text: 'The browser discarded this tab to save memory.' });
     copy.onChange = () => this.#changed();
   }
 

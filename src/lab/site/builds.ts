@@ -39,7 +39,7 @@ export class Builds {
       if (!(await this.isComplete(build))) await this.#keepFiles(build, files);
       const page = await this.#get('');
       const html = await page.text();
-      if (buildIn(html) !== build) throw new Error('The server has got another build meanwhile');
+      if (buildIn(html) !== build) throw new Error('The server’s build changed during the download');
       await this.#makeNewest(build, new Response(html, { headers: page.headers }));
     });
   }
@@ -57,7 +57,7 @@ export class Builds {
       if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
       // The node needs the space more than the copy: it stops if it cannot write.
       await caches.delete(cacheName);
-      throw new Error('This browser has no space left for this address', { cause: error });
+      throw new Error('This site’s storage quota is exhausted', { cause: error });
     });
     await cache.put(this.#address(COMPLETE), new Response());
   }
@@ -84,7 +84,7 @@ export class Builds {
     const signal = AbortSignal.timeout(FILE_TIMEOUT_MS);
     const response = await ask(this.#address(path), { cache: 'no-cache', signal, ...init });
     if (response?.ok === true) return response;
-    throw new Error(`The server does not answer with ${path === '' ? 'the page' : path}`);
+    throw new Error(`The server did not return ${path === '' ? 'the page' : path}`);
   }
 
   #address(path: string): string {

@@ -20,7 +20,7 @@ export async function loadConfig(): Promise<PageConfig> {
 async function fetchConfig(): Promise<Config> {
   const response = await fetch('config.json', { cache: 'no-store' }).catch((error: unknown) => {
     throw new UnreachableError('config.json cannot be loaded', [
-      `The server does not answer: ${messageOf(error)}`,
+      `The server is not responding: ${messageOf(error)}`,
     ]);
   });
   // A static host sends the file as it was saved.
@@ -29,7 +29,7 @@ async function fetchConfig(): Promise<Config> {
   if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
   if (parsed.config.signaling.turnSecret !== null)
     throw new StartError('config.json is not valid', [
-      'signaling.turnSecret: this host shows it to everybody; only tabraft’s server keeps it',
+      'signaling.turnSecret: this host exposes it publicly; only tabraft’s server keeps it private',
     ]);
   return parsed.config;
 }
@@ -61,9 +61,9 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
   const { problems } = (json ?? {}) as { problems?: unknown };
   if (!Array.isArray(problems)) {
     const Problem = isGatewayError(status) ? UnreachableError : StartError;
-    throw new Problem('config.json cannot be loaded', [`The server answered ${status} ${statusText}`]);
+    throw new Problem('config.json cannot be loaded', [`The server returned ${status} ${statusText}`]);
   }
-  const title = status === 403 ? 'The server does not know this address' : 'config.json is not valid';
+  const title = status === 403 ? 'The server does not recognize this address' : 'config.json is not valid';
   throw new StartError(title, problems.map(String));
 }
 

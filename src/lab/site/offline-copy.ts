@@ -36,7 +36,7 @@ export class OfflineCopy {
   start(config: PageConfig): void {
     this.#config = config;
     if (this.#build === null) {
-      this.#change({ state: 'impossible', detail: 'The dev server’s page is never kept' });
+      this.#change({ state: 'impossible', detail: 'The dev server does not support offline use' });
       void removeWorker();
       return;
     }
@@ -83,7 +83,7 @@ function comparable(config: PageConfig): string {
 /** Rejects if this browser has no service worker for this page. */
 async function askWorker(request: KeepRequest): Promise<KeepResponse> {
   // Types promise it everywhere. Private windows of some browsers lack it.
-  if (!('serviceWorker' in navigator)) throw new Error('This browser keeps no pages');
+  if (!('serviceWorker' in navigator)) throw new Error('This browser does not support offline pages');
   const registration = await navigator.serviceWorker.register(`${FOLDER}sw.js`);
   const worker = registration.active ?? (await navigator.serviceWorker.ready).active;
   if (worker === null) throw new Error('The browser has not started the service worker');
@@ -105,7 +105,7 @@ async function askWorker(request: KeepRequest): Promise<KeepResponse> {
 
 function reasonOf(error: unknown): string {
   return error instanceof DOMException && error.name === 'SecurityError'
-    ? 'This browser keeps no pages of this address, perhaps because it does not trust the certificate'
+    ? 'This browser cannot cache the page, perhaps because it does not trust the certificate'
     : messageOf(error);
 }
 

@@ -121,4 +121,4 @@ export class LockRequests implements ReactiveController {
   }
 }
 
-const RELEASED = new Error('The user does not want the lock any more.');
+const RELEASED = new Error('The user cancelled the lock request.');

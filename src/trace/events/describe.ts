@@ -17,7 +17,7 @@ export class Names {
 
 const ROLE_SENTENCES = {
   follower: 'follows',
-  preCandidate: 'asks whether it would be elected (pre-vote)',
+  preCandidate: 'starts a pre-vote',
   candidate: 'campaigns',
   leader: 'leads',
 } as const;
@@ -33,8 +33,8 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
       return `${ROLE_SENTENCES[event.role]} in term ${event.term}`;
     case 'leader':
       return event.leader === null
-        ? `knows no leader in term ${event.term}`
-        : `sees ${nameOf(event.leader)} as the leader of term ${event.term}`;
+        ? `has no leader in term ${event.term}`
+        : `recognizes ${nameOf(event.leader)} as the leader of term ${event.term}`;
     case 'vote':
       return `${event.preVote ? 'would vote' : 'votes'} for ${nameOf(event.candidate)} in term ${event.term}${event.preVote ? ' (pre-vote)' : ''}`;
     case 'send':
@@ -46,7 +46,7 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'append':
       return `appends ${entriesText(event.first, event.first + event.terms.length - 1)}, term ${[...new Set(event.terms)].join(', ')}`;
     case 'truncate':
-      return `removes its entries from ${event.from} on`;
+      return `truncates its log from entry ${event.from}`;
     case 'commit':
       return `commits up to ${event.to}`;
     case 'apply':
@@ -56,9 +56,9 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'configuration':
       return configurationText(event);
     case 'write':
-      return `has written ${writtenText(event)} in ${event.ms.toFixed(1)} ms`;
+      return `persists ${writtenText(event)} in ${event.ms.toFixed(1)} ms`;
     case 'invoke':
-      return `is asked by a client: ${operationsText(event)}`;
+      return `receives a client request: ${operationsText(event)}`;
     case 'result':
       return `answers a client after ${timesText(event)}: ${operationsText(event)}: ${event.outcome}${event.reason === null ? '' : `, ${event.reason}`}`;
     case 'faults':
@@ -74,9 +74,9 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'gap':
       return `slept for ${(event.ms / 1000).toFixed(1)} s`;
     case 'quorum-lost':
-      return `hears from no majority and stops leading term ${event.term}`;
+      return `loses its quorum and steps down in term ${event.term}`;
     case 'transfer':
-      return `hands leadership to ${nameOf(event.to)}: ${event.outcome}`;
+      return `transfers leadership to ${nameOf(event.to)}: ${event.outcome}`;
     case 'removed':
       return 'was removed from the cluster';
     case 'link':
@@ -114,7 +114,7 @@ function operationsText({ f, first, operations, keys }: Operations): string {
   const text = `${f}${named}${operations > keys.length && keys.length > 0 ? ', …' : ''}`;
   return operations === 1
     ? `${text} (operation ${first})`
-    : `${text} (${operations} operations from ${first} on)`;
+    : `${text} (${operations} operations starting at ${first})`;
 }
 
 function timesText({ leastMs, mostMs }: TraceEvent & { kind: 'result' }): string {

@@ -47,14 +47,14 @@ export function fateOf(
   const names = [...others].map(nameOf).sort();
   const stored =
     names.length === 0
-      ? `${name} stored it as entry ${index}, and no other tab did.`
+      ? `Only ${name} stored it, as entry ${index}.`
       : `${name} stored it as entry ${index}, and so did ${listOf(names)}.`;
   if (committedAt !== null)
-    return { end: 'committed', sentences: [stored, `It was committed after all, at ${clock(committedAt)}.`] };
+    return { end: 'committed', sentences: [stored, `It was eventually committed at ${clock(committedAt)}.`] };
   if (isReplaced)
     return {
       end: 'lost',
-      sentences: [stored, 'Another entry has taken its place since, so it is lost.'],
+      sentences: [stored, 'Another entry has since replaced it, so it is lost.'],
     };
-  return { end: 'open', sentences: [stored, 'It is still open whether it will count.'] };
+  return { end: 'open', sentences: [stored, 'It may still be committed or lost.'] };
 }

@@ -30,26 +30,26 @@ export function storyOf(events: readonly TraceEvent[], asked: Unanswered, tellin
   );
   const event = result === undefined ? null : { node, seq: result.seq };
   if (!events.some((one) => one.node === node && one.time <= asked.to))
-    return { sentences: ['The nodes have recorded nothing of that time.'], event, entry: null };
+    return { sentences: ['The nodes have no trace events from that time.'], event, entry: null };
   if (leader === null) {
-    const text = `${nameOf(node)} knew of no leader who could have taken it.`;
+    const text = `${nameOf(node)} had no leader to forward it to.`;
     return { sentences: [text, ...troubleOf(events, node, asked, telling)], event, entry: null };
   }
   const way =
     leader === node
-      ? `${nameOf(node)} led term ${term}.`
-      : `${nameOf(node)} sent it to ${nameOf(leader)}, who led term ${term}.`;
+      ? `${nameOf(node)} was the leader in term ${term}.`
+      : `${nameOf(node)} forwarded it to ${nameOf(leader)}, the leader in term ${term}.`;
   const who = leader === node ? [leader] : [leader, node];
   const causes = new Set(who.flatMap((one) => troubleOf(events, one, asked, telling)));
   const writes = writesDuring(events, timeAtNode(events, asked), leader);
   // A resent command has the same digest.
   if (new Set(writes.map(({ digest }) => digest)).size > 1) {
-    const open = 'Other writes were under way, so the events do not tell which entry it became.';
+    const open = 'Other writes were in flight, so the trace does not show which entry it became.';
     return { sentences: [way, ...causes, open], event, entry: null };
   }
   const [stored] = writes;
   if (stored === undefined) {
-    const none = `Nothing of it is in the log of ${nameOf(leader)}.`;
+    const none = `It is not in ${nameOf(leader)}’s log.`;
     return { sentences: [way, ...causes, none], event, entry: null };
   }
   const { index, term: storedIn } = stored;

@@ -30,7 +30,7 @@ export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, t
   const asked = [...new Set(tries.map(({ node }) => node))];
   const tried =
     tries.length === 1
-      ? `The client asked ${listOf(asked.map(nameOf))}.`
+      ? `The client contacted ${listOf(asked.map(nameOf))}.`
       : `The client tried ${tries.length} times, at ${listOf(asked.map(nameOf))}.`;
   const event = resultOf(events, write);
   const stored = storedAs(events, digest);
@@ -39,7 +39,7 @@ export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, t
       ({ node, time }) => asked.includes(node) && time >= span.from && time <= span.to,
     );
     if (!known)
-      return { sentences: [tried, 'The nodes have recorded nothing of that time.'], event, entry: null };
+      return { sentences: [tried, 'The nodes have no trace events from that time.'], event, entry: null };
     const causes = new Set(asked.flatMap((node) => troubleOf(events, node, span, telling)));
     return { sentences: [tried, ...causes, 'No tab has recorded it in its log.'], event, entry: null };
   }
@@ -47,7 +47,7 @@ export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, t
   const { node, index, term, seq } = entry;
   const causes = troubleOf(events, node, span, telling);
   return {
-    sentences: [tried, `${nameOf(node)} led term ${term}.`, ...causes, ...fate.sentences],
+    sentences: [tried, `${nameOf(node)} was the leader in term ${term}.`, ...causes, ...fate.sentences],
     event: event ?? { node, seq },
     entry: { index, term },
   };

@@ -28,7 +28,7 @@ export function troubleOf(
     (event) => event.kind === 'faults' && event.own.length > 0,
     (event) => event.kind === 'faults' && event.own.length === 0,
   );
-  if (rules !== null) told.push(`The fault ${ruleName(rules.begin)} disturbed its messages${rules.until}.`);
+  if (rules !== null) told.push(`The fault ${ruleName(rules.begin)} affected its messages${rules.until}.`);
   const paused = during(
     (event) => event.kind === 'paused',
     ({ kind }) => kind === 'resumed',
@@ -37,10 +37,10 @@ export function troubleOf(
   const restarted = own.find((event) => event.kind === 'start' && event.time > to);
   const last = own.findLast((event) => event.time <= to);
   if (restarted !== undefined && last !== undefined && last.time < to - GONE_MS)
-    told.push(`${name} was gone until ${clock(restarted.time)}.`);
+    told.push(`${name} was down until ${clock(restarted.time)}.`);
   const lost = own.findLast(({ kind, time }) => kind === 'quorum-lost' && time <= to + SLACK_MS);
   if (lost !== undefined && lost.time >= from)
-    told.push(`${name} heard from no majority, and gave up the lead.`);
+    told.push(`${name} could not reach a majority and stepped down.`);
   return told;
 }
 
@@ -52,6 +52,6 @@ function ruleName(event: TraceEvent): string {
   const [id = ''] = event.kind === 'faults' ? event.own : [];
   const isolated = /^isolate:(.+):(?:in|out)(?::transient)?$/.exec(id)?.[1];
   if (isolated !== undefined) return `“isolate ${isolated}”`;
-  if (id.startsWith('test:')) return 'of a test';
-  return id.startsWith('lesson:') ? 'of a lesson' : `“${id}”`;
+  if (id.startsWith('test:')) return 'injected by a test';
+  return id.startsWith('lesson:') ? 'injected by a lesson' : `“${id}”`;
 }

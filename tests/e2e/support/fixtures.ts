@@ -88,7 +88,7 @@ export const PLACES = {
   Start: [null],
   Learn: [null],
   Use: [null],
-  Inspect: ['Timeline', 'Logs', 'Faults', 'Tests', 'Curves', 'Promises', 'Events'],
+  Inspect: ['Timeline', 'Logs', 'Faults', 'Tests', 'Metrics', 'Invariants', 'Events'],
   Invite: [null],
 } as const;
 
@@ -101,7 +101,7 @@ export async function goTo(
   const press = async (navigation: string, name: string): Promise<void> =>
     page.getByRole('navigation', { name: navigation }).getByRole('button', { name }).click();
   await press('Views', view);
-  if (place !== null) await press('Places', place);
+  if (place !== null) await press('Sections', place);
 }
 
 export async function showDetails(page: Page): Promise<void> {

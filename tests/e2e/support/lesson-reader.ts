@@ -8,11 +8,11 @@ export const next = (page: Page): Locator => lesson(page).getByRole('button', { 
 
 /** Presses whatever comes next, and tries one answer after the other, until the lesson is over. */
 export async function goOn(page: Page): Promise<void> {
-  const over = sentence(page).filter({ hasText: 'That was it.' });
+  const over = sentence(page).filter({ hasText: 'Lesson complete.' });
   // Not the one that begins the next lesson.
   const forward = lesson(page)
     .locator('.foot wa-button.next')
-    .filter({ hasNotText: /^\s*(Next: |Once more)/ });
+    .filter({ hasNotText: /^\s*(Next: |Repeat lesson)/ });
   for (;;) {
     await expect(over.or(forward).or(answers(page)).first()).toBeVisible();
     if (await over.isVisible()) return;
@@ -27,7 +27,7 @@ export async function goOn(page: Page): Promise<void> {
       const wrong = lesson(page)
         .locator('.wrong')
         .filter({ hasText: `${name}: Not so.` });
-      const right = sentence(page).filter({ hasText: 'Right.' });
+      const right = sentence(page).filter({ hasText: 'Correct.' });
       await expect(wrong.or(right)).toBeVisible();
       if (await right.isVisible()) break;
     }

@@ -10,7 +10,7 @@ export class TodoTab {
   readonly items: Locator;
 
   constructor(readonly page: Page) {
-    this.title = page.getByLabel('Title of the list');
+    this.title = page.getByLabel('List title');
     this.items = page.getByTestId('todo-item');
   }
 
@@ -34,7 +34,7 @@ export class TodoTab {
   }
 
   link(): Promise<string> {
-    return this.page.getByLabel('Link of the list').inputValue();
+    return this.page.getByLabel('List link').inputValue();
   }
 
   item(title: string): Locator {

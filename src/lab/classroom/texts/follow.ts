@@ -1,26 +1,26 @@
 import { plural } from '../../model/texts/format.ts';
 export { answers, lesson, step } from '../../learn/texts/lessons/lesson.ts';
 
-export const looking = 'Looking for the class …';
-export const teacherGone = 'The teacher’s page is gone. Looking for it …';
+export const looking = 'Connecting to the class…';
+export const teacherGone = 'The teacher has disconnected. Reconnecting…';
 /** Why the signaling server does not lead to the class. */
 export const troubles = {
-  full: 'The class is full. This page joins by itself as soon as somebody leaves.',
-  unreachable: 'The server of this page does not answer. Trying again …',
+  full: 'The class is full. You will join automatically when someone leaves.',
+  unreachable: 'The server is not responding. Retrying…',
 } as const;
 
-export const noLesson = 'Watch the picture. A lesson begins soon.';
-export const answersOfClass = 'Answers of the class';
+export const noLesson = 'Watch the cluster until the lesson starts.';
+export const answersOfClass = 'Class answers';
 export const yourAnswer = ', your answer';
 export const choose = 'Choose an answer.';
-export const mayChange = 'You can change your answer until the class goes on.';
+export const mayChange = 'You can change your answer until the teacher continues.';
 
-export const damagedLink = 'The link of the class is damaged';
+export const damagedLink = 'The class link is invalid';
 export const damagedLinkProblems = [
-  'After #class= there must be 22 letters, digits, - or _.',
-  'Ask for the link again, or scan its code.',
+  'Expected 22 letters, digits, hyphens or underscores after #class=.',
+  'Ask for the link again, or scan its QR code.',
 ] as const;
 
 export function tally(option: string, count: number, isYours: boolean): string {
-  return `${option}: ${plural(count, 'answer')}${isYours ? ', yours among them' : ''}`;
+  return `${option}: ${plural(count, 'answer')}${isYours ? ', including yours' : ''}`;
 }

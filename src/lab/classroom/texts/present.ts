@@ -10,7 +10,7 @@ export const deeds = {
   kill: 'kill the leader',
   splitVote: 'split vote',
   heal: 'heal',
-  code: 'code',
+  code: 'QR code',
   end: 'end',
 } as const;
 
@@ -18,25 +18,25 @@ export const deeds = {
 export const keys: Readonly<Record<string, string>> = { ' ': 'Space', Escape: 'Esc' };
 
 export const answers = {
-  ok: 'The write is confirmed: a majority has stored it.',
-  failed: 'The write was refused, and will not happen.',
-  unknown: 'The write got no answer. It may count later, or be lost.',
+  ok: 'The write is committed: a majority has stored it.',
+  failed: 'The write was rejected and will not take effect.',
+  unknown: 'The write got no response. It may still commit, or it may be lost.',
 } as const;
-export const writing = 'The leader asks the others to store the write …';
-export const noLeader = 'Nobody leads. The tabs wait, and then one of them asks for votes.';
+export const writing = 'The leader is replicating the write…';
+export const noLeader = 'There is no leader. The first tab to time out will start an election.';
 
 export function leads(name: string): string {
-  return `${name} leads. All writes go through it.`;
+  return `${name} is the leader. All writes go through it.`;
 }
 
 export function scan(followers: number): string {
-  return `Scan the code to follow on your phone. ${plural(followers, 'device')} ${followers === 1 ? 'follows' : 'follow'}.`;
+  return `Scan the code to follow on your phone. ${plural(followers, 'device')} connected.`;
 }
 
 export function codeOf(link: string): string {
-  return `QR code of the class ${link}`;
+  return `QR code for the class ${link}`;
 }
 
 export function notDrawn(problem: string): string {
-  return `The code could not be drawn: ${problem}`;
+  return `Could not generate the QR code: ${problem}`;
 }

@@ -19,7 +19,7 @@ export function locked(name: string): string {
 }
 
 export function unlocked(name: string): string {
-  return `free ${name}`;
+  return `unlock ${name}`;
 }
 
 /** A transaction with more changes than this first one. */

@@ -1,16 +1,16 @@
 export const running = 'running…';
 
 export const meanings = {
-  ok: 'It happened',
-  failed: 'It did not and will not happen',
-  unknown: 'It may have happened, or may still happen',
+  ok: 'It took effect',
+  failed: 'It did not take effect, and never will',
+  unknown: 'It may have taken effect, or may do so later',
 } as const;
 
 export const why = 'Why?';
-export const askAgain = 'Ask again';
-export const showInTimeline = 'Show it in the timeline';
+export const askAgain = 'Check again';
+export const showInTimeline = 'Show in timeline';
 export const latest = 'Latest outcome';
-export const wholeValue = 'The whole value';
+export const wholeValue = 'Full value';
 export const readKeys = 'Read the keys to find out.';
 
 export function whyOf(operation: string): string {

@@ -13,8 +13,8 @@ export const timeline = 'Timeline';
 export const logs = 'Logs';
 export const faults = 'Faults';
 export const tests = 'Tests';
-export const curves = 'Curves';
-export const promises = 'Promises';
+export const curves = 'Metrics';
+export const promises = 'Invariants';
 export const events = 'Events';
 
 export const invite = 'Invite';

@@ -9,10 +9,10 @@ export const unknownDevice = 'device unknown';
 export const isolated = 'isolated by a fault';
 export const asleep = 'asleep';
 export const reachable = 'reachable';
-export const notReachable = 'not reachable';
+export const notReachable = 'unreachable';
 
-export const runsHere = 'runs in this tab’s worker';
-export const doesNotRun = 'does not run';
+export const runsHere = 'running in this tab’s worker';
+export const doesNotRun = 'not running';
 export const noLink = 'no link';
 export const roundTrip = 'Round trip';
 

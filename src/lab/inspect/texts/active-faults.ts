@@ -4,24 +4,24 @@ import type { FaultEffect, FaultPart } from '../common/findings.ts';
 
 export const healAll = 'Heal all';
 export const healAllFaults = 'Heal all faults';
-export const invitation = 'Click a picture to break the network.';
+export const invitation = 'Choose a preset to inject a network fault.';
 export const ofLesson = 'in a lesson';
-export const downDetail = 'A restart reads its disk.';
-export const pausedDetail = 'It keeps its memory, and answers nobody.';
+export const downDetail = 'It recovers from disk when restarted.';
+export const pausedDetail = 'It keeps its state but does not respond.';
 
 const LIST = new Intl.ListFormat('en-GB');
 const PERCENT = new Intl.NumberFormat('en', { maximumSignificantDigits: 4 });
 const DONE: Record<FaultKind, string> = {
   drop: 'dropped',
   delay: 'delayed',
-  hold: 'held back',
+  hold: 'held',
   duplicate: 'duplicated',
   reorder: 'reordered',
 };
 
 export function faultsOn(count: number): string {
-  if (count === 0) return 'No fault is on';
-  return count === 1 ? 'One fault is on' : `${formatCount(count)} faults are on`;
+  if (count === 0) return 'No active faults';
+  return count === 1 ? 'One active fault' : `${formatCount(count)} active faults`;
 }
 
 export function isDown(name: string): string {
@@ -33,7 +33,7 @@ export function isPaused(name: string): string {
 }
 
 export function unheard(names: readonly string[]): string {
-  return `${subject(names)} away: closed, asleep or out of reach.`;
+  return `${subject(names)} offline: closed, asleep or unreachable.`;
 }
 
 /** The whole name of a button, for screen readers. */
@@ -60,10 +60,10 @@ function cut({ from, to, isMutual }: FaultPart): string {
   if (from.length > 0 && to.length > 0)
     return isMutual
       ? `${subject(from)} cut off from ${LIST.format(to)}`
-      : `${LIST.format(to)} cannot hear ${LIST.format(from)}`;
+      : `${LIST.format(to)} cannot receive from ${LIST.format(from)}`;
   if (isMutual) return `${subject([...from, ...to])} cut off`;
-  if (from.length > 0) return `Nobody hears ${LIST.format(from)}`;
-  return to.length > 0 ? `${LIST.format(to)} cannot hear anybody` : 'All links are cut';
+  if (from.length > 0) return `${LIST.format(from)} cannot send messages`;
+  return to.length > 0 ? `${LIST.format(to)} cannot receive messages` : 'All links are cut';
 }
 
 function disturbed(part: FaultPart): string {
@@ -79,7 +79,7 @@ function route({ from, to, isMutual }: FaultPart): string {
 }
 
 function effect({ kind, messages, probability, delayMs }: FaultEffect): string {
-  const share = probability === 1 ? '' : `${PERCENT.format(100 * probability)}\u00a0% `;
+  const share = probability === 1 ? '' : `${PERCENT.format(100 * probability)}% `;
   const time =
     kind === 'delay' && delayMs !== undefined ? ` by ${[...new Set(delayMs)].join('–')}\u00a0ms` : '';
   const types = messages === undefined ? '' : ` (only ${LIST.format(messages)})`;

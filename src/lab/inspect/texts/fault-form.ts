@@ -1,13 +1,13 @@
-export const addOrEdit = 'Add a rule of your own, or edit one';
+export const addOrEdit = 'Add or edit a rule';
 export const kind = 'Kind';
-export const chance = 'Chance in %';
-export const atLeast = 'At least, in ms';
-export const atMost = 'At most, in ms';
-export const from = 'From; none chosen means anyone';
-export const to = 'To; none chosen means anyone';
-export const messages = 'Messages; none chosen means all';
+export const chance = 'Probability (%)';
+export const atLeast = 'Min delay (ms)';
+export const atMost = 'Max delay (ms)';
+export const from = 'From (default: any member)';
+export const to = 'To (default: any member)';
+export const messages = 'Message types (default: all)';
 export const add = 'Add rule';
-export const change = 'Change rule';
+export const change = 'Update rule';
 
 export function editRule(id: string): string {
   return `Edit rule ${id}`;

@@ -5,7 +5,7 @@ export const allLinks = 'All links';
 export const delay = 'Delay';
 export const drop = 'Drop';
 export const members = 'Crash or pause a member';
-export const eachLink = 'Each link, with its counters';
+export const eachLink = 'Links and message counts';
 export const edit = 'Edit';
 
 export function milliseconds(amount: number): string {
@@ -13,7 +13,7 @@ export function milliseconds(amount: number): string {
 }
 
 export function percent(amount: number): string {
-  return `${amount} %`;
+  return `${amount}%`;
 }
 
 export function healRule(id: string): string {

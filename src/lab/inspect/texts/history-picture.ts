@@ -1,22 +1,25 @@
+import { plural } from '../../model/texts/format.ts';
+
 export { showInTimeline } from '../../common/texts/outcome.ts';
 
 export const hint =
-  'Point at a bar, or move through them with the arrow keys, to see why it is where it is. Choose one without an answer to learn what became of it.';
-export const nothing = 'No operation was judged.';
+  'Hover over an operation, or use the arrow keys, to see how it was ordered. Select one without a ' +
+  'response to see what happened to it.';
+export const nothing = 'No operations were checked.';
 export const key = 'Key';
 export const keyShown = 'Key shown';
-export const orders = 'Orders that explain a part of it';
+export const orders = 'Partial linearizations';
 export const orderShown = 'Order shown';
-export const pointedAt = 'The operation pointed at';
-export const recorded = 'What the nodes recorded of this key';
-export const why = 'Why has it no answer?';
-export const asking = 'All tabs are asked what they have recorded…';
-export const story = 'What became of it';
+export const pointedAt = 'Selected operation';
+export const recorded = 'Trace events for this key';
+export const why = 'Why was there no response?';
+export const asking = 'Collecting traces from all tabs…';
+export const story = 'What happened to it';
 
 export function counted(name: string, operations: number): string {
-  return `${name}, ${operations} operations`;
+  return `${name}, ${plural(operations, 'operation')}`;
 }
 
 export function order(number: number): string {
-  return `longest partial order ${number}`;
+  return `longest partial linearization ${number}`;
 }

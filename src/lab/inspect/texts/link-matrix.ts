@@ -6,9 +6,10 @@ export const noLinks = 'There are no links yet: open another tab.';
 export const links = 'Links between members';
 export const fromTo = 'from ↓ to →';
 
-export const surplus = 'More can be delivered than were sent: a duplicated message arrives twice.';
+export const surplus = 'Deliveries can exceed sends, because a duplicated message arrives twice.';
 export const countedApart =
-  'Also, the sender’s tab counts what is sent, and the receiver’s what is delivered. They report at different moments, and a node that restarts or is gone counts from zero.';
+  'The sender and receiver also report their counts at different times, and a node’s counts reset when ' +
+  'it restarts or goes offline.';
 
 /** `rules`: the ids of those that make this `state`. */
 export function link(from: string, to: string, state: string, rules: readonly string[]): string {

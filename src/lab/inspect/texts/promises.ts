@@ -1,17 +1,17 @@
 import { plural } from '../../model/texts/format.ts';
 
 export const linearizability = 'linearizability';
-export const oneOrder = 'all answers fit one order of the operations';
-export const runTest = 'run a test to know';
-export const nothingYet = 'nothing to judge by yet';
-export const showInTimeline = ': show it in the timeline';
+export const oneOrder = 'all results match a single real-time order of operations';
+export const runTest = 'run a test to check';
+export const nothingYet = 'no relevant events yet';
+export const showInTimeline = ': show in timeline';
 
 export function judgedBy(nodes: number): string {
-  return `by what ${nodes === 1 ? '1 node has' : `${nodes} nodes have`} told while this page looked`;
+  return `based on events from ${plural(nodes, 'node')} while this page was visible`;
 }
 
 export function ofTest(name: string): string {
-  return `of the last test, ${name}`;
+  return `in the last test, ${name}`;
 }
 
 export function checked(times: number): string {

@@ -1,33 +1,33 @@
-export const moment = 'Moment of the run';
-export const legend = 'green: answered · hollow: waiting or failed';
-export const hint = 'Click a moment to see its operations, and the order that explains them.';
-export const faultList = 'Faults of the run';
+export const moment = 'Time in the run';
+export const legend = 'green: succeeded · hollow: pending or failed';
+export const hint = 'Click the chart to see the operations at that time and their linearization.';
+export const faultList = 'Faults during the run';
 
 /** Each gets the name of the member that the fault aims at. */
 export const faults: Readonly<Record<string, (member: string) => string>> = {
   isolate: (member) => `${member} is cut off`,
-  split: (member) => `${member} is split off`,
-  'majorities-ring': () => 'A ring of links',
-  bridge: (member) => `Only through ${member}`,
-  'one-way': (member) => `One way at ${member}`,
+  split: (member) => `${member} is partitioned`,
+  'majorities-ring': () => 'Ring of majorities',
+  bridge: (member) => `Bridge through ${member}`,
+  'one-way': (member) => `One-way link at ${member}`,
   flaky: () => 'Lossy links',
   slow: () => 'Slow links',
-  swizzle: () => 'Links clog in turn',
-  hold: (member) => `A link of ${member} stalls`,
+  swizzle: () => 'Rolling stalls',
+  hold: (member) => `Stalled link at ${member}`,
   pause: (member) => `${member} is paused`,
   crash: (member) => `${member} has crashed`,
   restart: (member) => `${member} restarts`,
   campaign: () => 'Forced election',
-  scenario: () => 'Staged faults',
-  rule: () => 'A fault rule is on',
+  scenario: () => 'Scripted faults',
+  rule: () => 'A fault rule is active',
   asleep: (member) => `${member} is asleep`,
-  closed: (member) => `${member} is not heard`,
+  closed: (member) => `${member} is offline`,
   replaced: (member) => `${member === '' ? 'this tab' : member} is replaced`,
   'too-few': () => 'Too few tabs are open',
 };
 
 export function notOfTest(fault: string): string {
-  return `${fault} (not by the test)`;
+  return `${fault} (external)`;
 }
 
 export function lane(member: string): string {
@@ -40,6 +40,6 @@ export function seconds(ms: number): string {
 
 /** What a screen reader hears at a moment. */
 export function atMoment(time: string, faultsOn: readonly string[], answering: readonly string[]): string {
-  const answers = answering.length === 0 ? 'No answer' : `Answers at ${answering.join(', ')}`;
+  const answers = answering.length === 0 ? 'No responses' : `Responses from ${answering.join(', ')}`;
   return `${[time, ...faultsOn, answers].join('. ')}.`;
 }

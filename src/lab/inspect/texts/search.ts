@@ -1,7 +1,7 @@
-export const search = 'Search what happened';
-export const examples = 'Search what happened: a key, a term, “vote”';
-export const found = 'Found';
-export const nothing = 'Nothing that this page knows of.';
+export const search = 'Search events';
+export const examples = 'Search events by key, term or text';
+export const found = 'Search results';
+export const nothing = 'No matching events.';
 
 export function counted(count: number): string {
   return `${count} found`;

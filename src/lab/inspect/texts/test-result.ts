@@ -4,12 +4,12 @@ import { formatMs, plural } from '../../model/texts/format.ts';
 export const result = 'Result';
 export const save = 'Save the history';
 export const history = 'Operations and their order';
-export const invitation = 'A test checks that the tabs answer like one server.';
-export const noBrokenGuarantee = 'It has found no broken guarantee.';
+export const invitation = 'Tests check that the tabs behave like a single server.';
+export const noBrokenGuarantee = 'No violations were found.';
 
-export const figures = 'Figures';
+export const figures = 'Measurements';
 /** The columns of the figures. */
-export const columns = ['what', 'count', 'per second', 'median', 'p99'] as const;
+export const columns = ['operation', 'count', 'per second', 'median', 'p99'] as const;
 
 export const headlines = {
   none: 'No test has run yet',
@@ -26,20 +26,20 @@ export function subject(title: string, algorithm: string): string {
 }
 
 export function linearizable(operations: number): string {
-  return `Its ${plural(operations, 'operation')} are linearizable.`;
+  return `The history of ${plural(operations, 'operation')} is linearizable.`;
 }
 
 export function invariants(events: number): string {
   if (events === 0) return 'Tracing is off, so Raft’s invariants were not checked.';
-  return `Raft’s invariants hold in ${plural(events, 'trace event')}.`;
+  return `Raft’s invariants held across ${plural(events, 'trace event')}.`;
 }
 
 export function answered(operations: number): string {
-  return `Its ${plural(operations, 'operation')} were answered.`;
+  return `${plural(operations, 'operation')} completed.`;
 }
 
 export function correct(operations: number): string {
-  return `Its ${plural(operations, 'operation')} had the right results.`;
+  return `${plural(operations, 'operation')} returned the expected result.`;
 }
 
 export function facts({ name, durationMs, seed, faults }: TestReport): string {

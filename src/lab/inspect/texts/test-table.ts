@@ -11,32 +11,32 @@ export const titles: Readonly<Record<string, string>> = {
   'read-after-write': 'Read after write',
   'competing-candidates': 'Competing candidates',
   'stale-candidate': 'A candidate with a stale log',
-  'conflicting-tails': 'Conflicting tails',
+  'conflicting-tails': 'Conflicting logs',
   'figure-8': 'Figure 8',
-  'deposed-leader': 'A deposed leader reads',
-  'new-leader': 'A new leader reads',
+  'deposed-leader': 'Read at a deposed leader',
+  'new-leader': 'Read at a new leader',
   'duplicated-replies': 'Late and duplicated replies',
-  'fault-tolerant-linearizability': 'A member fails',
-  'eventual-consistency': 'Copies agree in the end',
-  'state-machine': 'Racing transactions',
-  performance: 'Speed',
+  'fault-tolerant-linearizability': 'Member failure',
+  'eventual-consistency': 'Eventual consistency',
+  'state-machine': 'Concurrent transactions',
+  performance: 'Performance',
   nemesis: 'Random faults',
 };
 
 export const claims = {
-  'read-after-write': 'Every member reads what one has just written.',
+  'read-after-write': 'A completed write is visible at every member.',
   'competing-candidates': 'No member votes twice in a term (§5.2).',
   'stale-candidate': 'It cannot win without every committed entry (§5.4.1).',
   'conflicting-tails': 'A conflict removes all later entries (§5.3).',
-  'figure-8': 'A majority alone commits no entry of an earlier term (§5.4.2).',
+  'figure-8': 'Entries from earlier terms are not committed by counting replicas (§5.4.2).',
   'deposed-leader': 'It does not return an overwritten value (§8).',
   'new-leader': 'It waits until it knows what is committed (§8).',
-  'duplicated-replies': 'Old messages change nothing (Figure 2).',
-  'fault-tolerant-linearizability': 'The others still answer like one server.',
+  'duplicated-replies': 'Stale messages have no effect (Figure 2).',
+  'fault-tolerant-linearizability': 'The remaining members stay linearizable.',
   'eventual-consistency': 'A member that was cut off catches up.',
-  'state-machine': 'None is lost, and none is applied twice.',
-  performance: 'How long reads and writes take.',
-  nemesis: 'Many clients, while members and links fail.',
+  'state-machine': 'No transaction is lost or applied twice.',
+  performance: 'Measures read and write latency.',
+  nemesis: 'Concurrent clients run while members and links fail.',
 } as const;
 
 export const ends = { failed: 'failed', inconclusive: 'inconclusive', cancelled: 'cancelled' } as const;
@@ -46,7 +46,7 @@ export function passed(operations: number): string {
 }
 
 export function needsTabs(count: number): string {
-  return `It needs ${count} open tabs.`;
+  return `Requires ${plural(count, 'open tab')}.`;
 }
 
 /** The accessible name of a cell. `last`: how its last run ended. */

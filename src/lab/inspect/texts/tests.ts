@@ -1,17 +1,17 @@
 export const seed = 'Seed';
-export const seedFormat = 'An integer; empty: any';
-export const anySeed = 'any';
+export const seedFormat = 'An integer, or empty for a random seed';
+export const anySeed = 'random';
 export const seconds = 'Seconds';
 export const steps = 'Steps';
 export const options = 'Seed and duration';
 export const aboutOptions =
-  'The seed fixes the random choices, but not the timing. The duration is that of the random faults.';
-export const elsewhere = 'Run it from a terminal or Playwright';
+  'The seed determines the random choices, but not the timing. The duration applies only to the random faults test.';
+export const elsewhere = 'Run from a terminal or Playwright';
 export const command = 'Command';
 export const playwright = 'Playwright test';
 export const copy = 'Copy';
 export const copied = 'Copied.';
-export const notCopied = 'The browser did not allow copying. Select the text instead.';
+export const notCopied = 'The browser blocked clipboard access. Select the text and copy it manually.';
 
 export function copyOf(what: string): string {
   return `Copy: ${what}`;
@@ -25,7 +25,7 @@ export const run = 'Run test';
 export const runOnceMore = 'Run again';
 export const healAndRun = 'Heal all and run the test';
 export const cancel = 'Cancel test';
-export const cancelling = 'cancelling: what was broken is being healed';
+export const cancelling = 'cancelling and healing faults';
 export const progress = 'Test progress';
 
 export function progressOf(name: string): string {
@@ -33,5 +33,5 @@ export function progressOf(name: string): string {
 }
 
 export function mayBeInTheWay(faults: readonly string[]): string {
-  return `This may be in the test’s way: ${faults.join('; ')}.`;
+  return `These faults may interfere with the test: ${faults.join('; ')}.`;
 }

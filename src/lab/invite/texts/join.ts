@@ -2,7 +2,7 @@ import { html, type TemplateResult } from 'lit';
 export { openTab } from '../../model/texts/actions.ts';
 
 export const everyTab = 'every tab is a node';
-export const joinLink = 'Member’s link';
+export const joinLink = 'Member link';
 export const copyLink = 'Copy link';
 export const qrCode = 'QR code';
 export const withoutServer = 'Without a server';
@@ -11,24 +11,23 @@ export const startAnew = 'Start anew from this tab’s data';
 
 export const copying = 'Copying';
 export const copied = 'Link copied.';
-export const selected = 'The browser did not let this page copy. The link is selected: press Ctrl+C or ⌘C.';
+export const selected = 'The browser blocked clipboard access. Press Ctrl+C or ⌘C to copy the selected link.';
 
 export const trust =
-  'Whoever has this link is in the cluster: can read, write and remove everything in it. Give it only to those you trust.';
+  'Anyone with this link can join the cluster and read, change or delete all of its data. Share it only with people you trust.';
 
 /** `isHereOnly`: the link's address means the device itself. */
 export function reach(isHereOnly: boolean): string {
-  return `It works in any browser ${isHereOnly ? 'of this machine' : 'that reaches this address'}.`;
+  return `It works in any browser ${isHereOnly ? 'on this machine' : 'that can reach this address'}.`;
 }
 
 export function noDialog(reason: string): string {
-  return `The dialog could not be loaded: ${reason}. If the server is gone, start it and reload this page.`;
+  return `Could not load the dialog: ${reason}. If the server has stopped, restart it and reload this page.`;
 }
 
 /** `command`: shows a command. */
 export function hereOnly(command: (line: string) => TemplateResult): TemplateResult {
-  return html`Another device cannot open this link: its address means the device itself, on every device. For
-  phones and other computers, start the server with ${command('npm start -- --https --host 0.0.0.0')} In an
-  app with the package, start it with ${command('npx tabraft --https --host 0.0.0.0')} Then open the page at
-  an address that it prints.`;
+  return html`Other devices cannot open a localhost link. To connect phones and other computers, start the
+  server with ${command('npm start -- --https --host 0.0.0.0')} If you installed the package, use
+  ${command('npx tabraft --https --host 0.0.0.0')} Then open one of the addresses that it prints.`;
 }

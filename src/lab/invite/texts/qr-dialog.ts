@@ -1,16 +1,15 @@
 export const join = 'Join with a phone';
 export const follow = 'Follow with a phone';
-export const point = 'Point the camera at it.';
-export const whoJoins = 'Whoever sees it can join, and is in the cluster then.';
-export const whoFollows = 'Whoever sees it can follow this page.';
-export const drawing = 'Drawing …';
-export const hereOnly =
-  'No other device can open this: its address means the device itself, on every device.';
+export const point = 'Scan this code with the camera.';
+export const whoJoins = 'Anyone who sees it can join the cluster.';
+export const whoFollows = 'Anyone who sees it can follow this page.';
+export const drawing = 'Generating…';
+export const hereOnly = 'Other devices cannot open this link because it points to localhost.';
 
 export function noCode(problem: string): string {
-  return `The code could not be drawn: ${problem} If the server is gone, start it and reload this page; or copy the link instead.`;
+  return `Could not generate the QR code: ${problem} Copy the link instead. If the server has stopped, restart it and reload this page.`;
 }
 
 export function codeOf(link: string, follows: boolean): string {
-  return `QR code of the ${follows ? 'class' : 'member’s link'} ${link}`;
+  return `QR code for the ${follows ? 'class' : 'member link'} ${link}`;
 }

@@ -1,9 +1,9 @@
 const STATES = {
-  running: 'came back',
+  running: 'is running again',
   paused: 'was paused',
-  stopped: 'went down',
-  asleep: 'fell asleep',
-  gone: 'went out of reach',
+  stopped: 'stopped',
+  asleep: 'went to sleep',
+  gone: 'went offline',
 };
 
 export function became(name: string, state: keyof typeof STATES): string {
@@ -11,13 +11,13 @@ export function became(name: string, state: keyof typeof STATES): string {
 }
 
 export function isolation(name: string): string {
-  return `the isolation of ${name}`;
+  return `isolation of ${name}`;
 }
 
 export function began(faults: readonly string[]): string {
-  return `A fault began: ${faults.join('; ')}.`;
+  return `Fault injected: ${faults.join('; ')}.`;
 }
 
 export function ended(faults: readonly string[]): string {
-  return `A fault ended: ${faults.join('; ')}.`;
+  return `Fault healed: ${faults.join('; ')}.`;
 }

@@ -2,7 +2,7 @@ import type { FaultRule } from '../../../faults/rule.ts';
 
 const BY: Partial<Record<FaultRule['kind'], string>> = { duplicate: 'after' };
 
-/** A rule as a sentence: "delay appendRequest from A to B by 50–200 ms, 30 % of the time". */
+/** A rule as a sentence: "delay appendRequest from A to B by 50–200 ms, 30% of the time". */
 export function faultSentence({ kind, from, to, messages, probability, delayMs }: FaultRule): string {
   const parts = [
     kind,
@@ -22,5 +22,5 @@ function join(words: string | readonly string[], conjunction: string): string {
 }
 
 function formatPercent(probability: number): string {
-  return `${Number((probability * 100).toFixed(1))} %`;
+  return `${Number((probability * 100).toFixed(1))}%`;
 }

@@ -1,5 +1,6 @@
 export const aboutStories =
-  'Each story shows the harm that a rule prevents. To cause the harm yourself, switch the rule off. That starts a new run of free play, which pauses when an invariant breaks.';
+  'Each story shows what goes wrong without a rule. To try it yourself, disable the rule. This starts ' +
+  'a new free play run, which pauses when an invariant is violated.';
 export const story = 'Watch the story';
-export const inForce = 'On in free play';
+export const inForce = 'Enabled in free play';
 export const isOff = '(off)';

@@ -54,7 +54,7 @@ export function createApi(deps: ApiDeps): Tabraft {
       const current = running(member());
       await current.refresh();
       const rejection = deps.isTesting()
-        ? 'A test or a lesson runs. It may be why a majority is missing, so end it first.'
+        ? 'A running test or lesson may have caused the quorum loss. Stop it first.'
         : whyNotStartAnew(current.status);
       if (rejection !== null) throw new Error(rejection);
       await deps.startAnew();

@@ -62,7 +62,7 @@ const typeError = (problem: string): Error => new TypeError(problem);
 const NOT_RUNNING: Failure = {
   outcome: 'failed',
   code: 'not-running',
-  reason: 'This tab runs no node at the moment.',
+  reason: 'This tab has no running node.',
 };
 
 /** The part of `window.tabraft` that works with data. It validates the arguments, and every call gets an answer. */

@@ -59,7 +59,7 @@ export async function exportTraces(
     read(deps.self(), ownPage),
     ...others.map((member) =>
       read(member.id, async (after) => remotePage(deps, member, after)).catch((error: unknown) => {
-        deps.onWarning(`The trace of ${member.name} is missing from the export: ${String(error)}`);
+        deps.onWarning(`${member.name}’s trace is missing from the export: ${String(error)}`);
         return '';
       }),
     ),

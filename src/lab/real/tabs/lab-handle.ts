@@ -63,7 +63,7 @@ const EXCERPT_TIMEOUT_MS = 5000;
 /** More frequent heartbeats would not fit into the answers that a resting page gets. */
 const MIN_HEARTBEAT_AT_REST_MS = 100;
 
-export const NO_NODE = 'This tab runs no node at the moment.';
+export const NO_NODE = 'This tab has no running node.';
 
 /**
  * The lab's run of a member. Besides consensus, its pages spread fault rules, report how their nodes are, and make
@@ -97,7 +97,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const iceServers = createIceServers(config, (reason) => {
       options.onNotice({
         level: 'warning',
-        text: `config.json gives no new STUN and TURN servers: ${reason}`,
+        text: `Could not refresh the STUN and TURN servers from config.json: ${reason}`,
       });
     });
     const { channel, signaling } = config;
@@ -151,7 +151,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   crash(): void {
     this.hasCrashed = true;
     this.terminate();
-    this.markStopped('It was crashed on purpose. Restart this node to bring it back.');
+    this.markStopped('A crash was injected. Restart this node to recover.');
     this.#remotes?.tell();
     this.live.wake();
     this.options.onChange();
@@ -272,7 +272,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     if (this.stoppedReason !== null) throw new Error(NO_NODE);
     const asked = this.node.excerpt(filter, limit, valueLength);
     const excerpt = await this.within(EXCERPT_TIMEOUT_MS, asked);
-    if (excerpt === null) throw new Error('The node does not answer; its worker is busy, or hangs.');
+    if (excerpt === null) throw new Error('The node is not responding. Its worker is busy or stuck.');
     return excerpt;
   }
 
@@ -326,8 +326,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       onMessage: (page, value, use) => {
         if (!isLabMessage(value)) return false;
         const message = parseLabMessage(value);
-        if (message === null)
-          this.connections.onRejected('control', `a control message of ${page} does not parse`);
+        if (message === null) this.connections.onRejected('control', `invalid control message from ${page}`);
         else this.#onMessage(page, message, use);
         return true;
       },
@@ -424,7 +423,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
    */
   #giveMemberUp(): void {
     this.markStopped(
-      'It was crashed on purpose, and another tab runs its member now. Restart it to join as another one.',
+      'A crash was injected, and another tab has taken over this member. Restart to join as another member.',
     );
     this.isTakenOver = true;
     this.connections.reopen(this.options.platform.createSecret());

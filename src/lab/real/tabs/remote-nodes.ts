@@ -79,7 +79,7 @@ export class RemoteNodes {
 
   close(): void {
     this.setWatching(false);
-    const reason = 'This tab has ended its own run meanwhile.';
+    const reason = 'This tab’s node stopped during the request.';
     for (const { done } of this.#calling.values()) done({ kind: 'ended', reason });
   }
 
@@ -190,7 +190,10 @@ export class RemoteNodes {
     const connected = this.deps.connectedPages();
     for (const { page, awaitsCrash, done } of this.#calling.values()) {
       if (awaitsCrash || connected.includes(page)) continue;
-      done({ kind: 'ended', reason: 'The connection to that tab was lost meanwhile. It may have done it.' });
+      done({
+        kind: 'ended',
+        reason: 'The connection to that tab was lost. The request may have taken effect.',
+      });
     }
     // Drop the reports of pages that are gone: they are no longer true.
     for (const [memberId, { test, state, sight }] of this.#reports) {
@@ -218,14 +221,14 @@ export class RemoteNodes {
     args: readonly unknown[],
     timeoutMs: number,
   ): Promise<RemoteCallOutcome> {
-    const unsent = { kind: 'unsent', reason: `There is no connection to the tab of ${name}.` } as const;
+    const unsent = { kind: 'unsent', reason: `There is no connection to ${name}’s tab.` } as const;
     const page = this.deps.pageOf(id);
     if (page === null) return unsent;
     const awaitsCrash = method === 'node.crash' && this.reportOf(id)?.state !== 'stopped';
     const token = this.#nextToken;
     this.#nextToken += 1;
     const outcome = await new Promise<RemoteCallOutcome>((resolve) => {
-      const silence = `The tab of ${name} did not answer: it may be frozen, or busy. It may still do it.`;
+      const silence = `${name}’s tab did not respond and may be frozen or busy. The request may still take effect.`;
       const timer = setTimeout(() => resolve({ kind: 'silent', reason: silence }), timeoutMs);
       const done = (answered: RemoteCallOutcome): void => {
         clearTimeout(timer);

@@ -5,7 +5,7 @@ export const noLeader = 'There is no leader.';
 export const noRules = 'All fault rules are cleared.';
 
 export function leads(leader: string, term: number): string {
-  return `${leader} leads in term ${term}.`;
+  return `${leader} is the leader in term ${term}.`;
 }
 
 export function rules(count: number): string {

@@ -33,32 +33,32 @@ function said(detail: string | null): string {
 
 export const paused: Words = {
   title: 'Paused',
-  text: 'This node neither sends nor answers.',
-  more: 'Its timers stand still. To the others it is lost.',
+  text: 'This node is not sending or processing messages.',
+  more: 'Its timers are stopped, and the other members see it as unreachable.',
 };
 
 export const takenOver: Words = {
-  title: 'Another tab runs this member now',
-  text: 'This tab still shows the cluster, and its client uses a running member.',
+  title: 'Another tab has taken over this member',
+  text: 'This tab still shows the cluster and sends its requests to a running member.',
 };
 export const joinAsAnother = 'Join as another member';
 
 export function crashed(detail: string | null): Words {
   return {
-    title: 'Crashed on purpose',
-    text: 'The node’s process is gone, as if the tab had died.',
-    more: `What it only remembered is lost, what it had stored is not. ${said(detail)}`,
+    title: 'Crash injected',
+    text: 'The node’s worker was killed, as if the tab had crashed.',
+    more: `Its volatile state is lost, but its persistent state is intact. ${said(detail)}`,
   };
 }
 
-export const unknownReason = 'the reason is not known';
+export const unknownReason = 'unknown reason';
 
 function stoppedBecause(reason: string): string {
-  return `Stopped, because: ${sentence(reason)}`;
+  return `Node stopped: ${sentence(reason)}`;
 }
 
 export function stoppedWithoutSpace(reason: string): Words {
-  const text = 'This node starts again by itself once there is room.';
+  const text = 'This node will restart automatically when space is available.';
   return { title: stoppedBecause(reason), text, more: FREE_SPACE };
 }
 
@@ -67,23 +67,24 @@ export function stopped(reason: string, isSafeToWipe: boolean): Words {
     title: stoppedBecause(reason),
     text: 'A node that cannot trust its storage must not vote.',
     more: isSafeToWipe
-      ? 'Reload this tab. If it stops again, wipe its storage to come back as a new member. The cluster continues without it.'
-      : 'Reload this tab. If it stops again, open the other tabs of the cluster first: without them, wiping its storage may lose data.',
+      ? 'Reload this tab. If it stops again, wipe its storage to rejoin as a new member. The cluster continues without it.'
+      : 'Reload this tab. If it stops again, open the cluster’s other tabs first: without them, wiping its storage may lose data.',
   };
 }
 
 export function outdated(reason: string): Words {
   return {
-    title: 'This tab is too old',
-    text: 'It needs a reload to get the newer version.',
-    more: `${sentence(reason)} What it has stored stays there. If the page is as old after that, the server cannot be reached, or has to be updated.`,
+    title: 'This tab is out of date',
+    text: 'Reload it to get the latest version.',
+    more: `${sentence(reason)} Your stored data is kept. If reloading does not help, the server is unreachable or needs an update.`,
   };
 }
 
 // ── Membership ──────────────────────────────────────────────────────────────────────────────────
 
 const JOINS_BY_ITSELF =
-  'It happens by itself as soon as members with a majority are open. If their tabs are gone for good, start a new cluster under Invite.';
+  'This tab will join automatically once a majority of the voters is online. If they are permanently ' +
+  'lost, start a new cluster under Invite.';
 
 export function joining(detail: string | null): Words {
   return { title: 'Joining the cluster', text: said(detail), more: JOINS_BY_ITSELF };
@@ -95,59 +96,66 @@ export function receiving(detail: string | null): Words {
 
 export function doubtfulLink(detail: string | null): Words {
   return {
-    title: 'Joining, but the link may be damaged',
+    title: 'Joining, but the link may be corrupted',
     text: said(detail),
-    more: `All letters of the link are small or all are capital. A program may have changed them, so ask for the link again. ${JOINS_BY_ITSELF}`,
+    more:
+      'The link is entirely lowercase or uppercase, so another program may have altered it. Ask for the ' +
+      `link again. ${JOINS_BY_ITSELF}`,
   };
 }
 
 export function noRoom(detail: string | null): Words {
   return {
-    title: 'No room in the cluster',
-    text: 'This tab keeps looking, and comes in by itself.',
-    more: `${said(detail)} None of the tabs that this one has reached can take it on as an observer, either.`,
+    title: 'The cluster is at capacity',
+    text: 'This tab will join automatically when a slot is free.',
+    more: `${said(detail)} None of the reachable tabs can accept another observer either.`,
   };
 }
 
 export function observer(members: number): Words {
   return {
-    title: 'This tab observes',
-    text: 'It reads and writes the same data, but has no vote.',
-    more: `The cluster has ${members} members, which is the most that it can have. This tab cannot lead. It becomes a member by itself as soon as there is room.`,
+    title: 'This tab is an observer',
+    text: 'It can read and write, but does not vote.',
+    more:
+      `The cluster has reached its limit of ${plural(members, 'member')}. This tab cannot be elected, but ` +
+      'will become a member automatically when a slot is free.',
   };
 }
 
 export const replaced: Words = {
   title: 'Replaced as a voter',
-  text: 'This tab was away for so long that a learner was given its vote.',
-  more: 'Now it is a learner: it keeps all data and takes reads and writes, but does not count for the majority. It becomes a voter again when another one is lost, or when it is promoted.',
+  text: 'This tab was offline for so long that a learner was promoted to replace it.',
+  more:
+    'It is now a learner: it replicates all data and accepts reads and writes, but does not count ' +
+    'towards a majority. It becomes a voter again if you promote it or another voter is lost.',
 };
 
 export const removed: Words = {
   title: 'Removed from the cluster',
-  text: 'Somebody has removed this member, and the others continue without it.',
-  more: 'It comes back only as a new member, which gets the data from them.',
+  text: 'This member was removed, and the cluster continues without it.',
+  more: 'It can rejoin as a new member and copy the data from the others.',
 };
 
 // ── No quorum: single sentences, of which the page chooses some ─────────────────────────────────
 
 export const noQuorum = 'No quorum';
-export const noLeaderHeard = 'No leader heard';
-export const waitsForLeader = 'Reads and writes here wait until this tab hears a leader.';
+export const noLeaderHeard = 'No Raft leader';
+export const waitsForLeader =
+  'Raft reads and writes in this tab are waiting for a leader. ABD does not need one.';
 export const reachesMajority =
-  'This tab reaches a majority: they are about to elect a leader, or have one whose messages do not come here.';
+  'This tab can reach a majority. Either an election is about to finish, or the leader’s messages are not arriving.';
 export const meanwhile =
-  'A write that times out is unknown, or failed if no leader was known at all. Local reads still answer.';
-export const lessonBroke = 'A lesson in another tab has broken the links, and will heal them.';
+  'A write that times out returns unknown, or failed if it was never sent. Local reads still work.';
+export const lessonBroke = 'A lesson in another tab has injected network faults, and will heal them.';
 export const keepAwake =
   'To keep tabs awake, pin them, or add this site to “Always keep these sites active” at chrome://settings/performance.';
 
 export function waitsForVoter(name: string): string {
-  return `Reads and writes wait for ${name}, which alone can lead and commit.`;
+  return `Reads and writes are waiting for ${name}, the only voter.`;
 }
 
 export function waitsForMajority(majority: number, voters: number): string {
-  return `Reads and writes wait until ${majority} of the ${voters} voters can talk to each other.`;
+  return `Reads and writes are blocked until ${majority} of the ${voters} voters can communicate.`;
 }
 
 export function faultsBroke(faults: number): string {
@@ -156,87 +164,89 @@ export function faultsBroke(faults: number): string {
 
 export function asleep(names: readonly string[]): string {
   return names.length === 1
-    ? `The tab of ${names.join()} is asleep to save memory: click on it.`
-    : `The tabs of ${names.join(' and ')} are asleep to save memory: click on each of them.`;
+    ? `${names.join()}’s tab is asleep to save memory. Click it to wake it.`
+    : `Tabs ${new Intl.ListFormat('en-GB').format(names)} are asleep to save memory. Click each one to wake it.`;
 }
 
 export function reopen(isOnlyThisBrowser: boolean): string {
-  return `Open the missing tabs${isOnlyThisBrowser ? ' of this browser' : ''} again. If they are gone for good, start anew from this tab’s data.`;
+  return (
+    `Reopen the missing tabs${isOnlyThisBrowser ? ' in this browser' : ''}. If they are permanently ` +
+    'lost, start anew from this tab’s data.'
+  );
 }
 
 // ── The browser ─────────────────────────────────────────────────────────────────────────────────
 
 const FREE_SPACE =
-  'To free space, delete keys that are no longer needed, or files and other sites’ data on this device.';
+  'To free space, delete unused keys, or remove files or other sites’ data from this device.';
 
 export const littleSpace: Words = {
-  title: 'Little space left',
-  text: 'This browser has used most of the space that it allows this site.',
-  more: `Writes will be refused when it runs out. ${FREE_SPACE}`,
+  title: 'Low on storage',
+  text: 'This site has used most of its storage quota.',
+  more: `Writes will be rejected when it runs out. ${FREE_SPACE}`,
 };
 
 export const noSpace: Words = {
   title: 'No space left',
-  text: 'This browser stores hardly anything more for this site, so nothing can be added here.',
+  text: 'This site’s storage quota is almost exhausted, so this tab cannot add data.',
   more: `Reading and deleting still work. ${FREE_SPACE}`,
 };
 
 export function noSpaceElsewhere(names: readonly string[]): Words {
   return {
     title: 'Another tab has no space left',
-    text: `The browser of ${names.join(', ')} has hardly any space left, so nothing can be added.`,
+    text: `Storage is almost full on ${names.join(', ')}, so no data can be added.`,
     more: 'Delete keys, free space on that device, or close that tab.',
   };
 }
 
 export const discarded: Words = {
   title: 'This tab was asleep',
-  text: 'Now it takes part again, and has all its data.',
-  more: `The browser had discarded it to save memory, and its node with it. ${keepAwake}`,
+  text: 'It has rejoined the cluster with all of its data.',
+  more: `The browser discarded the tab to save memory, which stopped its node. ${keepAwake}`,
 };
 
 /** How people answer the browser's question later. */
-const ALLOW_LATER =
-  'press the icon before the page’s address, and allow access to devices in your local network.';
+const ALLOW_LATER = 'click the icon next to the page’s address and allow local network access.';
 
 export const networkPrompt: Words = {
   title: 'Allow this page to connect',
-  text: 'When the browser asks about devices in your local network, choose “Allow”.',
-  more: `This tab waits for your answer, because it needs this to connect to the other tabs. If you see no question, ${ALLOW_LATER}`,
+  text: 'When the browser asks about devices on your local network, choose “Allow”.',
+  more: `This tab needs that permission to connect to the other tabs. If you do not see a prompt, ${ALLOW_LATER}`,
 };
 
 export const networkDenied: Words = {
-  title: 'Not allowed to connect',
-  text: 'The browser keeps this page from other devices of your local network.',
-  more: `To allow it, ${ALLOW_LATER} This tab keeps trying.`,
+  title: 'Local network access denied',
+  text: 'The browser is blocking connections to other devices on your local network.',
+  more: `To fix this, ${ALLOW_LATER} This tab will keep retrying.`,
 };
 
 export const noWebRtc: Words = {
-  title: 'Other devices are out of reach',
-  text: 'This tab reaches the other tabs of this browser only.',
-  more: 'This browser does not offer WebRTC to this page: a setting or an extension may have switched it off.',
+  title: 'Other devices are unreachable',
+  text: 'This tab can connect only to tabs in this browser.',
+  more: 'WebRTC is unavailable. A browser setting or extension may have disabled it.',
 };
 
 // ── The server ──────────────────────────────────────────────────────────────────────────────────
 
-const RELOAD_KEEPS = 'Your operations in flight end first, and what you have typed stays.';
+const RELOAD_KEEPS = 'Pending operations finish first, and form input is preserved.';
 
 export const newVersion: Words = {
   title: 'A new version is ready',
-  text: 'This tab keeps its version until you reload it.',
+  text: 'Reload this tab to update it.',
   more: RELOAD_KEEPS,
 };
 
 export const newConfiguration: Words = {
   title: 'The configuration has changed',
-  text: 'This tab keeps the former one until you reload it.',
+  text: 'Reload this tab to apply it.',
   more: RELOAD_KEEPS,
 };
 
 export function signalingLost(detail: string | null, isMember: boolean): Words {
   return {
-    title: 'Signaling server lost',
-    text: 'Tabs of this browser find each other, and connected devices stay connected.',
+    title: 'Signaling server offline',
+    text: 'Tabs in this browser can still find each other, and connected devices stay connected.',
     more: `${said(detail)} ${isMember ? 'The cluster works without it. ' : ''}To add another device, press “Without a server” under Invite. This tab keeps trying to reach the server.`,
   };
 }
@@ -245,8 +255,11 @@ export function certificateForgotten(detail: string | null, isMember: boolean): 
   const lost = signalingLost(detail, isMember);
   return {
     title: lost.title,
-    text: 'If the server runs, open this page in another tab, and accept the certificate again.',
-    more: `The browser may have forgotten that you accepted it. Chrome does so after a week. iPhones, iPads and Safari have to trust it: docs/joining.md says how. ${lost.text} ${lost.more ?? ''}`,
+    text: 'If the server is running, open this page in another tab and accept the certificate again.',
+    more:
+      'The browser’s certificate exception may have expired, which happens after a week in Chrome. On ' +
+      `iPhones, iPads and Safari, you must install the certificate (see docs/configuration.md). ${lost.text} ` +
+      `${lost.more ?? ''}`,
   };
 }
 
@@ -254,14 +267,14 @@ export function clusterFull(detail: string | null): Words {
   return {
     title: 'This cluster is full',
     text: 'Close a tab that you do not need.',
-    more: `The signaling server takes no more of its tabs${detail === null ? '' : `: ${detail}`}. This one keeps trying, and finds the tabs of this browser meanwhile.`,
+    more: `The signaling server is not accepting more tabs for this cluster${detail === null ? '' : `: ${detail}`}. This tab will keep retrying, and can still find tabs in this browser.`,
   };
 }
 
 export function signalingRefused(detail: string | null): Words {
   return {
-    title: 'Refused by the signaling server',
-    text: 'Until the server lets this tab in, it finds only tabs of this browser.',
-    more: `${detail === null ? '' : `It says: ${sentence(detail)} `}This tab keeps trying.`,
+    title: 'Rejected by the signaling server',
+    text: 'Until the server accepts it, this tab can find only tabs in this browser.',
+    more: `${detail === null ? '' : `Reason: ${sentence(detail)} `}This tab will keep retrying.`,
   };
 }

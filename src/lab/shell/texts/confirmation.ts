@@ -8,7 +8,9 @@ export interface Confirmation {
 
 export const startOver: Confirmation = {
   title: 'Start over in all tabs?',
-  text: 'All connected tabs, including those on other devices, reload and form a new cluster without data or faults. The tour starts again. The old cluster stays stored, so keep its link if you want to return to it.',
+  text:
+    'All connected tabs, including those on other devices, will reload into a new, empty cluster, and ' +
+    'the tour will restart. The old cluster’s data is kept, so save its link if you want to return.',
   confirmLabel: 'Yes, start over',
 };
 
@@ -18,32 +20,39 @@ export function confirmationOf(command: PageCommand & { kind: Exclude<Asked, 'st
     case 'promote':
       return {
         title: `Make ${command.name} a voter?`,
-        text: 'From then on its vote and its copy count for the majority.',
+        text: 'It will count towards the majority in elections and commits.',
         confirmLabel: 'Yes, promote',
       };
     case 'remove':
       return {
         title: `Remove ${command.name} from the cluster?`,
-        text: `${command.name} no longer takes part, and its copy of the data becomes useless. It can come back only as a new member.`,
+        text: `${command.name} will leave the cluster, and its replica will no longer be usable. It can rejoin only as a new member.`,
         confirmLabel: 'Yes, remove',
       };
     case 'wipe':
       return {
-        title:
-          command.name === undefined ? 'Wipe this tab’s storage?' : `Wipe the storage of ${command.name}?`,
-        text: 'Its log, its vote and its identity are deleted for good, and the tab joins again as a new member. The old one stays in the member list until it is removed. If it holds the only copy, the data is gone.',
+        title: command.name === undefined ? 'Wipe this tab’s storage?' : `Wipe ${command.name}’s storage?`,
+        text:
+          'This permanently deletes its log, vote and identity, and the tab rejoins as a new member. The old ' +
+          'member stays listed until it is removed. If this is the only replica, the data will be lost.',
         confirmLabel: 'Yes, wipe it',
       };
     case 'new-cluster':
       return {
-        title: 'Leave for a new cluster?',
-        text: 'This tab starts an empty cluster of its own. The old one continues if a majority of its voters remains. Keep its link if you want to come back.',
+        title: 'Leave and start a new cluster?',
+        text:
+          'This tab will start an empty cluster. The old one keeps running if a majority of its voters ' +
+          'remains. Save its link if you want to return.',
         confirmLabel: 'Yes, leave',
       };
     case 'start-anew':
       return {
         title: 'Start anew from this tab’s data?',
-        text: 'This tab founds a new cluster with the data that it holds now. That is one tab’s view: the newest writes may be missing, and a write whose outcome was unknown may be there. What other tabs still have or write later stays in the old cluster. This tab’s old member stays stored: keep the old link if you may want to return to it.',
+        text:
+          'This creates a new cluster from this tab’s replica. The latest writes may be missing, and writes ' +
+          'with an unknown outcome may be included. Data that only other tabs have, or that they write later, ' +
+          'stays in the old cluster. This tab’s old replica is kept, so save the old link if you want to ' +
+          'return.',
         confirmLabel: 'Yes, start anew',
       };
   }

@@ -2,8 +2,8 @@
 export const release = 'tabraft {version}';
 export const signaling = 'Signaling';
 export const offlineUse = 'Offline use';
-export const nothingLost = 'Nothing refused or lost';
+export const nothingLost = 'Nothing rejected or lost';
 
-export const preparing = 'being prepared';
+export const preparing = 'preparing';
 export const ready = 'ready';
-export const impossible = 'not here';
+export const impossible = 'unavailable';

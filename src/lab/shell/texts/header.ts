@@ -4,6 +4,6 @@ export const present = 'Present';
 export const startOver = 'Start over';
 export const menu = 'Menu';
 
-export const kind = 'Kind of cluster';
+export const kind = 'Cluster type';
 export const real = 'Real tabs';
 export const simulated = 'Simulated';

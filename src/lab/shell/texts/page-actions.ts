@@ -1,26 +1,26 @@
 import type { PageCommand } from '../../common/action.ts';
 import { plural } from '../../model/texts/format.ts';
 
-export const waitingToReload = 'Reload: waiting for the operations in flight …';
+export const waitingToReload = 'Waiting for pending operations before reloading…';
 
 export function groupsFormed(count: number): string {
   return `${plural(count, 'group')} formed.`;
 }
 
 export function noClass(reason: string): string {
-  return `Open a class: ${reason}`;
+  return `Could not open a class: ${reason}`;
 }
 
 export function noStory(reason: string): string {
-  return `Why? ${reason}`;
+  return `Could not explain the outcome: ${reason}`;
 }
 
 export function noTest(name: string, reason: string): string {
-  return `Run ${name}: ${reason}`;
+  return `Could not run ${name}: ${reason}`;
 }
 
 export function running(command: PageCommand): string {
-  return `${nameOf(command)} …`;
+  return `${nameOf(command)}…`;
 }
 
 export function failed(command: PageCommand, reason: string): string {

@@ -1,1 +1,1 @@
-export const places = 'Places';
+export const places = 'Sections';

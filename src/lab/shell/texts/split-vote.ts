@@ -1,1 +1,1 @@
-export const impossible = 'A split vote needs a leader, and two more tabs with a vote.';
+export const impossible = 'A split vote needs a leader and two other voters.';

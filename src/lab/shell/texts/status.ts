@@ -5,18 +5,20 @@ import type { PageView } from '../../model/view.ts';
 export function statusText({ phase, paused, status }: PageView, hearsNoLeader: boolean): string {
   const { name, role, leader } = status;
   if (phase === 'removed') return 'Removed: the cluster continues without this tab';
-  if (phase === 'crashed') return 'Crashed on purpose: this node does nothing until it is restarted';
-  if (phase === 'stopped') return 'Stopped: this node does nothing';
-  if (paused) return 'Paused: this node does nothing for now';
+  if (phase === 'crashed') return 'Crashed: this node is down until you restart it';
+  if (phase === 'stopped') return 'Stopped: this node is not running';
+  if (paused) return 'Paused: this node is suspended until you resume it';
   if (phase === 'starting') return 'Starting';
   if (phase === 'joining') return 'Joining the cluster';
-  if (phase === 'alone') return 'Alone: this tab leads a cluster of one';
-  if (role === 'candidate') return 'Election: this tab asks for votes, or first whether it would get them';
-  if (hearsNoLeader) return 'No leader heard: this tab waits for one';
+  if (phase === 'alone') return 'Alone: this tab is the leader and only member';
+  if (role === 'candidate') return 'Election: this tab is requesting votes or pre-votes';
+  if (hearsNoLeader) return 'No Raft leader: this tab is waiting for one';
   if (phase === 'no-quorum') return `No quorum: ${roles[role].toLowerCase()} without a majority`;
-  if (role === 'leader') return 'Ready: this tab leads';
-  const part = role === 'learner' ? 'learns' : role === 'observer' ? 'observes' : 'follows';
-  return leader === null || leader === name ? `This tab ${part}` : `Ready: ${leader} leads, this tab ${part}`;
+  if (role === 'leader') return 'Ready: this tab is the leader';
+  const part = role === 'learner' ? 'is a learner' : role === 'observer' ? 'is an observer' : 'is a follower';
+  return leader === null || leader === name
+    ? `This tab ${part}`
+    : `Ready: ${leader} is the leader, this tab ${part}`;
 }
 
 /** `A · leader · tabraft`. */

@@ -1,7 +1,7 @@
 export const theme = 'Theme';
 
 export const system = 'System';
-export const asSystem = 'As the system has it';
+export const asSystem = 'Use the system setting';
 export const light = 'Light';
 export const alwaysLight = 'Always light';
 export const dark = 'Dark';

@@ -1,25 +1,25 @@
 export const nodes = 'Nodes';
-export const clients = 'Busy clients';
-export const seat = 'You act at';
-export const bySeed = 'By the seed';
+export const clients = 'Client load';
+export const seat = 'Your node';
+export const bySeed = 'From the seed';
 export const fixed = 'Fixed';
-export const switchOn = 'Switch it on';
+export const switchOn = 'Enable it';
 export const newRun = 'New run';
 export const loads = { none: 'None', raft: 'Raft', abd: 'ABD' };
 
 export const share = 'Share this moment';
-export const pauseToShare = 'Pause for a link';
+export const pauseToShare = 'Pause to share';
 export const link = 'Link to this moment';
 export const copy = 'Copy';
 export const copied = 'Copied.';
-export const notCopied = 'The browser did not copy it. Select the link, and copy it yourself.';
+export const notCopied = 'The browser blocked clipboard access. Select the link and copy it manually.';
 
 export const timers = 'Election timers';
 export const aboutTimers =
-  'Let a timer run out. Its node first asks whether it would get the votes (pre-vote).';
+  'Trigger an election timeout. The node first checks whether it could win (pre-vote).';
 
 export function clientAt(name: string): string {
-  return `Your client, at ${name}`;
+  return `Your client at ${name}`;
 }
 
 export function run(seed: number): string {
@@ -27,13 +27,13 @@ export function run(seed: number): string {
 }
 
 export function ruleIsOff(rule: string): string {
-  return `This rule is off: ${rule}.`;
+  return `Disabled rule: ${rule}.`;
 }
 
 export function hasMutant(name: string): string {
-  return `A rule is off: this run has the bug “${name}”.`;
+  return `A rule is disabled: this run has the bug “${name}”.`;
 }
 
 export function timeOut(name: string): string {
-  return `Let the timer of ${name} run out`;
+  return `Trigger an election timeout on ${name}`;
 }

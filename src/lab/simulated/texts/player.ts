@@ -1,39 +1,40 @@
 export const isOver = 'This run has ended. Rewind it, or start another one.';
-export const rewound = 'The run was rewound before the answer came.';
+export const rewound = 'The run was rewound before the response arrived.';
 export const atLimit =
   'This run has reached its limit of 30 minutes. Rewind it, or start another one under Play.';
 export const needsRealTabs = 'This needs real tabs.';
-export const notKept = 'The run from before the reload could not be restored. This is a new run.';
-export const runOn = 'Press Run to see what follows.';
+export const notKept = 'The previous run could not be restored after the reload. This is a new run.';
+export const runOn = 'Press Run to see what happens next.';
 export const title = 'Simulated · tabraft';
 
 export const nothingComes = {
-  message: 'No message arrives within 30 seconds.',
-  election: 'No election begins within 30 seconds. Crash or isolate the leader first.',
-  commit: 'Nothing is committed within 30 seconds. Write a key under Use first.',
+  message: 'No message arrives in the next 30 seconds.',
+  election: 'No election starts in the next 30 seconds. Crash or isolate the leader first.',
+  commit: 'Nothing commits in the next 30 seconds. Write a key under Use first.',
 };
 
 export const noElection = {
   withoutTimers:
-    'No election begins or ends within 30 seconds. No timer runs out by itself in this cluster, so start an election at a node.',
+    'No election starts or ends in the next 30 seconds. Election timeouts are disabled in this cluster, ' +
+    'so start an election manually.',
   withoutMajority:
-    'No election begins or ends within 30 seconds, and no running node leads. Bring nodes back, or heal the network.',
+    'No election starts or ends in the next 30 seconds, and there is no leader. Restore the nodes or heal the network.',
 };
 
 export const noCommit = {
-  withoutTimers: 'Nothing is committed within 30 seconds, and no running node leads. Elect one first.',
+  withoutTimers: 'Nothing commits in the next 30 seconds, and there is no leader. Elect one first.',
   withoutLeader:
-    'Nothing is committed within 30 seconds, and no running node leads. Bring nodes back, or heal the network.',
+    'Nothing commits in the next 30 seconds, and there is no leader. Restore the nodes or heal the network.',
   withoutMajority:
-    'Nothing is committed within 30 seconds: no majority confirms the leader’s entries. Bring nodes back, or heal the network.',
-  withoutWrite: 'Nothing is committed within 30 seconds. Write at the leader first.',
+    'Nothing commits in the next 30 seconds: no majority acknowledges the leader’s entries. Restore the nodes or heal the network.',
+  withoutWrite: 'Nothing commits in the next 30 seconds. Write to the leader first.',
 };
 
 export const badLink = {
-  damaged: 'This link is damaged. Ask for it again, and copy all of it. This is a new run.',
-  'too-long': 'The run of this link is too long to replay. This is a new run.',
+  damaged: 'This link is invalid. Ask for it again, and copy all of it. This is a new run.',
+  'too-long': 'The linked run is too long to replay. This is a new run.',
   'other-version':
-    'This link is from a version of tabraft that runs differently, so its moment cannot be shown. This is a new run.',
+    'This link is from an incompatible version of tabraft and cannot be replayed. This is a new run.',
 };
 
 export function tooManyActs(most: number): string {
@@ -49,6 +50,6 @@ export function violatedAt(ms: number, invariant: string, detail: string): strin
 }
 
 export function seat(name: string, isUp: boolean, leader: string | null): string {
-  if (!isUp) return `Simulated: you act at ${name}, which has crashed`;
-  return `Simulated: you act at ${name}, ${leader === null ? 'which knows no leader' : `and ${leader === name ? 'it' : leader} leads`}`;
+  if (!isUp) return `Simulated: your node is ${name}, which has crashed`;
+  return `Simulated: your node is ${name}, ${leader === null ? 'which has no leader' : `and ${leader === name ? 'it' : leader} is the leader`}`;
 }

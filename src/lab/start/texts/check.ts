@@ -1,9 +1,9 @@
 import { plural } from '../../model/texts/format.ts';
 
 export const about =
-  'Clients read and write for ten seconds while members fail. A checker then judges every answer.';
+  'Clients read and write for ten seconds while members fail. A checker then verifies every result.';
 export const needsTabs = 'The test needs three open tabs.';
-export const busy = 'A test or a lesson is running. Wait for its end.';
+export const busy = 'Wait for the running test or lesson to finish.';
 export const run = 'Run the test';
 export const healAndRun = 'Heal all and run the test';
 export const again = 'Run again';
@@ -19,6 +19,6 @@ export const ends = {
 } as const;
 
 export function passed(operations: number, faults: number): string {
-  const under = faults === 0 ? '' : ` under ${plural(faults, 'fault')}`;
-  return `In ${plural(operations, 'operation')}${under}, the tabs answered like one server.`;
+  const under = faults === 0 ? '' : ` and ${plural(faults, 'fault')}`;
+  return `The tabs behaved like a single server across ${plural(operations, 'operation')}${under}.`;
 }

@@ -1,9 +1,9 @@
 import { formatValue } from '../../model/texts/format.ts';
 
 export const client = 'Client in this tab';
-export const calls = 'Newest calls';
-export const noCalls = 'No calls yet. Put writes, and Get reads.';
-export const waits = 'waits for a majority…';
+export const calls = 'Recent requests';
+export const noCalls = 'Press Put to write, or Get to read.';
+export const waits = 'waiting for a majority…';
 
 export function found(value: string | null): string {
   return `→ ${formatValue(value)}`;

@@ -11,20 +11,20 @@ export const titles = {
 
 export const hints = {
   tabs: 'Each tab is a server with its own disk.',
-  write: 'Press Put, and watch the value reach each log.',
-  fault: 'Click the leader, and choose Crash.',
-  reload: 'It returns with its data, even without the server.',
+  write: 'Press Put and watch the value reach each log.',
+  fault: 'Click the leader and choose Crash.',
+  reload: 'It recovers its data, even without the server.',
 } as const;
 
 /** ABD has neither a log nor a leader. */
 export const abdHints = {
-  write: 'Press Put, and watch the value reach each replica.',
-  fault: 'Click any member, and choose Crash.',
+  write: 'Press Put and watch the value reach each replica.',
+  fault: 'Click any member and choose Crash.',
 } as const;
 
 export const openTab = 'Open a tab';
 export const reload = 'Reload this tab';
-export const finished = 'That was the tour.';
+export const finished = 'Tour complete.';
 export const learn = 'Learn why it works';
 
 export function doneOf(count: number, all: number): string {

@@ -1,5 +1,5 @@
 export const openingTitle = 'Why consensus?';
-export const missingTitle = 'No such story';
+export const missingTitle = 'Story not found';
 export const whatHappens = 'What happens';
 export const pictures = 'Diagrams';
 export const ruleOn = 'Rule on';
@@ -13,8 +13,8 @@ export const close = 'Close';
 export const lessons = 'Go to the lessons';
 export const openTab = 'Open another tab';
 export const startNode = 'Run a real node';
-export const linearizable = 'Linearizable: one server could answer like this.';
-export const notLinearizable = 'Not linearizable: no single server could answer like this.';
+export const linearizable = 'Linearizable: one server could give these results.';
+export const notLinearizable = 'Not linearizable: no single server could give these results.';
 
 export function progress(step: number, steps: number): string {
   return `${step} of ${steps}`;
@@ -25,5 +25,5 @@ export function violated(invariant: string): string {
 }
 
 export function missing(name: string): string {
-  return `This version has no story “${name}”. These are its stories:`;
+  return `There is no story named “${name}”. Available stories:`;
 }

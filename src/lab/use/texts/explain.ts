@@ -1,2 +1,2 @@
 export const formerMember = 'a former member';
-export const notKnown = 'The tabs that this test asked have left the cluster since, so nobody can tell.';
+export const notKnown = 'No explanation is available because the tabs involved have left the cluster.';

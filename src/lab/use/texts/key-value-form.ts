@@ -5,16 +5,16 @@ export const expected = 'Expected';
 export const expectAbsent = 'Expect absent';
 
 export const get = 'Get';
-export const consistency = 'Consistency of Get';
+export const consistency = 'Read consistency';
 export const linearizable = 'linearizable';
 export const local = 'local';
 export const put = 'Put';
 export const remove = 'Delete';
 export const putCutOff = 'Write while cut off';
 
-export const moreOfRaft = 'Compare and set, keys of this tab';
-export const compareAndSet = 'Compare and set';
-export const ephemeral = 'Put only while this tab is open';
+export const moreOfRaft = 'Compare-and-swap, ephemeral keys';
+export const compareAndSet = 'Compare and swap';
+export const ephemeral = 'Ephemeral: delete when this tab closes';
 
-export const raftHint = 'Any tab takes the request. Its leader confirms it once a majority has stored it.';
-export const abdHint = 'Registers need no leader. Their keys are others than those of Raft’s log.';
+export const raftHint = 'Any tab accepts requests. The leader commits a write once a majority has stored it.';
+export const abdHint = 'ABD registers need no leader. Their keys are separate from Raft’s.';

@@ -2,18 +2,19 @@ import { formatCount, plural } from '../../model/texts/format.ts';
 
 export const locks = 'Locks';
 export const about =
-  'One tab holds a lock at a time. The next in line gets it when the holder lets go, or ten seconds after the holder’s tab is gone.';
-export const name = 'Name of the lock';
-export const take = 'Take';
-export const doNotWait = 'Do not wait';
-export const letGo = 'Let go';
+  'One tab holds a lock at a time. The next in line acquires it when the holder releases it, or ten ' +
+  'seconds after the holder goes offline.';
+export const name = 'Lock name';
+export const take = 'Acquire';
+export const doNotWait = 'Stop waiting';
+export const letGo = 'Release';
 
 export const free = 'free';
 export const heldElsewhere = 'held by another tab';
-export const waitsHere = 'this tab waits';
+export const waitsHere = 'this tab is waiting';
 
 export function heldHere(token: number): string {
-  return `held by this tab, token ${formatCount(token)}`;
+  return `held by this tab, fencing token ${formatCount(token)}`;
 }
 
 export function shared(tabs: number): string {

@@ -1,2 +1,2 @@
-export const lastOperations = 'Last operations';
-export const nothingYet = 'Nothing has been asked of this tab yet.';
+export const lastOperations = 'Recent operations';
+export const nothingYet = 'No operations in this tab yet.';

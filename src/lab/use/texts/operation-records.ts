@@ -1,2 +1,2 @@
-export const reloaded = 'The tab was reloaded before the answer came.';
-export const onlyMembers = 'Only a member can be cut off, and this tab is none.';
+export const reloaded = 'The tab was reloaded before the response arrived.';
+export const onlyMembers = 'This tab cannot be cut off because it is not a member.';

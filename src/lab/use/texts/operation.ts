@@ -12,7 +12,10 @@ function describeRequest(operation: PageOperation): string {
     case 'get':
       return `get ${operation.key}${operation.consistency === 'local' ? ' (local)' : ''}`;
     case 'put':
-      return `put ${operation.key} = ${formatValue(operation.value)}${operation.isEphemeral === true ? ', with this tab' : ''}${operation.isCutOff === true ? ', cut off' : ''}`;
+      return (
+        `put ${operation.key} = ` +
+        `${formatValue(operation.value)}${operation.isEphemeral === true ? ', ephemeral' : ''}${operation.isCutOff === true ? ', cut off' : ''}`
+      );
     case 'cas':
       return `cas ${operation.key}: ${formatValue(operation.expected)} → ${formatValue(operation.value)}`;
     case 'delete':

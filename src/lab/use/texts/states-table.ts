@@ -1,22 +1,23 @@
 import { formatCount } from '../../model/texts/format.ts';
 
-export const copy = 'This tab’s copy';
+export const copy = 'This tab’s replica';
 export const filter = 'Filter keys';
-export const readLocally = 'Read locally, so it may be behind the leader.';
-export const notRead = 'Not read yet: this tab’s node is not ready.';
-export const noKeys = 'It holds no keys.';
-export const noMatch = 'No key contains that.';
+export const readLocally = 'This is a local read, so it may be stale.';
+export const notRead = 'Waiting for this tab’s node to start.';
+export const noKeys = 'No keys.';
+export const noMatch = 'No matching keys.';
 export const key = 'Key';
 export const value = 'Value';
 
 export function failed(reason: string): string {
-  return `It could not be read: ${reason}`;
+  return `Could not read the replica: ${reason}`;
 }
 
 /** How many keys are shown, match the filter, and are there. */
 export function count(shown: number, matching: number, total: number): string {
-  if (matching > shown) return `Shown are ${shown} of ${formatCount(matching)} keys.`;
-  if (matching < total) return `${formatCount(matching)} of ${formatCount(total)} keys match.`;
+  if (matching > shown) return `Showing ${shown} of ${formatCount(matching)} keys.`;
+  if (matching < total)
+    return `${formatCount(matching)} of ${formatCount(total)} keys ${matching === 1 ? 'matches' : 'match'}.`;
   return total === 1 ? '1 key.' : `${formatCount(total)} keys.`;
 }
 

@@ -3,7 +3,7 @@ export { absent } from '../../model/texts/format.ts';
 export const transaction = 'Transaction';
 export const addRow = 'Add row';
 export const run = 'Run transaction';
-export const hint = 'All rows or none: one ASSERT that does not hold, and nothing is set.';
+export const hint = 'Transactions are atomic: if any ASSERT fails, nothing is written.';
 
 export const key = 'key';
 export const value = 'value';

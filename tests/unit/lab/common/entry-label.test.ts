@@ -23,7 +23,7 @@ it.each<[string, Instruction[]]>([
   ['x=abcdefghijkabcdefghijkabcdef…', [set('x', 'abcdefghijk'.repeat(100))]],
   [`x=${'😀'.repeat(14)}…`, [set('x', '😀'.repeat(50))]],
   ['del a/*', [{ op: 'DELETE_PREFIX', key: 'a/' }]],
-  ['free door', [{ op: 'UNLOCK', key: 'door', id: 3 }]],
+  ['unlock door', [{ op: 'UNLOCK', key: 'door', id: 3 }]],
 ])('a write is labelled %s, from its brief form as from its full one', (text, instructions) => {
   for (const describe of [briefEntry, describeEntry])
     expect(labelsOf([viewOf(instructions, describe)])(5, 2)).toEqual({ kind: 'write', text });

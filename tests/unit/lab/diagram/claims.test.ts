@@ -75,9 +75,9 @@ test('a card shows the value of its disk, and no absence that the page cannot se
 
 test.each([
   ['x=1 is committed.', 'committed', 1, false],
-  ['x=1 is on at least 2 of 3 disks, and committed.', 'committed', 2, false],
-  ['x=1 is on disk, and not committed yet.', 'pending', 1, false],
-  ['x=1 is on 3 of 3 disks, and may be committed.', 'unknown', 3, true],
+  ['x=1 is on at least 2 of 3 disks and committed.', 'committed', 2, false],
+  ['x=1 is on disk but not committed yet.', 'pending', 1, false],
+  ['x=1 is on 3 of 3 disks and may be committed.', 'unknown', 3, true],
 ] as const)('the logs say: %s', (expected, commit, disks, isExact) => {
   expect(partlySeenWrite({ label: 'x=1', commit, disks, members: 3, isExact })).toBe(expected);
 });

@@ -61,9 +61,9 @@ describe('the panel of a message', () => {
   test('explains a granted vote and a used one, at the request and at its response', async () => {
     const { said } = await played([['campaign', 'A'], 50, ['campaign', 'C'], 500]);
     const granted = [
-      'Granted: B has given no other vote in term 2, and the log of A is at least as up to date as its own.',
+      'Granted: B has not voted for anyone else in term 2, and A’s log is at least as up to date as its own.',
     ];
-    const denied = ['Denied: B has voted for A in term 2, and has only one vote.'];
+    const denied = ['Denied: B already voted for A in term 2.'];
     expect([said('voteRequest', 'A', 'B'), said('voteResponse', 'B', 'A')]).toEqual([granted, granted]);
     expect([said('voteRequest', 'C', 'B'), said('voteResponse', 'B', 'C')]).toEqual([denied, denied]);
     expect(said('voteRequest', 'A', 'B', false)).toEqual(['Granted by B.']);
@@ -72,8 +72,8 @@ describe('the panel of a message', () => {
   test('tells apart requests that arrive in one instant, while their answers wait for the disk', async () => {
     const { said } = await played([['campaign', 'A'], ['campaign', 'C'], ['campaign', 'C'], 500]);
     const answers = [
-      'Denied: B has voted for A in term 2, and has only one vote.',
-      'Granted: B has given no other vote in term 3, and the log of C is at least as up to date as its own.',
+      'Denied: B already voted for A in term 2.',
+      'Granted: B has not voted for anyone else in term 3, and C’s log is at least as up to date as its own.',
     ];
     expect([said('voteRequest', 'C', 'B'), said('voteResponse', 'B', 'C')]).toEqual([answers, answers]);
   });
@@ -113,8 +113,8 @@ describe('the panel of a message', () => {
       300,
     ]);
     expect(later.said('voteRequest', 'C', 'A')).toEqual([
-      'Rejected: A is in term 3 already, so C is out of date.',
-      'Denied: the log of A is more up to date. It ends with entry 3 of term 3, and that of C with entry 1 of term 1.',
+      'Rejected: A is already in term 3, so C’s term is stale.',
+      'Denied: A’s log is more up to date. It ends with entry 3 from term 3, while C’s ends with entry 1 from term 1.',
     ]);
   });
 
@@ -137,11 +137,11 @@ describe('the panel of a message', () => {
     );
     const requests = new Set(said('appendRequest', 'B', 'C'));
     expect([...requests].slice(0, 2)).toEqual([
-      'Rejected: C has no entry 2 of term 2. So B will try an earlier one.',
-      'Accepted: C has entry 1 of term 1, so its log now matches up to entry 3.',
+      'Rejected: C has no entry 2 from term 2, so B will retry from an earlier index.',
+      'Accepted: C has entry 1 from term 1, so its log now matches up to entry 3.',
     ]);
-    expect(requests).toContain('Accepted: C has entry 3 of term 3, so its log now matches up to entry 4.');
-    expect(requests).toContain('Accepted: C has entry 4 of term 3, so its log now matches up to entry 5.');
+    expect(requests).toContain('Accepted: C has entry 3 from term 3, so its log now matches up to entry 4.');
+    expect(requests).toContain('Accepted: C has entry 4 from term 3, so its log now matches up to entry 5.');
     expect(said('appendResponse', 'C', 'B').filter((one) => !requests.has(one))).toEqual([]);
   });
 
@@ -156,19 +156,19 @@ describe('the panel of a message', () => {
       1000,
     ]);
     expect([...new Set(said('heartbeat', 'A', 'C'))].slice(0, 3)).toEqual([
-      'Accepted: C knows no later term than 2. It follows A, and resets its election timer.',
+      'Accepted: C has seen no term higher than 2. It follows A and resets its election timer.',
       'not arrived',
-      'Rejected: C is in term 3 already, so A is out of date.',
+      'Rejected: C is already in term 3, so A’s term is stale.',
     ]);
   });
 
   test('explains pre-votes', async () => {
     const elected = await played([['time-out', 'A'], 3000, ['time-out', 'B'], 300], FREE);
     expect(elected.said('preVoteRequest', 'A', 'C')).toEqual([
-      'Granted: C hears no leader, and the log of A is at least as up to date as its own.',
+      'Granted: C has not heard from a leader, and A’s log is at least as up to date as its own.',
     ]);
     expect(elected.said('preVoteRequest', 'B', 'C')).toEqual([
-      'Denied: C leads, or has just heard from a leader.',
+      'Denied: C is the leader, or has recently heard from one.',
     ]);
   });
 });

@@ -14,7 +14,7 @@ test('the picture of ABD follows a write, a read, and a read that writes back', 
     return rowsOf(controller);
   };
   await faults.preset('isolate', 'C');
-  const held = 'x is 1, with the tag 1·A';
+  const held = 'x is 1, with tag 1·A';
   expect(await run(abd.put('x', '1'))).toEqual([
     `${held}. 1 query (write x): A B. 2 store 1·A: A B → ok`,
     held,
@@ -38,5 +38,5 @@ test('the registers of a test and of a finished lesson leave the user’s in vie
     await responseOf(controller, abd.put(key, '1'));
   await responseOf(controller, abd.put('lesson:x', null));
   await runFor(controller, 500);
-  expect(rowsOf(controller)[1]).toBe('x is 1, with the tag 1·A');
+  expect(rowsOf(controller)[1]).toBe('x is 1, with tag 1·A');
 });

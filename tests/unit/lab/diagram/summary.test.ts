@@ -25,64 +25,67 @@ const healthy = { A: leader, B: {}, C: {} };
 const x = (value: string) => ({ copy: { key: 'x', value } });
 
 test.each<[string, Record<string, Member>, FaultRule[]?]>([
-  ['A is alone. Three tabs can lose one, and go on.', { A: leader }],
-  ['A leads. Only the leader votes, until another tab joins.', { A: leader, B: { kind: 'learner' } }],
-  ['A leads. All three copies agree.', healthy],
-  ['A leads. All three copies agree.', { ...healthy, B: back }],
+  ['A is the only member. Three tabs can survive a failure.', { A: leader }],
+  ['A is the leader. Only the leader votes until a third tab joins.', { A: leader, B: { kind: 'learner' } }],
+  ['A is the leader. All three replicas agree.', healthy],
+  ['A is the leader. All three replicas agree.', { ...healthy, B: back }],
   [
-    'All are back, with their data. B leads. All three copies agree.',
+    'All members recovered their data. B is the leader. All three replicas agree.',
     { A: back, B: { ...back, ...leader }, C: back },
   ],
   [
-    'A is back, with its data. B and C are not heard. Writes here wait for B or C.',
+    'A recovered its data. B and C are offline. This tab needs B or C to write.',
     { A: back, B: { state: 'gone' }, C: { state: 'gone' } },
   ],
   [
-    'B and C have crashed. Nobody leads. Nobody can write: that takes two of three. D and E are learners, without a vote.',
+    'B and C have crashed. There is no leader. Writes need two of three voters. D and E are non-voting learners.',
     { A: {}, B: crashed, C: crashed, D: { kind: 'learner' }, E: { kind: 'learner' } },
   ],
-  ['A leads. Both copies agree.', { A: leader, B: {} }],
-  ['A leads. Some copies are behind.', { ...healthy, C: { log: logOf(2) } }],
-  ['A leads. Some copies are behind.', { ...healthy, C: { log: logOf(3, { commitIndex: 2 }) } }],
-  ['A leads. The copies differ.', { A: { ...leader, ...x('1') }, B: x('1'), C: x('2') }],
-  ['A leads. The copies differ.', { A: leader, B: x('1'), C: x('2') }],
+  ['A is the leader. Both replicas agree.', { A: leader, B: {} }],
+  ['A is the leader. Some replicas are behind.', { ...healthy, C: { log: logOf(2) } }],
+  ['A is the leader. Some replicas are behind.', { ...healthy, C: { log: logOf(3, { commitIndex: 2 }) } }],
+  ['A is the leader. The replicas differ.', { A: { ...leader, ...x('1') }, B: x('1'), C: x('2') }],
+  ['A is the leader. The replicas differ.', { A: leader, B: x('1'), C: x('2') }],
   [
-    'A leads. All three copies agree.',
+    'A is the leader. All three replicas agree.',
     { A: { ...leader, ...x('1') }, B: {}, C: { copy: { key: 'y', value: '2' } } },
   ],
-  ['D has crashed. A leads. A majority can write.', { ...healthy, D: { ...crashed, kind: 'learner' } }],
   [
-    'A has crashed. C leads. Two of three can still write.',
+    'D has crashed. A is the leader. A majority can write.',
+    { ...healthy, D: { ...crashed, kind: 'learner' } },
+  ],
+  [
+    'A has crashed. C is the leader. Two of three can still write.',
     { A: { ...leader, ...crashed }, B: {}, C: leader },
   ],
   [
-    'A has crashed. Nobody leads. Writes wait until a majority elects a leader.',
+    'A has crashed. There is no leader. Writes wait until a majority elects a leader.',
     { A: { ...leader, ...crashed }, B: {}, C: {} },
   ],
   [
-    'A is paused. B asks for votes. Writes wait until a majority elects a leader.',
+    'A is paused. B is requesting votes. Writes wait until a majority elects a leader.',
     { A: { ...leader, state: 'paused' }, B: { role: 'candidate' }, C: {} },
   ],
   [
-    'B and C have crashed. A leads without a majority. Nobody can write: that takes two of three.',
+    'B and C have crashed. Leader A has no quorum. Writes need two of three voters.',
     { A: leader, B: crashed, C: crashed },
   ],
   [
-    'B has crashed. C is not heard. A leads without a majority. Nobody can write: that takes two of three.',
+    'B has crashed. C is offline. Leader A has no quorum. Writes need two of three voters.',
     { A: leader, B: crashed, C: { state: 'gone' } },
   ],
-  ['A has crashed. Nobody leads. Nobody can write.', { A: crashed }],
+  ['A has crashed. There is no leader. Writes are blocked.', { A: crashed }],
   [
-    'Four members are not heard. Writes here wait for two more voters.',
+    'Four members are offline. This tab needs two more voters to write.',
     { A: {}, B: { state: 'asleep' }, C: { state: 'gone' }, D: { state: 'gone' }, E: { state: 'gone' } },
   ],
   [
-    'A is cut off. A leads without a majority. Writes wait until a majority elects a leader.',
+    'A is cut off. Leader A has no quorum. Writes wait until a majority elects a leader.',
     healthy,
     both('A', 'BC'),
   ],
   [
-    'A has crashed. C is cut off. Nobody leads. Nobody can write: that takes two of three.',
+    'A has crashed. C is cut off. There is no leader. Writes need two of three voters.',
     { A: crashed, B: {}, C: {} },
     [
       { id: 'isolate:C:out', kind: 'drop', from: 'C' },
@@ -90,48 +93,48 @@ test.each<[string, Record<string, Member>, FaultRule[]?]>([
     ],
   ],
   [
-    'A is cut off. B and A claim to lead. Two of three can still write.',
+    'A is cut off. B and A claim leadership. Two of three can still write.',
     { A: leader, B: { ...leader, term: 3 }, C: { term: 3 } },
     both('A', 'BC'),
   ],
   [
-    'A leads without a majority. Writes wait until a majority elects a leader.',
+    'Leader A has no quorum. Writes wait until a majority elects a leader.',
     { A: leader, B: { term: 3 }, C: { term: 3 } },
   ],
   [
-    'A, B and C are cut off. A leads without a majority. Nobody can write: that takes two of three.',
+    'A, B and C are cut off. Leader A has no quorum. Writes need two of three voters.',
     healthy,
     [{ id: 'all', kind: 'drop' }],
   ],
-  ['The link A–B is cut. A leads. Two of three can still write.', healthy, both('A', 'B')],
-  ['The link B–C is cut. A leads. All three copies agree.', healthy, both('B', 'C')],
+  ['The link A–B is cut. A is the leader. Two of three can still write.', healthy, both('A', 'B')],
+  ['The link B–C is cut. A is the leader. All three replicas agree.', healthy, both('B', 'C')],
   [
-    'C has crashed. The link A–B is cut. A leads without a majority. Nobody can write: that takes two of three.',
+    'C has crashed. The link A–B is cut. Leader A has no quorum. Writes need two of three voters.',
     { ...healthy, C: crashed },
     both('A', 'B'),
   ],
   [
-    'The link A–B is faulty. A leads. Two of three can still write.',
+    'The link A–B is faulty. A is the leader. Two of three can still write.',
     healthy,
     [{ id: 'back', kind: 'drop', from: 'B', to: 'A' }],
   ],
   [
-    'Two links are slow. A leads. All three copies agree.',
+    'Two links are slow. A is the leader. All three replicas agree.',
     healthy,
     both('A', 'BC', { kind: 'delay', delayMs: [9, 9] }),
   ],
   [
-    'The link A–B is lossy. A leads. All three copies agree.',
+    'The link A–B is lossy. A is the leader. All three replicas agree.',
     healthy,
     both('A', 'B', { kind: 'drop', probability: 0.3 }),
   ],
   [
-    'The link A–B is faulty. A leads. Two of three can still write.',
+    'The link A–B is faulty. A is the leader. Two of three can still write.',
     healthy,
     both('A', 'B', { kind: 'hold' }),
   ],
   [
-    'Two links are faulty. A leads without a majority. Nobody can write: that takes two of three.',
+    'Two links are faulty. Leader A has no quorum. Writes need two of three voters.',
     healthy,
     both('A', 'BC', { kind: 'drop', messages: ['appendRequest'] }),
   ],
@@ -140,8 +143,8 @@ test.each<[string, Record<string, Member>, FaultRule[]?]>([
 });
 
 test('the stage offers no further tabs to a cluster that wants none', () => {
-  expect(sentence({ A: leader }, [], 1)).toBe('A is alone. It has the only copy.');
-  expect(sentence({ A: leader }, [], 2)).toBe('A is alone. Another tab would keep a copy.');
+  expect(sentence({ A: leader }, [], 1)).toBe('A is the only member. It is the only replica.');
+  expect(sentence({ A: leader }, [], 2)).toBe('A is the only member. Open another tab to add a replica.');
 });
 
 test('ABD needs a majority, and no leader', () => {
@@ -150,15 +153,15 @@ test('ABD needs a majority, and no leader', () => {
   expect(abd({ A: crashed, B: {}, C: {} })).toBe(
     'A has crashed. ABD needs no leader. Two of three can still write.',
   );
-  expect(abd({ A: crashed, B: crashed, C: {} })).toMatch(/Nobody can write: that takes two of three\.$/);
+  expect(abd({ A: crashed, B: crashed, C: {} })).toMatch(/Writes need two of three voters\.$/);
 });
 
 test.each<[string, FaultRule[]]>([
   ['', both('A', 'C')],
   ['cut', both('A', 'B')],
   ['cut B→A', [{ id: 'x', kind: 'drop', from: 'B' }]],
-  ['held back', both('A', 'B', { kind: 'hold' })],
-  ['mixed up', both('A', 'B', { kind: 'reorder' })],
+  ['held', both('A', 'B', { kind: 'hold' })],
+  ['shuffled', both('A', 'B', { kind: 'reorder' })],
   [
     'slow: 500 ms',
     [
@@ -167,13 +170,13 @@ test.each<[string, FaultRule[]]>([
     ],
   ],
   [
-    'loses 75 %',
+    '75% loss',
     [...both('A', 'B', { kind: 'drop', probability: 0.5 }), { id: 'x', kind: 'drop', probability: 0.5 }],
   ],
   ['no entries A→B', [{ id: 'x', kind: 'drop', from: 'A', messages: ['appendRequest'] }]],
-  ['drops some', both('A', 'B', { kind: 'drop', messages: ['appendRequest', 'timeoutNow'] })],
+  ['filtered', both('A', 'B', { kind: 'drop', messages: ['appendRequest', 'timeoutNow'] })],
   [
-    'cut A→B\nheld back B→A',
+    'cut A→B\nheld B→A',
     [
       { id: 'x', kind: 'drop', from: 'A' },
       { id: 'y', kind: 'hold' },

@@ -43,9 +43,9 @@ it('a lane shows a wait as one mark, and an answer only where one came', () => {
 
 it('the verdict calls only those operations linearizable that the checker has judged', () => {
   const judged = testView({ report: testReport({ operations: 176, checked: 292 }) });
-  expect(shownVerdict(judged).sentences[1]).toMatch(/^Its 292 operations are linearizable/);
+  expect(shownVerdict(judged).sentences[1]).toMatch(/^The history of 292 operations is linearizable/);
   const unjudged = testView({ report: testReport({ operations: 176, verdict: null }) });
-  expect(shownVerdict(unjudged).sentences[1]).toBe('Its 176 operations had the right results.');
+  expect(shownVerdict(unjudged).sentences[1]).toBe('176 operations returned the expected result.');
 });
 
 it.each([

@@ -72,43 +72,43 @@ describe.concurrent('on three real nodes', () => {
   /** What each lesson must report of its run, step by step. */
   const SEEN: Record<LessonName, RegExp[]> = {
     'one-value': [
-      /on the disks of A, B and C/,
-      /^Right\. [ABC] and [ABC] have it/,
-      /All three logs end with entry/,
-      /[ABC] says “green”/,
+      /stored on A, B and C/,
+      /^Correct\. [ABC] and [ABC] stored the entry/,
+      /All three logs now end with entry/,
+      /[ABC] returns “green”/,
     ],
     'leader-dies': [
-      /^Right\. ([ABC]) fell silent.* (?!\1)[ABC] has been the leader since.*this one is term \d+\./,
-      /entry \d+ is on the disks of [ABC] and [ABC]/,
-      /([ABC]) is a follower of (?!\1)[ABC] now\./,
+      /^Correct\. ([ABC]) stopped responding.* (?!\1)[ABC] became the leader.*this is term \d+\./,
+      /entry \d+ is stored on [ABC] and [ABC]/,
+      /([ABC]) now follows (?!\1)[ABC]\./,
     ],
     'two-leaders': [
       /^There are two leaders: ([ABC]) in term (\d+), and (?!\1)[ABC] in term (?!\2\.)\d+\./,
-      /have stored the write of [ABC]/,
-      /of term \d+ is gone/,
+      /stored [ABC]’s write/,
+      /from term \d+ was discarded/,
     ],
     'lost-write': [
-      /^The answer is “ok”: entry \d+ of term \d+/,
-      /in the log of [ABC] only\. The answer is “unknown”/,
-      /The client reads “1” for x, and nothing for y\./,
+      /^The write returned “ok”: entry \d+ from term \d+/,
+      /only in [ABC]’s log\. The write returned “unknown”/,
+      /The client reads “1” for x and nothing for y\./,
     ],
     'figure-8': [
       /part \(a\)/,
       /part \(b\)/,
       /part \(c\)/,
       /has committed nothing/,
-      /has committed up to/,
-      /taken its place/,
+      /commits entry/,
+      /has been replaced/,
     ],
     'stale-read': [
       /^A, B and C have applied entry \d+/,
-      /The log of [ABC] still ends with entry/,
-      /The local read said “blue” after .* said “green”/,
+      /[ABC]’s log still ends with entry/,
+      /The local read returned “blue” after .* returned “green”/,
     ],
     'raft-and-abd': [
       /^Raft took .*s to commit x=1 .* ABD took .*s for/,
       /Raft took .*, because it first had to elect a leader: [ABC], in term \d+/,
-      /Raft says “(unknown|failed)”, and ABD says “(unknown|failed)”/,
+      /Raft returns “(unknown|failed)”, and ABD returns “(unknown|failed)”/,
       /./,
     ],
   };
@@ -126,7 +126,11 @@ describe.concurrent('on three real nodes', () => {
       await run.play(findScript(name));
       const { now, steps, isAnswered } = view();
       const told = steps.map(({ tell, seen }) => `${tell}\n  ${seen ?? '(not seen)'}`).join('\n');
-      expect(now, told).toEqual({ kind: 'over', end: 'done', text: 'That was it. All is healed.' });
+      expect(now, told).toEqual({
+        kind: 'over',
+        end: 'done',
+        text: 'Lesson complete. All faults are healed.',
+      });
       expect(isAnswered).toBe(true);
       expect(steps).toHaveLength(LESSONS.find((one) => one.name === name)?.steps ?? 0);
       expect(steps.map(({ seen }) => seen)).toEqual(
@@ -165,7 +169,7 @@ describe.concurrent('on three real nodes', () => {
       });
       await run.play(findScript('stale-read'));
       expect([...wrong]).toEqual(['Nothing']);
-      expect(view().steps.at(-1)?.seen).toContain('Right. The local read said “green”');
+      expect(view().steps.at(-1)?.seen).toContain('Correct. The local read returned “green”');
     });
   });
 
@@ -176,7 +180,7 @@ describe.concurrent('on three real nodes', () => {
         else goOn(reader);
       });
       await run.play(findScript('two-leaders'));
-      const text = 'Somebody cleared the fault rules of the lesson. Begin it again. All is healed.';
+      const text = 'The lesson’s fault rules were cleared. Start the lesson again. All faults are healed.';
       expect(view().now).toEqual({ kind: 'over', end: 'missed', text });
       expect(nodes.rules).toEqual([]);
     });
@@ -191,7 +195,11 @@ describe.concurrent('on three real nodes', () => {
       const mine: FaultRule = { id: 'mine', kind: 'delay', from: 'A', to: 'B', delayMs: [0, 1] };
       await nodes.setRules([mine]);
       await run.play(findScript('two-leaders'));
-      expect(view().now).toEqual({ kind: 'over', end: 'left', text: 'You left. All is healed.' });
+      expect(view().now).toEqual({
+        kind: 'over',
+        end: 'left',
+        text: 'You left the lesson. All faults are healed.',
+      });
       expect(nodes.rules).toEqual([mine]);
       expect(nodes.view.nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running']);
     });
@@ -278,14 +286,14 @@ describe('a run', () => {
     const { run, view } = readerOf('leader-dies', portsOf(port), goOn);
     const playing = run.play(hopeless);
     await vi.advanceTimersByTimeAsync(19_000);
-    expect(view().now).toEqual({ kind: 'busy', text: 'Waiting for a miracle …' });
+    expect(view().now).toEqual({ kind: 'busy', text: 'Waiting for a miracle…' });
     expect(port.rules).toEqual(['lesson:B:out', 'lesson:B:in']);
     await vi.advanceTimersByTimeAsync(1000);
     await playing;
     const { now, steps, isAnswered } = view();
     expect(now).toMatchObject({ kind: 'over', end: 'missed' });
     expect(now.kind === 'over' && now.text).toMatch(
-      /^The lesson waited 20 s for a miracle, in vain\. Seen instead: A: leader, term 7, log up to 4, committed up to 4; B: follower/,
+      /^The lesson timed out after 20 s waiting for a miracle\. Current state: A: leader, term 7, log up to 4, committed up to 4; B: follower/,
     );
     expect(steps).toMatchObject([{ tell: 'Nothing will come of it.', seen: null, span: null }]);
     expect(isAnswered).toBe(false);
@@ -295,7 +303,7 @@ describe('a run', () => {
 
   it('tells what could not be healed, and what is still missing', async () => {
     const port = new StillCluster();
-    port.refusal = 'There is no connection to the tab of C.';
+    port.refusal = 'There is no connection to C’s tab.';
     const { run, view } = readerOf('leader-dies', portsOf(port), goOn);
     const playing = run.play(hopeless);
     await vi.advanceTimersByTimeAsync(10);
@@ -306,7 +314,7 @@ describe('a run', () => {
     expect(view().now).toEqual({
       kind: 'over',
       end: 'left',
-      text: 'You left. There is no connection to the tab of C. The cluster is not in order yet: no leader is known.',
+      text: 'You left the lesson. There is no connection to C’s tab. The cluster has not recovered yet: no leader is known.',
     });
     // The key is deleted all the same: for that a majority is enough.
     expect(port.asked.filter((what) => what.startsWith('raft'))).toEqual(Array(2).fill('raft.transact at A'));
@@ -314,7 +322,7 @@ describe('a run', () => {
 
   it('takes no answer of a tab that is not there for one of an algorithm, and tells which keys are left', async () => {
     const port = new StillCluster();
-    port.answer = unreached('There is no connection to the tab of A.');
+    port.answer = unreached('There is no connection to A’s tab.');
     const script: LessonScript = async ({ stage }) => {
       const { outcome } = await stage.put('A', 'key', 'value');
       throw new Error(`told as ${outcome}`);
@@ -326,7 +334,7 @@ describe('a run', () => {
     expect(view().now).toEqual({
       kind: 'over',
       end: 'missed',
-      text: 'A is not there: There is no connection to the tab of A. These keys could not be deleted: lesson:key.',
+      text: 'A is unavailable: There is no connection to A’s tab. These keys could not be deleted: lesson:key.',
     });
   });
 
@@ -346,7 +354,7 @@ describe('a run', () => {
     const playing = run.play(hopeless);
     await vi.advanceTimersByTimeAsync(20_000);
     await playing;
-    const text = 'The cluster is not in order: no leader is known. Nothing was done.';
+    const text = 'The cluster is not healthy: no leader is known. The lesson did not start.';
     expect(view().now).toEqual({ kind: 'over', end: 'missed', text });
     expect(port.asked).toEqual([]);
   });
@@ -366,7 +374,7 @@ describe('a run', () => {
     await vi.advanceTimersByTimeAsync(1000);
     await playing;
     const { now } = view();
-    expect(now.kind === 'over' && now.text).toMatch(/after 48 s, since a learner would soon take the place/);
+    expect(now.kind === 'over' && now.text).toMatch(/after 48 s, because a learner was about to replace/);
     expect(port.rules).toEqual([]);
   });
 
@@ -387,7 +395,7 @@ describe('a run', () => {
     run.goOn();
     run.answer(1);
     await vi.advanceTimersByTimeAsync(1);
-    const wrong = { option: 1, text: 'Not so. Not Two.' };
+    const wrong = { option: 1, text: 'Not quite. Not Two.' };
     expect(view()).toMatchObject({ isAnswered: false, now: { kind: 'asking', wrong } });
     run.answer(0);
     await vi.advanceTimersByTimeAsync(1);
@@ -395,7 +403,7 @@ describe('a run', () => {
     expect(plays).toBe(1);
     expect(view()).toMatchObject({
       isAnswered: true,
-      steps: [{ tell: 'How many?', seen: 'Right. There was 1.' }],
+      steps: [{ tell: 'How many?', seen: 'Correct. There was 1.' }],
       now: { end: 'done' },
     });
   });
@@ -429,13 +437,13 @@ describe('the scene', () => {
     const [a, b, c] = actors;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three actors');
     expect(disorderIn(scene())).toBeNull();
-    expect(disorderIn({ ...rest, actors: [a, b] })).toBe('C tells nothing');
-    expect(disorderIn({ ...rest, actors, now: 5000 })).toBe('A, B, C tells nothing');
+    expect(disorderIn({ ...rest, actors: [a, b] })).toBe('no report from C');
+    expect(disorderIn({ ...rest, actors, now: 5000 })).toBe('no report from A, B, C');
     expect(disorderIn({ ...rest, actors: [a, b, { ...c, term: 6 }] })).toBe(
-      'not all follow the same leader yet',
+      'the members do not agree on a leader',
     );
     const behind = { ...c, log: { ...c.log, commitIndex: 3 } };
-    expect(disorderIn({ ...rest, actors: [a, b, behind] })).toBe('the logs are not the same everywhere yet');
+    expect(disorderIn({ ...rest, actors: [a, b, behind] })).toBe('the logs have not converged');
   });
 
   it('is told in words', () => {
@@ -454,7 +462,7 @@ describe('what is in the way of a lesson', () => {
 
   it.each<[string, Partial<PageView>, RegExp | null]>([
     ['nothing', {}, null],
-    ['a node that joins', { phase: 'joining' }, /once this tab is part of a cluster/],
+    ['a node that joins', { phase: 'joining' }, /once this tab has joined a cluster/],
     [
       'too few tabs',
       { status: { ...status, members: [member('A')] }, nodes: [{ name: 'A', state: 'running' }] },
@@ -468,14 +476,14 @@ describe('what is in the way of a lesson', () => {
           members: ['A', 'B', 'C'].map((name) => member(name, { kind: name === 'A' ? 'voter' : 'learner' })),
         },
       },
-      /get their votes in a moment/,
+      /become voters shortly/,
     ],
     [
       'too many',
       { status: { ...status, members: ['A', 'B', 'C', 'D', 'E'].map((name) => member(name)) } },
       /has 5/,
     ],
-    ['a learner’s tab', { status: { ...status, name: 'D' } }, /A, B or C: this tab has no vote/],
+    ['a learner’s tab', { status: { ...status, name: 'D' } }, /not a voter.* A, B or C/],
     [
       'nodes that do not run',
       {
@@ -484,10 +492,10 @@ describe('what is in the way of a lesson', () => {
           { name: 'C', state: 'gone' },
         ],
       },
-      /^B is paused and C is not open\. Lessons need/,
+      /^B is paused and C is offline\. Lessons need/,
     ],
     ['a node that is paused', { nodes: [{ name: 'B', state: 'paused' }] }, /^B is paused/],
-    ['rules', { rules: [{ id: 'mine', kind: 'drop' }] }, /Something is broken/],
+    ['rules', { rules: [{ id: 'mine', kind: 'drop' }] }, /The cluster has active faults/],
     [
       'a lesson in another tab, which nobody is to disturb',
       {
@@ -497,7 +505,7 @@ describe('what is in the way of a lesson', () => {
         ],
         nodes: [{ name: 'C', state: 'stopped' }],
       },
-      /A lesson is under way in another tab/,
+      /Another tab is running a lesson/,
     ],
   ])('%s', (_, change, text) => {
     const hindrance = hindranceOf({ ...view, ...change });

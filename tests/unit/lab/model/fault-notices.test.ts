@@ -16,10 +16,10 @@ function told(notices: FaultNotices, rules: FaultRule[], state: ShownNodeState =
 
 test('an isolation begins and ends once, even if this node restarts in between', () => {
   const notices = new FaultNotices();
-  expect(told(notices, isolation('B'))).toEqual(['warning: A fault began: the isolation of B.']);
+  expect(told(notices, isolation('B'))).toEqual(['warning: Fault injected: isolation of B.']);
   expect(notices.take({ rules: [], nodes: [] })).toEqual([]);
   expect(told(notices, isolation('B'))).toEqual([]);
-  expect(told(notices, [])).toEqual(['info: A fault ended: the isolation of B.']);
+  expect(told(notices, [])).toEqual(['info: Fault healed: isolation of B.']);
 });
 
 test.each<Partial<FaultRule>>([
@@ -33,7 +33,7 @@ test.each<Partial<FaultRule>>([
     { id: 'out', kind: 'drop', from: 'B', ...change },
   ];
   expect(told(new FaultNotices(), rules)).toEqual([
-    expect.stringMatching(/began: drop everything to B; .* from B/),
+    expect.stringMatching(/injected: drop everything to B; .* from B/),
   ]);
 });
 
@@ -42,9 +42,9 @@ test('each change of a member is reported, but not its first connection', () => 
   const states = ['gone', 'running', 'paused', 'stopped', 'stopped', 'running', 'gone'] as const;
   expect(states.flatMap((state) => told(notices, [], state))).toEqual([
     'warning: B was paused.',
-    'warning: B went down.',
-    'info: B came back.',
-    'warning: B went out of reach.',
+    'warning: B stopped.',
+    'info: B is running again.',
+    'warning: B went offline.',
   ]);
 });
 
@@ -53,7 +53,7 @@ test('a simulated cluster lists an isolation', async () => {
   await controller.api.faults.preset('isolate', 'C');
   await controller.perform({ do: 'pause' });
   const faults = controller.view.notices.filter(({ isFault }) => isFault === true);
-  expect(faults.map(({ text }) => text)).toEqual(['A fault began: the isolation of C.']);
+  expect(faults.map(({ text }) => text)).toEqual(['Fault injected: isolation of C.']);
 });
 
 test('a restart of this tab’s node is no fault of the other members', () => {

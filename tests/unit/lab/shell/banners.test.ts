@@ -98,13 +98,13 @@ describe('the advice for a node that has stopped', () => {
   };
 
   it('is to wipe its storage only if a majority of the voters remains without it', () => {
-    expect(adviceFor('A B C')).toContain('wipe its storage to come back as a new member');
+    expect(adviceFor('A B C')).toContain('wipe its storage to rejoin as a new member');
     for (const members of ['A', 'A B', 'A B C!', 'A B! C!'])
       expect(adviceFor(members)).toContain('wiping its storage may lose data');
   });
 
   it('is to free space if there is none, and never to wipe anything', () => {
-    expect(adviceFor('A B C', 'short')).toMatch(/^To free space, delete keys/);
+    expect(adviceFor('A B C', 'short')).toMatch(/^To free space, delete unused keys/);
     expect(adviceFor('A B C', 'short')).not.toContain('wip');
   });
 });
@@ -114,8 +114,8 @@ describe('a tab for which the cluster has no room', () => {
     const view = readyView();
     const status = { ...view.status, role: 'observer', name: null, leader: 'A' } as const;
     const observing: PageView = { ...view, phase: 'ready', status };
-    expect(statusText(observing, false)).toBe('Ready: A leads, this tab observes');
-    expect(marksOf(observing).map(({ title }) => title)).toEqual(['This tab observes']);
+    expect(statusText(observing, false)).toBe('Ready: A is the leader, this tab is an observer');
+    expect(marksOf(observing).map(({ title }) => title)).toEqual(['This tab is an observer']);
   });
 });
 
@@ -124,7 +124,7 @@ describe('the space that the browser has left', () => {
     const titleFor = (room: NonNullable<Status['room']>): string | undefined =>
       bannerOf('space', 'ready', { room })?.title;
     expect(titleFor('ample')).toBeUndefined();
-    expect(titleFor('low')).toBe('Little space left');
+    expect(titleFor('low')).toBe('Low on storage');
     expect(titleFor('short')).toBe('No space left');
   });
 });

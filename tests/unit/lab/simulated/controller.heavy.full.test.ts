@@ -155,15 +155,15 @@ describe('a violation', () => {
     );
     expect(controller.view.live.marks).toBeUndefined();
     await controller.perform({ do: 'seek', ms: ms - 1 });
-    expect(noticeOf(controller)).toBe('This rule is off: A vote is stored before it is sent.');
+    expect(noticeOf(controller)).toBe('Disabled rule: A vote is persisted before it is sent.');
   });
 
   test.for<[Setup, string | undefined]>([
     [FIRST_SETUP, undefined],
-    [{ ...FIRST_SETUP, mutant: 'keeps-tail' }, 'This rule is off: A conflict removes all later entries.'],
+    [{ ...FIRST_SETUP, mutant: 'keeps-tail' }, 'Disabled rule: A conflict removes all later entries.'],
     [
       { kind: 'seed', seed: 1, nodes: 3, algorithm: 'raft', mutant: 'lease-read' },
-      'A rule is off: this run has the bug “lease-read”.',
+      'A rule is disabled: this run has the bug “lease-read”.',
     ],
   ])('is named from the start of the run %j', async ([setup, notice]) => {
     const controller = new SimulatedController('');
@@ -210,13 +210,13 @@ describe('Next', () => {
   ];
   const write: Act = ['write', 'A', [{ op: 'SET', key: 'x', val: '1' }], 1000];
   test.for<[Setup, Act[], 'election' | 'commit', string]>([
-    [FIRST_SETUP, crashes, 'election', 'no running node leads. Bring nodes back'],
-    [FIRST_SETUP, crashes, 'commit', 'no running node leads. Bring nodes back'],
+    [FIRST_SETUP, crashes, 'election', 'there is no leader. Restore the nodes'],
+    [FIRST_SETUP, crashes, 'commit', 'there is no leader. Restore the nodes'],
     [FIRST_SETUP, [], 'commit', 'Write a key under Use'],
-    [plain, [], 'election', 'No timer runs out'],
+    [plain, [], 'election', 'Election timeouts are disabled'],
     [plain, [], 'commit', 'Elect one first'],
-    [plain, [elect], 'commit', 'Write at the leader'],
-    [plain, [elect, ...crashes, write], 'commit', 'no majority confirms'],
+    [plain, [elect], 'commit', 'Write to the leader'],
+    [plain, [elect, ...crashes, write], 'commit', 'no majority acknowledges'],
   ])('says what is missing if nothing comes, case %#', async ([setup, acts, until, advice]) => {
     const controller = new SimulatedController('');
     await controller.perform({ do: 'start', setup });
@@ -329,10 +329,10 @@ describe('free play', () => {
     const script = scriptIn(link) as Script;
     const shownFor = async (given: string) => (await opened(given)).view.simulated;
     for (const [given, message] of [
-      [link.slice(0, -3), 'is damaged'],
+      [link.slice(0, -3), 'is invalid'],
       [linkOf({ ...script, at: [1, 1e9] }), 'too long'],
-      [linkOf({ ...script, setup: { ...script.setup, seed: 2 } }), 'runs differently'],
-      [linkOf({ ...script, setup: { ...script.setup, mutant: 'of-the-future' } }), 'runs differently'],
+      [linkOf({ ...script, setup: { ...script.setup, seed: 2 } }), 'incompatible version'],
+      [linkOf({ ...script, setup: { ...script.setup, mutant: 'of-the-future' } }), 'incompatible version'],
     ] as const)
       expect(await shownFor(given)).toMatchObject({
         ms: 0,
@@ -376,7 +376,7 @@ describe('a lesson claims nothing that did not happen', () => {
     );
     expect(end).toMatchObject({
       end: 'missed',
-      text: expect.stringMatching(/^Somebody brought . back/) as unknown,
+      text: expect.stringMatching(/^. was restored too early/) as unknown,
     });
   });
 
@@ -384,7 +384,7 @@ describe('a lesson claims nothing that did not happen', () => {
     const end = await endOf('stale-read', 2, ({ api }) => api.faults.preset('isolate', 'A'));
     expect(end).toMatchObject({
       end: 'missed',
-      text: expect.stringMatching(/^The read ended as unknown/) as unknown,
+      text: expect.stringMatching(/^The read returned unknown/) as unknown,
     });
   });
 

@@ -30,7 +30,7 @@ const NAMED: Readonly<Record<Name, readonly (keyof Rules)[]>> = {
 
 /** What a switch changes beyond its rule, and the words in which its story admits that. */
 const ALSO: Partial<Record<Name, { readonly changes: readonly string[]; readonly admits: string }>> = {
-  'leader-votes-again': { changes: ['isUpToDate'], admits: 'Both rules are off' },
+  'leader-votes-again': { changes: ['isUpToDate'], admits: 'skips both rules' },
   'keeps-tail': { changes: ['prepare'], admits: 'takes term 3' },
 };
 
@@ -105,5 +105,5 @@ test.for(CHALLENGES)('the challenge $name says that one rule is off exactly if o
   const off = SAFETY_RULES.find(({ mutant }) => mutant === setup.mutant);
   expect(off?.mutant ?? null).toBe(setup.mutant);
   expect(off?.also).toBeUndefined();
-  expect(challenges[name].goal.startsWith('One rule is off')).toBe(off !== undefined);
+  expect(challenges[name].goal.startsWith('One rule is disabled')).toBe(off !== undefined);
 });

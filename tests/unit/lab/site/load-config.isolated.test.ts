@@ -53,7 +53,7 @@ describe('the page', () => {
       200,
       '{"signaling":{"turnSecret":"shared"}}',
       'config.json is not valid',
-      'signaling.turnSecret: this host shows it to everybody',
+      'signaling.turnSecret: this host exposes it publicly',
     ],
     ['what the server found', 500, '{"problems":["servers: no"]}', 'config.json is not valid', 'servers: no'],
     [
@@ -61,9 +61,9 @@ describe('the page', () => {
       502,
       PAGE,
       'config.json cannot be loaded',
-      'The server answered 502 Some Status',
+      'The server returned 502 Some Status',
     ],
-    ['a name of others', 403, '{"problems":["x"]}', 'The server does not know this address', 'x'],
+    ['a name of others', 403, '{"problems":["x"]}', 'The server does not recognize this address', 'x'],
   ])('says why it does not start: %s', async (_name, status, body, title, problem) => {
     answering(status, body);
     await expect(loadConfig()).rejects.toMatchObject({

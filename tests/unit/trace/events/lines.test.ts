@@ -21,13 +21,13 @@ describe('a line', () => {
   it.each([
     [1, ['a'], 'put "a" (operation 7)'],
     [1, [], 'put (operation 7)'],
-    [2, [], 'put (2 operations from 7 on)'],
-    [2, ['a', 'b'], 'put "a", "b" (2 operations from 7 on)'],
-    [300, ['a', 'b'], 'put "a", "b", … (300 operations from 7 on)'],
+    [2, [], 'put (2 operations starting at 7)'],
+    [2, ['a', 'b'], 'put "a", "b" (2 operations starting at 7)'],
+    [300, ['a', 'b'], 'put "a", "b", … (300 operations starting at 7)'],
   ])('of %i operations of clients is told in words', (operations, keys, words) => {
     const what = { first: 7, operations, f: 'put', keys };
     const asked = describeTraceEvent(eventOf({ kind: 'invoke', ...what }), () => 'X');
-    expect(asked).toBe(`is asked by a client: ${words}`);
+    expect(asked).toBe(`receives a client request: ${words}`);
     const times = { leastMs: 1, mostMs: operations };
     const ended = eventOf({ kind: 'result', ...what, ...times, outcome: 'ok', reason: null });
     const took = operations === 1 ? '1.0 ms' : `1.0 to ${operations}.0 ms`;
@@ -42,7 +42,7 @@ describe('a line', () => {
     [0, 0, 'its state'],
   ])('of a write of %i entries and %i registers is told in words', (entries, registers, words) => {
     const event = eventOf({ kind: 'write', ms: 1.25, entries, registers });
-    expect(describeTraceEvent(event, () => 'X')).toBe(`has written ${words} in 1.3 ms`);
+    expect(describeTraceEvent(event, () => 'X')).toBe(`persists ${words} in 1.3 ms`);
   });
 
   it('names the members that a message tells of', () => {

@@ -57,10 +57,10 @@ describe('why an operation ended as unknown', () => {
     const cut: Told = [900, 'B', { kind: 'faults', rules: own, own }];
     const { sentences, event, entry } = tell(LEAD, cut, WRITTEN, UNKNOWN);
     expect(sentences).toEqual([
-      'B led term 5.',
-      'The fault “isolate B” disturbed its messages.',
-      'B stored it as entry 12, and no other tab did.',
-      'It is still open whether it will count.',
+      'B was the leader in term 5.',
+      'The fault “isolate B” affected its messages.',
+      'Only B stored it, as entry 12.',
+      'It may still be committed or lost.',
     ]);
     expect(event).toEqual({ node: id('B'), seq: 4 });
     expect(entry).toEqual({ index: 12, term: 5 });
@@ -73,13 +73,13 @@ describe('why an operation ended as unknown', () => {
     const committed: Told = [4100, 'B', { kind: 'commit', from: 11, to: 12, term: 5 }];
     expect(tell(LEAD, WRITTEN, UNKNOWN, stored, committed).sentences.slice(1)).toEqual([
       'B stored it as entry 12, and so did C.',
-      'It was committed after all, at 4100 ms.',
+      'It was eventually committed at 4100 ms.',
     ]);
     const other: Told = [4000, 'C', { ...APPEND, terms: [6] }];
     const theirs: Told = [4100, 'C', { kind: 'commit', from: 11, to: 12, term: 6 }];
     expect(tell(LEAD, WRITTEN, UNKNOWN, other, theirs).sentences.slice(1)).toEqual([
-      'B stored it as entry 12, and no other tab did.',
-      'Another entry has taken its place since, so it is lost.',
+      'Only B stored it, as entry 12.',
+      'Another entry has since replaced it, so it is lost.',
     ]);
   });
 
@@ -89,7 +89,7 @@ describe('why an operation ended as unknown', () => {
     expect(tell(LEAD, WRITTEN, again, UNKNOWN).entry).toEqual({ index: 12, term: 5 });
     const { sentences, entry } = tell(LEAD, WRITTEN, other, UNKNOWN);
     expect(sentences.at(-1)).toBe(
-      'Other writes were under way, so the events do not tell which entry it became.',
+      'Other writes were in flight, so the trace does not show which entry it became.',
     );
     expect(entry).toBeNull();
   });
@@ -103,7 +103,7 @@ describe('why an operation ended as unknown', () => {
       { kind: 'configuration', index: 11, voters: ['B'], learners: [], outgoing: null },
     ];
     expect(tell(LEAD, members, both, noop, UNKNOWN).entry).toEqual({ index: 12, term: 5 });
-    expect(tell(LEAD, noop, UNKNOWN).sentences.at(-1)).toBe('Nothing of it is in the log of B.');
+    expect(tell(LEAD, noop, UNKNOWN).sentences.at(-1)).toBe('It is not in B’s log.');
   });
 
   it('leaves out what was stored before the node got the write, and after it gave up', () => {
@@ -117,9 +117,9 @@ describe('why an operation ended as unknown', () => {
     const ids = ['test:flaky:drop:all'];
     const faults = (name: string): Told => [900, name, { kind: 'faults', rules: ids, own: ids }];
     expect(tellFrom('A', LEAD, faults('A'), faults('B'), UNKNOWN).sentences).toEqual([
-      'B sent it to A, who led term 5.',
-      'The fault of a test disturbed its messages.',
-      'Nothing of it is in the log of A.',
+      'B forwarded it to A, the leader in term 5.',
+      'The fault injected by a test affected its messages.',
+      'It is not in A’s log.',
     ]);
   });
 
@@ -127,17 +127,17 @@ describe('why an operation ended as unknown', () => {
     const paused: Told = [900, 'A', { kind: 'paused' }];
     const resumed: Told = [5000, 'A', { kind: 'resumed' }];
     expect(tellFrom('A', LEAD, paused, UNKNOWN, resumed).sentences).toEqual([
-      'B sent it to A, who led term 5.',
+      'B forwarded it to A, the leader in term 5.',
       'A was paused until 5000 ms.',
-      'Nothing of it is in the log of A.',
+      'It is not in A’s log.',
     ]);
     const start = { term: 7, commitIndex: 0, snapshotIndex: 0, lastIndex: 1, lastTerm: 7 };
     const back: Told = [9000, 'A', { kind: 'start', ...start }];
     const alive: Told = [950, 'A', { kind: 'resumed' }];
-    expect(tellFrom('A', LEAD, alive, UNKNOWN, back).sentences).toContain('A was gone until 9000 ms.');
+    expect(tellFrom('A', LEAD, alive, UNKNOWN, back).sentences).toContain('A was down until 9000 ms.');
     const lost: Told = [2500, 'B', { kind: 'quorum-lost', term: 5 }];
     expect(tell(LEAD, WRITTEN, lost, UNKNOWN).sentences).toContain(
-      'B heard from no majority, and gave up the lead.',
+      'B could not reach a majority and stepped down.',
     );
   });
 
@@ -146,14 +146,14 @@ describe('why an operation ended as unknown', () => {
     const telling = { nameOf, clock: String };
     const [, , result] = events;
     if (result === undefined) throw new Error('three events');
-    expect(storyOfResult(events, result, telling)?.sentences[0]).toBe('B led term 5.');
+    expect(storyOfResult(events, result, telling)?.sentences[0]).toBe('B was the leader in term 5.');
     expect(storyOfResult(events.slice(1), result, telling)).toBeNull();
   });
 
   it('does not pretend to know what was never told', () => {
-    expect(tellFrom(null, LEAD, UNKNOWN).sentences).toEqual(['B knew of no leader who could have taken it.']);
+    expect(tellFrom(null, LEAD, UNKNOWN).sentences).toEqual(['B had no leader to forward it to.']);
     expect(tell()).toEqual({
-      sentences: ['The nodes have recorded nothing of that time.'],
+      sentences: ['The nodes have no trace events from that time.'],
       event: null,
       entry: null,
     });
@@ -192,9 +192,9 @@ describe('what became of a write that a client tried several times', () => {
     );
     expect(story.sentences).toEqual([
       'The client tried 2 times, at B and A.',
-      'B led term 5.',
+      'B was the leader in term 5.',
       'B stored it as entry 13, and so did C.',
-      'It was committed after all, at 1300 ms.',
+      'It was eventually committed at 1300 ms.',
     ]);
     expect(story.entry).toEqual({ index: 13, term: 5 });
     expect(story.event).toEqual({ node: id('B'), seq: 5 });
@@ -207,9 +207,9 @@ describe('what became of a write that a client tried several times', () => {
     expect(tellTries(...lost, ...late).entry).toEqual({ index: 12, term: 5 });
     const { sentences, entry, event } = tellTries(...lost, ...late, commit);
     expect(sentences.slice(1)).toEqual([
-      'A led term 6.',
-      'A stored it as entry 14, and no other tab did.',
-      'It was committed after all, at 3300 ms.',
+      'A was the leader in term 6.',
+      'Only A stored it, as entry 14.',
+      'It was eventually committed at 3300 ms.',
     ]);
     expect(entry).toEqual({ index: 14, term: 6 });
     // No node has told that it had no response.
@@ -222,12 +222,12 @@ describe('what became of a write that a client tried several times', () => {
     expect(tellTries(cut, stores(1100, 'C', 12, 5, [8]), UNKNOWN)).toEqual({
       sentences: [
         'The client tried 2 times, at B and A.',
-        'The fault “isolate B” disturbed its messages.',
+        'The fault “isolate B” affected its messages.',
         'No tab has recorded it in its log.',
       ],
       event: { node: id('B'), seq: 3 },
       entry: null,
     });
-    expect(tellTries(cut).sentences.at(-1)).toBe('The nodes have recorded nothing of that time.');
+    expect(tellTries(cut).sentences.at(-1)).toBe('The nodes have no trace events from that time.');
   });
 });

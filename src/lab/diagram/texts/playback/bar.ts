@@ -1,4 +1,4 @@
-export const playback = 'Playback of the pictures';
+export const playback = 'Playback controls';
 export const live = 'Live';
 export const freeze = 'Freeze';
 export const play = 'Play';
@@ -9,7 +9,7 @@ export const stepForward = 'Step forward';
 export const replay = 'Replay election';
 export const speed = 'Speed';
 export const fullSpeed = 'full speed';
-export const moment = 'Moment shown';
+export const moment = 'Playback position';
 /** In place of a time: the present. */
 export const now = 'live';
 export const someMember = 'a member';

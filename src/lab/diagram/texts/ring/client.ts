@@ -1,9 +1,9 @@
 import type { ClientCall } from '../../../model/view.ts';
 
 export const client = 'Client';
-export const silent = 'Its next call appears here.';
-export const onlyOthers = 'Other clients are busy.';
-export const waits = 'waits…';
+export const silent = 'Requests will appear here.';
+export const onlyOthers = 'Other clients are active.';
+export const waits = 'waiting…';
 export const absent = 'nothing';
 
 const VERBS = { write: 'write', read: 'read', 'local-read': 'local read' };

@@ -1,7 +1,7 @@
 export const cut = 'Cut';
 export const slow = 'Slow';
-export const hold = 'Hold back';
+export const hold = 'Hold';
 
 export function actOn(one: string, other: string): string {
-  return `Act on the link between ${one} and ${other}`;
+  return `Actions for the link between ${one} and ${other}`;
 }

@@ -2,12 +2,12 @@ import type { FaultRule } from '../../../model/api.ts';
 import type { LinkFaultState } from '../../../../faults/rules.ts';
 
 const STATES: Readonly<Record<LinkFaultState, string>> = {
-  open: 'works',
+  open: 'is healthy',
   cut: 'is cut',
-  holding: 'holds messages back',
-  lossy: 'loses messages',
+  holding: 'is holding messages',
+  lossy: 'is dropping messages',
   slow: 'is slow',
-  shuffled: 'mixes messages up',
+  shuffled: 'is reordering or duplicating messages',
 };
 
 /** The caption of a link. */
@@ -33,5 +33,5 @@ export function linkText(
   back: LinkFaultState,
 ): string {
   if (there === back) return `The link between ${one} and ${other} ${STATES[there]}`;
-  return `From ${one} to ${other} the link ${STATES[there]}, and back it ${STATES[back]}`;
+  return `The link from ${one} to ${other} ${STATES[there]}, and the reverse direction ${STATES[back]}`;
 }

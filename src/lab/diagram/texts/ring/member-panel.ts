@@ -1,3 +1,3 @@
 export function actOn(name: string): string {
-  return `Act on ${name}`;
+  return `Actions for ${name}`;
 }

@@ -2,48 +2,48 @@ import type { MessageType } from '../../../../core/message.ts';
 import type { Decision, Exchange } from '../../findings/exchange.ts';
 
 export const message = 'Message';
-export const none = 'No message is in flight at this moment.';
+export const none = 'No messages are in flight.';
 export const deliver = 'Deliver';
 export const drop = 'Drop';
 export const delay = 'Delay 1 s';
-export const dropNext = 'Drop the next ones';
-export const delayNext = 'Delay the next ones';
-export const arrived = 'It has arrived.';
-export const unanswered = 'It has arrived, and got no answer so far.';
+export const dropNext = 'Drop future messages';
+export const delayNext = 'Delay future messages';
+export const arrived = 'Delivered.';
+export const unanswered = 'Delivered, with no response yet.';
 
 export const ends = {
-  arrives: 'It has not arrived.',
-  dropped: 'A fault rule has dropped it.',
-  held: 'A fault rule holds it back.',
+  arrives: 'Not delivered yet.',
+  dropped: 'Dropped by a fault rule.',
+  held: 'Held by a fault rule.',
 };
 
 /** What each message is for. */
 export const about: Readonly<Record<MessageType, string>> = {
-  preVoteRequest: 'asks: would you vote for me in this term? It changes nobody’s term.',
+  preVoteRequest: 'asks whether the receiver would grant a vote, without changing any node’s term.',
   preVoteResponse: 'says whether the sender would vote for the receiver.',
-  voteRequest: 'asks for a vote (RequestVote in the paper).',
+  voteRequest: 'requests a vote (RequestVote in the paper).',
   voteResponse: 'grants or denies a vote.',
   appendRequest: 'carries the entries after prevIndex, and the commit index (AppendEntries in the paper).',
   appendResponse: 'says whether the follower’s log matches the leader’s.',
-  heartbeat: 'says that the leader is alive, and what is committed.',
+  heartbeat: 'tells a follower that the leader is alive, and carries the commit index.',
   heartbeatResponse: 'tells the leader the sender’s term.',
-  snapshotRequest: 'carries a part of a snapshot, in place of entries that the leader has compacted.',
-  snapshotResponse: 'asks for the next part of a snapshot.',
-  forwardRequest: 'passes a client’s request to the leader.',
-  forwardResponse: 'returns the leader’s answer for a client.',
+  snapshotRequest: 'carries a snapshot chunk to replace compacted entries (InstallSnapshot in the paper).',
+  snapshotResponse: 'requests the next snapshot chunk.',
+  forwardRequest: 'forwards a client request to the leader.',
+  forwardResponse: 'returns the leader’s response to a forwarded request.',
   commitOffer: 'says that the leader has stored these entries, so that the follower can commit them.',
-  readIndexRequest: 'asks the leader up to which entry a read must wait.',
-  readIndexResponse: 'names the entry for which a read must wait.',
-  timeoutNow: 'tells the receiver to campaign at once.',
+  readIndexRequest: 'asks the leader which entry must be applied before a read.',
+  readIndexResponse: 'returns the index that must be applied before the read.',
+  timeoutNow: 'tells the receiver to start an election immediately.',
   joinRequest: 'asks to become a member.',
-  removedNotice: 'tells the receiver that it is no member any more.',
+  removedNotice: 'tells the receiver that it is no longer a member.',
   registerQuery: 'asks a replica for its value and tag (phase 1).',
   registerQueryResponse: 'returns the replica’s value and tag (phase 1).',
   registerStore: 'asks a replica to store a value, unless it has a higher tag (phase 2).',
   registerStoreResponse: 'confirms that the replica has this tag on disk, or a higher one (phase 2).',
   registerTransferRequest: 'asks a former replica for its registers.',
-  registerTransferResponse: 'hands registers to a new replica.',
-  ping: 'measures the round trip.',
+  registerTransferResponse: 'transfers registers to a new replica.',
+  ping: 'measures the round-trip time.',
   pong: 'answers a ping.',
 };
 
@@ -76,25 +76,37 @@ export function decision(
     case 'refused':
       return `Rejected by ${node}: ${decided.reason}.`;
     case 'older-term':
-      return `Rejected: ${node} is in term ${decided.term} already, so ${asker} is out of date.`;
+      return `Rejected: ${node} is already in term ${decided.term}, so ${asker}’s term is stale.`;
     case 'granted': {
       if (!decided.isByRules) return `Granted by ${node}.`;
-      const free = isPreVote ? 'hears no leader' : `has given no other vote in term ${term}`;
-      return `Granted: ${node} ${free}, and the log of ${asker} is at least as up to date as its own.`;
+      const free = isPreVote
+        ? 'has not heard from a leader'
+        : `has not voted for anyone else in term ${term}`;
+      return `Granted: ${node} ${free}, and ${asker}’s log is at least as up to date as its own.`;
     }
     case 'voted':
-      return `Denied: ${node} has voted for ${decided.votedFor} in term ${term}, and has only one vote.`;
+      return `Denied: ${node} already voted for ${decided.votedFor} in term ${term}.`;
     case 'newer-log':
-      return `Denied: the log of ${node} is more up to date. It ends with entry ${decided.lastIndex} of term ${decided.lastTerm}, and that of ${asker} with entry ${String(facts['lastIndex'])} of term ${String(facts['lastTerm'])}.`;
+      return (
+        `Denied: ${node}’s log is more up to date. It ends with entry ${decided.lastIndex} from term ` +
+        `${decided.lastTerm}, while ${asker}’s ends with entry ${String(facts['lastIndex'])} from term ` +
+        `${String(facts['lastTerm'])}.`
+      );
     case 'has-leader':
-      return `Denied: ${node} leads, or has just heard from a leader.`;
+      return `Denied: ${node} is the leader, or has recently heard from one.`;
     case 'denied':
       return `Denied by ${node}.`;
     case 'stored':
-      return `Accepted: ${node} has entry ${String(facts['prevIndex'])} of term ${String(facts['prevTerm'])}, so its log now matches up to entry ${decided.matchIndex}.`;
+      return (
+        `Accepted: ${node} has entry ${String(facts['prevIndex'])} from term ${String(facts['prevTerm'])}, ` +
+        `so its log now matches up to entry ${decided.matchIndex}.`
+      );
     case 'no-match':
-      return `Rejected: ${node} has no entry ${String(facts['prevIndex'])} of term ${String(facts['prevTerm'])}. So ${asker} will try an earlier one.`;
+      return (
+        `Rejected: ${node} has no entry ${String(facts['prevIndex'])} from term ` +
+        `${String(facts['prevTerm'])}, so ${asker} will retry from an earlier index.`
+      );
     case 'follows':
-      return `Accepted: ${node} knows no later term than ${term}. It follows ${asker}, and resets its election timer.`;
+      return `Accepted: ${node} has seen no term higher than ${term}. It follows ${asker} and resets its election timer.`;
   }
 }

@@ -1,7 +1,7 @@
 import type { Role } from '../../../model/api.ts';
 import { roles } from '../../../common/texts/roles.ts';
 
-export const notHeard = 'Not heard';
+export const notHeard = 'Offline';
 export const asleep = 'Asleep';
 export const crashed = 'Crashed';
 

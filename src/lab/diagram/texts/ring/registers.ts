@@ -1,6 +1,6 @@
 import type { Phases, Tagged } from '../../../node/contract.ts';
 
-export const phases = 'its newest operation';
+export const phases = 'latest operation';
 export const deleted = 'deleted';
 /** The replica has more registers than it reports. */
 export const notKnown = '?';
@@ -15,7 +15,7 @@ export function namedTag(tagged: Tagged): string {
 }
 
 export function register(held: Tagged & { readonly key: string }): string {
-  return `${held.key} is ${held.value ?? deleted}, with the tag ${tag(held)}`;
+  return `${held.key} is ${held.value ?? deleted}, with tag ${tag(held)}`;
 }
 
 /** `isLong`: there is room for the operation's kind and key. */
@@ -26,9 +26,9 @@ export function firstPhase({ kind, key, queried }: Phases, isLong: boolean): str
 export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolean): string {
   const end = outcome === null || !isLong ? '' : ` → ${outcome}`;
   if (storing !== null) return `2 store ${tag(storing)}: ${answers(stored)}${end}`;
-  return `2 store: ${outcome === null ? 'later' : outcome === 'ok' ? 'not needed' : 'never begun'}${end}`;
+  return `2 store: ${outcome === null ? 'pending' : outcome === 'ok' ? 'not needed' : 'not started'}${end}`;
 }
 
 function answers(replicas: readonly string[]): string {
-  return replicas.length === 0 ? 'waits' : replicas.join(' ');
+  return replicas.length === 0 ? 'waiting' : replicas.join(' ');
 }

@@ -3,15 +3,15 @@ import { formatCount, plural } from '../../../model/texts/format.ts';
 import type { Box } from '../../findings/columns.ts';
 
 export const involved = 'Involved in the violation.';
-export const voteIsMarked = 'This vote is marked.';
+export const voteIsMarked = 'This vote is highlighted.';
 
 /** What the cluster's own entries are for, by their labels. */
 const OWN_ENTRIES: Readonly<Partial<Record<string, string>>> = {
   'no-op': ' Each leader begins its term with this empty entry.',
-  members: ' It says who is a member, and who votes.',
-  version: ' It raises the format that all members use.',
-  session: ' It lets a node repeat a write without doing it twice.',
-  epoch: ' It says which members hold the registers of ABD.',
+  members: ' It lists the cluster’s voters and learners.',
+  version: ' It upgrades the cluster version.',
+  session: ' It opens a session, so that a retried write is applied only once.',
+  epoch: ' It lists the members that store the ABD registers.',
 };
 
 export const commit = 'commit';
@@ -19,7 +19,7 @@ export const match = 'match';
 export const next = 'next';
 
 export function spokenVotes({ isPreVote, granted }: Campaign): string {
-  return `${isPreVote ? 'These would vote for it' : 'These have voted for it'}: ${granted.join(', ')}.`;
+  return `${isPreVote ? 'Pre-votes received' : 'Votes received'}: ${granted.join(', ')}.`;
 }
 
 export function allRows(members: number): string {
@@ -27,7 +27,7 @@ export function allRows(members: number): string {
 }
 
 export function observers(count: number): string {
-  return `${plural(count, 'observer')}: ${count === 1 ? 'it gets' : 'they get'} committed entries, and no vote`;
+  return `${plural(count, 'observer')} (non-voting, receiving committed entries)`;
 }
 
 /** `progress`: what the leader knows of this log. */
@@ -38,10 +38,10 @@ export function indexes({ last, commitIndex }: LogSummary, progress: ProgressVie
 }
 
 export function entry(index: number, { kind, term, label }: Box, isMarked: boolean): string {
-  const name = `${isMarked ? 'Marked entry' : 'Entry'} ${formatCount(index)}`;
+  const name = `${isMarked ? 'Highlighted entry' : 'Entry'} ${formatCount(index)}`;
   if (kind === 'none') return `${name} is not in this log.`;
   if (kind === 'compacted') return `${name} is in the snapshot.`;
-  const content = label.kind === 'unknown' ? 'content not known here' : label.text;
+  const content = label.kind === 'unknown' ? 'content unknown' : label.text;
   const about = label.kind === 'internal' ? (OWN_ENTRIES[label.text] ?? '') : '';
   const state =
     kind === 'applied' || kind === 'committed'
@@ -49,5 +49,5 @@ export function entry(index: number, { kind, term, label }: Box, isMarked: boole
       : kind === 'volatile'
         ? 'not on disk yet'
         : 'not committed';
-  return `${name}${term === null ? '' : ` of term ${term}`}: ${content}, ${state}.${about}`;
+  return `${name}${term === null ? '' : ` from term ${term}`}: ${content}, ${state}.${about}`;
 }

@@ -1,7 +1,7 @@
 import type { FlightKind } from '../../../playback/flights.ts';
-import { formatCount } from '../../../model/texts/format.ts';
+import { formatCount, plural } from '../../../model/texts/format.ts';
 
-export const nobody = 'At that moment this tab knew of no member.';
+export const nobody = 'This tab knew of no members at that time.';
 export const openTab = 'Open a tab';
 
 /** Each kind of message has its own shape as well as its own colour. */
@@ -17,13 +17,13 @@ export const flights: Readonly<Record<FlightKind, string>> = {
 
 /** `untold`: the nodes did not tell of so many. */
 export function drawn(count: number, more: number, untold: number): string {
-  return `${count} messages drawn, ${more} more under way, ${leftOut(untold)}`;
+  return `${plural(count, 'message')} shown, ${more} more in flight, ${leftOut(untold)}`;
 }
 
 export function noneDrawn(count: number, untold: number): string {
-  return `${count} messages under way, none drawn, ${leftOut(untold)}`;
+  return `${plural(count, 'message')} in flight, none shown, ${leftOut(untold)}`;
 }
 
 function leftOut(untold: number): string {
-  return `${formatCount(untold)} left out by the nodes`;
+  return `${formatCount(untold)} not reported by the nodes`;
 }

@@ -3,8 +3,8 @@ import { formatCount, plural } from '../../../model/texts/format.ts';
 
 export const noData = 'No data yet';
 export const unknownValue = '?';
-export const unseenDisk = 'Disk out of sight';
-export const lastSeen = 'As last seen';
+export const unseenDisk = 'State unknown';
+export const lastSeen = 'Last known state';
 export const unconfirmed = 'On disk, unconfirmed';
 
 export function entriesRead(count: number): string {

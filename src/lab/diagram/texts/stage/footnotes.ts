@@ -1,8 +1,8 @@
 /** Each of these follows the sign or the word that it explains. */
-export const lessonKey = 'the lesson’s own key, not yours';
-export const folded = 'folded entries';
+export const lessonKey = 'a lesson key, separate from yours';
+export const folded = 'collapsed entries';
 export const term = 'Term:';
-export const aboutTerm = 'one leader’s time in office';
+export const aboutTerm = 'a period with at most one leader';
 export const aboutAbd = 'has no log. Its keys are separate from Raft’s.';
 
 /** The first sentence of each remark must fit on a phone. The second shows where there is room. */
@@ -19,16 +19,16 @@ export const extensions = {
     'Its copy counts once it is on disk (dissertation §10.2.1).',
   ],
   preVote: (name: string): Remark => [
-    `${name} asks for pre-votes first.`,
-    'It raises its term only if it could win (dissertation §9.6).',
+    `${name} requests pre-votes first.`,
+    'It increments its term only if it can win (dissertation §9.6).',
   ],
   checkQuorum: (name: string): Remark => [
-    `${name} steps down if no majority answers.`,
+    `${name} steps down without a quorum.`,
     'Its clients can then try elsewhere (dissertation §6.2).',
   ],
   storedCommit: (name: string): Remark => [
     `${name} keeps its commit index on disk.`,
-    'After a restart, it has its data without a leader.',
+    'It can recover its data without a leader.',
   ],
   forwarding: (name: string): Remark => [
     `${name} forwards the write to the leader.`,
@@ -41,15 +41,15 @@ export const overWebRtc = 'WebRTC data channels';
 export const noWebRtc = 'No WebRTC:';
 export const whyNoWebRtc = {
   unsupported: (name: string): Remark => [
-    `it is turned off or missing in ${name}’s browser.`,
-    'A setting or an extension can turn it off.',
+    `disabled or unsupported in ${name}’s browser.`,
+    'Check its settings and extensions.',
   ],
   local: (link: string): Remark => [
-    `${link} is still connecting, or has no network.`,
+    `${link} is still connecting or has no network.`,
     'Even in one browser, it needs a network that allows UDP.',
   ],
   server: (link: string): Remark => [
-    `${link} is still connecting, or is blocked.`,
-    'A NAT or a firewall may block it, so the server relays.',
+    `${link} is still connecting or is blocked.`,
+    'The server relays it, perhaps due to a NAT or firewall.',
   ],
 };

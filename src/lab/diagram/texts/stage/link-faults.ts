@@ -5,7 +5,7 @@ const CARGO: readonly (readonly [RegExp, string])[] = [
   [/^appendRequest$/, 'entries'],
   [/vote/i, 'votes'],
   [/^heartbeat$/, 'heartbeats'],
-  [/Response$/, 'answers'],
+  [/Response$/, 'replies'],
 ];
 
 /** The tag of a link. A fault of one direction names that direction. Empty: the link works. */
@@ -37,16 +37,16 @@ function wordsOf(fault: LinkFault): string {
     case 'cut':
       return 'cut';
     case 'holding':
-      return 'held back';
+      return 'held';
     case 'shuffled':
-      return 'mixed up';
+      return 'shuffled';
     case 'lossy':
-      return `loses ${Math.round(100 * fault.share)} %`;
+      return `${Math.round(100 * fault.share)}% loss`;
     case 'slow':
       return `slow: ${Math.round(fault.meanMs)} ms`;
     case 'filtered': {
       const cargo = new Set(fault.messages.map((type) => CARGO.find(([types]) => types.test(type))?.[1]));
-      return cargo.has(undefined) || cargo.size > 2 ? 'drops some' : `no ${[...cargo].join(', ')}`;
+      return cargo.has(undefined) || cargo.size > 2 ? 'filtered' : `no ${[...cargo].join(', ')}`;
     }
   }
 }

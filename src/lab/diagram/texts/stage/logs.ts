@@ -3,13 +3,13 @@ import { formatCount } from '../../../model/texts/format.ts';
 
 export const logs = 'Logs';
 export const registers = 'Registers';
-export const noWrites = 'Writes will appear here, in each member’s log.';
+export const noWrites = 'Writes will appear in each member’s log.';
 export const unknown = 'unknown';
-export const lastSeen = 'as last seen';
+export const lastSeen = 'last known';
 export const fromDisk = 'read from disk';
 export const inMemory = '← only in memory';
 /** After the description of an entry that is not on disk. */
-export const committedAnyway = 'This member counts it as committed.';
+export const committedAnyway = 'This member considers it committed.';
 
 interface NewestWrite {
   readonly label: string;
@@ -20,7 +20,7 @@ interface NewestWrite {
 
 export function newestWrite({ label, isCommitted, disks, members }: NewestWrite): string {
   const where = members === 1 ? (disks === 1 ? 'on disk' : 'not on disk') : `on ${disks} of ${members} disks`;
-  return `${label} is ${where}, and ${isCommitted ? 'committed' : 'not committed yet'}.`;
+  return `${label} is ${where} ${isCommitted ? 'and committed' : 'but not committed yet'}.`;
 }
 
 interface PartlySeenWrite extends Omit<NewestWrite, 'isCommitted'> {
@@ -35,16 +35,16 @@ export function partlySeenWrite({ label, commit, disks, members, isExact }: Part
   if (commit === 'committed' && isTooLow) return `${label} is committed.`;
   const count = `on ${isExact ? '' : 'at least '}${disks} of ${members} disks`;
   const where = `${label} is ${isTooLow ? (disks === 0 ? 'in memory' : 'on disk') : count}`;
-  if (commit === 'unknown') return `${where}, and may be committed.`;
-  return `${where}, and ${commit === 'committed' ? 'committed' : 'not committed yet'}.`;
+  if (commit === 'unknown') return `${where} and may be committed.`;
+  return `${where} ${commit === 'committed' ? 'and committed' : 'but not committed yet'}.`;
 }
 
 export function unconfirmedEntry(index: number, label: string): string {
-  return `Entry ${formatCount(index)}${label === '' ? '' : ` (${label})`} is on disk, and may be committed.`;
+  return `Entry ${formatCount(index)}${label === '' ? '' : ` (${label})`} is on disk and may be committed.`;
 }
 
 export function unconfirmedFold({ to }: { readonly to: number }): string {
-  return `Folded entries up to ${formatCount(to)}. They may be committed.`;
+  return `Collapsed entries up to ${formatCount(to)}. They may be committed.`;
 }
 
 /** In a folded cell of a log that ends within it. */
@@ -66,7 +66,7 @@ export function fold(
 ): string {
   const range =
     from === to ? `Entry ${formatCount(from)}` : `Entries ${formatCount(from)} to ${formatCount(to)}`;
-  const what = isOwn ? 'the cluster’s own, shown under Details' : 'folded, shown under Inspect';
+  const what = isOwn ? 'internal, shown under Details' : 'collapsed, shown under Inspect';
   const state =
     last < to
       ? `This log ends with entry ${formatCount(last)}.`

@@ -1,11 +1,11 @@
 import type { Damage, Lead, Outlook, SilentMajority } from '../../findings/summary.ts';
 
 export const starting = 'Starting…';
-export const looksForCluster = 'This tab looks for its cluster.';
-export const writing = 'A write is on its way.';
+export const looksForCluster = 'Looking for the cluster.';
+export const writing = 'A write is in progress.';
 export const healAll = 'Heal all';
 export const reloadAll = 'Reload all tabs';
-export const allAreBack = 'All are back, with their data.';
+export const allAreBack = 'All members recovered their data.';
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 /** The sentence has room for so many names, and for so many kinds of damage. */
@@ -16,7 +16,7 @@ const MAX_KINDS = 2;
 export function damage({ crashed, paused, silent, cutOff, links }: Damage): string {
   const kinds = [
     about(crashed, 'has crashed', 'have crashed'),
-    about(silent, 'is not heard', 'are not heard'),
+    about(silent, 'is offline', 'are offline'),
     about(paused, 'is paused', 'are paused'),
     about(cutOff, 'is cut off', 'are cut off'),
     aboutLinks(links),
@@ -30,15 +30,15 @@ export function damage({ crashed, paused, silent, cutOff, links }: Damage): stri
 export function lead(who: Lead): string {
   switch (who.kind) {
     case 'alone':
-      return `${who.name} is alone.`;
+      return `${who.name} is the only member.`;
     case 'stranded':
-      return `${who.name} leads without a majority.`;
+      return `Leader ${who.name} has no quorum.`;
     case 'leaders':
-      return about(who.names, 'leads', 'claim to lead');
+      return about(who.names, 'is the leader', 'claim leadership');
     case 'candidates':
-      return about(who.names, 'asks for votes', 'ask for votes');
+      return about(who.names, 'is requesting votes', 'are requesting votes');
     case 'nobody':
-      return 'Nobody leads.';
+      return 'There is no leader.';
     case 'not-needed':
       return 'ABD needs no leader.';
   }
@@ -47,17 +47,17 @@ export function lead(who: Lead): string {
 export function outlook(what: Outlook): string {
   switch (what.kind) {
     case 'few-tabs':
-      if (what.members > 1) return 'Only the leader votes, until another tab joins.';
+      if (what.members > 1) return 'Only the leader votes until a third tab joins.';
       return what.seats < 3
-        ? 'Another tab would keep a copy.'
-        : `${capital(what.seats)} tabs can lose one, and go on.`;
+        ? 'Open another tab to add a replica.'
+        : `${capital(what.seats)} tabs can survive a failure.`;
     case 'agree':
-      if (what.members === 1) return 'It has the only copy.';
-      return what.members === 2 ? 'Both copies agree.' : `All ${word(what.members)} copies agree.`;
+      if (what.members === 1) return 'It is the only replica.';
+      return what.members === 2 ? 'Both replicas agree.' : `All ${word(what.members)} replicas agree.`;
     case 'catching-up':
-      return 'Some copies are behind.';
+      return 'Some replicas are behind.';
     case 'differ':
-      return 'The copies differ.';
+      return 'The replicas differ.';
     case 'writable':
       return 'A majority can write.';
     case 'majority':
@@ -66,23 +66,23 @@ export function outlook(what: Outlook): string {
     case 'electable':
       return 'Writes wait until a majority elects a leader.';
     case 'no-majority':
-      if (what.voters === 1) return 'Nobody can write.';
-      return `Nobody can write: that takes ${word(what.needed)} of ${word(what.voters)}.`;
+      if (what.voters === 1) return 'Writes are blocked.';
+      return `Writes need ${word(what.needed)} of ${word(what.voters)} voters.`;
   }
 }
 
 export function isBack(name: string): string {
-  return `${name} is back, with its data.`;
+  return `${name} recovered its data.`;
 }
 
 export function writesWait({ names, needed }: SilentMajority): string {
-  if (needed > 1) return `Writes here wait for ${word(needed)} more voters.`;
-  return `Writes here wait for ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)}.`;
+  if (needed > 1) return `This tab needs ${word(needed)} more voters to write.`;
+  return `This tab needs ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)} to write.`;
 }
 
 /** Empty: there are no learners. */
 export function learnersDoNotVote(names: readonly string[]): string {
-  return about(names, 'is a learner, without a vote', 'are learners, without a vote');
+  return about(names, 'is a non-voting learner', 'are non-voting learners');
 }
 
 function about(names: readonly string[], ofOne: string, ofMany: string): string {

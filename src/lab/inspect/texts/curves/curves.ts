@@ -1,28 +1,28 @@
 import { formatMs, plural } from '../../../model/texts/format.ts';
 import type { Latency } from '../../common/findings.ts';
 
-export const noCommit = 'No recent commit was measured.';
-export const howToMeasure = 'Write a value under Use to measure one.';
-export const nothing = 'nothing measured';
+export const noCommit = 'No recent commits.';
+export const howToMeasure = 'Write a value under Use to measure its latency.';
+export const nothing = 'no data';
 
 export const titles = {
-  latency: 'Time from append to commit',
+  latency: 'Commit latency',
   throughput: 'Entries committed per second',
-  lag: 'Entries that the slowest follower lacks',
+  lag: 'Slowest follower’s lag, in entries',
 } as const;
 
 export const median = 'median';
-export const worst = 'worst';
+export const worst = 'max';
 export const committed = 'committed';
 export const behind = 'behind';
 
 export function typical({ medianMs }: Latency): string {
-  return `A typical commit took ${formatMs(medianMs)}.`;
+  return `Median commit latency: ${formatMs(medianMs)}.`;
 }
 
 export function measured({ commits, worstMs }: Latency): string {
-  if (commits === 1) return 'Only one commit was measured, at the leader.';
-  return `That is the median of ${plural(commits, 'commit')} at the leader. The slowest took ${formatMs(worstMs)}.`;
+  if (commits === 1) return 'Based on one commit, measured at the leader.';
+  return `Based on ${plural(commits, 'commit')}, measured at the leader. The slowest took ${formatMs(worstMs)}.`;
 }
 
 export function dashed(line: string): string {
@@ -30,7 +30,7 @@ export function dashed(line: string): string {
 }
 
 export function nothingAt(time: string): string {
-  return `nothing measured at ${time}`;
+  return `no data at ${time}`;
 }
 
 export function latest(lines: string, values: string): string {
@@ -46,5 +46,5 @@ export function at(values: string, time: string): string {
 }
 
 export function notLoaded(problem: string): string {
-  return `The curves could not be loaded: ${problem}. Reload the page.`;
+  return `Could not load the charts: ${problem}. Reload the page.`;
 }

@@ -1,7 +1,7 @@
 import { plural } from '../../../model/texts/format.ts';
 
-export const noop = 'A no-op: with it, a new leader commits what came before it.';
+export const noop = 'A no-op. A new leader appends it to commit the entries from earlier terms.';
 
 export function moreRows(count: number): string {
-  return `and ${plural(count, 'row')} more`;
+  return `and ${plural(count, 'more row')}`;
 }

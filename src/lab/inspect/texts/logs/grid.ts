@@ -26,10 +26,10 @@ export function withContent(cell: string, term: number | null, content: string):
 
 /** A cell that stands for several of the cluster's own entries. */
 export function foldText(name: string, { from, to }: IndexRun, { kind, term }: Cell): string {
-  return `${name}, the cluster’s own entries ${from} to ${to}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
+  return `${name}, internal entries ${from} to ${to}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
 }
 
 /** A cell of a log that this page cannot see. */
 export function unknownText(name: string, index: number): string {
-  return `${name}, entry ${index}, not known here`;
+  return `${name}, entry ${index}, unknown`;
 }

@@ -3,7 +3,7 @@ import { preVote, roles } from '../../../common/texts/roles.ts';
 import type { Role } from '../../../model/api.ts';
 
 export const logs = 'Logs of all members';
-export const silent = 'This page cannot see its log.';
+export const silent = 'Log unknown.';
 export const match = 'match';
 export const next = 'next';
 

@@ -4,13 +4,16 @@ export function place(
   event: string,
   counts: { readonly past: number; readonly future: number; readonly concurrent: number },
 ): string {
-  return `${time} · event ${event} · ${counts.past} of the events here came before it, ${counts.future} may follow from it, ${counts.concurrent} are independent of it`;
+  return (
+    `${time} · event ${event} · of the events shown, ${counts.past} happened before it, ${counts.future} ` +
+    `after it and ${counts.concurrent} concurrently`
+  );
 }
 
 export function clock(events: readonly string[]): string {
-  return `clock ${events.join(', ')}`;
+  return `vector clock ${events.join(', ')}`;
 }
 
 export function entry(index: number, term: number): string {
-  return `Entry ${index} of term ${term}:`;
+  return `Entry ${index} from term ${term}:`;
 }

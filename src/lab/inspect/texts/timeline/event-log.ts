@@ -1,15 +1,15 @@
 import { formatCount, plural } from '../../../model/texts/format.ts';
 
-export const inWords = 'In words';
-export const noEvent = 'No event is shown.';
+export const inWords = 'Event list';
+export const noEvent = 'No events to show.';
 export const follow = 'Follow';
-export const followInWords = 'Follow in words';
-export const followInWordsOn = 'Follow in words, on';
-export const cameBefore = '← came before';
-export const mayFollow = '→ may follow';
+export const followInWords = 'Follow new events';
+export const followInWordsOn = 'Follow new events, on';
+export const cameBefore = '← happened before';
+export const mayFollow = '→ happened after';
 
 /** `newer`: how many have come since the list stands still. */
 export function count(events: number, newer: number): string {
   const shown = plural(events, 'event');
-  return newer === 0 ? `${shown}, newest last` : `${shown}, held; ${formatCount(newer)} newer`;
+  return newer === 0 ? `${shown}, newest last` : `${shown}, paused; ${formatCount(newer)} newer`;
 }

@@ -1,2 +1,2 @@
-export const title = 'A merged trace';
-export const report = 'What the monitor found';
+export const title = 'Merged trace';
+export const report = 'Monitor report';

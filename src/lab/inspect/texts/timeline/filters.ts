@@ -4,5 +4,5 @@ export const members = 'Members';
 export const heartbeats = 'Heartbeats';
 
 export function filter(leftOut: number): string {
-  return `Filter${leftOut === 0 ? '' : `, ${leftOut} left out`}`;
+  return `Filter${leftOut === 0 ? '' : `, ${leftOut} hidden`}`;
 }

@@ -4,20 +4,20 @@ export const asleep = 'asleep';
 /** What a fault's band says, by the first part of its rules' ids. */
 export const faultNames: Readonly<Record<string, string>> = {
   isolate: 'cut off',
-  split: 'split in two',
-  bridge: 'only through one',
-  'one-way': 'one way only',
+  split: 'partition',
+  bridge: 'bridge',
+  'one-way': 'one-way',
   flaky: 'lossy',
   slow: 'slow',
-  'majorities-ring': 'no shared majority',
-  swizzle: 'clogged',
-  hold: 'held back',
+  'majorities-ring': 'ring of majorities',
+  swizzle: 'stalled',
+  hold: 'held',
   link: 'faulty link',
   'all-links': 'fault on all links',
   'split-vote': 'split vote',
-  lesson: 'fault of a lesson',
-  story: 'fault of a story',
-  test: 'fault of a test',
+  lesson: 'lesson fault',
+  story: 'story fault',
+  test: 'test fault',
 };
 
 export function rule(id: string): string {

@@ -1,3 +1,3 @@
 export function inPicture(counts: string): string {
-  return `In the picture of the cluster: ${counts}`;
+  return `Cluster diagram: ${counts}`;
 }

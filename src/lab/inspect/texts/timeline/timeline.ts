@@ -11,32 +11,31 @@ export const follow = 'Follow';
 export const followOn = 'Follow, on';
 
 export const diagram = 'space-time diagram';
-export const nothingYet = 'Nothing is recorded yet.';
-export const choose =
-  'Choose an event, to see what led to it and what may follow from it. Drag with the shift key to mark a range.';
+export const nothingYet = 'No events recorded yet.';
+export const choose = 'Select an event to see its possible causes and effects. Shift-drag to mark a range.';
 
-export const whereSent = 'Where it was sent';
+export const whereSent = 'Go to send event';
 export const showMoment = 'Show this moment';
 export const rangeFrom = 'Range from here';
 export const rangeTo = 'Range to here';
-export const letGo = 'Let go';
+export const letGo = 'Deselect';
 
 export const exporting = 'Export';
 export const format = 'Format';
-export const exportShown = 'Export what is shown';
-export const exportRange = 'Export the range';
+export const exportShown = 'Export visible range';
+export const exportRange = 'Export marked range';
 export const clearRange = 'Clear range';
 
 export const marks = {
-  leads: 'leads',
+  leads: 'leader',
   elected: 'elected',
   election: 'election',
-  call: 'call',
+  call: 'request',
   entry: 'entry',
   commit: 'commit',
   disk: 'disk',
   fault: 'fault, start or link',
-  lost: 'lost, or error',
+  lost: 'lost or error',
 };
 
 /** `length`: the time that the picture covers. */
@@ -46,17 +45,20 @@ export function summary({ elected, commitIndex, lostMessages }: SpanSummary, len
     parts.push(elected.length === 1 ? `${elected[0]}’s election` : plural(elected.length, 'election'));
   if (lostMessages > 0) parts.push(plural(lostMessages, 'lost message'));
   if (commitIndex !== null) parts.push(`commits up to entry ${formatCount(commitIndex)}`);
-  if (parts.length === 0) return `These ${length} show no new leader and no commit.`;
-  return `These ${length} show ${new Intl.ListFormat('en-GB').format(parts)}.`;
+  if (parts.length === 0) return `No new leaders or commits in this ${length} window.`;
+  return `This ${length} window shows ${new Intl.ListFormat('en-GB').format(parts)}.`;
 }
 
 export function diagramOf(members: readonly string[]): string {
-  return `Space-time diagram of ${members.join(', ') || 'no nodes yet'}. Arrow keys go from event to event, plus and minus zoom, brackets mark a range.`;
+  return (
+    `Space-time diagram of ${members.join(', ') || 'no nodes yet'}. Use the arrow keys to move between ` +
+    'events, plus and minus to zoom, and brackets to mark a range.'
+  );
 }
 
 /** `skipped`: how many messages there was no room for. */
 export function drawn(from: string, length: string, messages: number, skipped: number): string {
-  return `${from} and ${length} from there · ${messages} messages drawn${skipped > 0 ? `, ${skipped} more not` : ''}`;
+  return `${length} from ${from} · ${plural(messages, 'message')} shown${skipped > 0 ? `, ${skipped} omitted` : ''}`;
 }
 
 export function previous(landmark: Landmark): string {

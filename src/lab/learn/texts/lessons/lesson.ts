@@ -1,14 +1,14 @@
 export const done = 'Done';
-export const notSeen = 'Not seen';
-export const left = 'Left';
+export const notSeen = 'Aborted';
+export const left = 'Cancelled';
 
 export const leave = 'Leave';
 export const lesson = 'Lesson';
-export const earlier = 'Earlier sentences';
+export const earlier = 'Transcript';
 export const back = 'Back';
 export const next = 'Next';
-export const showAgain = 'Show it again, slowly';
-export const onceMore = 'Once more';
+export const showAgain = 'Replay slowly';
+export const onceMore = 'Repeat lesson';
 export const allLessons = 'All lessons';
 export const answers = 'Answers';
 export const tryAgain = 'Try again.';
@@ -24,5 +24,5 @@ export function nextLesson(title: string): string {
 
 /** How many have chosen each option. */
 export function tally(options: readonly string[], counts: readonly number[]): string {
-  return `The class: ${options.map((option, at) => `${option} ${counts[at] ?? 0}`).join(' · ')}`;
+  return `Class answers: ${options.map((option, at) => `${option} ${counts[at] ?? 0}`).join(' · ')}`;
 }

@@ -1,28 +1,28 @@
 import { html, type TemplateResult } from 'lit';
+import { plural } from '../../../model/texts/format.ts';
 
-export const ready = 'Enough tabs are open, and nothing is broken.';
-export const firstCourse = 'First course';
-export const secondCourse = 'Second course';
+export const ready = 'The cluster is healthy and ready for a lesson.';
+export const firstCourse = 'Basics';
+export const secondCourse = 'Advanced';
 export const welcome = 'Many computers, one answer';
 export const whyConsensus =
-  'One server can fail, and several can disagree. Raft lets them act as one that keeps working.';
-export const watch = 'Watch how, in one minute';
+  'One server can fail, and several can disagree. Raft makes them act as one reliable server.';
+export const watch = 'Watch a one-minute intro';
 export const challenges = 'Five challenges';
 export const solve = 'Solve one';
-export const aboutSimulated =
-  'Three simulated tabs keep one shared log. They run the same code as real tabs.';
+export const aboutSimulated = 'Three simulated tabs replicate a log. They run the same code as real tabs.';
 export const simulate = 'Simulate';
-export const switchOff = 'Switch off a rule';
-export const seen = 'seen';
+export const switchOff = 'Disable a rule';
+export const seen = 'completed';
 export const begin = 'Begin';
-export const again = 'Again';
+export const again = 'Repeat';
 
 export function seenOf(count: number, all: number): string {
-  return `${count} of ${all} seen`;
+  return `${count} of ${all} completed`;
 }
 
 export function courseMinutes(minutes: number): string {
-  return `${minutes} minutes`;
+  return plural(minutes, 'minute');
 }
 
 export function lessonMinutes(minutes: number, source: string): string {
@@ -30,6 +30,6 @@ export function lessonMinutes(minutes: number, source: string): string {
 }
 
 export function sections(paper: string): TemplateResult {
-  return html`Sections are those of
+  return html`Section numbers refer to
     <a href=${paper} target="_blank" rel="noreferrer">the extended Raft paper</a> by Ongaro and Ousterhout.`;
 }

@@ -1,7 +1,7 @@
 export function notLoaded(reason: string): string {
-  return `The lesson could not be loaded: ${reason}. Reload the page.`;
+  return `Could not load the lesson: ${reason}. Reload the page.`;
 }
 
 export function otherRuns(name: string): string {
-  return `The tab of ${name} runs a test or a lesson: two at a time would disturb each other.`;
+  return `${name}’s tab is already running a test or lesson. Only one can run at a time.`;
 }

@@ -1,22 +1,22 @@
-export const happens = 'It happens …';
-export const clusterAnswers = 'The cluster answers …';
-export const healing = 'Healing what the lesson broke …';
-export const healed = 'All is healed.';
-export const thatWasIt = 'That was it.';
-export const youLeft = 'You left.';
+export const happens = 'Running…';
+export const clusterAnswers = 'Waiting for the result…';
+export const healing = 'Healing the lesson’s faults…';
+export const healed = 'All faults are healed.';
+export const thatWasIt = 'Lesson complete.';
+export const youLeft = 'You left the lesson.';
 
 export function waitingFor(what: string): string {
-  return `Waiting for ${what} …`;
+  return `Waiting for ${what}…`;
 }
 
 export function failed(reason: string): string {
-  return `The lesson could not go on: ${reason}`;
+  return `The lesson could not continue: ${reason}`;
 }
 
 export function right(seen: string): string {
-  return `Right. ${seen}`;
+  return `Correct. ${seen}`;
 }
 
 export function wrong(why: string): string {
-  return `Not so. ${why}`;
+  return `Not quite. ${why}`;
 }

@@ -1,10 +1,10 @@
-export const notOneLeader = 'not all follow the same leader yet';
-export const logsDiffer = 'the logs are not the same everywhere yet';
+export const notOneLeader = 'the members do not agree on a leader';
+export const logsDiffer = 'the logs have not converged';
 export const inPreVote = 'in a pre-vote';
-export const allSilent = 'No member tells how it stands.';
+export const allSilent = 'No member is reporting its state.';
 
 export function silent(names: readonly string[]): string {
-  return `${names.join(', ')} tells nothing`;
+  return `no report from ${names.join(', ')}`;
 }
 
 /** `state`: a role, or why the member has none now. */

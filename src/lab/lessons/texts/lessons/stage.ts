@@ -1,38 +1,38 @@
-export const inOrder = 'the cluster to be in order';
-export const votersChanged = 'The voters have changed while the lesson began.';
-export const rulesCleared = 'Somebody cleared the fault rules of the lesson. Begin it again.';
+export const inOrder = 'the cluster to be healthy';
+export const votersChanged = 'The voters changed while the lesson was starting.';
+export const rulesCleared = 'The lesson’s fault rules were cleared. Start the lesson again.';
 export const theWrite = 'The write';
-export const allToHave = 'everybody to have it';
-export const majorityToHave = 'a majority to have it';
+export const allToHave = 'every member to store the entry';
+export const majorityToHave = 'a majority to store the entry';
 
 export function inVain(limitMs: number, what: string, seen: string): string {
-  return `The lesson waited ${Math.round(limitMs / 1000)} s for ${what}, in vain. Seen instead: ${seen}`;
+  return `The lesson timed out after ${Math.round(limitMs / 1000)} s waiting for ${what}. Current state: ${seen}`;
 }
 
 export function notInOrder(missing: string): string {
-  return `The cluster is not in order: ${missing}. Nothing was done.`;
+  return `The cluster is not healthy: ${missing}. The lesson did not start.`;
 }
 
 export function notInOrderYet(missing: string): string {
-  return `The cluster is not in order yet: ${missing}.`;
+  return `The cluster has not recovered yet: ${missing}.`;
 }
 
 export function toTakeOver(name: string): string {
-  return `${name} to take over the lead`;
+  return `${name} to take over as leader`;
 }
 
 export function noTakeOver(name: string, reason: string): string {
-  return `${name} could not take over the lead: ${reason}`;
+  return `Could not transfer leadership to ${name}: ${reason}`;
 }
 
 export function toLead(name: string): string {
-  return `${name} to lead`;
+  return `${name} to become leader`;
 }
 
 /** `isReplaced`: a learner waits for the place of a voter. */
 export function tooLong(limitMs: number, isReplaced: boolean): string {
-  const why = isReplaced ? ', since a learner would soon take the place of a voter that is away' : '';
-  return `The lesson was ended after ${Math.round(limitMs / 1000)} s${why}. Begin it again.`;
+  const why = isReplaced ? ', because a learner was about to replace the unreachable voter' : '';
+  return `The lesson stopped after ${Math.round(limitMs / 1000)} s${why}. Start it again.`;
 }
 
 export function keysLeft(keys: readonly string[]): string {
@@ -40,13 +40,13 @@ export function keysLeft(keys: readonly string[]): string {
 }
 
 export function notThere(name: string, reason: string): string {
-  return `${name} is not there: ${reason}`;
+  return `${name} is unavailable: ${reason}`;
 }
 
 export function endedAs(what: string, outcome: string, reason: string): string {
-  return `${what} ended as ${outcome}: ${reason}`;
+  return `${what} returned ${outcome}: ${reason}`;
 }
 
 export function broughtBack(name: string): string {
-  return `Somebody brought ${name} back before the lesson did. Begin it again.`;
+  return `${name} was restored too early. Start the lesson again.`;
 }

@@ -27,7 +27,7 @@ export function listed(names: readonly string[], conjunction = 'and'): string {
 
 /** What a lesson waits for. */
 export function toFollow(name: string): string {
-  return `${name} to follow`;
+  return `${name} to become a follower`;
 }
 
 /** The sentences of a text, as a lesson shows them: one after the other. */

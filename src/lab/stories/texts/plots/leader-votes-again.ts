@@ -1,25 +1,25 @@
 export const elected = {
-  tell: 'C is cut off, and stays in term 1. Node A wins term 2 with two votes: its own, and that of B.',
+  tell: 'C is cut off and stays in term 1. Node A wins term 2 with its own vote and B’s.',
 };
 
 export const written = {
-  tell: 'The client writes x=1 at A, and is told ok.',
+  tell: 'The client sends x=1 to A and receives ok.',
 };
 
 export const secondVote = {
-  tell: 'C asks A for its vote in term 2. Two rules forbid that vote: A has voted already, and the log of C is older (§5.4.1).',
+  tell: 'C requests A’s vote in term 2. Two rules forbid it: A has already voted, and C’s log is less up to date (§5.4.1).',
   on: 'Node A refuses. Either rule would be enough.',
-  off: 'Both rules are off for a leader, so A votes again. A and C lead term 2.',
+  off: 'Node A skips both rules and votes again. Now term 2 has two leaders, A and C.',
 };
 
 export const asked = {
-  tell: 'B restarts, and now hears only C. The client reads x at C.',
-  on: 'C does not lead, so the read waits.',
-  off: 'B confirms that C leads. C answers that x does not exist.',
+  tell: 'B restarts and can now reach only C. The client reads x from C.',
+  on: 'C is not the leader, so the read waits.',
+  off: 'B confirms C’s leadership. C replies that x does not exist.',
 };
 
 export const healed = {
   tell: 'The network heals.',
   on: 'C follows A, and the client reads x=1.',
-  off: 'The client was told ok for x=1, and then read nothing.',
+  off: 'The client received ok for x=1, but then read no value.',
 };

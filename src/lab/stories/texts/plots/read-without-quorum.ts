@@ -1,5 +1,5 @@
 export const written = {
-  tell: 'Node A wins term 2. The client writes x=1, and is told ok.',
+  tell: 'Node A wins term 2. The client writes x=1 and receives ok.',
 };
 
 export const deposed = {
@@ -7,17 +7,17 @@ export const deposed = {
 };
 
 export const overwritten = {
-  tell: 'The client writes x=2 at B, and is told ok.',
+  tell: 'The client sends x=2 to B and receives ok.',
 };
 
 export const asked = {
-  tell: 'The client reads x at A.',
-  on: 'Node A asks the others whether it still leads. Nobody answers, so the read waits.',
-  off: 'Node A answers at once, with x=1.',
+  tell: 'The client reads x from A.',
+  on: 'Node A tries to confirm its leadership. No follower responds, so the read waits.',
+  off: 'Node A immediately returns x=1.',
 };
 
 export const healed = {
   tell: 'The network heals, and A follows B.',
   on: 'The client reads x=2.',
-  off: 'The client was told ok for x=2, and then read the older x=1.',
+  off: 'The client received ok for x=2, but then read the stale x=1.',
 };

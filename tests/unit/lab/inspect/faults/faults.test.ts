@@ -26,12 +26,12 @@ describe('the list of faults', () => {
     ['isolate C', 'C is cut off'],
     ['split A B', 'A and B are cut off from C'],
     ['bridge A', 'B is cut off from C'],
-    ['one-way A', 'Nobody hears A'],
-    ['one-way A B', 'B cannot hear A'],
-    ['flaky', 'All messages: 20 % dropped, 10 % duplicated, 20 % reordered'],
+    ['one-way A', 'A cannot send messages'],
+    ['one-way A B', 'B cannot receive from A'],
+    ['flaky', 'All messages: 20% dropped, 10% duplicated, 20% reordered'],
     ['slow B', 'Messages to and from B: delayed by 200–600 ms'],
-    ['swizzle A', 'Messages to and from A: held back'],
-    ['majorities-ring', 'A cannot hear C. B cannot hear A. C cannot hear B'],
+    ['swizzle A', 'Messages to and from A: held'],
+    ['majorities-ring', 'A cannot receive from C. B cannot receive from A. C cannot receive from B'],
   ])('shows "%s" as one fault, whose button clears all its rules', (command, sentence) => {
     const rules = rulesOf(command);
     expect(sentencesOf(rules)).toEqual([sentence]);
@@ -40,17 +40,17 @@ describe('the list of faults', () => {
 
   test('says what is left of a preset after a rule was cleared or edited', () => {
     const half = isolation('C').slice(1);
-    expect(sentencesOf(half)).toEqual(['C cannot hear anybody']);
+    expect(sentencesOf(half)).toEqual(['C cannot receive messages']);
     expect(
       sentencesOf([...half, { id: 'isolate:C:out', kind: 'drop', from: 'C', messages: ['heartbeat'] }]),
-    ).toEqual(['C cannot hear anybody. Messages from C: dropped (only heartbeat)']);
+    ).toEqual(['C cannot receive messages. Messages from C: dropped (only heartbeat)']);
   });
 
   test('joins both directions of a link, and of the isolation in a test', () => {
     const there: FaultRule = { id: 'link:B>A', kind: 'hold', from: 'B', to: 'A' };
     const back: FaultRule = { id: 'link:A>B', kind: 'hold', from: 'A', to: 'B' };
     expect(sentencesOf([there, ...transientIsolation('C'), back])).toEqual([
-      'Messages from B to A and back: held back',
+      'Messages from B to A and back: held',
       'C is cut off',
     ]);
   });

@@ -118,7 +118,7 @@ it.each<[string, LogChange[]]>([
   ['A and B have every entry up to 12.', [{}, { first: 13, terms: [] }]],
   ['B is 1 entry behind.', [{}, { last: 11 }]],
   ['A and C are up to 5 entries behind.', [{ last: 7 }, {}, { last: 11 }]],
-  ['The logs of B and C conflict.', [{ last: 7 }, {}, { last: 11, terms: [[6, 2]] }]],
+  ['B and C have conflicting logs.', [{ last: 7 }, {}, { last: 11, terms: [[6, 2]] }]],
 ])('the logs say "%s" for %j', (sentence, logs) => {
   expect(comparison(compareLogs(rowsWith(...logs)))).toBe(sentence);
 });

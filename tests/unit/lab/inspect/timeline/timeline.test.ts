@@ -136,7 +136,7 @@ describe('the model', () => {
   it.each([
     [['test:flaky:drop:all', 'test:flaky:reorder:all'], 'lossy'],
     [['isolate:A:in:transient', 'link:A>B', 'link:B>A'], 'cut off, faulty link'],
-    [['lesson:A:out', 'test:other'], 'fault of a lesson, fault of a test'],
+    [['lesson:A:out', 'test:other'], 'lesson fault, test fault'],
     [['slow', 'constructor:1'], 'rule “slow”, rule “constructor:1”'],
   ])('labels the band of the rules %j as %s', (own, label) => {
     const { lanes } = timelineModel([at(10, { kind: 'faults', rules: own, own }, 1)], new Map(), 100);
@@ -257,7 +257,7 @@ it('the sentence counts what the picture shows, and at first no heartbeat or pin
       summaryOf(events, { from, to }, { groups: new Set(MAIN_GROUPS), leftOut: new Set(leftOut) }),
       '2 s',
     );
-  expect(said(0, 40)).toBe('These 2 s show A’s election, 1 lost message and commits up to entry 7.');
-  expect(said(21, 29)).toBe('These 2 s show commits up to entry 5.');
-  expect(said(21, 40, B)).toBe('These 2 s show no new leader and no commit.');
+  expect(said(0, 40)).toBe('This 2 s window shows A’s election, 1 lost message and commits up to entry 7.');
+  expect(said(21, 29)).toBe('This 2 s window shows commits up to entry 5.');
+  expect(said(21, 40, B)).toBe('No new leaders or commits in this 2 s window.');
 });

@@ -17,6 +17,6 @@ it('the leader that this tab follows replaces the report of an older term', () =
   expect(observedLeader(viewWithReportOf(2))).toEqual({ leader: 'B', term: 3 });
 });
 
-it('the report of a newer term replaces the leader that this tab follows', () => {
+it('the report of a newer term replaces the leader that this tab is a follower', () => {
   expect(observedLeader(viewWithReportOf(4))).toEqual({ leader: 'C', term: 4 });
 });

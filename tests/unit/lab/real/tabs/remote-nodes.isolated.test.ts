@@ -194,7 +194,7 @@ describe('nodes of other tabs', () => {
   it.each<[NodeAction, string]>([
     ['restart', 'done'],
     ['wipe', 'done'],
-    ['pause', 'The connection to that tab was lost meanwhile. It may have done it.'],
+    ['pause', 'The connection to that tab was lost. The request may have taken effect.'],
   ])('the end of the connection is the response to %s: %s', async (action, expected) => {
     const { nodes, connected } = rig();
     const acting = outcome(nodes.act(B, action));
@@ -205,8 +205,8 @@ describe('nodes of other tabs', () => {
 
   it.each([
     ['B', 'stopped', /^done$/],
-    ['B', 'running', /^The tab of B did not answer/],
-    ['C', 'stopped', /^The tab of B did not answer/],
+    ['B', 'running', /^B’s tab did not respond/],
+    ['C', 'stopped', /^B’s tab did not respond/],
   ] as const)('a crash of B loses its answer, and %s then reports `%s`: %s', async (id, state, expected) => {
     const { nodes, connected } = rig();
     const acting = outcome(nodes.act(B, 'crash'));
@@ -230,9 +230,9 @@ describe('nodes of other tabs', () => {
     const { nodes } = rig();
     const acting = outcome(nodes.act(B, 'pause'));
     await vi.advanceTimersByTimeAsync(10_000);
-    expect(await acting).toMatch(/^The tab of B did not answer/);
+    expect(await acting).toMatch(/^B’s tab did not respond/);
     expect(await outcome(nodes.act({ id: 'C', name: 'C' }, 'pause'))).toBe(
-      'There is no connection to the tab of C.',
+      'There is no connection to C’s tab.',
     );
   });
 

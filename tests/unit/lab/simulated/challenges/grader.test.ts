@@ -228,7 +228,7 @@ test('a challenge runs on through the violation that its rule causes, and only s
     controller.view.live.marks,
   ]).toEqual([
     false,
-    { level: 'info', text: 'This rule is off: A follower stores an entry before it acknowledges it.' },
+    { level: 'info', text: 'Disabled rule: A follower persists an entry before acknowledging it.' },
     undefined,
   ]);
 });

@@ -2,57 +2,68 @@ import { listed } from '../words.ts';
 export { toFollow } from '../words.ts';
 
 export function normalWrite(leader: string): string {
-  return `First, the client makes a normal write: x=1. The leader, ${leader}, says “ok” as soon as two of the three tabs have stored it.`;
+  return (
+    `First, the client makes a normal write: x=1. The leader, ${leader}, returns “ok” as soon as two of ` +
+    'the three tabs have stored it.'
+  );
 }
 
 export const firstWrite = 'Make the first write';
 
 export function firstStored(index: number, term: number, held: readonly string[]): string {
-  return `The answer is “ok”: entry ${index} of term ${term} is on the disks of ${listed(held)}.`;
+  return `The write returned “ok”: entry ${index} from term ${term} is stored on ${listed(held)}.`;
 }
 
 export function cutOff(leader: string): string {
-  return `Next, ${leader} will be cut off, and get a second write: y=2. It stores the write itself, and then waits for the others.`;
+  return (
+    `Next, ${leader} will be cut off and receive a second write: y=2. It will append the entry to its ` +
+    'own log and wait for the followers.'
+  );
 }
 
 export function secondWrite(leader: string): string {
-  return `Cut ${leader} off, and make the second write`;
+  return `Cut off ${leader} and make the second write`;
 }
 
-export const committedAfterAll = 'The second write was committed after all.';
+export const committedAfterAll = 'The second write was unexpectedly committed.';
 
 export function entryAlone(leader: string): string {
-  return `the entry in the log of ${leader} alone`;
+  return `the entry to appear only in ${leader}’s log`;
 }
 
 export function secondStored(index: number, leader: string, outcome: string): string {
-  return `Entry ${index} is in the log of ${leader} only. The answer is ${outcome}: no other tab has confirmed the write. It may still come to count, or it may be lost.`;
+  return (
+    `Entry ${index} is only in ${leader}’s log. The write returned ${outcome} because no follower ` +
+    'acknowledged it. It may still be committed, or it may be lost.'
+  );
 }
 
 export function whichStays(one: string, other: string, leader: string): string {
-  return `${one} and ${other} elect a new leader, and then ${leader} comes back. Which of the two writes will be there in the end?`;
+  return `${one} and ${other} will elect a new leader, and then ${leader} will reconnect. Which of the two writes will survive?`;
 }
 
-export const firstOnly = 'The first only';
-export const secondOnly = 'The second only';
+export const firstOnly = 'Only the first';
+export const secondOnly = 'Only the second';
 export const butMajority =
-  'Two of three tabs have the first, and a new leader needs the vote of one of them. So no leader can lack it.';
+  'Two of the three tabs have the first write, and a new leader needs a vote from one of them. Every ' +
+  'future leader must therefore have it.';
 export const both = 'Both';
 export const neither = 'Neither';
 export const butPromised =
-  'The first was “ok”, so a majority has it. Every later leader needs a vote from that majority, and gets it only with that entry.';
+  'The first write returned “ok”, so a majority has it. Every future leader needs a vote from that ' +
+  'majority, which it cannot get without that entry.';
 
 export function butNeverHeard(one: string, other: string): string {
-  return `${one} and ${other} have never heard of the second, and elected a leader that does not have it.`;
+  return `${one} and ${other} never received the second write, so the leader they elected does not have it.`;
 }
 
-export const otherLeader = 'another leader, with an entry of its own committed';
+export const otherLeader = 'a new leader to commit an entry from its own term';
 
-export const readFirst = 'The read of the first';
-export const readSecond = 'The read of the second';
+export const readFirst = 'Reading x';
+export const readSecond = 'Reading y';
 
 export function reads(first: string, second: string): string {
-  return `The client reads ${first} for x, and ${second} for y.`;
+  return `The client reads ${first} for x and ${second} for y.`;
 }
 
 /** `old`: the leader that was cut off. `replacement`: the term of the entry in the place of its own. */
@@ -63,5 +74,9 @@ export function replaced(
   index: number,
   replacement: number,
 ): string {
-  return `${leader} became the leader in term ${term} without the second write. So ${old} had to replace its entry ${index} by one of term ${replacement}. “Ok” is a promise, and “unknown” is none: read the value again to see what became of it.`;
+  return (
+    `${leader} became the leader in term ${term} without the second write. ${old} therefore had to ` +
+    `replace its entry ${index} with one from term ${replacement}. Only “ok” is a guarantee: after ` +
+    '“unknown”, read the key to see what happened.'
+  );
 }

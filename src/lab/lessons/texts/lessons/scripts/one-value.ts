@@ -2,17 +2,28 @@ import { listed } from '../words.ts';
 
 /** The leader comes first. */
 export function threeCopies(leader: string, tabs: readonly string[]): string {
-  return `Three tabs, ${listed(tabs)}, keep one list of writes. That list is called the log. Each tab has a copy of it on its own disk, and each write becomes an entry in it. ${leader} is the leader, and every write goes through it. Let the client write the colour blue, and watch the three logs.`;
+  return (
+    `Three tabs, ${listed(tabs)}, share an ordered list of writes. This list is called the replicated ` +
+    `log. Each write becomes a log entry, and each tab stores the log on its own disk. ${leader} is the ` +
+    'leader, and every write goes through it. Have the client set the colour to blue, and watch the ' +
+    'three logs.'
+  );
 }
 
 export const writeBlue = 'Write “blue”';
 
 export function blueStored(index: number, leader: string, held: readonly string[]): string {
-  return `The write colour=blue is entry ${index} of the log. ${leader} wrote it to its own disk, and sent it to the others. Now it is on the disks of ${listed(held)}.`;
+  return (
+    `The write colour=blue is entry ${index} in the log. ${leader} wrote it to disk and replicated it to ` +
+    `the followers. It is now stored on ${listed(held)}.`
+  );
 }
 
 export function howMany(away: string): string {
-  return `Next, the colour becomes green. This time ${away} will be cut off, and cannot get the entry. How many of the three tabs need the entry before the write counts?`;
+  return (
+    `Next, the colour will be set to green. This time ${away} will be cut off, so it cannot receive the ` +
+    'entry. How many of the three tabs must store the entry for the write to succeed?'
+  );
 }
 
 export const one = 'One: the leader';
@@ -20,38 +31,46 @@ export const two = 'Two';
 export const three = 'All three';
 
 export function butGoneWithIt(leader: string): string {
-  return `If only ${leader} had it, it would be gone with that one tab.`;
+  return `If only ${leader} had the entry, losing that one tab would lose the write.`;
 }
 
 export function butConfirmed(away: string): string {
-  return `Then one tab that fails would stop every write. ${away} is cut off and does not have it, and the write was confirmed all the same.`;
+  return (
+    `If all three were required, a single failure would block every write. ${away} never received the ` +
+    'entry, yet the write succeeded.'
+  );
 }
 
 export function notCutOff(away: string): string {
-  return `${away} got the entry, though it is cut off.`;
+  return `${away} received the entry even though it is cut off.`;
 }
 
 export function majority(held: readonly string[]): string {
-  return `${listed(held)} have it, and the write was confirmed. Two of three are a majority. An entry that a majority has stored is called committed: it stays, whichever tab dies. It turns from dashed to solid, first at the leader, and then at each tab that hears of the commit.`;
+  return (
+    `${listed(held)} stored the entry, and the write succeeded. Two of three is a majority. Once the ` +
+    'leader has replicated its entry to a majority, the entry is committed and survives the loss of any ' +
+    'one tab. It turns from dashed to solid, first on the leader and then on each follower that learns ' +
+    'of the commit.'
+  );
 }
 
 export function lacksGreen(away: string): string {
-  return `The log of ${away} lacks “green”. Connect ${away} again.`;
+  return `${away}’s log is missing “green”. Reconnect ${away}.`;
 }
 
 export function toHaveAll(away: string): string {
-  return `${away} to have every entry`;
+  return `${away} to catch up`;
 }
 
 export function caughtUp(away: string, last: number): string {
-  return `The leader sent ${away} what it had missed. All three logs end with entry ${last} again.`;
+  return `The leader sent ${away} the entries it had missed. All three logs now end with entry ${last}.`;
 }
 
-export const askEach = 'Now ask each of the three tabs for the colour.';
+export const askEach = 'Now read the colour from each of the three tabs.';
 export const readThrice = 'Read it three times';
 
 export function noAnswer(name: string): string {
-  return `${name} did not answer.`;
+  return `${name} did not respond.`;
 }
 
 export function readAt(name: string): string {
@@ -59,9 +78,9 @@ export function readAt(name: string): string {
 }
 
 export function says(name: string, value: string): string {
-  return `${name} says ${value}`;
+  return `${name} returns ${value}`;
 }
 
 export function likeOne(answers: readonly string[]): string {
-  return `${listed(answers)}. Three copies answer like one: that is what Raft is for.`;
+  return `${listed(answers)}. Raft makes three replicas behave like a single server.`;
 }

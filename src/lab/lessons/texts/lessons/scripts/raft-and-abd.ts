@@ -2,30 +2,38 @@ import { duration } from '../words.ts';
 export { toFollow } from '../words.ts';
 
 export function noLeader(writer: string): string {
-  return `ABD is another algorithm that keeps a value on several tabs. ABD has no leader and no log: each copy has a tag, which tells how new it is. In phase 1, an ABD writer asks a majority for their tags. In phase 2, ABD stores the value with a higher tag on a majority. First, ${writer} writes with each algorithm while nothing is broken.`;
+  return (
+    'ABD is another algorithm for replicating a value. ABD has no leader and no log: each replica stores ' +
+    'its value with a version tag. In phase 1, an ABD writer asks a majority for their tags. In phase 2, ' +
+    `ABD stores the value on a majority with a higher tag. First, ${writer} will write with both ` +
+    'algorithms on a healthy network.'
+  );
 }
 
 export const writeWithBoth = 'Write with both';
-export const writeWithRaft = 'The write with Raft';
-export const writeWithAbd = 'The write with ABD';
+export const writeWithRaft = 'The Raft write';
+export const writeWithAbd = 'The ABD write';
 
 /** `raft`, `abd`: how long each took, in milliseconds. */
 export function took(raft: number, abd: number): string {
-  return `Raft took ${duration(raft)} to commit x=1 in its log. ABD took ${duration(abd)} for both phases, and x=1 has a tag now.`;
+  return `Raft took ${duration(raft)} to commit x=1 to its log. ABD took ${duration(abd)} for both phases, and x=1 now has a tag.`;
 }
 
 export function whichFirst(leader: string, writer: string): string {
-  return `Next, the leader, ${leader}, will be cut off. At the same moment ${writer} will write with each algorithm. Which one is done first?`;
+  return (
+    `Next, the leader, ${leader}, will be cut off. At the same time, ${writer} will write with both ` +
+    'algorithms. Which one will finish first?'
+  );
 }
 
 export function butNeedsLeader(leader: string): string {
-  return `Each write of Raft needs a leader, and ${leader} cannot be reached.`;
+  return `Every Raft write needs a leader, and ${leader} is unreachable.`;
 }
 
 export const bothAtOnce = 'Both at once';
 export const butOneWaits =
-  'ABD needs only a majority, which is still there. Raft also needs a leader, so it must wait for an election.';
-export const newLeader = 'the new leader to be known here';
+  'ABD needs only a majority, which is still available. Raft also needs a leader, so it must wait for an election.';
+export const newLeader = 'this tab to discover the new leader';
 
 /** `raft`, `abd`: how long each took, in milliseconds. */
 export function whyLonger(
@@ -39,7 +47,7 @@ export function whyLonger(
 }
 
 export function stillCutOff(leader: string): string {
-  return `${leader} is still cut off. Let it write with each algorithm, too.`;
+  return `${leader} is still cut off. Try both algorithms there too.`;
 }
 
 export function writeAt(leader: string): string {
@@ -47,17 +55,18 @@ export function writeAt(leader: string): string {
 }
 
 export function couldWrite(leader: string): string {
-  return `${leader} could write, though it is cut off.`;
+  return `${leader} completed a write even though it is cut off.`;
 }
 
 /** `raft`, `abd`: the outcome of each. */
 export function neither(raft: string, abd: string): string {
-  return `Raft says ${raft}, and ABD says ${abd}. Without a majority neither can confirm a write.`;
+  return `Raft returns ${raft}, and ABD returns ${abd}. Neither can complete a write without a majority.`;
 }
 
 export const noLog =
-  'ABD never waits for an election, but it has no log. Its values can only be read and written. Raft has one order for all writes, so it can also change several keys at once, or only if a key has a certain value.';
+  'ABD never waits for an election, but it has no log. Its registers support only reads and writes. ' +
+  'Raft puts all writes in a single order, so it also supports transactions and compare-and-swap.';
 
 export function follows(name: string, leader: string | null, term: number): string {
-  return `${name} follows ${leader ?? 'nobody'} in term ${term}.`;
+  return `${name} follows ${leader ?? 'no leader'} in term ${term}.`;
 }

@@ -1,11 +1,15 @@
 export { toFollow } from '../words.ts';
 
 export function split(old: string, term: number, one: string, other: string): string {
-  return `${old} is the leader. Each leader has a number, its term: ${old} leads in term ${term}. Next, the network splits. ${old} will be alone on one side, with ${one} and ${other} on the other.`;
+  return (
+    `${old} is the leader. Each leader is elected for a numbered term, and ${old}’s is term ${term}. ` +
+    `Next, the network will be partitioned. ${old} will be alone on one side, with ${one} and ${other} ` +
+    'on the other.'
+  );
 }
 
 export const splitNetwork = 'Split the network';
-export const anotherLeader = 'another leader';
+export const anotherLeader = 'a new leader';
 
 interface Leader {
   readonly name: string;
@@ -13,7 +17,11 @@ interface Leader {
 }
 
 export function twoLeaders(old: Leader, young: Leader): string {
-  return `There are two leaders: ${old.name} in term ${old.term}, and ${young.name} in term ${young.term}. ${old.name} has not noticed that anything has changed. (It would give up after a while, so it is paused until you have looked.)`;
+  return (
+    `There are two leaders: ${old.name} in term ${old.term}, and ${young.name} in term ${young.term}. ` +
+    `${old.name} has not noticed the partition. (It would soon step down, so the lesson has paused it ` +
+    'for you.)'
+  );
 }
 
 export function toPause(name: string): string {
@@ -21,33 +29,34 @@ export function toPause(name: string): string {
 }
 
 export function gaveUp(name: string): string {
-  return `${name} had given up its lead before both were seen to lead. Try again.`;
+  return `${name} stepped down before the lesson could observe both leaders. Try again.`;
 }
 
-export const whichCounts = 'Both believe that they lead. Each of them gets a write. Which write will count?';
+export const whichCounts =
+  'Both tabs believe that they are the leader. Each will now receive a write. Which write will be committed?';
 
 export function thatOf(name: string): string {
-  return `That of ${name}`;
+  return `${name}’s write`;
 }
 
 export function butReachesNone(old: string, one: string, other: string): string {
-  return `${old} would need ${one} or ${other} to store its entry, too, and reaches neither.`;
+  return `${old} needs ${one} or ${other} to store its entry, but cannot reach either.`;
 }
 
 export const both = 'Both';
 export const butInCommon =
-  'Each would need two of three to store its entry, and two such majorities have a member in common.';
+  'That would be split brain, which Raft prevents: each leader needs a majority, and any two majorities overlap.';
 export const neither = 'Neither';
 
 export function butMajority(one: string, other: string): string {
-  return `${one} and ${other} still reach each other, and two of three are a majority.`;
+  return `${one} and ${other} can still reach each other, and two of three is a majority.`;
 }
 
 export function writeAt(name: string): string {
   return `The write at ${name}`;
 }
 
-export const bothEntries = 'both entries in their logs';
+export const bothEntries = 'both leaders to append their entries';
 
 /** `logs`: how many have the entry of the old leader. `outcome`: what its client was told. */
 export function youngCounts(
@@ -58,11 +67,11 @@ export function youngCounts(
   logs: number,
   outcome: string,
 ): string {
-  return `${holders.join(' and ')} have stored the write of ${young}: a majority, so it is committed. The write of ${old} is entry ${index} in ${logs === 1 ? 'its own log only' : `${logs} logs`}. Its client was told ${outcome}.`;
+  return `${holders.join(' and ')} stored ${young}’s write and form a majority, so it is committed. ${old}’s write is entry ${index} in ${logs === 1 ? 'its own log only' : `${logs} logs`}. Its client received ${outcome}.`;
 }
 
 export function whatBecomes(name: string, index: number): string {
-  return `Now connect ${name} again. What becomes of its entry ${index}, which nobody else has?`;
+  return `Now reconnect ${name}. What will happen to its entry ${index}, which no other tab has?`;
 }
 
 /** `lost`: the entry of the old leader. `now`: the term of the one in its place. */
@@ -72,5 +81,9 @@ export function replaced(
   lost: { readonly index: number; readonly term: number },
   followers: readonly string[],
 ): string {
-  return `${name} heard of term ${term}, which is higher than its own. So it follows ${leader ?? 'nobody'}. Its entry ${lost.index} of term ${lost.term} is gone. The entry of term ${now} has taken its place, as in the logs of ${followers.join(' and ')}.`;
+  return (
+    `${name} saw term ${term}, which is higher than its own. It now follows ${leader ?? 'no leader'}. ` +
+    `Its entry ${lost.index} from term ${lost.term} was discarded. It now has the same entry from term ` +
+    `${now} as ${followers.join(' and ')}.`
+  );
 }
