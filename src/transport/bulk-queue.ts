@@ -33,7 +33,7 @@ export class BulkData {
 
 /**
  * Holds the bulk data of one link, so that it waits here and not in the network. Urgent frames go to the carrier directly,
- * and overtake it. Messages form one ordered lane, each preload has a lane of its own, and the lanes take turns.
+ * and overtake it. Messages form one ordered lane, which gets every second turn. Preloads share the other turns.
  */
 export class BulkQueue {
   /** Null: the other side sends no acks, so only the carrier's buffer limits the data in flight. */
@@ -41,8 +41,10 @@ export class BulkQueue {
   /** The bytes that wait in the ordered lane. */
   backlogBytes = 0;
   readonly #ordered: BulkData[] = [];
-  /** The lanes that hold data, in the order of their turns. */
-  readonly #lanes = new Set<BulkData[]>();
+  /** In the order of their turns. */
+  readonly #preloads = new Set<BulkData>();
+  /** How much the ordered lane may still send before a preload gets a turn. */
+  #turnBytes = 0;
   /** Null: the queue is not paused. */
   #cancelPause: (() => void) | null = null;
 
@@ -56,7 +58,7 @@ export class BulkQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#lanes.size === 0;
+    return this.#ordered.length === 0 && this.#preloads.size === 0;
   }
 
   /** The size of the largest frame that `sendNow` may get. 0: messages have to wait. */
@@ -78,19 +80,17 @@ export class BulkQueue {
   addInOrder(data: BulkData): void {
     this.#ordered.push(data);
     this.backlogBytes += data.leftBytes;
-    this.#lanes.add(this.#ordered);
     this.#drain();
   }
 
-  addInOwnLane(data: BulkData): void {
-    this.#lanes.add([data]);
+  addPreload(data: BulkData): void {
+    this.#preloads.add(data);
     this.#drain();
   }
 
-  /** Returns whether the data was still waiting in a lane of its own. */
-  removeLane(data: BulkData): boolean {
-    const lane = [...this.#lanes].find((each) => each !== this.#ordered && each[0] === data);
-    return lane !== undefined && this.#lanes.delete(lane);
+  /** Returns whether a part of it was still waiting. */
+  removePreload(data: BulkData): boolean {
+    return this.#preloads.delete(data);
   }
 
   /** Sends no queued data until `resume`, or for this long. */
@@ -112,7 +112,7 @@ export class BulkQueue {
   /** Drops the waiting data. */
   close(): void {
     this.#cancelPause?.();
-    this.#lanes.clear();
+    this.#preloads.clear();
     this.#ordered.length = 0;
   }
 
@@ -129,35 +129,34 @@ export class BulkQueue {
   }
 
   #drain(): void {
-    if (this.isPaused) return;
-    for (const lane of this.#lanes) {
-      if (!this.#hasCredit) return;
-      if (this.#isCarrierFull || !this.#takeTurn(lane)) {
-        this.pause(PERIOD_MS);
-        return;
-      }
-      this.#lanes.delete(lane);
-      if (lane.length > 0) this.#lanes.add(lane);
+    while (!this.isPaused && this.#hasCredit) {
+      const [message] = this.#ordered;
+      const [preload] = this.#preloads;
+      if (message !== undefined && (preload === undefined || this.#turnBytes > 0)) {
+        const bytes = this.#sendPart(message);
+        this.backlogBytes -= bytes;
+        this.#turnBytes -= bytes;
+        if (message.leftBytes === 0) this.#ordered.shift();
+      } else if (preload !== undefined) {
+        this.#turnBytes = this.#sendPart(preload);
+        this.#preloads.delete(preload);
+        if (preload.leftBytes > 0) this.#preloads.add(preload);
+      } else return;
     }
   }
 
-  /** Sends one full part, or as many small messages. False: the carrier has refused a frame. */
-  #takeTurn(lane: BulkData[]): boolean {
-    const partBytes = this.#partBytes;
-    for (let allowance = partBytes; allowance > 0;) {
-      const [data] = lane;
-      if (data === undefined) break;
-      const part = data.bytes.subarray(data.sentBytes, data.sentBytes + partBytes);
-      partWriter.clear();
-      data.writeHeader(partWriter, data.sentParts, part.length === data.leftBytes);
-      partWriter.raw(part);
-      if (!this.sendNow(partWriter.view())) return false;
-      data.sentBytes += part.length;
-      data.sentParts += 1;
-      allowance -= part.length;
-      if (lane === this.#ordered) this.backlogBytes -= part.length;
-      if (data.leftBytes === 0) lane.shift();
+  /** Returns the size of the part. If the carrier is full, it returns 0, and pauses the queue. */
+  #sendPart(data: BulkData): number {
+    const part = data.bytes.subarray(data.sentBytes, data.sentBytes + this.#partBytes);
+    partWriter.clear();
+    data.writeHeader(partWriter, data.sentParts, part.length === data.leftBytes);
+    partWriter.raw(part);
+    if (this.#isCarrierFull || !this.sendNow(partWriter.view())) {
+      this.pause(PERIOD_MS);
+      return 0;
     }
-    return true;
+    data.sentBytes += part.length;
+    data.sentParts += 1;
+    return part.length;
   }
 }

@@ -89,7 +89,7 @@ export class SentPreloads {
       this.#places.set(command, { sent, offset });
       offset += command.length;
     }
-    this.queue.addInOwnLane(data);
+    this.queue.addPreload(data);
   }
 
   /** The leader is about to append the commands. */
@@ -104,7 +104,7 @@ export class SentPreloads {
     sent.cancelExpiry?.();
     this.#sent.delete(preload);
     for (const command of preload.commands) this.#places.delete(command);
-    this.queue.removeLane(sent.data);
+    this.queue.removePreload(sent.data);
     const frame = new BulkData(
       encoded((writer) => writer.integer(sent.id)),
       (writer) => beginFrame(writer, FrameKind.discard, FLOW_CONTROL_VERSION),
@@ -128,7 +128,7 @@ export class SentPreloads {
       if (place === undefined) return entry;
       const { id, data, preload } = place.sent;
       // The rest of an unfinished preload must arrive before the message.
-      if (this.queue.removeLane(data)) this.queue.addInOrder(data);
+      if (this.queue.removePreload(data)) this.queue.addInOrder(data);
       if (command === preload.commands.at(-1)) usedUp.push(preload);
       references.push({ position, id, offset: place.offset, length: command.length });
       return withCommand(entry, new Uint8Array());

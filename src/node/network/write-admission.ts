@@ -115,7 +115,8 @@ export class WriteAdmission {
   /** A write that the core may reject for its size gets that answer at once. */
   #needsNoPreload({ bytes }: WaitingWrite): boolean {
     if (bytes > MAX_COMMAND_BYTES || isSpaceScarce(this.deps.raft)) return true;
-    return this.#hasQuorum((link) => hasRoom(link, this.#admittedBytes + bytes));
+    // While another origin's write is distributed, the log has only a share of each link.
+    return this.#queues.size === 1 && this.#hasQuorum((link) => hasRoom(link, this.#admittedBytes + bytes));
   }
 
   /**
