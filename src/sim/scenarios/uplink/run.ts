@@ -10,6 +10,8 @@ import { hasRows, TRANSFERS, type BulkTransfer } from './transfers.ts';
 const LIMIT_MS = 600_000;
 /** Within this time, the members take their locks, and their links forget the rate of the fast lines. */
 const WARM_UP_MS = 10_000;
+/** The traffic of the ordinary work is measured for this long. It does not count as a part of the transfer. */
+const BASELINE_MS = 4000;
 /** A transfer may take this multiple of the line's time, and send this multiple of its payload. */
 const MAX_TIME_RATIO = 2;
 const MAX_BYTES_RATIO = 1.4;
@@ -55,15 +57,18 @@ export async function runUplink({ seed, nodes, mutant, narrate }: SeedOptions): 
 }
 
 async function measure(room: UplinkRoom, transfer: BulkTransfer): Promise<void> {
-  const { referee, term, now: startedAt } = room;
   const { uplink } = room.leader.tab.browser;
+  await room.sleep(BASELINE_MS);
+  const ordinaryBytesPerMs = uplink.sentBytes / BASELINE_MS;
+  const { referee, term, now: startedAt } = room;
   const { payloadBytes, uploadMs = 0 } = transfer;
   await transfer
     .run()
     .catch((error: unknown) => referee.check(false, 'works', `the transfer: ${String(error)}`));
   await checkRows(room, transfer);
   const timeRatio = (room.now - startedAt) / (uploadMs + payloadBytes / bytesPerMs(room.line.mbps));
-  const bytesRatio = uplink.sentBytes / payloadBytes;
+  const ordinaryBytes = ordinaryBytesPerMs * (BASELINE_MS + room.now - startedAt);
+  const bytesRatio = (uplink.sentBytes - ordinaryBytes) / payloadBytes;
   const detail = `${timeRatio.toFixed(2)} times the line's time, ${bytesRatio.toFixed(2)} times the payload`;
   referee.note('transferred', detail);
   referee.check(room.term === term, 'undisturbed', 'the room elects a leader');
