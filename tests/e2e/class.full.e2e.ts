@@ -47,7 +47,7 @@ test('a phone follows the teacher’s lesson, answers its question, and can chan
 
   for (const option of await responses.locator('wa-button').allInnerTexts()) {
     await responses.getByRole('button', { name: option, exact: true }).click();
-    const wrong = page.locator('tabraft-lesson .wrong').filter({ hasText: `${option}: Not so.` });
+    const wrong = page.locator('tabraft-lesson .wrong').filter({ hasText: `${option}: Not quite.` });
     const right = sentence(page).filter({ hasText: 'Correct.' });
     await expect(wrong.or(right)).toBeVisible();
     if (await right.isVisible()) break;

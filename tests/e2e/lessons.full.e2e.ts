@@ -58,7 +58,7 @@ async function answerWrongly(page: Page, name: string): Promise<void> {
   await answers(page).getByRole('button', { name, exact: true }).click();
   const wrong = lesson(page)
     .locator('.wrong')
-    .filter({ hasText: `${name}: Not so.` });
+    .filter({ hasText: `${name}: Not quite.` });
   await expect(wrong).toBeVisible();
 }
 

@@ -26,7 +26,7 @@ export async function goOn(page: Page): Promise<void> {
       await answers(page).getByRole('button', { name, exact: true }).click();
       const wrong = lesson(page)
         .locator('.wrong')
-        .filter({ hasText: `${name}: Not so.` });
+        .filter({ hasText: `${name}: Not quite.` });
       const right = sentence(page).filter({ hasText: 'Correct.' });
       await expect(wrong.or(right)).toBeVisible();
       if (await right.isVisible()) break;
