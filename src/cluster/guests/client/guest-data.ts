@@ -22,6 +22,12 @@ import {
 } from '../protocol/messages.ts';
 import { keyScopeOf, type Permit, type Want } from '../protocol/rights.ts';
 
+/**
+ * The time allowed for replacing a member that has vanished. The guest detects the silence within 7 s, and may then dial
+ * other tabs of the same device before it reaches a live member.
+ */
+const FAILOVER_MS = 10_000;
+
 /** A request that has one response, before it has got its id. */
 type SingleRequest = Omit<ReadRequest, 'id'> | Omit<PresenceRequest, 'id'>;
 
@@ -67,6 +73,12 @@ export class GuestData<V> extends ReadableData<V> {
     super(deps);
   }
 
+  /** The default timeout of a read. It includes a failover, unless the guest already reports an outage. */
+  get readTimeoutMs(): number {
+    const { phase } = this.connection.status();
+    return this.defaultTimeoutMs + (phase === 'ready' || phase === 'joining' ? FAILOVER_MS : 0);
+  }
+
   protected get callRoundTripMs(): number {
     return this.connection.roundTripMs();
   }
@@ -77,7 +89,7 @@ export class GuestData<V> extends ReadableData<V> {
     options: ReadOptions | undefined,
   ): Promise<readonly ItemView[]> {
     const isLocal = consistencyOf(options) === 'local';
-    const timeoutMs = timeoutOf(options, this.defaultTimeoutMs);
+    const timeoutMs = timeoutOf(options, this.readTimeoutMs);
     const keyOrRange = 'from' in of ? of : (of[0] ?? '');
     const { items } = await this.request({ type: 'read', of: keyOrRange, isLocal }, timeoutMs);
     return items;

@@ -126,7 +126,7 @@ describe('with the default timeouts', () => {
   );
 
   it.each([0, 1000])(
-    'an outage on a quick network, %i ms after the welcome, fails a guest’s read after 5 s',
+    'an outage on a quick network, %i ms after the welcome, fails a guest’s read after 15 s',
     async (afterMs) => {
       const { network, leader } = await three();
       const tab = network.openTab();
@@ -134,7 +134,7 @@ describe('with the default timeouts', () => {
       await guest.ready();
       await network.sleep(afterMs);
       await network.isolate(tab);
-      expect(await secondsToFail(network, guest.get('key'))).toBe(5);
+      expect(await secondsToFail(network, guest.get('key'))).toBe(15);
     },
   );
 });
