@@ -5,7 +5,7 @@ import { Person } from '../tabs/person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { App } from '../../workload/app.ts';
-import { partsOf } from '../../workload/tab-parts.ts';
+import { guestDataOf } from '../../workload/tab-parts.ts';
 import { EXPIRED, REVOKED, type Pass, type Stay } from './invitation-model.ts';
 import { GuestClient } from './guest-client.ts';
 import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
@@ -41,7 +41,7 @@ export class Visitor extends Person<Guest> {
     stay.id = guest.self.id;
     scenario.invitations.checkId(stay, stay.id, place);
     const app = new App(stay.name, page, guest, referee);
-    app.defaultTimeoutMs = () => partsOf(guest).data.defaultTimeoutMs;
+    app.defaultTimeoutMs = () => guestDataOf(guest).readTimeoutMs;
     this.app = app;
     this.client = new GuestClient(app, stay, scenario, this.isCurious);
     guest.addEventListener('change', () => {
