@@ -26,6 +26,7 @@ export function browserPlatform(
     createChannel: () => new MessageChannel(),
     startWorker,
     openSocket: (url) => web.openSocket(url),
+    withLock: (...request) => web.withLock(...request),
     openMesh: (...parts) => new Mesh(web, ...parts),
     createSecret,
     deriveKeys,

@@ -1,6 +1,7 @@
 import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
+import { openTabLock } from '../../node/platform/claim.ts';
 import type { Log } from '../status/logger.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import {
@@ -19,6 +20,7 @@ import type { Codec } from '../api/codec.ts';
 import type { Schemas } from '../api/schemas.ts';
 import { SharedData } from '../data/writes/shared-data.ts';
 import { Topics } from '../topics/topics.ts';
+import { TabLock } from './tab-lock.ts';
 
 /** Which cluster a page opens, and with what kind of node. */
 export interface TabSetup<C extends NodeConfig, V> {
@@ -79,6 +81,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   readonly listeners = new Set<() => void>();
   /** This opening's key of `tabStorage` for each cluster that it has been in. */
   readonly #memoryKeys = new Map<string, TabKey>();
+  readonly #lock: TabLock;
   #owner: TabOwner<H, C> | null = null;
   #stopListening: (() => void) | null = null;
 
@@ -113,6 +116,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   ) {
     const { platform, config, app } = setup;
     const memoryKey = (): TabKey => this.#memoryKey();
+    this.#lock = new TabLock(platform);
     this.data = new SharedData({
       ...setup,
       topics: this.topics,
@@ -161,6 +165,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
       // The user is back, so a node whose restarts have all failed gets new attempts.
       if (event === 'visible') this.supervisor.onSeen();
       owner.onPageEvent?.(event);
+      if (event === 'departing') this.#lock.hold(null);
     });
   }
 
@@ -196,10 +201,11 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
    * run, it ends `data`, unless `outlivesStops` is set. It then notifies owner and listeners.
    */
   #onChange(): void {
-    const { run } = this.supervisor;
+    const { run, keys } = this.supervisor;
     const stop = this.#stopFailure();
     // A node that has abandoned its data in favour of a conflicting history holds no lock, and serves no call.
     const serves = stop === null && run?.isRunning === true && run.status?.copies?.isOutdated !== true;
+    this.#lock.hold(serves && run.memberId !== null ? openTabLock(keys.clusterId, run.memberId) : null);
     this.data.setNode(serves ? run.operations : null, stop);
     if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
     this.#owner?.onChange();

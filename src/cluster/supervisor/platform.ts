@@ -5,6 +5,7 @@ import type { RollbackStore } from '../../node/platform/rollbacks.ts';
 import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
+import type { Web } from '../net/web.ts';
 import type { PageLimits } from './page-limits.ts';
 
 /** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
@@ -17,6 +18,7 @@ export interface Platform {
   /** Throws if the browser rejects the URL. */
   openSocket(url: string): WebSocket;
   openMesh(options: MeshOptions, host: LinkHost, handlers: MeshHandlers): PageMesh;
+  readonly withLock: Web['withLock'];
   createSecret(): string;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   roomIdOf(secret: string): Promise<string>;

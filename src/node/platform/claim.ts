@@ -14,13 +14,20 @@ export interface MemberClaim {
 
 /**
  * How long to wait for the lock of the preferred member. After a reload, the tab's previous worker may still hold it
- * for a moment. A stand-in releases it when it sees this request. A duplicated tab waits just as long. It becomes
- * another member, unless the original tab closes meanwhile.
+ * for a moment. A stand-in releases it when it sees this request.
  */
 const PREDECESSOR_TIMEOUT_MS = 3000;
 
 export function memberLock(clusterId: string, memberId: string): string {
   return `tabraft/${clusterId}/${memberId}`;
+}
+
+/**
+ * A page holds this lock while it runs the member as its own. A duplicated tab inherits the original's preferred member,
+ * and this lock tells it not to wait. Unlike its worker, a page releases its locks before a reload starts the next page.
+ */
+export function openTabLock(clusterId: string, memberId: string): string {
+  return `open-tab/${memberLock(clusterId, memberId)}`;
 }
 
 /** A stand-in holds this lock, too. It shows that the member's lock is released on request. */
@@ -43,7 +50,7 @@ export async function claimMember(
   const { preferredMember: preferred, lastLeader, isStandIn = false, isReplaceable = false } = wanted;
   const acquire = (memberId: string, timeoutMs: number): Promise<(() => void) | null> =>
     platform.acquireLock(memberLock(clusterId, memberId), timeoutMs);
-  const stored = await list();
+  const [stored, locks] = await Promise.all([list(), platform.queryLocks()]);
   const isSameMember = isStandIn || (wanted.isSameMember && !isReplaceable);
   const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;
   if (isSameMember && existing.length === 0) throw deleted();
@@ -65,7 +72,9 @@ export async function claimMember(
     return null;
   };
   for (const memberId of candidates) {
-    const claimed = await claim(memberId, memberId === preferred && !isStandIn ? PREDECESSOR_TIMEOUT_MS : 0);
+    const isInOpenTab = locks.held.includes(openTabLock(clusterId, memberId));
+    const shouldWait = memberId === preferred && !isStandIn && !isInOpenTab;
+    const claimed = await claim(memberId, shouldWait ? PREDECESSOR_TIMEOUT_MS : 0);
     if (claimed !== null) return claimed;
   }
   for (const memberId of isSameMember ? [] : candidates) {

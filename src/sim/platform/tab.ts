@@ -294,6 +294,7 @@ export class SimTab {
       createChannel: () => this.#createChannel(page, page),
       startWorker: () => this.#startWorker(page),
       openSocket: (url) => web.openSocket(url),
+      withLock: (...request) => web.withLock(...request),
       openMesh: (options, host, handlers) =>
         taps.tapMesh(page, handlers, (tapped) => this.createMesh(web, options, host, tapped)),
       createSecret: () => time.createId(),

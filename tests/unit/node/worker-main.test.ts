@@ -38,6 +38,7 @@ class Rig {
       createId: () => id('A'),
       listMembers: () => Promise.resolve([]),
       acquireLock: () => Promise.resolve(note('release the lock')),
+      queryLocks: () => Promise.resolve({ held: [], pending: [] }),
       deleteMember: note('delete the member'),
       openMember: (_identity: unknown, _isNew: boolean, _kind: string, handlers: StoreHandlers) => {
         this.store = handlers;
