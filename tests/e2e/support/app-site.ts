@@ -58,6 +58,20 @@ export class AppTab<D extends Driven = Driven> {
     );
   }
 
+  async reload(): Promise<void> {
+    await this.page.evaluate(() => void setTimeout(() => location.reload()), null);
+    // Evaluation fails during the navigation.
+    const isNewPage = () => this.page.evaluate(() => !('appCluster' in globalThis), null).catch(() => false);
+    await expect.poll(isNewPage, { intervals: [50], timeout: PATIENCE_MS }).toBe(true);
+  }
+
+  openTabLocks(): Promise<string[]> {
+    return this.page.evaluate(async () => {
+      const { held = [] } = await navigator.locks.query();
+      return held.map(({ name = '' }) => name).filter((name) => name.startsWith('open-tab/'));
+    }, null);
+  }
+
   status(): Promise<ClusterStatus> {
     return this.page.evaluate(() => appCluster.status, null);
   }
@@ -149,6 +163,25 @@ export const IN_ONE_BROWSER: Record<string, (newPage: () => Promise<Driven>) => 
     await Promise.all(yesterday.map(({ page }) => page.close()));
     await today.open();
     await today.expectToWrite();
+  },
+  'a duplicated tab reloads': async (newPage) => {
+    const [original] = await gather([await newPage()]);
+    const copy = new AppTab(await newPage());
+    const session = await original.page.evaluate(() => Object.entries<string>(sessionStorage), null);
+    await copy.page.evaluate(
+      (entries) => entries.forEach((entry) => sessionStorage.setItem(...entry)),
+      session,
+    );
+    await copy.open();
+    await copy.until({ phase: 'ready', name: 'B' });
+    expect(await copy.openTabLocks()).toHaveLength(2);
+
+    await copy.reload();
+    // If the previous page still held its lock, this page could mistake itself for a duplicate.
+    expect(await copy.openTabLocks()).toHaveLength(1);
+    await copy.open();
+    await copy.until({ phase: 'ready', name: 'B' });
+    await copy.expectToWrite();
   },
 };
 
