@@ -1,6 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+
+const isOpenTabLock = (name: string): boolean => name.startsWith('open-tab/');
 
 function duplicate(tabs: SimTabs, original: SimTab): SimTab {
   const copy = tabs.openTab(original.browser);
@@ -52,6 +54,7 @@ describe('a tab gets its own member back', () => {
     inTabs(async (tabs) => {
       const [, second] = await tabs.gather('ab');
       delayWorkerEnd(tabs, second.tab);
+      // Stalling the first worker's four ports keeps close() pending.
       second.tab.stallPorts(500, (port) => port <= 4);
       end(second);
       expect(await openAndRead(tabs, second.tab)).toMatchObject({ name: 'B' });
@@ -68,5 +71,33 @@ describe('a tab gets its own member back', () => {
       const reloaded = await Promise.all([copy, original].map((tab) => openAndRead(tabs, tab)));
       expect(reloaded).toMatchObject([{ name: 'B' }, { name: 'A' }]);
     }),
+  );
+});
+
+describe('the lock of an open tab', () => {
+  it(
+    'is requested once, however often the status changes',
+    inTabs(async (tabs) => {
+      const tab = tabs.openTab();
+      const acquire = vi.spyOn(tab.browser.locks, 'acquire');
+      await tabs.open(tab);
+      await tabs.gather('b');
+      expect(acquire.mock.calls.filter(([, name]) => isOpenTabLock(name))).toHaveLength(1);
+    }),
+  );
+
+  it.each([
+    ['visible', true],
+    ['departing', false],
+  ] as const)('after the event %s, in a page whose node keeps running, is held: %s', (event, isHeld) =>
+    inTabs(
+      async (tabs) => {
+        const [{ tab }] = await tabs.gather('a');
+        tab.dispatch(event);
+        await tabs.sleep(5);
+        expect(tab.browser.locks.query().held.some(isOpenTabLock)).toBe(isHeld);
+      },
+      { ignoresDepartures: true },
+    )(),
   );
 });

@@ -57,6 +57,15 @@ describe('a tab', () => {
     expect(await claim('B', false, ['A', 'B'])).toMatchObject({ isNew: true });
   });
 
+  it('waits for no lock but that of its own member', async () => {
+    held = new Set([lockOf('A'), lockOf('B')]);
+    const timeout = vi.spyOn(AbortSignal, 'timeout');
+    await claim(null, false, ['A', 'B']);
+    expect(timeout).not.toHaveBeenCalled();
+    await claim('B', false, ['A', 'B']);
+    expect(timeout).toHaveBeenCalledOnce();
+  });
+
   it('that is new runs the last leader first, which may be the only voter', async () => {
     expect(await claim(null, false, ['A', 'B', 'C'], 'C')).toMatchObject({ memberId: 'C' });
     expect(await claim('B', false, ['A', 'B', 'C'], 'A')).toMatchObject({ memberId: 'B' });
