@@ -21,7 +21,7 @@ export interface QueuedCall {
 const OVERLOADED: Failure = {
   outcome: 'failed',
   code: 'overloaded',
-  reason: 'Too many calls wait in this tab.',
+  reason: 'Too many calls are pending in this tab.',
 };
 
 /** Starts calls in their order. A call that has to wait holds back all later ones, at most until their own deadlines. */

@@ -25,7 +25,7 @@ export interface OrderedReadsDeps {
 }
 
 const timedOut = (reason: string): Failure => ({ outcome: 'failed', code: 'timed-out', reason });
-const BLOCKED = timedOut('An earlier write of this tab got no answer in the time given.');
+const BLOCKED = timedOut('An earlier write of this tab did not complete in time.');
 const OVERTAKEN = timedOut('This tab was behind, and caught up beyond a write that it made after this read.');
 
 /**
