@@ -57,6 +57,11 @@ export class CreditWindow {
     if (this.#dueAcks.length === 0 && this.clock.now() - this.#confirmedAt > MEMORY_MS) {
       this.#setLimit(this.limits.initialBytes?.() ?? 0);
       this.#hasQueued = false;
+      // Bytes from before the pause have long arrived, and must not count as use of the new window.
+      this.#unrequestedBytes = Math.min(
+        this.#unrequestedBytes,
+        Math.max(MIN_PART_BYTES, this.#limit / ACKS_PER_WINDOW),
+      );
     }
     return this.#limit;
   }

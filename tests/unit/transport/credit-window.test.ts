@@ -74,6 +74,10 @@ it('an idle sender starts again with the initial window', () => {
   sender.isStopped = true;
   line.clock.advance(4000);
   expect(sender.window.limit).toBe(512 * 1024);
+  sender.window.onSent(100_000, false);
   line.clock.advance(2000);
+  expect(sender.window.limit).toBe(16_384);
+  sender.window.onSent(10, true);
+  sender.window.onAck();
   expect(sender.window.limit).toBe(16_384);
 });
