@@ -54,6 +54,8 @@ export interface MemberLinkHandlers<S> {
   onSummary?(summary: Uint8Array): void;
   /** Bulk data has been queued, received in part, or acknowledged. */
   onTransfer?(): void;
+  /** A frame of this size has arrived. */
+  onFrame?(bytes: number): void;
   /** A frame was dropped, but the link stays open. */
   onRejected(reason: string): void;
   /** Called once, also after `close()`. */
@@ -233,6 +235,7 @@ export class MemberLink<S = never> {
 
   #onFrame(frame: Uint8Array): void {
     if (this.#isClosed) return;
+    this.handlers.onFrame?.(frame.length);
     // A missing ack would block the sender's window for good.
     if (wantsAck(frame) && !this.#sendAck()) {
       this.close();

@@ -47,10 +47,13 @@ export function phaseOf(
  */
 export function describeArrival({ arriving }: NodeStatus): string | null {
   if (arriving === undefined) return null;
-  const { percent, bytes }: Partial<DownloadProgress> = arriving === 'entries' ? {} : arriving;
-  const size = bytes === undefined ? '' : ` of ${Math.ceil(bytes / 1e6)} MB`;
-  const part = percent === undefined ? '' : `: ${percent} %${size}`;
+  const part = arriving === 'entries' ? '' : `: ${describeProgress(arriving)}`;
   return `This tab is getting the cluster’s data${part}`;
+}
+
+function describeProgress(progress: DownloadProgress): string {
+  if ('percent' in progress) return `${progress.percent} % of ${Math.ceil(progress.bytes / 1e6)} MB`;
+  return `${Math.round(progress.receivedBytes / 1e5) / 10} MB so far`;
 }
 
 /**

@@ -449,11 +449,9 @@ export type NodeEvent =
 export type WatchResponse =
   'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
 
-export interface DownloadProgress {
-  readonly percent: number;
-  /** The size of a snapshot. Absent: the node gets log entries, and `percent` counts those. */
-  readonly bytes?: number;
-}
+/** Only a snapshot has a size that is known in advance. */
+export type DownloadProgress =
+  { readonly bytes: number; readonly percent: number } | { readonly receivedBytes: number };
 
 export interface SuccessorState {
   readonly state: BootstrapState;

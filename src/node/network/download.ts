@@ -9,7 +9,8 @@ const LONG_MS = 1500;
 /** Tracks how far a node has caught up with what its leader has committed. */
 export class Download {
   #targetIndex = 0;
-  #start = { index: 0, at: 0 };
+  #startedAt = 0;
+  #receivedBytes = 0;
 
   constructor(
     private readonly clock: Clock,
@@ -19,16 +20,25 @@ export class Download {
   /** Call this before the core gets the message. */
   onMessage(message: Message): void {
     if (message.type !== 'appendRequest' && message.type !== 'snapshotRequest') return;
-    const { lastIndex } = this.raft.log;
-    if (lastIndex >= this.#targetIndex) this.#start = { index: lastIndex, at: this.clock.now() };
-    this.#targetIndex = message.type === 'appendRequest' ? message.commitIndex : message.metadata.index;
+    if (this.raft.log.lastIndex >= this.#targetIndex) {
+      this.#startedAt = this.clock.now();
+      this.#receivedBytes = 0;
+    }
+    this.#targetIndex =
+      message.type === 'appendRequest'
+        ? message.commitIndex
+        : Math.max(this.#targetIndex, message.metadata.index);
+  }
+
+  onFrame(bytes: number): void {
+    this.#receivedBytes += bytes;
   }
 
   get isLong(): boolean {
-    return this.clock.now() - this.#start.at > LONG_MS;
+    return this.clock.now() - this.#startedAt > LONG_MS;
   }
 
-  /** Null: the node is not known to lack committed entries. */
+  /** Null: the node is not known to lack committed entries. Screen readers announce each change, so the steps are coarse. */
   get progress(): DownloadProgress | null {
     const { snapshots, log } = this.raft;
     if (snapshots.incoming !== null) {
@@ -36,12 +46,10 @@ export class Download {
       return { bytes, percent: percentOf(snapshots.incoming.receivedBytes, bytes) };
     }
     if (log.lastIndex >= this.#targetIndex || !this.isLong) return null;
-    const from = Math.min(this.#start.index, log.lastIndex);
-    return { percent: percentOf(log.lastIndex - from, this.#targetIndex - from) };
+    return { receivedBytes: Number(this.#receivedBytes.toPrecision(1)) };
   }
 }
 
-/** Screen readers announce each change, so the percentage moves in steps of ten. */
 function percentOf(part: number, whole: number): number {
   return 10 * Math.floor((10 * part) / whole);
 }

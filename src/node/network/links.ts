@@ -29,6 +29,7 @@ export interface LinkTableHandlers<S> {
   roundTripMs?(member: MemberId): number;
   /** Bulk data has been queued, received in part, or acknowledged. */
   onTransfer?(): void;
+  onFrame?(bytes: number): void;
   onHint?(hint: DepartureHint): void;
   onSeen?(member: MemberId, write: SeenWrite): void;
   onRejected(reason: string): void;
@@ -185,6 +186,7 @@ export class LinkTable<S = never> {
           else this.#onOpen(link, member);
         },
         onMessage: (message, stamp) => this.#onMessage(link, message, stamp),
+        onFrame: (bytes) => this.handlers.onFrame?.(bytes),
         onTransfer: () => this.handlers.onTransfer?.(),
         onRejected: (reason) => this.handlers.onRejected(reason),
         onClose: () => this.#onClosed(link, session),

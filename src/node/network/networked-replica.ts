@@ -229,6 +229,7 @@ export class NetworkedReplica<S = never> {
         this.#departures?.onLinks(linked);
         extension?.onLinks(linked);
       },
+      onFrame: (bytes) => this.#download.onFrame(bytes),
       onTransfer: () => {
         this.#transfers.start();
         if (!this.#admission.isIdle) platform.clock.soon(() => this.#admission.review());

@@ -117,11 +117,11 @@ export function hasRows({ tab }: UplinkMember, rows: Rows): boolean {
 
 async function download(room: UplinkRoom, member: UplinkMember, rows: Rows): Promise<void> {
   const { cluster, name } = member;
-  const percentages = new Set<string>();
+  const steps = new Set<string>();
   cluster.addEventListener('change', () => {
-    for (const shown of cluster.status.message?.match(/\d+ %/) ?? []) percentages.add(shown);
+    for (const shown of cluster.status.message?.match(/\d.* MB/) ?? []) steps.add(shown);
   });
   await room.until(() => hasRows(member, rows));
-  const detail = `the status of ${name} shows ${percentages.size} steps of its download`;
-  room.referee.check(percentages.size >= PROGRESS_STEPS, 'explained', detail);
+  const detail = `the status of ${name} shows ${steps.size} steps of its download`;
+  room.referee.check(steps.size >= PROGRESS_STEPS, 'explained', detail);
 }

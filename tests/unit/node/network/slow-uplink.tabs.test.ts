@@ -145,3 +145,20 @@ it.each([0, 1] as const)('a lock that tab %i regains after a gap is not lost aga
     { networkMs: [15, 60] },
   )(),
 );
+
+it(
+  'a newcomer shows the progress of a single large entry',
+  inTabs(async (tabs) => {
+    const [a] = await slowRoom(tabs);
+    await a.cluster.transact(transactionOf(16));
+    const { cluster } = await tabs.open();
+    const shown = new Set<string>();
+    cluster.addEventListener('change', () =>
+      shown.add(/([\d.]+) MB so far/.exec(cluster.status.message ?? '')?.[1] ?? ''),
+    );
+    await cluster.ready();
+    await tabs.sleep(1000);
+    expect([...shown].join(' ')).toMatch(/0.3 0.4 0.5 0.6 0.7 0.8 0.9 1$/);
+    expect(cluster.status.message).toBeNull();
+  }),
+);
