@@ -281,7 +281,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** Without pending writes, the tab begins to close within this call. */
   async close(): Promise<void> {
     const { data } = this.#tab;
-    if (!data.openWrites.isIdle) await data.openWrites.drain(data.defaultTimeoutMs);
+    if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
     await this.#close();
   }
 
@@ -291,7 +291,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    */
   async leave(): Promise<void> {
     const { supervisor, catalog, data } = this.#tab;
-    if (!data.openWrites.isIdle) await data.openWrites.drain(data.defaultTimeoutMs);
+    if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
     if (supervisor.isClosed) throw closed();
     const hasSiblings = (supervisor.run?.status?.voting?.siblings?.stored.length ?? 0) > 1;
     const ended = { result: 'failed' as LeaveResult };

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { afterTimeout, type Timeout } from '../../../base/deadline.ts';
 import { closed } from '../../api/cluster-error.ts';
 
 /** Counts the app's unfinished writes of every kind, so that `close` can wait for them. */
@@ -32,13 +33,13 @@ export class OpenWrites {
   }
 
   /** Rejects new writes from now on, and waits as `untilIdle` does. */
-  drain(maxMs: number): Promise<void> {
+  drain(timeout: Timeout): Promise<void> {
     this.#isDraining = true;
-    return this.untilIdle(maxMs);
+    return this.untilIdle(timeout);
   }
 
-  /** Resolves once no write is open, or after `maxMs`. */
-  untilIdle(maxMs: number): Promise<void> {
+  /** Resolves once no write is open, or after the timeout. */
+  untilIdle(timeout: Timeout): Promise<void> {
     if (this.isIdle) return Promise.resolve();
     return new Promise((resolve) => {
       const release = (): void => {
@@ -46,7 +47,7 @@ export class OpenWrites {
         this.#waiting.delete(release);
         resolve();
       };
-      const cancel = this.clock.after(maxMs, release);
+      const cancel = afterTimeout(this.clock, timeout, release);
       this.#waiting.add(release);
     });
   }

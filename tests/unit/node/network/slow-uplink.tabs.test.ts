@@ -66,6 +66,15 @@ describe.each([
   );
 
   it(
+    'is completed by close()',
+    inTabs(async (tabs) => {
+      const all = await slowRoom(tabs);
+      await Promise.all([all[at].cluster.transact(transactionOf(8)), all[at].cluster.close()]);
+      expect(await all[2].cluster.entries({ prefix: 'row/' })).toHaveLength(8);
+    }),
+  );
+
+  it(
     'times out by default once the others are unreachable',
     inTabs(async (tabs) => {
       const all = await slowRoom(tabs);
