@@ -145,15 +145,14 @@ function readPayload(reader: Reader): Payload {
 
 /** A run of entries and its encoded bytes, which may be part of a larger buffer. */
 interface EncodedRun {
-  readonly first: LogEntry | undefined;
-  readonly last: LogEntry | undefined;
+  readonly entries: readonly LogEntry[];
   readonly bytes: Uint8Array;
 }
 
 /**
  * The run that was encoded or decoded last. The same bytes are soon needed again: a leader stores a run and sends it
- * to each follower, and a follower stores the run that it received. The first and the last entry identify a run,
- * because entries never change and a log never loses an entry without all later ones.
+ * to each follower, and a follower stores the run that it received. Entries never change, so their identities
+ * identify a run. All of them must match, because a link replaces single entries (`transport/preloads.ts`).
  */
 let newest: EncodedRun | null = null;
 
@@ -161,12 +160,15 @@ let newest: EncodedRun | null = null;
 const MAX_KEPT_ENTRY_BYTES = 1024;
 
 function remember(entries: readonly LogEntry[], bytes: Uint8Array): void {
-  newest = { first: entries[0], last: entries.at(-1), bytes };
+  newest = { entries: entries.slice(), bytes };
 }
 
 /** Writes a contiguous run: the first index once, then the term and payload of each entry. */
 export function writeEntries(writer: Writer, entries: readonly LogEntry[]): void {
-  if (newest !== null && newest.first === entries[0] && newest.last === entries.at(-1)) {
+  if (
+    newest?.entries.length === entries.length &&
+    newest.entries.every((entry, at) => entry === entries[at])
+  ) {
     writer.raw(newest.bytes);
     return;
   }

@@ -110,6 +110,19 @@ it.each([true, false])(
   },
 );
 
+it('a reference in the middle of an append changes neither side’s next encoding of those entries', () => {
+  const { leader, clock, seen } = connect();
+  const preload = new Preload([Uint8Array.of(2)]);
+  const commands = [Uint8Array.of(1), ...preload.commands, Uint8Array.of(3)];
+  const expected = digestOf(append(commands));
+  const message = append(commands);
+  leader.preloads.start(preload, false);
+  leader.send(message);
+  const forAnotherLink = digestOf(message);
+  clock.advance(100);
+  expect([forAnotherLink, ...seen.received]).toEqual([expected, expected]);
+});
+
 it('a preload does not start until the receiver has room for it', () => {
   const { leader, clock, seen } = connect();
   const first = new Preload([new Uint8Array(40 * MIB)]);

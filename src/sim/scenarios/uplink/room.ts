@@ -102,6 +102,13 @@ export class UplinkRoom extends SeededRoom {
     return member;
   }
 
+  /** Every member crashes, and starts again from what it has stored. */
+  async restartAll(): Promise<void> {
+    const tabs = this.members.splice(0).map(({ tab }) => tab);
+    for (const tab of tabs) tab.crash();
+    for (const tab of tabs) await this.join(tab);
+  }
+
   async until(holds: () => boolean): Promise<void> {
     while (!holds()) await this.sleep(POLL_MS);
   }

@@ -46,6 +46,8 @@ export async function runUplink({ seed, nodes, mutant, narrate }: SeedOptions): 
     await (fault === null ? measure(room, transfer) : interrupt(room, transfer, fault, bystanders));
     await Promise.all(bystanders.map((bystander) => bystander.stop()));
     await checkIdleTabs(referee, room.network, members, IDLE);
+    await room.restartAll();
+    await checkRows(room, transfer);
   };
   await referee.play(play, mutant, LIMIT_MS);
   return referee.resultOf({
