@@ -15,6 +15,8 @@ const ACKS_PER_WINDOW = 4;
 const MIN_PART_BYTES = 1024;
 /** The window doubles in each round trip until data has queued for `fromQueueMs`. It then grows by `share`. */
 const CAREFUL_GROWTH = { fromQueueMs: 40, share: 1 / 4 };
+/** Above the target, the window loses this share in each round trip. That must drain the queue, or the base delay would creep up. */
+const SHRINK_SHARE = 1 / 3;
 
 export interface WindowLimits {
   readonly minBytes: number;
@@ -32,7 +34,7 @@ interface DueAck {
 
 /**
  * A delay-based limit on the bytes in flight over a reliable path. All connections of a device share the modem's queue, so
- * bulk data in that queue delays every heartbeat. The window grows while delays stay short, and halves when they rise.
+ * bulk data in that queue delays every heartbeat. The window grows while delays stay short, and shrinks when they rise.
  */
 export class CreditWindow {
   #limit: number;
@@ -112,7 +114,7 @@ export class CreditWindow {
     const queueMs = this.#measureQueueMs(receivedAt - due.requestedAt);
     this.#hasQueued ||= queueMs > CAREFUL_GROWTH.fromQueueMs;
     if (queueMs > this.#targetMs) {
-      this.#setLimit(this.#limit - due.bytes / 2);
+      this.#setLimit(this.#limit - due.bytes * SHRINK_SHARE);
     } else if (isBusy) {
       this.#setLimit(this.#limit + due.bytes * (this.#hasQueued ? CAREFUL_GROWTH.share : 1));
     }

@@ -21,5 +21,5 @@ it('the window starts at 4 KB, grows only while it is in use, and shrinks when e
   };
   for (let round = 0; round < 5; round += 1) expect([add(1).length, roundTrip(100)]).toEqual([1, 1]);
   add(100);
-  expect([100, 100, 500, 500, 500, 500, 500, 500].map(roundTrip)).toEqual([4, 8, 16, 7, 4, 3, 4, 4]);
+  expect([100, 100, 500, 500, 500, 500, 500, 500].map(roundTrip)).toEqual([4, 8, 16, 10, 7, 5, 3, 4]);
 });
