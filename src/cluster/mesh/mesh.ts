@@ -10,6 +10,7 @@ import {
   MAX_PAGES,
   parseSignal,
   type ControlMessage,
+  type MeshMessage,
   type Readable,
   type SignalMessage,
   type TopicMessage,
@@ -578,7 +579,7 @@ export class Mesh {
     await work().catch((error: unknown) => this.handlers.onRejected('signal', messageOf(error)));
   }
 
-  #onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' | 'echo' }>): void {
+  #onControl(page: string, message: MeshMessage): void {
     switch (message.type) {
       case 'relay':
         this.#onRelay(page, message);

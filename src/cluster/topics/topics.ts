@@ -40,10 +40,15 @@ export class Topics {
     this.transmit(page, { type: 'topic', topic, body, lossy });
   }
 
-  /** Like `send`, but the page may be this one. */
+  /** Like `send`, but the page may be this one, and a small message may overtake large ones of its topic. */
   deliver(page: string, topic: string, body: unknown): void {
-    if (page === this.page) this.receive(page, { type: 'topic', topic, body, lossy: false });
-    else this.send(page, topic, body);
+    const message: TopicMessage = { type: 'topic', topic, body, lossy: false, unordered: true };
+    if (page === this.page) {
+      this.receive(page, message);
+      return;
+    }
+    this.onSend(topic);
+    this.transmit(page, message);
   }
 
   /** A lossy message also waits for the pages to which this one is connecting. */

@@ -1,5 +1,6 @@
 import { MAX_BUFFERED_BYTES } from '../../../transport/data-channel.ts';
 import { PART_CHARS, type Readable } from './messages.ts';
+import type { OutgoingMessage, PacedQueue } from './paced-queue.ts';
 import { MAX_MESSAGE_CHARS, splitMessage } from './parts.ts';
 import type { Path } from '../../net/path.ts';
 
@@ -8,6 +9,9 @@ export type ControlPath = Pick<Path, 'isOpen' | 'maxMessageBytes' | 'bufferedByt
 
 /** How many large messages may wait for the other page's greeting. */
 const MAX_WAITING = 8;
+
+const TOO_LONG = 'it exceeds the message size limit';
+const TOO_SLOW = 'the connection is too slow for it';
 
 /**
  * Sends control messages to one page, in a form that the page reads. A message that the page cannot accept is rejected
@@ -41,9 +45,8 @@ export class ControlSender {
   send(path: ControlPath, text: string): boolean {
     if (text.length <= PART_CHARS) return path.sendControl(text);
     const bytes = new TextEncoder().encode(text).length;
-    if (text.length > MAX_MESSAGE_CHARS) return this.#reject(bytes, 'it exceeds the message size limit');
-    if (path.isOpen && path.bufferedBytes + bytes > MAX_BUFFERED_BYTES)
-      return this.#reject(bytes, 'the connection is too slow for it');
+    if (text.length > MAX_MESSAGE_CHARS) return this.#reject(bytes, TOO_LONG);
+    if (path.isOpen && path.bufferedBytes + bytes > MAX_BUFFERED_BYTES) return this.#reject(bytes, TOO_SLOW);
     if (this.reads('part')) {
       for (const part of splitMessage(text)) if (!path.sendControl(JSON.stringify(part))) return false;
       return true;
@@ -52,6 +55,16 @@ export class ControlSender {
     if (this.#reads !== null || this.#waiting.length >= MAX_WAITING)
       return this.#reject(bytes, 'the other tab runs an older release; reload that tab');
     this.#waiting.push(text);
+    return true;
+  }
+
+  /** Like `send`, with flow control. The page must read `ack`. */
+  enqueue(path: ControlPath, queue: PacedQueue, message: OutgoingMessage): boolean {
+    const { length } = message.text;
+    if (length > MAX_MESSAGE_CHARS) return this.#reject(length, TOO_LONG);
+    if (path.bufferedBytes + queue.waitingChars + length > MAX_BUFFERED_BYTES)
+      return this.#reject(length, TOO_SLOW);
+    queue.add(message);
     return true;
   }
 

@@ -27,6 +27,8 @@ const TopicSchema = v.object({
   topic: v.string(),
   body: v.unknown(),
   lossy: v.boolean(),
+  /** It may overtake earlier messages of its topic. */
+  unordered: v.exactOptional(v.boolean()),
 });
 export type TopicMessage = v.InferOutput<typeof TopicSchema>;
 
@@ -38,6 +40,13 @@ export function isTopicMessage(message: object): message is TopicMessage {
 export function isLossy(message: object): boolean {
   const { lossy, message: forwarded } = message as { lossy?: unknown; message?: { lossy?: unknown } };
   return (lossy ?? forwarded?.lossy) === true;
+}
+
+/** Each topic is a lane of the `PacedQueue`, and the other messages share one. A forwarded message keeps its lane. */
+export function laneOf(message: object): string | null {
+  const { type, message: forwarded = {} } = message as { type?: unknown; message?: object };
+  const { topic = '', unordered } = (type === 'forward' ? forwarded : message) as Partial<TopicMessage>;
+  return unordered === true || type === 'echo' ? null : topic;
 }
 
 /**
@@ -67,7 +76,7 @@ const ControlSchema = v.variant('type', [
   }),
   /** A signal that a third tab relays while the server is unreachable. `payload` is sealed. */
   v.object({ type: v.literal('relay'), from: Id, to: Id, payload: Payload }),
-  /** The next part of a message that is too large for one. No other message comes between its parts. */
+  /** The next part of a message that is too large for one. Only whole messages come between its parts. */
   v.object({
     type: v.literal('part'),
     text: v.pipe(v.string(), v.maxLength(PART_CHARS)),
@@ -95,8 +104,16 @@ const ControlSchema = v.variant('type', [
   /** A page that reads topics responds to a `probe` with an `echo` (`lossy-queue.ts`). */
   v.object({ type: v.literal('probe') }),
   v.object({ type: v.literal('echo') }),
+  /** A page that reads `ack` responds to each request over the same path, with its own time (`paced-queue.ts`). */
+  v.object({ type: v.literal('ack-request') }),
+  v.object({ type: v.literal('ack'), at: v.pipe(v.number(), v.safeInteger()) }),
 ]);
 export type ControlMessage = v.InferOutput<typeof ControlSchema>;
+/** The messages that a `ControlChannel` passes on to the mesh. */
+export type MeshMessage = Exclude<
+  ControlMessage,
+  { type: 'part' | 'moved' | 'echo' | 'ack-request' | 'ack' }
+>;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
 /** A type of message or signal, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
@@ -116,6 +133,7 @@ export const CAPABILITIES: readonly Readable[] = [
   'last-words',
   'lineage',
   'fingerprint',
+  'ack',
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */

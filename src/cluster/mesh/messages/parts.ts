@@ -10,10 +10,12 @@ export const MAX_MESSAGE_CHARS = 4 * 1024 * 1024;
  * nothing else over the connection.
  */
 export function* splitMessage(text: string): Generator<Part> {
-  for (let start = 0; start < text.length; start += PART_CHARS) {
-    const end = start + PART_CHARS;
-    yield { type: 'part', text: text.slice(start, end), isLast: end >= text.length };
-  }
+  for (let start = 0; start < text.length; start += PART_CHARS) yield partOf(text, start, PART_CHARS);
+}
+
+export function partOf(text: string, start: number, maxChars: number): Part {
+  const end = start + maxChars;
+  return { type: 'part', text: text.slice(start, end), isLast: end >= text.length };
 }
 
 /** Joins the parts that arrive over one connection. */

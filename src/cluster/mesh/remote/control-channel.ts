@@ -5,11 +5,13 @@ import { LossyQueue } from '../messages/lossy-queue.ts';
 import {
   FIRST_CAPABILITIES,
   isLossy,
+  laneOf,
   OWN_CAPABILITIES,
   parseControl,
   CAPABILITIES,
   type Readable,
 } from '../messages/messages.ts';
+import { PacedQueue } from '../messages/paced-queue.ts';
 import { PartJoiner } from '../messages/parts.ts';
 import type { Path } from '../../net/path.ts';
 import type { RemoteContext } from './remote-context.ts';
@@ -32,8 +34,11 @@ export class ControlChannel {
   #heard: Path | null = null;
   readonly #held: (readonly [Path, string])[] = [];
   #joiner = new PartJoiner();
+  /** The path over which this page sends. */
+  #current: Path | null = null;
   /** Belongs to the current path. */
   #lossy: LossyQueue | null = null;
+  readonly #queues = new WeakMap<Path, PacedQueue>();
   /** A replaced path that has not carried `moved` yet. Only the page's greeting tells whether it reads that. */
   #former: Path | null = null;
 
@@ -51,13 +56,20 @@ export class ControlChannel {
 
   send(path: Path, message: object): boolean {
     const text = JSON.stringify(message);
-    if (!isLossy(message) || !this.reads('topic')) return this.#sender.send(path, text);
-    this.#lossy?.add(text);
-    return true;
+    if (isLossy(message) && this.reads('topic')) {
+      this.#lossy?.add(text);
+      return true;
+    }
+    const outgoing = { text, lane: laneOf(message) };
+    const queue = this.#queueOf(path);
+    const isPaced = this.reads('ack') && path.kind !== 'local' && !queue.mayBypass(outgoing);
+    return isPaced ? this.#sender.enqueue(path, queue, outgoing) : this.#sender.send(path, text);
   }
 
   /** Sends the last message over `former`, and the first one over `path`. */
   greet(path: Path, former: Path | null): void {
+    const unsent = former === null ? [] : this.#queueOf(former).takeWaiting();
+    this.#current = path;
     this.#former = former;
     this.#announceMove();
     this.#sender.onOpen();
@@ -68,6 +80,7 @@ export class ControlChannel {
     if (former !== null) for (const text of this.#lossy?.takeWaiting() ?? []) lossy.add(text);
     this.#lossy = lossy;
     this.send(path, this.hello);
+    for (const message of unsent) this.#queueOf(path).add(message);
     // The node waits for them, and the page's new greeting may be held.
     if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
   }
@@ -106,6 +119,15 @@ export class ControlChannel {
     for (const [other, text] of this.#held.splice(0)) if (other !== path) this.onText(other, text);
   }
 
+  #queueOf(path: Path): PacedQueue {
+    let queue = this.#queues.get(path);
+    if (queue === undefined) {
+      queue = new PacedQueue(this.context.web.clock, (lines) => sendOrClose(path, lines));
+      this.#queues.set(path, queue);
+    }
+    return queue;
+  }
+
   #announceMove(): void {
     if (this.#former === null || !this.reads('moved')) return;
     this.send(this.#former, { type: 'moved' });
@@ -128,6 +150,12 @@ export class ControlChannel {
       this.onEnd(path);
     } else if (message.type === 'echo') {
       this.#lossy?.onEcho();
+    } else if (message.type === 'ack-request') {
+      const ack = { type: 'ack', at: Math.round(context.web.clock.now()) };
+      // Nothing may follow `moved`, and the other page is about to switch paths too.
+      if (path === this.#current) sendOrClose(path, JSON.stringify(ack));
+    } else if (message.type === 'ack') {
+      this.#queueOf(path).onAck(message.at);
     } else if (message.type === 'part') {
       const whole = this.#joiner.add(message);
       if (whole === 'too-long') this.#reject();
@@ -138,6 +166,7 @@ export class ControlChannel {
         this.#capabilities = message.node ?? FIRST_CAPABILITIES;
         context.host.setCapabilities(path.link, this.#capabilities);
         this.#sender.onGreeted(path, message.reads ?? []);
+        this.#queueOf(path).start();
         this.#announceMove();
         for (const early of this.early.take()) if (this.reads('topic')) this.#lossy?.add(early);
       }
@@ -148,4 +177,9 @@ export class ControlChannel {
   #reject(): void {
     this.context.onRejected('control', `a control message of ${this.page} does not parse`);
   }
+}
+
+/** A lost part would corrupt its message, and a lost ack would block the sender's window for good. */
+function sendOrClose(path: Path, text: string): void {
+  if (!path.sendControl(text)) path.close();
 }

@@ -2,7 +2,7 @@ import type { Capabilities } from '../../../node/contract/contract.ts';
 import type { AddChannel } from '../paths/connection.ts';
 import type { LocalNetwork } from '../paths/local-network.ts';
 import type { MeshWeb } from '../paths/mesh-web.ts';
-import type { ControlMessage, SignalMessage } from '../messages/messages.ts';
+import type { MeshMessage, SignalMessage } from '../messages/messages.ts';
 import type { ClusterKeys } from '../../net/secret.ts';
 
 /** Runs the consensus links: this page's worker. */
@@ -63,7 +63,7 @@ export interface RemoteContext {
   needs(page: string): boolean;
   sendSignal(page: string, message: SignalMessage): void;
   sendCircuit(page: string, payload: Uint8Array): void;
-  onControl(page: string, message: Exclude<ControlMessage, { type: 'part' | 'moved' | 'echo' }>): void;
+  onControl(page: string, message: MeshMessage): void;
   /** A message that is not about connections. `link` belongs to the path that carried it. */
   onOther(page: string, message: { readonly type: unknown }, link: string): void;
   /** `what` is the name of a counter. */
