@@ -117,7 +117,7 @@ export class InstrumentedTab extends SimTab {
    * make one.
    */
   #guard<V>(page: Thread, cluster: Cluster<V>, { data, topics }: OpenedTab<V>): void {
-    const { calls, progress } = data;
+    const { calls } = data;
     const { running } = this.deps;
     const call = calls.call.bind(calls);
     calls.call = (operation, timeout, place) => {
@@ -126,11 +126,7 @@ export class InstrumentedTab extends SimTab {
       running.onActivity('of' in operation && isUpkeep(operation.of) ? 0 : leftMsOf(timeout, page.now()));
       return call(operation, timeout, place);
     };
-    const onAdvanced = progress.onAdvanced.bind(progress);
-    progress.onAdvanced = () => {
-      running.onActivity(data.longTimeoutMs);
-      onAdvanced();
-    };
+    this.#guardTransfers(data);
     this.#guardActions(page, cluster);
     const transmit = topics.transmit.bind(topics);
     topics.transmit = (to, message) => {
@@ -144,12 +140,23 @@ export class InstrumentedTab extends SimTab {
 
   #guardGuest(page: Thread, guest: object, { data }: TestedGuest): void {
     const call = data.request.bind(data);
-    data.request = (request, timeoutMs) => {
+    data.request = (request, timeout) => {
       if (!page.isAlive) return Promise.reject(this.#ended());
-      this.deps.running.onActivity('of' in request && isUpkeep(request.of) ? 0 : (timeoutMs ?? 0));
-      return call(request, timeoutMs);
+      this.deps.running.onActivity(
+        'of' in request && isUpkeep(request.of) ? 0 : leftMsOf(timeout ?? 0, page.now()),
+      );
+      return call(request, timeout);
     };
+    this.#guardTransfers(data);
     this.#guardActions(page, guest);
+  }
+
+  #guardTransfers(data: Pick<TestedGuest['data'], 'progress' | 'longTimeoutMs'>): void {
+    const onAdvanced = data.progress.onAdvanced.bind(data.progress);
+    data.progress.onAdvanced = () => {
+      this.deps.running.onActivity(data.longTimeoutMs);
+      onAdvanced();
+    };
   }
 
   #guardActions(page: Thread, cluster: object): void {

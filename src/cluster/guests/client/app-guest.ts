@@ -18,6 +18,7 @@ import { completeTerms, tabOf, type Grant } from '../protocol/grants.ts';
 import {
   GUEST_PROTOCOL,
   PROBLEMS_TOPIC,
+  PROGRESS_TOPIC,
   ROUND_TRIP_TOPIC,
   type DataMessage,
   type EarlyRequest,
@@ -106,6 +107,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       earlyRequests: () => this.#data.earlyRequests(),
       onWelcome: (welcome, early) => this.#onWelcome(welcome, early),
       onMessage: (message) => this.#onMessage(message),
+      onProgress: () => this.#data.progress.onAdvanced(),
       onLockedOut: (how) => {
         // A page without the option also erases what an earlier one has kept.
         setup.cacheStore.erase();
@@ -119,6 +121,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       this.#problems = problems;
       this.#onChange();
     });
+    topics.on(PROGRESS_TOPIC, () => this.#data.progress.onAdvanced());
     topics.on(ROUND_TRIP_TOPIC, (tripMs: number) => this.#dialer.onClusterTrip(tripMs));
     this.#sharedClock = new SharedClock({
       clock,

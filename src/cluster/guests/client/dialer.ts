@@ -60,6 +60,8 @@ interface DialerDeps {
   onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
   /** The further messages of that member. */
   onMessage(message: DataMessage | TopicDelivery): void;
+  /** A long message is still arriving. */
+  onProgress(): void;
   onLockedOut(how: 'revoked' | 'removed'): void;
   /** Called after any change, and each second. */
   onChange(): void;
@@ -243,6 +245,7 @@ export class Dialer {
       onMessage: (message) => {
         if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage, early);
       },
+      onProgress: () => this.deps.onProgress(),
       onEnd: () => {
         if (stream === candidate.stream) this.#onLost(candidate, null);
       },

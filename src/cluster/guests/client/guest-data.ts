@@ -1,10 +1,11 @@
+import { afterTimeout, type Timeout } from '../../../base/deadline.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { WatchResponse, WatchScope } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { closed, ClusterError } from '../../api/cluster-error.ts';
 import type { GuestStatus } from '../../api/guest-types.ts';
 import type { ReadOptions } from '../../api/types.ts';
-import { consistencyOf, timeoutOf } from '../../data/calls/call-options.ts';
+import { consistencyOf } from '../../data/calls/call-options.ts';
 import { ReadableData, type ReadDeps } from '../../data/reads/readable-data.ts';
 import type { ReaderPort, Watch } from '../../data/reads/watch.ts';
 import {
@@ -89,14 +90,14 @@ export class GuestData<V> extends ReadableData<V> {
     options: ReadOptions | undefined,
   ): Promise<readonly ItemView[]> {
     const isLocal = consistencyOf(options) === 'local';
-    const timeoutMs = timeoutOf(options, this.readTimeoutMs);
+    const timeout = this.startTimeout(options, this.readTimeoutMs);
     const keyOrRange = 'from' in of ? of : (of[0] ?? '');
-    const { items } = await this.request({ type: 'read', of: keyOrRange, isLocal }, timeoutMs);
+    const { items } = await this.request({ type: 'read', of: keyOrRange, isLocal }, timeout);
     return items;
   }
 
   /** The request is sent to each member that serves the guest, until one responds. Null: it has no timeout. */
-  request(request: SingleRequest, timeoutMs: number | null): Promise<ResultResponse> {
+  request(request: SingleRequest, timeout: Timeout | null): Promise<ResultResponse> {
     const { config, platform } = this.deps;
     const id = this.#nextId();
     const endWait = this.waits.begin('cluster');
@@ -105,8 +106,8 @@ export class GuestData<V> extends ReadableData<V> {
       if (this.failure !== null) throw this.failure;
       if (this.#pending.size >= config.limits.pendingRequests)
         throw new ClusterError('overloaded', 'failed', `This guest has ${this.#pending.size} pending reads.`);
-      if (timeoutMs !== null)
-        cancelTimeout = platform.clock.after(timeoutMs, () => reject(this.#timeoutError()));
+      if (timeout !== null)
+        cancelTimeout = afterTimeout(platform.clock, timeout, () => reject(this.#timeoutError()));
       const pending = { request, resolve, reject };
       this.#pending.set(id, pending);
       this.#send(id, pending);

@@ -1,5 +1,6 @@
 import { Budget } from '../../../base/budget.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { utf8Bytes } from '../../../core/common/bytes.ts';
 import { CreditWindow, MAX_WINDOW_BYTES } from '../../../transport/credit-window.ts';
 import type { Wire } from '../network/network.ts';
 
@@ -8,8 +9,10 @@ import type { Wire } from '../network/network.ts';
  * all before it has been handled.
  */
 const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
-const PART_CHARS = 8192;
-const MIN_WINDOW_CHARS = 32 * 1024;
+const MAX_PART_CHARS = 8192;
+/** What the streams of a page may have in flight together before they have measured their rates. */
+const INITIAL_BURST_BYTES = 32 * 1024;
+const MIN_SHARED_WINDOW_BYTES = 1024;
 /** A text counts as this much longer, so the window also limits the number of short ones. */
 const TEXT_COST = 64;
 /** A peer that keeps its credit window never makes this much wait. */
@@ -31,6 +34,13 @@ export interface StreamOwner {
   onEnd(): void;
   /** Messages wait while this is true. The owner then has to call `resume`. */
   isBusy?(): boolean;
+  /** Called at each tick at which an incomplete message has grown. */
+  onProgress?(): void;
+}
+
+/** The uplink that a member's streams share with each other, and with its node's heartbeats. */
+export interface SharedUplink {
+  unacknowledgedBytes: number;
 }
 
 /** What a member allows a guest. */
@@ -40,6 +50,7 @@ export interface StreamLimits {
   /** Messages wait while these are in debt. The stream charges both for characters, and the owner may charge more. */
   readonly input: Budget;
   readonly output: Budget;
+  readonly uplink: SharedUplink;
 }
 
 /**
@@ -52,10 +63,12 @@ export class MessageStream {
   isClosed = false;
 
   // Sending
+  /** Messages as JSON. The first one lacks the parts that have been sent. */
   #outbox: string[] = [];
   readonly #window: CreditWindow;
-  /** How many requested acks have not arrived. A peer that sends an unrequested one has broken a rule. */
-  #dueAcks = 0;
+  /** The size of the text before each outstanding ack request. A peer that sends an unrequested ack has broken a rule. */
+  readonly #dueAcks: number[] = [];
+  readonly #uplink: SharedUplink;
   readonly #onDrained: (() => void)[] = [];
 
   // Receiving
@@ -63,6 +76,7 @@ export class MessageStream {
   #inboxCost = 0;
   /** The parts of the message that is arriving. */
   #partial = '';
+  #hasPartialGrown = false;
   #isReading = false;
 
   // Noticing a peer that is gone
@@ -84,7 +98,15 @@ export class MessageStream {
     /** Absent: the peer is trusted. */
     private readonly limits?: StreamLimits,
   ) {
-    this.#window = new CreditWindow(clock, { minBytes: MIN_WINDOW_CHARS });
+    this.#uplink = limits?.uplink ?? { unacknowledgedBytes: 0 };
+    const initialBytes = (): number => INITIAL_BURST_BYTES - this.#uplink.unacknowledgedBytes;
+    // A guest has no heartbeats to protect, and a member that throttles it delays its acks.
+    this.#window = new CreditWindow(
+      clock,
+      limits === undefined
+        ? { minBytes: INITIAL_BURST_BYTES }
+        : { minBytes: MIN_SHARED_WINDOW_BYTES, initialBytes },
+    );
     this.#pings = new Budget(clock, PINGS.perSecond, PINGS.burst);
     wire.onText = (text) => this.#onText(text);
     wire.onClose = () => this.#end();
@@ -93,7 +115,7 @@ export class MessageStream {
   send(message: unknown): void {
     if (this.isClosed) return;
     const json = JSON.stringify(message);
-    this.#outbox.push(...textsOf(json));
+    this.#outbox.push(json);
     this.queuedChars += json.length;
     this.#write();
   }
@@ -105,6 +127,8 @@ export class MessageStream {
 
   /** It counts ticks instead of time, so a page that was frozen does not blame its peer. */
   tick(): void {
+    if (this.#hasPartialGrown) this.owner.onProgress?.();
+    this.#hasPartialGrown = false;
     this.#silentTicks += 1;
     this.#idleTicks += 1;
     const isQuiet = this.#silentTicks > PING_TICKS || this.#idleTicks > PING_TICKS;
@@ -137,6 +161,7 @@ export class MessageStream {
     this.isClosed = true;
     this.#outbox = [];
     this.#inbox = [];
+    for (const bytes of this.#dueAcks.splice(0)) this.#uplink.unacknowledgedBytes -= bytes;
     this.#cancelBudgetTimer?.();
     this.#cancelProbe?.();
     this.wire.close();
@@ -164,8 +189,8 @@ export class MessageStream {
     switch (text) {
       case Kind.ack:
         this.#window.onAck();
-        this.#dueAcks -= 1;
-        return this.#dueAcks >= 0;
+        this.#uplink.unacknowledgedBytes -= this.#dueAcks[0] ?? 0;
+        return this.#dueAcks.shift() !== undefined;
       case Kind.ping:
         this.#transmit(Kind.pong);
         return this.#pings.take();
@@ -209,7 +234,8 @@ export class MessageStream {
     const json = this.#partial + text.slice(1);
     if (json.length > (this.limits?.messageChars ?? Infinity))
       throw new RangeError('The message is too long.');
-    if (text.startsWith(Kind.part)) {
+    this.#hasPartialGrown = text.startsWith(Kind.part);
+    if (this.#hasPartialGrown) {
       this.#partial = json;
     } else {
       this.#partial = '';
@@ -219,18 +245,31 @@ export class MessageStream {
 
   #write(): void {
     while (this.#outbox.length > 0 && this.#window.hasCredit && this.#canAfford(this.limits?.output)) {
-      const text = this.#outbox.shift() ?? '';
+      const text = this.#takeText();
       this.queuedChars -= text.length - Kind.part.length;
       this.limits?.output.charge(costOf(text));
       this.#transmit(text);
-      const needsAck = this.#window.needsAck(costOf(text));
-      this.#window.onSent(costOf(text), needsAck);
+      const bytes = utf8Bytes(text) + TEXT_COST;
+      const needsAck = this.#window.needsAck(bytes);
+      this.#window.onSent(bytes, needsAck);
       if (needsAck) {
-        this.#dueAcks += 1;
+        this.#dueAcks.push(bytes);
+        this.#uplink.unacknowledgedBytes += bytes;
         this.#transmit(Kind.ackRequest);
       }
     }
     if (this.#outbox.length === 0) this.#reportDrained();
+  }
+
+  /** Takes the next part of the first message. None ends within a surrogate pair, because a wire encodes each text alone. */
+  #takeText(): string {
+    const json = this.#outbox.shift() ?? '';
+    const maxChars = Math.min(MAX_PART_CHARS, this.#window.partBytes);
+    if (json.length <= maxChars) return Kind.last + json;
+    const splitsPair = (json.codePointAt(maxChars - 1) ?? 0) > 0xffff;
+    const end = splitsPair ? maxChars - 1 : maxChars;
+    this.#outbox.unshift(json.slice(end));
+    return Kind.part + json.slice(0, end);
   }
 
   #transmit(text: string): void {
@@ -256,18 +295,4 @@ export class MessageStream {
 
 function costOf(text: string): number {
   return text.length + TEXT_COST;
-}
-
-/** The texts that carry a message. None ends within a surrogate pair, because a wire encodes each text alone. */
-function textsOf(json: string): string[] {
-  const texts: string[] = [];
-  let start = 0;
-  while (start < json.length) {
-    const lastIndex = start + PART_CHARS - 1;
-    const startsPair = (json.codePointAt(lastIndex) ?? 0) > 0xffff;
-    const end = startsPair ? lastIndex : lastIndex + 1;
-    texts.push((end < json.length ? Kind.part : Kind.last) + json.slice(start, end));
-    start = end;
-  }
-  return texts;
 }

@@ -115,6 +115,9 @@ export const PROBLEMS_TOPIC = 'problems';
 /** The topic on which a member sends its `roundTripMs` again after a clear change. A guest of 0.4.0 ignores it. */
 export const ROUND_TRIP_TOPIC = 'round-trip';
 
+/** The topic on which a member tells a waiting guest that its node's transfer is advancing. A guest of 0.6.0 ignores it. */
+export const PROGRESS_TOPIC = 'progress';
+
 /** Why a member does not serve a guest. Only `revoked` is final. `other-copy`: the guest should try the other side of a fork. */
 export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version' | 'other-copy';
 

@@ -2,7 +2,12 @@ import { whoMakesRoom } from '../../../../signaling/protocol/fair-share.ts';
 import { Budget } from '../../../base/budget.ts';
 import type { Wire } from '../network/network.ts';
 import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
-import { MessageStream, type StreamLimits, type StreamOwner } from '../protocol/message-stream.ts';
+import {
+  MessageStream,
+  type SharedUplink,
+  type StreamLimits,
+  type StreamOwner,
+} from '../protocol/message-stream.ts';
 import {
   GUEST_PROTOCOL,
   MAX_EARLY_CHARS,
@@ -72,6 +77,7 @@ export class GuestAdmission<V> {
   readonly sessions = new Map<string, GuestSession<V>>();
   /** The connections without a session. The oldest is first. */
   readonly #strangers = new Set<Stranger<V>>();
+  readonly #uplink: SharedUplink = { unacknowledgedBytes: 0 };
 
   constructor(
     private readonly member: ServingMember<V>,
@@ -88,6 +94,7 @@ export class GuestAdmission<V> {
       messageChars: MAX_EARLY_CHARS,
       input: new Budget(clock, INPUT.perSecond, INPUT.burst),
       output: new Budget(clock, OUTPUT.perSecond, OUTPUT.burst),
+      uplink: this.#uplink,
     };
     const owner: StreamOwner = {
       onMessage: (message) => this.#onMessage(stranger, message),

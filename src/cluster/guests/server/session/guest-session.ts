@@ -2,8 +2,9 @@ import type { Budget } from '../../../../base/budget.ts';
 import type { InvitationTerms } from '../../../api/types.ts';
 import { CLOCK_TOPIC, timeResponseOf, type TimeQuestion } from '../../../topics/shared-clock.ts';
 import type { Grant } from '../../protocol/grants.ts';
-import type { MessageStream } from '../../protocol/message-stream.ts';
+import { TICK_MS, type MessageStream } from '../../protocol/message-stream.ts';
 import {
+  PROGRESS_TOPIC,
   ROUND_TRIP_TOPIC,
   type MemberMessage,
   type RefusalReason,
@@ -102,6 +103,7 @@ export class GuestSession<V> implements SessionContext<V> {
         return;
       case 'actions':
         this.calls.handle(request.body);
+        if (request.body.wantsResponse) this.#reportProgress();
         return;
       case 'clock':
         this.#tellTime(request.body);
@@ -158,6 +160,14 @@ export class GuestSession<V> implements SessionContext<V> {
     this.connection.stream.tick();
     this.#watches.tick();
     this.#reportRoundTrip();
+    if (this.#runningTasks > 0) this.#reportProgress();
+  }
+
+  /** The guest's calls wait for the same transfers as the member's, so their default timeouts move too. */
+  #reportProgress(): void {
+    const { progress, deps } = this.member.data;
+    if (deps.platform.clock.now() - progress.advancedAt < TICK_MS)
+      this.sendLossy({ type: 'topic', topic: PROGRESS_TOPIC, body: null });
   }
 
   /** The guest leaves a member that has become slow. */

@@ -28,6 +28,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
     earlyRequests: () => [],
     onWelcome: () => Promise.resolve(),
     onMessage: () => undefined,
+    onProgress: () => undefined,
     onLockedOut: () => undefined,
     onChange: () => undefined,
   });

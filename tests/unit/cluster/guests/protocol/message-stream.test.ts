@@ -86,6 +86,7 @@ it('messages and their acks wait for a busy owner, and for the budgets', () => {
     messageChars: 4,
     input: new Budget(clock, 66, 66),
     output: new Budget(clock, 66, 1),
+    uplink: { unacknowledgedBytes: 0 },
   }));
   state.isBusy = true;
   for (const text of ['.1', '.2', '.3', '?']) wire.onText(text);
@@ -109,6 +110,7 @@ it('a message that does not parse ends the stream, and is reported only if the p
     messageChars: 4,
     input: new Budget(clock, 1e6),
     output: new Budget(clock, 1e6),
+    uplink: { unacknowledgedBytes: 0 },
   }));
   for (const text of ['+12', '.34', '+123', '.45']) limited.wire.onText(text);
   expect(limited.state).toMatchObject({ received: [1234], ends: 1, thrown: [] });
