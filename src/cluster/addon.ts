@@ -16,6 +16,7 @@ export type {
 export * from './seam/action-protocol.ts';
 
 export { sleep } from '../base/clock.ts';
+export { afterTimeout, deadlineOf, dueAt, TransferProgress, type Deadline } from '../base/deadline.ts';
 export { checkNames } from '../config/option-names.ts';
 export { ClusterError } from './api/cluster-error.ts';
 

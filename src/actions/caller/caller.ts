@@ -1,9 +1,13 @@
 import {
+  afterTimeout,
   ClusterError,
+  deadlineOf,
+  dueAt,
   encodeCall,
   MAX_GUEST_CALLS,
   RECEIPTS_PREFIX,
   REQUEST_TOPIC,
+  TransferProgress,
   VERSION_KEY,
   type CallRequest,
   type EncodedCall,
@@ -26,6 +30,10 @@ import { RecentRevision } from './recent-revision.ts';
 
 /** A call may have blocked its executor's page by an endless loop. So it goes to no more than this many. */
 const MAX_EXECUTORS = 4;
+/** A request may travel this slowly on a shared line, so a large one gets more ticks before it counts as lost. */
+const MIN_CHARS_PER_TICK = 16 * 1024;
+/** A request ends with the call that reaches this length. That call can then commit while the next ones travel. */
+const REQUEST_CHARS = 16 * 1024;
 
 const IN_DOUBT =
   'This tab was away for so long that the cluster has forgotten whether the action was executed.';
@@ -49,8 +57,10 @@ export class ActionCaller {
   /** The calls up to this number were sent to that page. 0: the next request has them all. */
   #sentUpTo = 0;
   #isSendPlanned = false;
-  /** A call has ended since the last `ask`. */
-  #hasProgressed = false;
+  /** How often this tab has asked since it resent its calls, one of them ended, or the executor confirmed the oldest. */
+  #unconfirmedAsks = 1;
+  /** Default timeouts count from the last executed call, or from the last progress of the tab's transfers. */
+  readonly #progress: TransferProgress;
 
   constructor(
     private readonly context: ActionContext,
@@ -58,6 +68,7 @@ export class ActionCaller {
   ) {
     const { seam } = context;
     this.#opening = seam.kind === 'guest' ? seam.opening : seam.createId();
+    this.#progress = new TransferProgress(seam.clock);
     this.recentRevision = new RecentRevision(context, () => this.#sendIfPending());
   }
 
@@ -70,20 +81,20 @@ export class ActionCaller {
       const invocation = invocationOf(context, action, args);
       this.#checkCanCall(action);
       endWrite = seam.openWrites.begin();
-      const timeoutMs = context.options.timeoutMs ?? seam.defaultTimeoutMs();
+      const timeout = context.options.timeoutMs ?? this.#progress.timeout(seam.defaultTimeoutMs());
       this.#lastNumber += 1;
       const call: PendingCall = {
         number: this.#lastNumber,
         order: seam.kind === 'member' ? seam.pendingWrites.nextOrder() : 0,
         invocation,
         calledAt: timeOf(context),
-        deadline: seam.clock.now() + timeoutMs,
+        deadline: deadlineOf(timeout, seam.clock.now()),
         since: null,
         executors: 0,
         prediction: null,
         resolve,
         reject,
-        cancelTimeout: seam.clock.after(timeoutMs, () => this.#onTimeout(call)),
+        cancelTimeout: afterTimeout(seam.clock, timeout, () => this.#onTimeout(call)),
       };
       this.pending.set(call.number, call);
       this.recentRevision.renew();
@@ -100,7 +111,10 @@ export class ActionCaller {
     const { context } = this;
     if (this.#executorPage === null) this.#dropRefused();
     const hasEnded = this.#endExecuted();
-    if (hasEnded) this.#hasProgressed = true;
+    if (hasEnded) {
+      this.#unconfirmedAsks = 0;
+      this.#progress.onAdvanced();
+    }
     const executor = executorOf(context);
     // This goes first, because `outdated` says that a call has had no effect.
     this.#failInDoubt(executor?.collected ?? 0);
@@ -112,10 +126,15 @@ export class ActionCaller {
     if (isReplaced || hasEnded) this.#sendIfPending();
   }
 
-  /** Asks the executor for a response. If no call has ended since the last time, a request may be lost. */
+  /** Asks the executor for a response, and resends the calls if they seem to be lost. Call it each tick while the tab waits. */
   ask(): void {
-    if (!this.#hasProgressed) this.#sentUpTo = 0;
-    this.#hasProgressed = false;
+    const { seam } = this.context;
+    if (seam.transferAdvancedAt() > this.#progress.advancedAt) this.#progress.onAdvanced();
+    if (this.#unconfirmedAsks * MIN_CHARS_PER_TICK > this.#sentChars) {
+      this.#sentUpTo = 0;
+      this.#unconfirmedAsks = 0;
+    }
+    this.#unconfirmedAsks += 1;
     this.#send({ wantsResponse: true });
   }
 
@@ -143,7 +162,8 @@ export class ActionCaller {
     this.recentRevision.forget();
   }
 
-  onResponse({ error, last }: ExecutorResponse): void {
+  onResponse({ error, last, received }: ExecutorResponse): void {
+    if (received !== undefined && this.pending.has(received)) this.#unconfirmedAsks = 0;
     if (error !== undefined) this.fail(error.code as ErrorCode, error.message, last);
   }
 
@@ -239,6 +259,11 @@ export class ActionCaller {
     this.#sentUpTo = 0;
   }
 
+  get #sentChars(): number {
+    const sent = [...this.pending.values()].filter(({ number }) => number <= this.#sentUpTo);
+    return sent.reduce((sum, { invocation }) => sum + invocation.args.length, 0);
+  }
+
   /** 0: no pending call matches. */
   #lastNumberWhere(matches: (call: PendingCall) => boolean): number {
     return [...this.pending.values()].findLast(matches)?.number ?? 0;
@@ -261,7 +286,7 @@ export class ActionCaller {
   #send({ wantsResponse }: { readonly wantsResponse: boolean }): void {
     const { cluster, options, seam } = this.context;
     if (this.#executorPage === null || seam.page() === null) return;
-    const calls = this.#takeUnsent();
+    const { calls, hasMore } = this.#takeUnsent();
     const [oldest] = this.pending.values();
     const request: CallRequest = {
       opening: this.#opening,
@@ -273,17 +298,21 @@ export class ActionCaller {
       wantsResponse,
     };
     seam.send(this.#executorPage, REQUEST_TOPIC, request);
+    if (hasMore) this.#send({ wantsResponse: false });
   }
 
-  /** The calls within the window that the executor has not got. They count as sent from now on. */
-  #takeUnsent(): EncodedCall[] {
+  /** The next calls within the window that the executor has not got. They count as sent from now on. */
+  #takeUnsent(): { calls: EncodedCall[]; hasMore: boolean } {
     const recentRevision = this.recentRevision.value;
     const unsent: EncodedCall[] = [];
     let chars = 0;
+    let requestChars = 0;
     for (const call of this.pending.values()) {
       if (chars >= this.context.seam.limits.sentCallChars) break;
       chars += call.invocation.args.length;
       if (call.number <= this.#sentUpTo) continue;
+      if (requestChars >= REQUEST_CHARS) return { calls: unsent, hasMore: true };
+      requestChars += call.invocation.args.length;
       if (call.since === null) {
         // A new call waits until the leader has confirmed a revision.
         if (recentRevision === null) break;
@@ -293,7 +322,7 @@ export class ActionCaller {
       unsent.push(encodeCall({ number: call.number, ...call.invocation }));
       this.#sentUpTo = call.number;
     }
-    return unsent;
+    return { calls: unsent, hasMore: false };
   }
 
   /**
@@ -312,7 +341,8 @@ export class ActionCaller {
     if (oldest === undefined) return false;
     const { seam, mirror } = this.context;
     // The message that has brought the receipt also covers the writes of its calls.
-    const written = revision > 0 ? seam.untilShown(revision, oldest.deadline, mirror.changedInRoom) : null;
+    const written =
+      revision > 0 ? seam.untilShown(revision, dueAt(oldest.deadline), mirror.changedInRoom) : null;
     const shown = Promise.all([this.showChange('calls-ended'), written]);
     void shown.then(() => ended.forEach(settle));
     return true;

@@ -1,4 +1,4 @@
-import type { Invocation, Write } from '../../cluster/addon.ts';
+import type { Deadline, Invocation, Write } from '../../cluster/addon.ts';
 
 /** A call of this tab, from `run` until its receipt is in the tab's copy or it has failed. */
 export interface PendingCall {
@@ -10,7 +10,7 @@ export interface PendingCall {
   /** The cluster's time when the app has made the call. */
   readonly calledAt: number;
   /** When its timeout ends, by the monotonic clock. */
-  readonly deadline: number;
+  readonly deadline: Deadline;
   /** A recent revision when the call was first sent. It never changes then. Null: no executor can have the call. */
   since: number | null;
   /** How many executors have got the call. */

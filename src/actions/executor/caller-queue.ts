@@ -52,6 +52,10 @@ export class CallerQueue {
     return number === this.rejected ? null : (this.#calls.get(number) ?? null);
   }
 
+  has(number: number): boolean {
+    return this.#calls.has(number);
+  }
+
   add(request: CallRequest, page: string, heardAt: number): void {
     const { calls, ...header } = request;
     if (header.first >= this.header.first) {

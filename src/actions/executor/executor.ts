@@ -85,7 +85,10 @@ export class Executor {
     this.#gate.look();
     const queue = this.#schedule.add(request, page);
     if (queue.rejected >= request.first) this.#tellRejected(queue);
-    if (request.wantsResponse && this.context.cluster.status.hasQuorum) this.#respond(queue, page, {});
+    if (request.wantsResponse && this.context.cluster.status.hasQuorum) {
+      const hasReceived = isExecutor(this.context) && queue.has(request.first);
+      this.#respond(queue, page, hasReceived ? { received: request.first } : {});
+    }
     this.#wake();
   }
 

@@ -75,6 +75,8 @@ export interface ExecutorResponse {
   readonly error?: StoredError;
   /** Absent: the error is for all pending calls. */
   readonly last?: number;
+  /** The number of the caller's oldest pending call, if the executor has that call. Releases before 0.7.0 omit it. */
+  readonly received?: number;
 }
 
 /** The fields of an error that reach its caller. */

@@ -39,6 +39,7 @@ export function createCommonSeam(
     clusterTime: () => sharedClock.estimate(),
     failure: () => data.failure,
     defaultTimeoutMs: () => data.longTimeoutMs,
+    transferAdvancedAt: () => data.progress.advancedAt,
     openWrites: data.openWrites,
     beginWait: () => data.waits.begin('executor'),
 

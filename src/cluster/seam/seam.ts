@@ -38,7 +38,7 @@ import type { PageLimits } from '../supervisor/page-limits.ts';
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
 /** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
-export const SEAM_ADDITIONS = 5;
+export const SEAM_ADDITIONS = 6;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -54,6 +54,8 @@ export interface CommonSeam {
   failure(): ClusterError | null;
   /** The timeout of an action that is called now, and names none. It follows the round trip. */
   defaultTimeoutMs(): number;
+  /** When a transfer that calls may be waiting for last advanced, by the monotonic clock. */
+  transferAdvancedAt(): number;
   /** The writes that `close` waits for. */
   readonly openWrites: Pick<OpenWrites, 'begin' | 'beginSeries' | 'untilIdle'>;
   /** Lets the status explain a call that waits long for the executor. Call the result when the wait has ended. */
@@ -68,7 +70,7 @@ export interface CommonSeam {
 
   /** The id of this page. Null: it has no connections now. */
   page(): string | null;
-  /** The message may be lost. `page` may be this one. A guest's messages all go to its member. */
+  /** The message may be lost or reordered. `page` may be this one. A guest's messages all go to its member. */
   send(page: string, topic: string, body: unknown): void;
   /** A topic has one listener. */
   listen(topic: string, listener: (body: never, page: string) => void): void;

@@ -193,9 +193,10 @@ it(
     const [, b] = await threeWith(tabs, () => options);
     const transmit = vi.spyOn(partsOf(b.cluster).topics, 'transmit');
     await Promise.all(Array.from({ length: 8 }, () => b.run('take', 'x'.repeat(50_000))));
-    const counts = transmit.mock.calls.flatMap(
-      ([, { body }]) => (body as { calls?: unknown[] }).calls?.length ?? [],
-    );
+    const counts = transmit.mock.calls.flatMap(([, { body }]) => {
+      const { first, calls = [] } = body as { first: number; calls?: [number][] };
+      return calls.map(([number]) => number - first + 1);
+    });
     expect(Math.max(...counts)).toBe(3);
   }),
 );

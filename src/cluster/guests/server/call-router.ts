@@ -55,9 +55,9 @@ export class CallRouter<V> {
     this.#doGuestsWait = false;
   }
 
-  /** A guest does not judge the executor, so it needs only the responses that have an error. */
+  /** A guest does not judge the executor, so it needs only the responses about its calls. */
   #onResponse(response: ExecutorResponse): void {
-    if (response.error === undefined) return;
+    if (response.error === undefined && response.received === undefined) return;
     void this.sessions.get(response.opening)?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
   }
 
