@@ -1,54 +1,8 @@
-import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
-import type { Cluster } from '../../../../src/cluster/index.ts';
-import { play } from '../../../support/play-block.ts';
+import { blobOf, filesOf, summaryOf, type MemoryBlob } from '../../../support/file-recipe.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'Store a file');
-
 const MB = 2 ** 20;
-
-/** A real `Blob` is read in real time, while virtual time runs on. This one is read at once. */
-class MemoryBlob {
-  readonly bytes: Buffer;
-  readonly type: string;
-
-  constructor(parts: Uint8Array[], { type }: { type: string }) {
-    this.bytes = Buffer.concat(parts);
-    this.type = type;
-  }
-
-  get size(): number {
-    return this.bytes.length;
-  }
-
-  arrayBuffer(): Promise<ArrayBuffer> {
-    return Promise.resolve(new Uint8Array(this.bytes).buffer);
-  }
-}
-
-interface Files {
-  saveFile(name: string, blob: MemoryBlob): Promise<void>;
-  loadFile(name: string): Promise<MemoryBlob | null>;
-  deleteFile(name: string): Promise<unknown>;
-}
-
-const filesOf = ({ cluster }: { cluster: Cluster }): Promise<Files> =>
-  play(recipe, { room: cluster, Blob: MemoryBlob }, '{ saveFile, loadFile, deleteFile }');
-
-/** Random bytes, which the type determines. */
-function blobOf(type: string, sizeBytes: number): MemoryBlob {
-  return new MemoryBlob([createHash('shake128', { outputLength: sizeBytes }).update(type).digest()], {
-    type,
-  });
-}
-
-/** Two blobs have the same summary only if they are equal. */
-function summaryOf(blob: MemoryBlob | null): string {
-  if (blob === null) return 'no file';
-  return `${blob.type}, ${blob.size} bytes, ${createHash('sha1').update(blob.bytes).digest('hex')}`;
-}
 
 /** The keys of a file, as the recipe stores it. */
 const keyCountOf = (blob: MemoryBlob | null): number => (blob ? Math.ceil(blob.size / 49_152) + 1 : 0);
