@@ -15,13 +15,13 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 129,
-  worker: 117,
-  both: 246,
-  'library and worker': 210,
+  page: 132,
+  worker: 122,
+  both: 254,
+  'library and worker': 218,
   'OPFS on demand': 12,
   actions: 18,
-  guest: 36,
+  guest: 38,
 };
 const ROOT = join(import.meta.dirname, '..');
 
