@@ -196,8 +196,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   async close(): Promise<void> {
-    const { openWrites, defaultTimeoutMs } = this.#data;
-    if (!openWrites.isIdle) await openWrites.drain(defaultTimeoutMs);
+    const { openWrites } = this.#data;
+    if (!openWrites.isIdle) await openWrites.drain(this.#data.startTimeout({}));
     this.#closeNow();
   }
 
