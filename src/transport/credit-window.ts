@@ -3,7 +3,8 @@ import type { Clock } from '../base/clock.ts';
 export const MAX_WINDOW_BYTES = 512 * 1024;
 /**
  * How long data may wait in a queue. The target falls with the square root of the window, from `maxMs` at `windowBytes`.
- * Where paths share a line, the one with the larger window therefore yields first, and none starves.
+ * Where paths share a line, the one with the larger window therefore yields first, and none starves. A long path may
+ * queue for one round trip, up to `maxMs`, because a burst of one window takes that long.
  */
 const TARGET = { maxMs: 200, minMs: 80, windowBytes: 20 * 1024 };
 /** A sender that needs acks this often is using its window, even if they return at once. */
@@ -113,16 +114,16 @@ export class CreditWindow {
     if (isBusy) this.#confirmedAt = now;
     const queueMs = this.#measureQueueMs(receivedAt - due.requestedAt);
     this.#hasQueued ||= queueMs > CAREFUL_GROWTH.fromQueueMs;
-    if (queueMs > this.#targetMs) {
+    if (queueMs > this.#targetMs(now - due.requestedAt - queueMs)) {
       this.#setLimit(this.#limit - due.bytes * SHRINK_SHARE);
     } else if (isBusy) {
       this.#setLimit(this.#limit + due.bytes * (this.#hasQueued ? CAREFUL_GROWTH.share : 1));
     }
   }
 
-  get #targetMs(): number {
+  #targetMs(roundTripMs: number): number {
     const { maxMs, minMs, windowBytes } = TARGET;
-    return Math.max(minMs, maxMs * Math.sqrt(Math.min(1, windowBytes / this.#limit)));
+    return Math.min(maxMs, Math.max(minMs, roundTripMs, maxMs * Math.sqrt(windowBytes / this.#limit)));
   }
 
   #measureQueueMs(delayMs: number): number {
