@@ -53,7 +53,7 @@ test('one test at a time, cancelled ones heal what they broke, and so do the oth
   const [a, b, c] = tabs;
   await expect(run(a, 'speed', {})).rejects.toThrow(/There is no test "speed", only read-after-write/);
   await expect(run(a, 'state-machine', { algorithm: 'abd' })).rejects.toThrow(/is for raft, not for "abd"/);
-  await expect(run(a, 'nemesis', { seed: -1 })).rejects.toThrow(/seed: expected an integer/);
+  await expect(run(a, 'nemesis', { seed: -1 })).rejects.toThrow(/seed: expected a non-negative integer/);
 
   const cancelled = run(a, 'nemesis', { durationMs: 60_000, faults: ['isolate'] });
   await expect.poll(() => rules(c)).toHaveLength(2);
