@@ -59,7 +59,9 @@ async function readOn(): Promise<string[]> {
 describe('the list', () => {
   test('has every lesson, with what it shows and where to read on', async () => {
     for (const { title, about, source, minutes } of LESSONS) {
-      await expect.element(page.getByText(title, { exact: true })).toBeVisible();
+      await expect
+        .element(page.getByRole('region', { name: 'Lessons' }).getByText(title, { exact: true }))
+        .toBeVisible();
       await expect.element(page.getByText(`${about} ${minutes} min · ${source}`)).toBeVisible();
     }
     await expect.element(page.getByText('10 minutes').first()).toBeVisible();
@@ -100,7 +102,7 @@ describe.each(FONTS)('in a %s font', (font) => {
         /The cluster has active faults/,
         () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] }),
       ],
-      [/C is offline/, () => controller.change({ nodes: gone })],
+      [/C is offline\. Lessons need/, () => controller.change({ nodes: gone })],
       [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
     ];
     for (const [text, hinder] of hindrances) {
