@@ -17,9 +17,9 @@ export async function buildProduct(root: string, outDir: string): Promise<void> 
 
 /**
  * `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `newcomer`: an app that only joins and writes.
- * `kept`: an app for `tabraft keep`.
+ * `kept`: an app for `tabraft keep`. `uplink`: an app that transfers megabytes.
  */
-export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer without hints';
+export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer without hints' | 'uplink';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {

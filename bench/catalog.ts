@@ -44,6 +44,7 @@ import { state, writePauses } from './state.ts';
 import { testNetwork } from './test-network.ts';
 import { bulk, throughput } from './throughput.ts';
 import { trace } from './trace.ts';
+import { uplink } from './uplink/benchmark.ts';
 import { views } from './views.ts';
 import { watch } from './watch.ts';
 
@@ -69,6 +70,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   callCost,
   badNetwork,
   relayed,
+  uplink,
   failover,
   elections,
   churn,

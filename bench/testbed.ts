@@ -49,6 +49,11 @@ export class Testbed {
     readonly root: string = ROOT,
   ) {}
 
+  /** Aborts when the testbed closes. */
+  get signal(): AbortSignal {
+    return this.#children.signal;
+  }
+
   /** Returns a testbed for the sources of an earlier commit. It closes with this one. */
   async earlier(commit: Commit): Promise<Testbed> {
     const root = join(await this.#directory, commit.hash);

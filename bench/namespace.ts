@@ -39,6 +39,11 @@ export class Namespace {
     this.run('ip', 'link', 'set', inner, 'up');
   }
 
+  /** Moves an interface from the caller's namespace into this one. */
+  adopt(name: string): void {
+    execFileSync('ip', ['link', 'set', name, 'netns', String(this.holder.pid)]);
+  }
+
   /** Writes a script into the folder that runs the program here. Resolves with its path. */
   async wrap(program: string, folder: string): Promise<string> {
     const script = join(folder, `${basename(program)}-${this.holder.pid ?? ''}`);

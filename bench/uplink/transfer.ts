@@ -1,0 +1,111 @@
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { JSHandle, Page } from 'playwright';
+import type { Host, Route } from './network.ts';
+import type { Observed, UplinkApp } from './page.ts';
+import type { Upload, Workload } from './workloads.ts';
+
+/** The library measures round trips every ten seconds, and should know the slow line before the transfer starts. */
+const WARM_UP_MS = 11_000;
+const SETTLE_TIMEOUT_MS = 60_000;
+const POLL_MS = 200;
+
+export interface Device {
+  readonly host: Host;
+  readonly page: Page;
+}
+
+interface Member extends Device {
+  readonly app: JSHandle<UplinkApp>;
+}
+
+export interface TransferResult {
+  /** Until every member has the data. */
+  readonly elapsedMs: number;
+  /** All IP packets that the leader's device sent in that time. */
+  readonly sentBytes: number;
+  /** The router's longest pause, which shows whether a busy machine distorted the run. */
+  readonly stallMs: number;
+  readonly smallWrites: number;
+  readonly failures: Record<'elections' | 'lost locks' | 'false outages' | 'failed small writes', number>;
+}
+
+/** Forms a room on fast lines, slows them down, and runs the workload while all three members work. */
+export async function measureTransfer(
+  { line, actor, data }: Workload,
+  route: Route,
+  addDevice: () => Promise<Device>,
+): Promise<TransferResult> {
+  const newcomer = actor === 'newcomer' ? await addDevice() : null;
+  const creator = await open(await addDevice(), '');
+  const invitation = await creator.app.evaluate(({ room }) => room.invitation);
+  if (newcomer !== null) await fillAndCompact(creator, data);
+  const members = [creator];
+  while (members.length < 3) members.push(await open(await addDevice(), invitation));
+  for (const member of members) await untilSettled(member, route);
+
+  for (const { host } of members) host.line = line;
+  if (newcomer !== null) newcomer.host.line = line;
+  const stalls = monitorEventLoopDelay();
+  stalls.enable();
+  const work = await Promise.all(members.map(({ app }) => app.evaluateHandle((tab) => tab.startWork())));
+  await pause(WARM_UP_MS);
+
+  const { uplink } = (await withRole(members, 'leader')).host;
+  const bytesBefore = uplink.offeredBytes;
+  const startedAt = performance.now();
+  if (newcomer === null) await upload(await withRole(members, actor), data);
+  else members.push(await open(newcomer, invitation));
+  await Promise.all(members.map(({ app }) => app.evaluate((tab, what) => tab.received(what), data)));
+  const elapsedMs = performance.now() - startedAt;
+  const sentBytes = uplink.offeredBytes - bytesBefore;
+  const observed = await Promise.all(work.map((handle) => handle.evaluate((stop) => stop())));
+  return { elapsedMs, sentBytes, stallMs: Math.round(stalls.max / 1e6), ...totalsOf(observed) };
+}
+
+function totalsOf(observed: readonly Observed[]): Pick<TransferResult, 'smallWrites' | 'failures'> {
+  const sum = (count: keyof Observed): number => observed.reduce((total, each) => total + each[count], 0);
+  return {
+    smallWrites: sum('smallWrites'),
+    failures: {
+      elections: Math.max(...observed.map(({ newTerms }) => newTerms)),
+      'lost locks': sum('lostLocks'),
+      'false outages': sum('outages'),
+      'failed small writes': sum('failedWrites'),
+    },
+  };
+}
+
+async function open(device: Device, invitation: string): Promise<Member> {
+  return {
+    ...device,
+    app: await device.page.evaluateHandle((link) => window.openUplinkApp(link), invitation),
+  };
+}
+
+async function upload({ app }: Member, data: Upload): Promise<void> {
+  await app.evaluate((tab, what) => tab.upload(what), data);
+}
+
+/** Overwrites the data often enough that the room compacts its log, so that a newcomer needs a snapshot. */
+async function fillAndCompact(member: Member, data: Upload): Promise<void> {
+  const full = data.valueBytes;
+  for (const valueBytes of [4, 4, full, full, full]) await upload(member, { ...data, valueBytes });
+}
+
+async function untilSettled({ app }: Member, route: Route): Promise<void> {
+  const deadline = performance.now() + SETTLE_TIMEOUT_MS;
+  while (
+    !(await app.evaluate((tab, path) => tab.isSettled(path), route === 'direct' ? 'direct' : 'server'))
+  ) {
+    if (performance.now() > deadline)
+      throw new Error(`The room did not get three voters with ${route} links.`);
+    await pause(POLL_MS);
+  }
+}
+
+async function withRole(members: readonly Member[], role: string): Promise<Member> {
+  for (const member of members)
+    if ((await member.app.evaluate(({ room }) => room.status.role)) === role) return member;
+  throw new Error(`The room has no ${role}.`);
+}

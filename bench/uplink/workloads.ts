@@ -1,0 +1,46 @@
+import { DSL, LTE, type Line } from './line.ts';
+
+export interface Upload {
+  readonly values: number;
+  readonly valueBytes: number;
+  readonly perTransaction: number;
+  readonly inFlight: number;
+}
+
+/** One large transfer in a room of three. */
+export interface Workload {
+  readonly name: string;
+  /** Each device has such a line. */
+  readonly line: Line;
+  /** A leader or follower writes the data. A newcomer joins a room that already has it. */
+  readonly actor: 'leader' | 'follower' | 'newcomer';
+  readonly data: Upload;
+}
+
+export const IMPORT: Workload = {
+  name: '1 MB import on DSL',
+  line: DSL,
+  actor: 'follower',
+  data: { values: 1080, valueBytes: 1000, perTransaction: 90, inFlight: 4 },
+};
+
+export const WORKLOADS: readonly Workload[] = [
+  IMPORT,
+  {
+    name: 'joining a 3 MB room on DSL',
+    line: DSL,
+    actor: 'newcomer',
+    data: { values: 300, valueBytes: 10_000, perTransaction: 1, inFlight: 10 },
+  },
+  {
+    name: 'largest transaction at 3 Mbit/s',
+    line: LTE,
+    actor: 'leader',
+    data: { values: 128, valueBytes: 65_536, perTransaction: 128, inFlight: 1 },
+  },
+];
+
+/** The bytes of values that the leader must send: one copy to a newcomer, or one to each follower. */
+export function payloadBytesOf({ actor, data }: Workload): number {
+  return data.values * data.valueBytes * (actor === 'newcomer' ? 1 : 2);
+}
