@@ -4,6 +4,8 @@ import { openCluster, type Cluster } from '../../src/cluster/index.ts';
 import type { Upload } from './workloads.ts';
 
 const SMALL_WRITE_INTERVAL_MS = 500;
+/** The library would compress text from a smaller alphabet, and send less than the payload. */
+const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 export interface Observed {
   readonly newTerms: number;
@@ -94,8 +96,8 @@ function keyOf(index: number): string {
 /** Must be fast: a relayed leader sends no heartbeats while its page is blocked. */
 function randomText(length: number): string {
   const bytes = crypto.getRandomValues(new Uint8Array(length));
-  // The 32 characters from ']' to '|' need no escaping in JSON.
-  for (let index = 0; index < length; index += 1) bytes[index] = 0x5d + ((bytes[index] ?? 0) % 32);
+  for (let index = 0; index < length; index += 1)
+    bytes[index] = BASE64.charCodeAt((bytes[index] ?? 0) % BASE64.length);
   return new TextDecoder().decode(bytes);
 }
 

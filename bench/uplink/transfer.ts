@@ -39,7 +39,7 @@ export async function measureTransfer(
   const newcomer = actor === 'newcomer' ? await addDevice() : null;
   const creator = await open(await addDevice(), '');
   const invitation = await creator.app.evaluate(({ room }) => room.invitation);
-  if (newcomer !== null) await fillAndCompact(creator, data);
+  if (newcomer !== null) await fillWithHistory(creator, data);
   const members = [creator];
   while (members.length < 3) members.push(await open(await addDevice(), invitation));
   for (const member of members) await untilSettled(member, route);
@@ -87,10 +87,9 @@ async function upload({ app }: Member, data: Upload): Promise<void> {
   await app.evaluate((tab, what) => tab.upload(what), data);
 }
 
-/** Overwrites the data often enough that the room compacts its log, so that a newcomer needs a snapshot. */
-async function fillAndCompact(member: Member, data: Upload): Promise<void> {
-  const full = data.valueBytes;
-  for (const valueBytes of [4, 4, full, full, full]) await upload(member, { ...data, valueBytes });
+/** The earlier values are tiny, so a snapshot and the log after it contain the payload only once. */
+async function fillWithHistory(member: Member, data: Upload): Promise<void> {
+  for (const valueBytes of [4, 4, 4, 4, data.valueBytes]) await upload(member, { ...data, valueBytes });
 }
 
 async function untilSettled({ app }: Member, route: Route): Promise<void> {

@@ -17,5 +17,5 @@ test('a 1 MB import over real DSL packets disrupts no member', async () => {
     'failed small writes': 0,
   });
   expect(smallWrites).toBeGreaterThan(0);
-  expect(sentBytes, 'the data crossed the shaped line').toBeGreaterThan(payloadBytesOf(IMPORT) / 2);
+  expect(sentBytes, 'the data crossed the shaped line').toBeGreaterThan(payloadBytesOf(IMPORT));
 });
