@@ -112,7 +112,12 @@ export class CopyGuard {
   /** Call it before each message: it first sends a summary if the marks have changed. False: the message must be dropped. */
   maySend(id: string): boolean {
     // While a snapshot replaces the state, the marks cannot be read. Only replies to observers are sent then.
-    return this.deps.driver.isRestoring || this.#links.get(id)?.sendIfMarksChanged(this.isAbandoned) === true;
+    if (this.deps.driver.isRestoring) return true;
+    const link = this.#links.get(id);
+    if (link === undefined) return false;
+    // A new mark of this node can contradict the other's summary. That node then falls silent, so no message would show it.
+    if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(0, () => this.#review());
+    return link.sendIfMarksChanged(this.isAbandoned);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { id } from '../../../support/core-cluster.ts';
-import { GuardedNode } from '../../../support/marked-log.ts';
+import { GuardedNode, markedLog } from '../../../support/marked-log.ts';
 
 const heartbeat = (term: number, commitIndex: number) =>
   ({ type: 'heartbeat', from: id('B'), to: id('A'), term, commitIndex, readRound: 0 }) as const;
@@ -78,4 +78,14 @@ describe('the guard of a copy', () => {
     node.guard.onClosed('b');
     expect(node.guard.status).toBeNull();
   });
+});
+
+it('a node judges an earlier summary again once it has led the same term itself', () => {
+  const node = new GuardedNode('A', []);
+  node.meet('link', 'B', [[3, 7], 'write']);
+  expect(node.hasWithdrawn).toBe(false);
+  for (const mark of markedLog([[3, 8]]).entries.slice(-1)) node.raft.log.append(mark);
+  node.guard.maySend('link');
+  node.clock.advance(0);
+  expect(node.hasWithdrawn).toBe(true);
 });
