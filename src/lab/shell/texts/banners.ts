@@ -141,7 +141,7 @@ export const removed: Words = {
 export const noQuorum = 'No quorum';
 export const noLeaderHeard = 'No Raft leader';
 export const waitsForLeader =
-  'Raft reads and writes in this tab are waiting for a leader. ABD does not need one.';
+  'Raft reads and writes in this tab are waiting for a leader, which ABD does not need.';
 export const reachesMajority =
   'This tab can reach a majority. Either an election is about to finish, or the leader’s messages are not arriving.';
 export const meanwhile =
@@ -164,8 +164,8 @@ export function faultsBroke(faults: number): string {
 
 export function asleep(names: readonly string[]): string {
   return names.length === 1
-    ? `${names.join()}’s tab is asleep to save memory. Click it to wake it.`
-    : `Tabs ${new Intl.ListFormat('en-GB').format(names)} are asleep to save memory. Click each one to wake it.`;
+    ? `${names.join()}’s tab is asleep to save memory, so click it to wake it.`
+    : `Tabs ${new Intl.ListFormat('en-GB').format(names)} are asleep to save memory, so click each one to wake it.`;
 }
 
 export function reopen(isOnlyThisBrowser: boolean): string {
