@@ -2,7 +2,7 @@ import { expect, test } from '@playwright/test';
 import { findMissing, runTransfer } from '../../bench/uplink/sandbox.ts';
 import { IMPORT, payloadBytesOf } from '../../bench/uplink/workloads.ts';
 
-// This test needs root, so it must not be tagged @main: CI runs those tests as an ordinary user.
+// This test needs root, so it cannot be a part of `npm test`, which CI runs as an ordinary user.
 test('a 1 MB import over real DSL packets disrupts no member', async () => {
   const missing = findMissing();
   test.skip(missing !== null, missing ?? '');

@@ -286,7 +286,8 @@ describe('a view of actions and writes', () => {
     await cluster.put('b0', 'deleted');
     live({ key: 'other', predict: true }).close();
     const written = [cluster.delete({ prefix: 'b' }), cluster.put('b1', 'x')];
-    const failed = cluster.put('b2', 'y', { timeoutMs: 1 }).catch(() => undefined);
+    // It times out after the first look at the view, and before a round trip has passed.
+    const failed = cluster.put('b2', 'y', { timeoutMs: 30 }).catch(() => undefined);
     const later = [run('list'), cluster.put('b3', 'z')];
     expect(await soon()).toBe('a=x,y? pending');
     await failed;
