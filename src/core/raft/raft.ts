@@ -118,12 +118,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'hurry':
       election.handleEarlyElection(raft, input.member);
       return;
-    case 'committed': {
-      // The entries of one term are a prefix of their leader's log, and so are all before them (Log Matching).
-      const index = Math.min(input.index, raft.log.lastIndex);
-      if (raft.log.termAt(index) === input.term) raft.commitIndex = Math.max(raft.commitIndex, index);
+    case 'committed':
+      handleCommitted(raft, input);
       return;
-    }
     case 'withdraw':
       membership.becomeRemoved(raft);
       return;
@@ -145,6 +142,12 @@ function handleInput(raft: Raft, input: Input): void {
     default:
       unreachable(input);
   }
+}
+
+function handleCommitted(raft: Raft, input: Extract<Input, { type: 'committed' }>): void {
+  // The entries of one term are a prefix of their leader's log, and so are all before them (Log Matching).
+  const index = Math.min(input.index, raft.log.lastIndex);
+  if (raft.log.termAt(index) === input.term) raft.commitIndex = Math.max(raft.commitIndex, index);
 }
 
 function handleLinks(raft: Raft, linked: readonly MemberId[]): void {

@@ -126,9 +126,8 @@ export class NetworkedReplica<S = never> {
     loaded: Loaded,
     private readonly extension: NodeExtension<S> | null,
   ) {
-    const { memberId, clusterId, config, storage, platform } = parts;
-    const { clock, limits } = platform;
-    const { maxMembers, maxChildren } = limits;
+    const { memberId, clusterId, config, platform } = parts;
+    const { clock } = platform;
     this.#ledAt = clock.deviceNow();
     this.#links = this.#createLinks();
     const send = (message: Message): void => {
@@ -136,28 +135,7 @@ export class NetworkedReplica<S = never> {
       else extension.send(message);
     };
     const run = platform.randomSeed();
-    this.core = createReplica({
-      ...loaded,
-      storage,
-      send,
-      clock,
-      offerWrite: (...write) => this.#admission.offer(...write),
-      inShortTasks: parts.platform.inShortTasks,
-      maxPausedMessages: MAX_PAUSED_MESSAGES,
-      roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
-      provenRoundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger, 'provenMs'),
-      options: { ...raftOptions(memberId, config, extension?.seed ?? 1), maxMembers, maxChildren },
-      limits,
-      random: createRandom(run),
-      ...(extension?.registers && { registers: extension.registers }),
-      rules: (raft) => ({
-        ...(config.voting !== undefined && { firstEntry: () => firstEntryOf(raft(), run) }),
-        allowedAbsenceTicks: (usual) => this.#departures?.keepers.allowedAbsenceTicks(usual) ?? usual,
-        ...extension?.rules?.(raft),
-      }),
-      observe: (raft) =>
-        this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
-    });
+    this.core = this.#createCore(loaded, run, send);
     this.#comeback = new Comeback(this.core.raft, this.core.driver);
     this.#fullDisks = new FullDisks({
       clock,
@@ -213,6 +191,35 @@ export class NetworkedReplica<S = never> {
       () => this.#role() === 'joining' || isBehind(),
       (revision) => this.#links.guard?.own.runAt(revision),
     );
+  }
+
+  #createCore(loaded: Loaded, run: number, send: (message: Message) => void): Replica {
+    const { extension } = this;
+    const { memberId, config, storage, platform } = this.parts;
+    const { clock, limits } = platform;
+    const { maxMembers, maxChildren } = limits;
+    return createReplica({
+      ...loaded,
+      storage,
+      send,
+      clock,
+      offerWrite: (...write) => this.#admission.offer(...write),
+      inShortTasks: platform.inShortTasks,
+      maxPausedMessages: MAX_PAUSED_MESSAGES,
+      roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
+      provenRoundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger, 'provenMs'),
+      options: { ...raftOptions(memberId, config, extension?.seed ?? 1), maxMembers, maxChildren },
+      limits,
+      random: createRandom(run),
+      ...(extension?.registers && { registers: extension.registers }),
+      rules: (raft) => ({
+        ...(config.voting !== undefined && { firstEntry: () => firstEntryOf(raft(), run) }),
+        allowedAbsenceTicks: (usual) => this.#departures?.keepers.allowedAbsenceTicks(usual) ?? usual,
+        ...extension?.rules?.(raft),
+      }),
+      observe: (raft) =>
+        this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
+    });
   }
 
   #createLinks(): LinkTable<S> {

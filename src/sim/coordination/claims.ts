@@ -4,7 +4,7 @@ import type { LockRequest } from '../../core/kv/locks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { Process } from '../common/scheduler.ts';
 import { STOLEN, Tokens } from '../workload/tokens.ts';
-import type { InvariantName } from '../invariants/names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 /** A node believes that it holds a lock. */
 interface Claim {

@@ -16,7 +16,7 @@ import { WatchClient } from '../workload/watch-client.ts';
 import { LockClaims } from './claims.ts';
 import { NodePage } from './page.ts';
 import { recorded } from './recorded.ts';
-import { INVARIANTS, type InvariantName } from '../invariants/names.ts';
+import { INVARIANTS, type InvariantName } from '../common/invariant-names.ts';
 
 export interface CoordinationParts {
   readonly seed: number;

@@ -5,8 +5,6 @@
 
 import type { Replica } from '../../node/replica/replica.ts';
 
-export const COMES_BACK = 'everything comes back after the faults';
-
 /** How full a queue, a buffer or a quota is, or how many timers or listeners there are. */
 export interface Level {
   readonly what: string;

@@ -8,7 +8,7 @@ import { MachineInvariants } from './machine-invariants.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { TimeInvariants } from './time-invariants.ts';
 import { VoteInvariants } from './vote-invariants.ts';
-import type { InvariantName } from './names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 export interface Violation {
   readonly invariant: string;

@@ -1,7 +1,7 @@
 import { sameBytes } from '../../core/common/bytes.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import type { Applied, SimNode } from '../nodes/node.ts';
-import type { InvariantName } from './names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 /** Checks that all nodes apply the same commands, with the same results, and in the order of log time. */
 export class MachineInvariants {

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { SimNode } from '../nodes/node.ts';
-import type { InvariantName } from './names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 /** Checks that an observer gets only entries that a member has committed (docs/decisions/large-clusters.md). */
 export class ObserverInvariants {

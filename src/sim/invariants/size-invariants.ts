@@ -3,7 +3,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import { KeyValueMachine } from '../../core/kv/machine.ts';
 import { laterMachineFrom } from '../nodes/later-release.ts';
 import type { SimNode } from '../nodes/node.ts';
-import type { InvariantName } from './names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 /** How much commands in flight may add to a full state. The leader accepted them before the state was full. */
 const IN_FLIGHT_BYTES = 200;

@@ -1,6 +1,6 @@
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { SimNode } from '../nodes/node.ts';
-import type { InvariantName } from './names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 /** A core measures time in ticks. The newest tick may be late if the tab was briefly frozen. */
 const LATE_TICKS = 2;

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { RaftMessage } from '../../core/raft/message.ts';
 import type { SimNode } from '../nodes/node.ts';
-import type { InvariantName } from './names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 /** Checks the votes and terms in every message, also in those that get lost. */
 export class VoteInvariants {

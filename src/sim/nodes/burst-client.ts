@@ -3,7 +3,7 @@ import { drawOne, nextInteger, type Random } from '../../core/common/random.ts';
 import type { CommandResult } from '../../runtime/session/session.ts';
 import type { SimNode } from './node.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';
-import type { InvariantName } from '../invariants/names.ts';
+import type { InvariantName } from '../common/invariant-names.ts';
 
 export interface BurstParts {
   readonly scheduler: Scheduler;

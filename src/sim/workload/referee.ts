@@ -1,7 +1,7 @@
 import type { Entry } from '../../cluster/index.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import { TraceHash } from '../../trace/events/hash.ts';
-import { INVARIANTS } from '../invariants/names.ts';
+import { INVARIANTS } from '../common/invariant-names.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import type { ScheduledFaultKind, TabTransition } from '../common/fault-kinds.ts';
 import type { Mutant } from '../common/mutant.ts';

@@ -1,4 +1,5 @@
-import { checkIdle, COMES_BACK, levelsIn, levelsOfReplica, type Level } from '../invariants/idle-levels.ts';
+import { COMES_BACK } from '../common/invariant-names.ts';
+import { checkIdle, levelsIn, levelsOfReplica, type Level } from '../invariants/idle-levels.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { nameOf, type World } from './world.ts';

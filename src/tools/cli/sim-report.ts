@@ -2,7 +2,7 @@ import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
 import { isOfTabs, isScripted, keptFaults } from '../../sim/common/schedule.ts';
 import type { Violation } from '../../sim/invariants/invariants.ts';
 import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
-import { COORDINATION_INVARIANTS, INVARIANTS, NODE_INVARIANTS } from '../../sim/invariants/names.ts';
+import { COORDINATION_INVARIANTS, INVARIANTS, NODE_INVARIANTS } from '../../sim/common/invariant-names.ts';
 import { MUTANTS } from '../../sim/mutants/catalog.ts';
 import { run } from '../../sim/run.ts';
 import { linkOf } from '../../sim/steered/link.ts';

@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  checkIdle,
-  COMES_BACK,
-  levelsOfReplica,
-  type Level,
-} from '../../../src/sim/invariants/idle-levels.ts';
+import { COMES_BACK } from '../../../src/sim/common/invariant-names.ts';
+import { checkIdle, levelsOfReplica, type Level } from '../../../src/sim/invariants/idle-levels.ts';
 import { Referee } from '../../../src/sim/workload/referee.ts';
 import { checkIdleTabs } from '../../../src/sim/workload/idle-tabs.ts';
 import { checkIdleWorld } from '../../../src/sim/world/idle-world.ts';

@@ -259,7 +259,7 @@ export function certificateForgotten(detail: string | null, isMember: boolean): 
     more:
       'The browser’s certificate exception may have expired, which happens after a week in Chrome. On ' +
       `iPhones, iPads and Safari, you must install the certificate (see docs/configuration.md). ${lost.text} ` +
-      `${lost.more ?? ''}`,
+      (lost.more ?? ''),
   };
 }
 

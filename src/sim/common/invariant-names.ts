@@ -1,6 +1,6 @@
 // The names of all invariants. They appear in `--json`, and `sim --invariants` lists them.
 
-import { COMES_BACK } from './idle-levels.ts';
+export const COMES_BACK = 'everything comes back after the faults';
 
 /** Checked in every run of the node engine. */
 export const NODE_INVARIANTS = [
