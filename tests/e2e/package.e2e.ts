@@ -147,7 +147,7 @@ test.describe('the tools of the installed tarball', () => {
 
   test('replay and monitor read what sim records', async ({ profile, page }) => {
     const sim = await tabraft(profile, 'sim --from 4 --record logs');
-    expect([sim.status, sim.out]).toEqual([0, expect.stringContaining('nothing violated')]);
+    expect([sim.status, sim.out]).toEqual([0, expect.stringContaining('no violations')]);
     const recording = (await readdir(join(profile, 'logs'))).find((name) => name.includes('.recording.'));
     const [replay, monitor] = await Promise.all([
       tabraft(profile, `replay logs/${recording}`),

@@ -120,7 +120,12 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
       ),
       call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
     ];
-    expect(said(translated)).toEqual(said(english));
+    expect(said(translated)).toEqual([
+      '12:34:56',
+      'No leader heard: this tab waits for one',
+      'From A to B the link is cut, and back it works',
+      '†x is 1, with the tag 1·A',
+    ]);
     // From 0.5.0 on, the page inserts the version.
     const footer = release < '0.5.0' ? /^tabraft \d+\.\d+/ : /^tabraft \{version\}$/;
     expect(translated['footer.ts']?.['release']).toMatch(footer);
