@@ -20,6 +20,7 @@ interface OwnCallsDeps {
   readonly rules: LockRules;
   readonly roundTripMs: () => number;
   readonly provenRoundTripMs: () => number;
+  readonly renewsFromResponse: boolean;
 }
 
 /** The parts of a replica that serve its own tab. */
@@ -41,6 +42,7 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
     onEnd: (id) => locks.onLeaseEnd(id),
     roundTripMs: deps.roundTripMs,
     provenRoundTripMs: deps.provenRoundTripMs,
+    renewsFromResponse: deps.renewsFromResponse,
   });
   const isLeaseExpired = (): boolean =>
     lease.id !== null && values.revision >= lease.id && machine.lastAppliedOf(lease.id) === null;

@@ -64,6 +64,8 @@ export interface NodeParts extends Pick<DriverDeps, 'offerWrite'> {
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   /** Sends each chunk of a snapshot as soon as it is read, even before an earlier one. */
   readonly reordersChunks?: boolean;
+  /** Schedules a lease renewal from the previous response, as releases before 0.7.0 did. */
+  readonly renewsFromResponse?: boolean;
   readonly lockRules?: LockRules;
   readonly limits?: SessionLimits;
   /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
@@ -198,8 +200,13 @@ export function createReplica(parts: NodeParts): Replica {
   });
   const expiry = new Expiry(clock, raft, machine, request);
   const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
-  const { roundTripMs = () => 0, provenRoundTripMs = roundTripMs } = parts;
-  const { onTurn, ...own } = createOwnCalls({ ...ownDeps, roundTripMs, provenRoundTripMs });
+  const { roundTripMs = () => 0, provenRoundTripMs = roundTripMs, renewsFromResponse = false } = parts;
+  const { onTurn, ...own } = createOwnCalls({
+    ...ownDeps,
+    roundTripMs,
+    provenRoundTripMs,
+    renewsFromResponse,
+  });
   return {
     ...own,
     raft,

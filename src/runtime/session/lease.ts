@@ -73,6 +73,8 @@ export class Lease {
       roundTripMs(): number;
       /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
       provenRoundTripMs(): number;
+      /** As in `NodeParts`. */
+      readonly renewsFromResponse?: boolean;
     },
   ) {}
 
@@ -138,6 +140,10 @@ export class Lease {
     return Math.max(0, requestedAt + RENEW_MS - this.clock.now());
   }
 
+  #pauseMs(held: Held): number {
+    return this.deps.renewsFromResponse === true ? RENEW_MS : this.#dueInMs(held);
+  }
+
   /** Opening two sessions does no harm: the unused one expires. */
   #open(): void {
     if (this.#isOpening) return;
@@ -180,7 +186,7 @@ export class Lease {
     const held: Held = { session, ttlMs, endsAt: 0, cancel: null };
     this.#held = held;
     confirm(ttlMs);
-    this.#renewIn(held, this.#dueInMs(held));
+    this.#renewIn(held, this.#pauseMs(held));
     return null;
   }
 
@@ -243,7 +249,7 @@ export class Lease {
         return;
       }
       if (reply !== null) confirm(held.ttlMs);
-      this.#renewIn(held, reply === null ? RETRY_MS : this.#dueInMs(held));
+      this.#renewIn(held, reply === null ? RETRY_MS : this.#pauseMs(held));
       if (reply !== null) this.#reportRenewed();
     });
   }

@@ -217,8 +217,9 @@ export class SimNode {
       state,
       storage,
       maxPausedMessages: 1000,
-      // Released seeds and their links replay only with this order.
+      // Released seeds and their links replay only with this order and this schedule.
       reordersChunks: true,
+      renewsFromResponse: true,
       send: (message) => instrumented.by?.send(message),
       ...(registers === null ? {} : { registers }),
       ...(mutant?.rules === undefined ? {} : { rules: mutant.rules }),
