@@ -124,7 +124,8 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
       '12:34:56',
       'No leader heard: this tab waits for one',
       'From A to B the link is cut, and back it works',
-      '†x is 1, with the tag 1·A',
+      // A text that a release lacks falls back to today's.
+      release < '0.3.0' ? '†x is 1, with tag 1·A' : '†x is 1, with the tag 1·A',
     ]);
     // From 0.5.0 on, the page inserts the version.
     const footer = release < '0.5.0' ? /^tabraft \d+\.\d+/ : /^tabraft \{version\}$/;
