@@ -81,3 +81,9 @@ it('an idle sender starts again with the initial window', () => {
   sender.window.onAck();
   expect(sender.window.limit).toBe(16_384);
 });
+
+it('a sender requests an ack for each quarter of its window', () => {
+  const window = new CreditWindow(new ManualClock(), { minBytes: 8192 });
+  window.onSent(2048, true);
+  expect([window.needsAck(2047), window.needsAck(2048)]).toEqual([false, true]);
+});

@@ -37,7 +37,13 @@ function connect(knowsVersion = true) {
   const open = (end: 0 | 1) => {
     const link = new MemberLink(
       carriers[end],
-      { clusterId: 'test', self: end === 0 ? ENDS.from : ENDS.to, stamps: WITHOUT_STAMPS, clock },
+      {
+        clusterId: 'test',
+        self: end === 0 ? ENDS.from : ENDS.to,
+        stamps: WITHOUT_STAMPS,
+        clock,
+        linkCount: () => 2,
+      },
       {
         onOpen: () => undefined,
         onMessage: (message) => seen.received.push(digestOf(message)),
@@ -148,6 +154,10 @@ it.each([true, false])('bulk data waits for the version of the other side, which
   if (comes) leader.setNewestVersion(FRAME_VERSIONS.newest);
   clock.advance(comes ? 1000 : 2100);
   expect([seen.received, clock.pendingTimers]).toEqual([messages.map(digestOf), 0]);
+});
+
+it('the links of a node share the first burst', () => {
+  expect(connect().leader.windowBytes).toBe(16 * 1024);
 });
 
 it('a link closes if it cannot send an ack', () => {

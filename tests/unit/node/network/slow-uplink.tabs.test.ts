@@ -166,8 +166,35 @@ it(
       shown.add(/([\d.]+) MB so far/.exec(cluster.status.message ?? '')?.[1] ?? ''),
     );
     await cluster.ready();
-    await tabs.sleep(1000);
+    await cluster.get('row/0');
+    await tabs.sleep(10_000);
     expect([...shown].join(' ')).toMatch(/0.3 0.4 0.5 0.6 0.7 0.8 0.9 1$/);
     expect(cluster.status.message).toBeNull();
+  }),
+);
+
+it(
+  'a leader that has lost its links and its term hands its waiting write to the next leader',
+  inTabs(async (tabs) => {
+    const [a, b] = await slowRoom(tabs);
+    const writing = a.cluster.transact(transactionOf(8), { timeoutMs: 120_000 });
+    await tabs.sleep(1000);
+    a.tab.browser.isOffline = true;
+    await tabs.sleep(30_000);
+    a.tab.browser.isOffline = false;
+    await writing;
+    expect(await b.cluster.get('row/7')).toMatchObject({ version: 1 });
+  }),
+);
+
+it(
+  'a lagging member gets the data once, although the leader compacts its log meanwhile',
+  inTabs(async (tabs) => {
+    const [a, b] = await tabs.gather('ab');
+    a.tab.browser.uplink.limit = { mbps: 5, queueMs: 300 };
+    for (let at = 0; at < 18; at += 1) await a.cluster.transact(transactionOf(16, `row/${at}`));
+    await b.cluster.get('row/17/15');
+    expect(replicaOf(a).raft.log.firstIndex).toBeGreaterThan(1);
+    expect(sentBy(a) / (18 * 16 * 65_536)).toBeLessThan(1.2);
   }),
 );
