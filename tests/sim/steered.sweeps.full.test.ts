@@ -6,6 +6,7 @@ import { findNode } from '../../src/sim/steered/actor.ts';
 import { linkOf, scriptIn } from '../../src/sim/steered/link.ts';
 import { MAX_RUN_MS, type Act, type Script, type Setup } from '../../src/sim/steered/script.ts';
 import { SteeredTimeline } from '../../src/sim/steered/timeline.ts';
+import { withNames } from '../../src/sim/world/world.ts';
 
 const FREE: Setup = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null };
 const LOCKS: Setup = { kind: 'seed', seed: 39, nodes: null, algorithm: 'coordination', mutant: null };
@@ -70,7 +71,10 @@ describe('a seed that is steered', () => {
     const timeline = new SteeredTimeline(setup);
     await timeline.advance({ ms: MAX_RUN_MS });
     expect(violation).toMatchObject({ about: { index: expect.any(Number) as unknown } });
-    expect(stateOf(timeline)).toMatchObject({ violation, hash });
+    // The page puts the members' names in when it shows the detail.
+    const found = timeline.run.violation;
+    expect({ ...found, detail: withNames(found?.detail ?? '') }).toEqual(violation);
+    expect(stateOf(timeline)).toMatchObject({ hash });
     expect(stateOf(await opened(linkOf(timeline.script)))).toEqual(stateOf(timeline));
   });
 });
