@@ -1,6 +1,8 @@
 import type { Clock } from '../base/clock.ts';
 
 export const MAX_WINDOW_BYTES = 512 * 1024;
+/** What a sender may have in flight before it has measured the line's rate. That takes 0.35 s at 0.75 Mbit/s. */
+export const INITIAL_BURST_BYTES = 32 * 1024;
 /**
  * How long data may wait in a queue. The target falls with the square root of the window, from `maxMs` at `windowBytes`.
  * Where paths share a line, the one with the larger window therefore yields first, and none starves. A long path may

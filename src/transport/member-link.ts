@@ -5,7 +5,7 @@ import type { Message } from '../core/message.ts';
 import { readMemberId, writeMemberId } from '../core/raft/entry-codec.ts';
 import { isUrgent } from '../core/session/proposal.ts';
 import { BulkData, BulkQueue, SMALL_FRAME_BYTES } from './bulk-queue.ts';
-import { CreditWindow } from './credit-window.ts';
+import { CreditWindow, INITIAL_BURST_BYTES } from './credit-window.ts';
 import {
   Assembler,
   beginFrame,
@@ -30,8 +30,6 @@ const HELLO_PERIOD_MS = 250;
 /** Bulk messages are refused while this much waits. */
 const MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
 const WINDOW = { minBytes: 4096, maxBytes: 2 * 1024 * 1024 };
-/** What all links of a node may send together before they have measured their rates. That takes 0.35 s at 0.75 Mbit/s. */
-const INITIAL_BURST_BYTES = 32 * 1024;
 
 export interface MemberLinkOptions<S> {
   readonly clusterId: string;

@@ -1,7 +1,7 @@
 import { Budget } from '../../../base/budget.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { utf8Bytes } from '../../../core/common/bytes.ts';
-import { CreditWindow, MAX_WINDOW_BYTES } from '../../../transport/credit-window.ts';
+import { CreditWindow, INITIAL_BURST_BYTES, MAX_WINDOW_BYTES } from '../../../transport/credit-window.ts';
 import type { Wire } from '../network/network.ts';
 
 /**
@@ -10,8 +10,6 @@ import type { Wire } from '../network/network.ts';
  */
 const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
 const MAX_PART_CHARS = 8192;
-/** What the streams of a page may have in flight together before they have measured their rates. */
-const INITIAL_BURST_BYTES = 32 * 1024;
 const MIN_SHARED_WINDOW_BYTES = 1024;
 /** A text counts as this much longer, so the window also limits the number of short ones. */
 const TEXT_COST = 64;

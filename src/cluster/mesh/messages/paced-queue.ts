@@ -1,10 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { utf8Bytes } from '../../../core/common/bytes.ts';
-import { CreditWindow } from '../../../transport/credit-window.ts';
+import { CreditWindow, INITIAL_BURST_BYTES } from '../../../transport/credit-window.ts';
 import { PART_CHARS } from './messages.ts';
 import { partOf } from './parts.ts';
 
-const WINDOW = { minBytes: 4096, initialBytes: () => 32 * 1024 };
+const WINDOW = { minBytes: 4096, initialBytes: () => INITIAL_BURST_BYTES };
 /** A message of at most this length needs no credit. */
 const SMALL_CHARS = 1024;
 const ACK_REQUEST = '\n{"type":"ack-request"}';
