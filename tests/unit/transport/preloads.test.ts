@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { encoded } from '../../../src/core/common/bytes.ts';
 import { createRandom, nextInteger } from '../../../src/core/common/random.ts';
 import { encodeMessage } from '../../../src/core/message-codec.ts';
@@ -158,6 +158,16 @@ it.each([true, false])('bulk data waits for the version of the other side, which
 
 it('the links of a node share the first burst', () => {
   expect(connect().leader.windowBytes).toBe(16 * 1024);
+});
+
+it.each([true, false])('no frame exceeds 64 KiB (flow control: %s)', (hasFlowControl) => {
+  const { leader, clock, seen, carriers } = connect(hasFlowControl);
+  const send = vi.spyOn(carriers[0], 'send');
+  if (hasFlowControl) leader.preloads.start(new Preload([new Uint8Array(MIB)]), false);
+  leader.send(append([new Uint8Array(MIB)]));
+  clock.advance(1000);
+  const largest = Math.max(...send.mock.calls.map(([frame]) => frame.length));
+  expect([Math.ceil(largest / 1024), seen.received.length]).toEqual([64, 1]);
 });
 
 it('a link closes if it cannot send an ack', () => {
