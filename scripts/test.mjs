@@ -78,6 +78,7 @@ const SUITES = {
       '--reporter=json',
       '--outputFile.json=logs/vitest.json',
       '--reporter=./scripts/testing/meter-browser-tests.mjs',
+      '--reporter=./scripts/testing/report-unhandled.mjs',
     ],
     env: {},
     report: 'logs/vitest.json',
@@ -160,14 +161,16 @@ async function runSuite(name, extraArgs) {
   const mode = { NODE_ENV: name === 'unit' && option !== '--rest' ? 'test' : 'production' };
   const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], { ...env, ...mode });
   if (statSync(reportFile, { throwIfNoEntry: false }) === undefined) {
-    console.error(`${cli} wrote no report (exit code ${code}, signal ${signal})`);
+    console.error(describeFailure({ title: `${cli} wrote no report (exit code ${code}, signal ${signal})` }));
     return { passed: 0, failed: 1, skipped: 0 };
   }
   const results = JSON.parse(readFileSync(reportFile, 'utf8'));
   for (const failure of failures(results).slice(0, 5)) console.log(describeFailure(failure));
   const counts = count(results);
   if (code === 0 || counts.failed > 0) return counts;
-  console.error(`${cli} failed outside its tests (exit code ${code}, signal ${signal})`);
+  console.error(
+    describeFailure({ title: `${cli} failed outside its tests (exit code ${code}, signal ${signal})` }),
+  );
   return { ...counts, failed: 1 };
 }
 
