@@ -117,8 +117,8 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'fork-not-told',
     breaks: 'both sides of a fork are told',
-    bug: 'a cluster that has a quorum again forgets its successor',
-    patchTabs: patch(Lineage.prototype, 'onQuorum', (_, lineage) => () => lineage.setSuccessor(null)),
+    bug: 'a tab that detects a fork does not report it',
+    patchTabs: patch(Lineage.prototype, 'reportFork', () => NOTHING),
   },
   {
     name: 'keeper-not-stored',
