@@ -20,9 +20,9 @@ const DEPTHS = [
 export const actions: Benchmark = {
   name: 'actions',
   about: `actions and updates that add 1 to one key, over a round trip of ${FAR.roundTripMs} ms and on one machine`,
-  note: `The rows in milliseconds use the tabs of \`network\`, so a ratio counts round trips. Twelve actions at once are ${BURST} from
-each tab, from the first call until the last result. The rates are those of hidden tabs in one browser. Their baseline is \`put\`
-through the same tab, with as many in flight. The benchmark fails if the key does not count each call once.`,
+  note: `The rows in milliseconds use the tabs of \`network\`, so a ratio counts round trips. The twelve concurrent actions are ${BURST} from
+each tab, timed from the first call until the last result. The rates are measured with hidden tabs in one browser. Their baseline is \`put\`
+through the same tab, with the same number in flight. The benchmark fails if the key does not count each call once.`,
   run: async (context) => [...(await farRows(context)), ...(await rateRows(context))],
 };
 

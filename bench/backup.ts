@@ -17,7 +17,7 @@ export const backup: Benchmark = {
   about: 'restoring and exporting a backup of 1 KB values, compared with one a tenth of the size',
   isLong: true,
   note: `A ratio of 10 is linear growth. Memory is the peak growth of the anonymous memory of the browser's renderers, sampled every
-${SAMPLE_MS} ms. It includes garbage, and for a restore the new state itself.`,
+${SAMPLE_MS} ms. It includes garbage and, for a restore, the new state itself.`,
   run: async (context) => {
     const [smallMb, largeMb] = context.isQuick ? SIZES_MB_IF_QUICK : SIZES_MB;
     const small: Costs[] = [];

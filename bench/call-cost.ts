@@ -62,7 +62,7 @@ const WORKLOADS: readonly Workload[] = [
 export const callCost: Benchmark = {
   name: 'call-cost',
   about: 'CPU time per call with many invitations or keys, compared with a tenth as many',
-  note: `One simulated tab makes the calls one after the other. The time includes its page, its worker and the simulator. The views show all
+  note: `One simulated tab makes the calls sequentially. The time includes its page, its worker and the simulator. The views show all
 invitations or keys. Each snapshot has its own array, and that copy still grows with the size.`,
   importsSources: true,
   run: async (context) => {

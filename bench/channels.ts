@@ -36,8 +36,8 @@ export const channels: Benchmark = {
   name: 'channels',
   about: `${TABS} people each send ${PER_SECOND} values a second, over a round trip of ${FAR.roundTripMs} ms (Linux)`,
   note: `The tabs are like those of \`network\`, but nine of them are learners. A voter forwards the values between two learners. The
-round trip is the shortest one of a follower's links. A follower writes one value after the other meanwhile. All tabs and their emulated
-network share the machine's cores, so the rows with ${FEW} senders show the delay while those have time to spare.`,
+round trip is the shortest among a follower's links. Meanwhile, a follower writes sequentially. All tabs and their emulated
+network share the machine's cores, so the rows with ${FEW} senders show the delay when the CPU is not saturated.`,
   run: async (context) => {
     await using tabs = await context.testbed.openApp('people', {
       tabs: TABS,

@@ -15,9 +15,9 @@ export const churn: Benchmark = {
   name: 'churn',
   about: 'write downtime in simulated meetings where users join and leave',
   isLong: true,
-  note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. Somebody arrives or closes their tab once a minute
-on average, and a tenth of them go without a goodbye. People may come back. The longest present one writes every 100 ms, and a gap
-of more than 250 ms counts as an outage. Quiet stretches are skipped, except for the time that decides when a returning member may vote.`,
+  note: `Each of ${MEETINGS.count} simulated meetings lasts an hour, with 3 to 12 people. A user joins or closes their tab once a minute
+on average, and a tenth of them leave without notice. People may come back. The user who has been present longest writes every 100 ms, and a gap
+of more than 250 ms counts as an outage. Idle periods are skipped, except for the time that decides when a returning member may vote.`,
   importsSources: true,
   run: async (context) => {
     const rows: Row[] = [];

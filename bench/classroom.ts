@@ -105,7 +105,7 @@ async function join(
   const [own] = [...after.keys()]
     .filter((process) => !tabs.has(process))
     .sort((a, b) => used([b], before, after) - used([a], before, after));
-  if (own === undefined) throw new Error('The browser gives no process of its own to another tab.');
+  if (own === undefined) throw new Error('The browser does not give an additional tab its own process.');
   tabs.add(own);
   return { tabs: cluster.pages.length, readyMs, othersMs };
 }

@@ -39,7 +39,7 @@ export const commitFollower: Benchmark = {
 
 export const serial: Benchmark = {
   name: 'serial-100',
-  about: `${SEQUENCE} writes through the leader, one after the other`,
+  about: `${SEQUENCE} sequential writes through the leader`,
   run: (context) =>
     inLibrary(context, 'leader', async (stage) => {
       const { baselines, values } = await interleave(

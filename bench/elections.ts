@@ -15,9 +15,9 @@ const MAX_RUN_MS = 600_000;
 
 export const elections: Benchmark = {
   name: 'elections',
-  about: 'simulated tabs: the pause after the silent loss of the leader, and elections on a bad network',
+  about: 'simulated tabs: write downtime after the leader fails silently, and elections on a bad network',
   note: `Each of ${SEEDS} seeds has three devices, and runs in virtual time. A round trip to the server or to another device takes 150 ms,
-so one through the relay takes 300 ms. The bad network is direct. It stalls one device at a time, for up to ${MAX_STALL_MS / 1000} s, and no tab fails.`,
+so one through the relay takes 300 ms. The bad network uses direct links. It stalls one device at a time, for up to ${MAX_STALL_MS / 1000} s, and no tab fails.`,
   importsSources: true,
   run: async ({ isQuick, checkInterrupt }) => {
     const pauses: number[] = [];

@@ -17,12 +17,12 @@ interface Failover {
 
 export const failover: Benchmark = {
   name: 'failover',
-  about: 'the time without a commit after the leader’s tab is killed',
+  about: 'write downtime after the leader’s tab is killed',
   note: `The second row is the first minus the election timeout. The client measures from its last acknowledged write, and the
 new leader from the last message of the old one. These moments differ, so a single run can be negative.
 
 A failover is almost all election timeout. The baseline adds three round trips and two writes, for the pre-vote, the vote and the
-first entry of the new term. It has no time for waking the workers or for computing.`,
+first entry of the new term. It excludes worker wake-ups and CPU time.`,
   run: (context) =>
     context.testbed.withBoth({ tabs: TABS }, async (cluster, baseline) => {
       await warm(context, cluster, baseline);

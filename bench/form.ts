@@ -5,7 +5,7 @@ const TABS = 3;
 
 export const form: Benchmark = {
   name: 'form',
-  about: 'three tabs opened at once, until all are ready',
+  about: 'time until three tabs that open at once are all ready',
   run: async (context) => {
     const { baselines, values } = await interleave(
       context,

@@ -15,7 +15,7 @@ const LOADS = [0, 16, 256];
  */
 export const frames: Benchmark = {
   name: 'frames',
-  about: 'how long the page in the foreground takes for each frame, with five tabs under load',
+  about: 'frame time of the foreground page, with five tabs under load',
   run: async (context) => {
     await using cluster = await context.testbed.openCluster({ tabs: TABS });
     const bare = await context.testbed.showBareAnimation();

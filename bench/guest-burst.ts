@@ -25,9 +25,9 @@ interface Burst {
 export const guestBurst: Benchmark = {
   name: NAME,
   about: '30 and 100 guests answer at once, while the executor’s page is idle and while it is busy',
-  note: `One member executes. Each answer reads four keys, of which two are the guest's own, and writes one. The baseline makes the same write without
-reads. A busy page draws frames of 30 ms. The guests share one page in another browser context, and compete with the member for the CPU. The CPU time is
-that of the main thread of the member's page, which also serves the guests.`,
+  note: `One member is the executor. Each answer reads four keys, of which two are the guest's own, and writes one. The baseline makes the same write without
+reads. A busy page takes 30 ms per frame. The guests share one page in another browser context, and compete with the member for the CPU. The CPU time is
+measured on the main thread of the member's page, which also serves the guests.`,
   run: async (context) => {
     const { testbed } = context;
     const browser = await testbed.browser();

@@ -21,7 +21,7 @@ export const guests: Benchmark = {
 of \`openGuest\` or \`openCluster\`. They end when \`ready()\` resolves, and when a live view of one key shows that key. A member's time includes
 the download of its worker. The large state has values of ${VALUE_BYTES / 1000} KB, which the guest may not read. The contexts keep IndexedDB in memory.
 
-In the far rows, WebRTC has a round trip of ${FAR.roundTripMs} ms. Each person has half of that to the server, so a path through the server has the same.`,
+In the far rows, WebRTC has a round trip of ${FAR.roundTripMs} ms. The round trip to the server is half as long, so a relayed path has the same latency.`,
   run: async (context) => {
     const { testbed } = context;
     const url = await testbed.urlOf('app');

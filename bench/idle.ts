@@ -13,7 +13,7 @@ const SHORT_SETTLE_MS = 3000;
 
 export const idle: Benchmark = {
   name: 'idle',
-  about: 'CPU time of an idle lab of three tabs, for each tab (Linux)',
+  about: 'CPU time per tab in an idle lab of three tabs (Linux)',
   run: async (context) => {
     await using cluster = await context.testbed.openCluster({ tabs: TABS });
     await context.testbed.showEmptyPage();

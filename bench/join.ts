@@ -16,9 +16,9 @@ type Path = 'direct' | 'server';
 export const join: Benchmark = {
   name: NAME,
   about: `from a page’s HTML to its first write, at a round trip of ${HOME_LINE.roundTripMs} ms and ${HOME_LINE.mbitPerSecond} Mbit/s`,
-  note: `The app has nothing but the library, and the same release's \`--serve\` supplies it. Each person has a browser context with an empty cache,
-and this distance to the server. A direct path has the same round trip. A WebSocket pays two round trips for TCP and TLS. Files pay
-none, as they share the page's connection in HTTP/2. A run counts only if the tabs end up on the path that it names.`,
+  note: `The app contains only the library, and the same release's \`--serve\` serves it. Each person has a browser context with an empty cache,
+and this round trip to the server. A direct path has the same round trip. A WebSocket needs two round trips for TCP and TLS. Files need
+none, as they share the page's connection over HTTP/2. A run counts only if the tabs end up on the expected path.`,
   run: async (context) => [
     ...(await measure(context, 'newcomer', '')),
     ...(await measure(context, 'newcomer without hints', ', without hints')),

@@ -43,8 +43,8 @@ export const keeper: Benchmark = {
   name: 'keeper',
   about: 'resource use of `tabraft keep` with idle rooms, a deployment, and 30 minutes of guest traffic',
   isLong: true,
-  note: `Idle memory is the proportional set size of all processes of the keeper's browser, which is \`chromium-headless-shell\` if the system has it. The benchmark runs no other browser then, which would share
-its code. A new guest comes every ${GUEST_EVERY_MS / 1000} s, runs an action and goes. Those rows compare the anonymous memory in the last third of the time with that in the second.
+  note: `Idle memory is the proportional set size of all processes of the keeper's browser, which is \`chromium-headless-shell\` if the system has it. No other browser runs meanwhile, because it would share memory
+pages. A new guest joins every ${GUEST_EVERY_MS / 1000} s, runs an action and leaves. Those rows compare the anonymous memory in the last third of the run with the middle third.
 No garbage collection is forced. The command runs from its sources, so its memory includes the compiler's. The baseline is the command and the library of ${RELEASE.name}, from the git history.`,
   run: async (context) => {
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-keeper-'));

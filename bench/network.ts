@@ -31,7 +31,7 @@ export const network: Benchmark = {
   about: `writes between three devices, over an emulated round trip of ${FAR.roundTripMs} ms`,
   note: `The three voters use the library in separate browser contexts, which keep IndexedDB in memory. Chromium delays and
 drops their WebRTC packets. The baseline is the round trip that \`getStats()\` reports, so a ratio counts round trips. The
-percentiles with loss are those of one series, with ${PLAN.lossyWrites} writes for each run.`,
+percentiles with loss come from one series, with ${PLAN.lossyWrites} writes per run.`,
   run: async (context) => {
     await using tabs = await context.testbed.openApp('people', { link: FAR });
     await write(tabs.follower, QUICK_PLAN.writes); // warm-up
@@ -48,8 +48,8 @@ export const badNetwork: Benchmark = {
   name: 'bad-network',
   about: `ten minutes over a round trip of ${BAD.roundTripMs} ms, with ${BAD.lossPercent} % loss at each end`,
   isLong: true,
-  note: `The tabs are those of \`network\`, and form their cluster over the bad network. A follower writes, and pauses for
-${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when the library logs that it has none, or another one.`,
+  note: `The tabs are set up as in \`network\`, and form their cluster over the bad network. A follower writes, and pauses for
+${BAD_PAUSE_MS / 1000} s after each write. A follower has lost its leader when the library logs no leader or a different one.`,
   run: async (context) => {
     const { durationMs, formTimeoutMs } = context.isQuick ? QUICK_BAD_PLAN : BAD_PLAN;
     await using tabs = await context.testbed

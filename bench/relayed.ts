@@ -24,10 +24,10 @@ export const relayed: Benchmark = {
   name: NAME,
   about: 'write latency and traffic over the signaling server’s relay',
   note: `Each person has a browser context, and a round trip of ${ROUND_TRIP_MS} ms to the server. A relayed path has twice that.
-The pages find no ICE candidates, and keep trying. The baseline of a write is two echoes of a bare WebSocket server at the same distance.
+The pages find no ICE candidates, and keep trying. The baseline of a write is two echoes of a bare WebSocket server with the same latency.
 
-The traffic is that of a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
-IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the traffic of a resting room, but includes the heartbeats of one that is awake.`,
+Traffic is measured in a room of three voters with all links relayed. It includes WebSocket frames and signaling, but not TLS, TCP and
+IP, which add about 75 bytes to each packet. A write has a value of ${WRITE_BYTES} bytes and comes from a follower. Its figure excludes the traffic of a quiescent room, but includes the heartbeats of an active one.`,
   run: async (context) => {
     const { testbed } = context;
     await using far = await placeFar(Number(new URL(await testbed.urlOf('app')).port), ROUND_TRIP_MS / 2);

@@ -22,8 +22,8 @@ const VARIANTS: Readonly<Record<string, ClusterOptions>> = {
 
 export const reload: Benchmark = {
   name: 'reload',
-  about: `a follower's tab is reloaded, with ${ENTRIES.toLocaleString('en')} entries of different keys, until it has caught up`,
-  note: `The reload of a small state is mostly the page's own load. The browser loads and compiles the page and its worker, opens a
+  about: `time until a reloaded follower catches up, with ${ENTRIES.toLocaleString('en')} entries for distinct keys`,
+  note: `With a small state, the page load dominates the reload time. The browser loads and compiles the page and its worker, opens a
 database and makes two connections. The node then verifies each chunk, indexes each key and applies the entries after the snapshot.
 The baseline only reads the bytes. The ratio falls as values and states grow.`,
   run: async (context) => {

@@ -51,10 +51,10 @@ export const rest: Benchmark = {
   about: `idle rooms, compared with ${RELEASE.name} and Dexie (Linux)`,
   isLong: true,
   findMissing: findMissingPeers,
-  note: `Each room has three voters, each with a view, and a browser of its own. All rooms run at the same time. The figures per second are those of ${PLAN.periodMs / 1000} s, after a rest of
-${PLAN.restMs / 1000} s. Each call follows a rest of that length too, and comes from a follower. The CPU time is that of all the browser's processes.
+  note: `Each room has three voters, each with a view, and a browser of its own. All rooms run at the same time. Rates are measured over ${PLAN.periodMs / 1000} s, after an idle period of
+${PLAN.restMs / 1000} s. Each call follows an equally long idle period, and comes from a follower. The CPU time covers all the browser's processes.
 
-Tabs share a profile on disk, and one is in the foreground. Their writes are transactions of IndexedDB, and their messages are those on data channels and broadcast channels.
+Tabs share a profile on disk, and one is in the foreground. Their writes are IndexedDB transactions, and their messages are those on data channels and broadcast channels.
 Dexie has no presence, so both rows show the same tabs, each with a live query. Devices are browser contexts, which keep IndexedDB in memory. Their round trip is ${FAR.roundTripMs} ms.
 A member's traffic is what one follower sends and receives, as \`getStats()\` counts it for the candidate pairs. It includes DTLS and SCTP. It excludes ICE checks,
 signaling, and the UDP and IP headers, which add 28 bytes to each packet with IPv4. The keeper is the only open member of its rooms.`,

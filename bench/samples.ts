@@ -29,6 +29,6 @@ export function percentile(sorted: ArrayLike<number>, part: number): number {
 /** Returns `to[i] - from[i]` for each index. */
 export function delaysOf(from: readonly number[], to: readonly number[]): number[] {
   if (from.length !== to.length)
-    throw new Error(`${from.length} times have ${to.length} others beside them.`);
+    throw new Error(`Cannot pair ${from.length} start times with ${to.length} end times.`);
   return from.map((time, at) => (to[at] ?? Number.NaN) - time);
 }

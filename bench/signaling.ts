@@ -13,9 +13,9 @@ const MEMORY_RUNS = 3;
 export const signaling: Benchmark = {
   name: NAME,
   about: 'relayed frames per CPU second, and server memory with 100 and 1,000 rooms',
-  note: `The server runs in its own Node process, with byte rates that it never reaches. ${ROOMS} rooms send at the same time. The
-baseline is a \`ws\` server that passes each frame to a fixed socket. For the memory, each room has two clients that have exchanged
-frames. It is the growth of the heap and the buffers, without garbage and without the kernel's part. A ratio of 10 is linear growth.`,
+  note: `The server runs in its own Node process, with rate limits that it never reaches. ${ROOMS} rooms send at the same time. The
+baseline is a \`ws\` server that passes each frame to a fixed socket. In the memory test, each room has two clients that have exchanged
+frames. The figure is the growth of the heap and the buffers, excluding garbage and kernel memory. A ratio of 10 is linear growth.`,
   importsSources: true,
   run: async (context) => [...(await measureFrames(context)), await measureMemory(context)],
 };

@@ -40,7 +40,7 @@ export function simulateCrowd(seed: number, guests: number, periodMs: number): P
       if (start + periodMs > time.now) await time.sleep(start + periodMs - time.now);
     }
     await untilShown(WRITES);
-    if (leader.status.role !== 'leader') throw new Error('The founder does not lead.');
+    if (leader.status.role !== 'leader') throw new Error('The room’s creator is not the leader.');
     const lagOf = (start: number, at: number): number =>
       Math.max(...crowd.map((shownAt) => shownAt[at + 1] ?? NaN)) - start;
     return { latenciesMs, lagsMs: guests === 0 ? [] : starts.map(lagOf) };

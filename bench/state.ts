@@ -53,10 +53,10 @@ export const state: Benchmark = {
   name: 'state',
   about: 'large states: memory, a reload, a snapshot and a new tab, each with its pauses',
   isLong: true,
-  note: `The targets for memory and reloads apply to states from ${LARGE_STATE_BYTES / 1e6} MB on, with values of ${LARGE_VALUE_BYTES / 1000} KB or more. For small
-values, the table has the bytes that one tab needs for each key. These are mostly overhead (docs/decisions/snapshots.md).
+  note: `The targets for memory and reloads apply to states of at least ${LARGE_STATE_BYTES / 1e6} MB, with values of ${LARGE_VALUE_BYTES / 1000} KB or more. For small
+values, the table shows the bytes that one tab needs for each key. These are mostly overhead (docs/decisions/snapshots.md).
 
-- Memory is that of whole tabs, with the lab's page, its traces and the load. It is measured after the writes, not at its peak.
+- Memory covers whole tabs, including the lab's page, its traces and the load. It is measured after the writes, not at its peak.
   The baseline counts only the bytes of keys and values.
 - A starting node restores its state and applies its log in short tasks. It builds the log itself in one task, which grows
   with the number of entries. The node has no links at that time. The benchmark does not measure OPFS, whose log is read in one task.

@@ -4,8 +4,8 @@ import { interleave, rowOf, type BenchContext, type Benchmark } from './benchmar
 export const testNetwork: Benchmark = {
   name: 'test-network',
   about: 'three tabs, a write and a failover in tabraft/testing, compared with real tabs',
-  note: `The leader's tab crashes. The browser is running already. The first test of a process also pays for the JIT compiler, and
-the import of the kit is not counted.`,
+  note: `The leader's tab crashes. The browser is already running. The first test of a process also pays for the JIT compiler, and
+importing the test kit is not counted.`,
   importsSources: true,
   run: async (context) => {
     let seed = 0;

@@ -23,7 +23,7 @@ const ORDERS = [
 
 export const trace: Benchmark = {
   name: 'trace',
-  about: `the cost of recording a trace: writes with it and without, ${IN_FLIGHT} in flight`,
+  about: `the cost of recording a trace: writes with and without tracing, ${IN_FLIGHT} in flight`,
   run: async (context) => {
     const runs = MORE_RUNS * context.runs;
     const values: number[] = [];

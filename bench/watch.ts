@@ -12,7 +12,7 @@ const MIN_DURATION_MS = 3000;
 
 export const watch: Benchmark = {
   name: 'watch',
-  about: 'from the call of `put` in the leader’s tab until a watch in another tab reports the change',
+  about: 'time from calling `put` in the leader’s tab until a watch in another tab reports the change',
   note: 'A follower can report a change before `put` resolves, because it and the leader are a majority of the three tabs.',
   run: async (context) => {
     await using baseline = await context.testbed.openBaseline(3);

@@ -52,11 +52,11 @@ export const peers: Benchmark = {
   isLong: true,
   findMissing: findMissingPeers,
   note: `Each app is a Vite build that shows ${ENTRIES} entries of ${VALUE_BYTES} bytes. The products take turns in one browser. Each device is a browser context, which
-keeps IndexedDB in memory. It has the network of \`join\`. The time of a link or a reload starts with the navigation.
+keeps IndexedDB in memory. The network is the same as in \`join\`. Visits and reloads are timed from the start of navigation.
 
-A room has three devices, unless a row names another number. Members are on direct paths, and three of them vote, or one of two. Guests use the relay, and have one host. The peers have no roles, so
-their first device stands for the leader, and their write for an action. Yjs has y-webrtc and y-indexeddb. The Durable Object runs in a local workerd
-with SQLite, without Cloudflare's replication. \`bench/peers/products/package.json\` has the versions.`,
+A room has three devices, unless a row gives another number. Members are on direct paths, and three of them vote, or one in a room of two. Guests use the relay, and have one host. The other products have no roles, so
+their first device stands for the leader, and their write for an action. Yjs uses y-webrtc and y-indexeddb. The Durable Object runs in a local workerd
+with SQLite, without Cloudflare's replication. \`bench/peers/products/package.json\` lists the versions.`,
   run: async (context) => {
     const products: Products = {
       member: new Samples('tabraft'),

@@ -25,8 +25,8 @@ export const peersLocal: Benchmark = {
   isLong: true,
   findMissing: findMissingPeers,
   note: `The apps are like those of \`peers\`, without a delay and without signaling. The profile is on disk, and one tab is in the foreground.
-Dexie has its default durability, which does not wait for the disk. Each additional tabraft tab is a new member.
-The memory is the anonymous memory of all the browser's renderers, after idling for ${IDLE_MS / 1000} s. \`rest\` has the CPU time of idle tabs.`,
+Dexie uses its default durability, which does not wait for the disk. Each additional tabraft tab is a new member.
+The memory is the anonymous memory of all the browser's renderers, after idling for ${IDLE_MS / 1000} s. \`rest\` measures the CPU time of idle tabs.`,
   run: async (context) => {
     const own = new Samples<Kind>('tabraft');
     const dexie = new Samples<Kind>('Dexie');
