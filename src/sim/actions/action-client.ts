@@ -165,7 +165,7 @@ export class ActionClient {
     referee.check(
       isNext,
       'linearizable',
-      `an update gave ${value}, and the log has ${JSON.stringify(change)}`,
+      `an update returned ${value}, but the log has ${JSON.stringify(change)}`,
     );
   }
 
@@ -249,7 +249,7 @@ export class ActionClient {
     for (const call of this.#calls) {
       const { deed, end, isAction } = call;
       const effect = ledger.effects.get(deed.id);
-      const what = `${deed.kind} ${deed.id} gave ${JSON.stringify(end)}, and the log has ${JSON.stringify(effect)}`;
+      const what = `${deed.kind} ${deed.id} returned ${JSON.stringify(end)}, but the log has ${JSON.stringify(effect)}`;
       let positions = effect === undefined ? [] : [effect.position - 1];
       if (end !== null && ('outcome' in end ? end.outcome === 'failed' : end.isRejected))
         referee.check(effect === undefined, 'outcome', what);
@@ -291,7 +291,11 @@ export class ActionClient {
     referee.finalChecks.push(() => {
       for (const { deed, end } of this.#calls)
         if (dropped.has(deed.id) && end !== null)
-          referee.check('outcome' in end, 'predicted', `${deed.id} has left the view, and has succeeded`);
+          referee.check(
+            'outcome' in end,
+            'predicted',
+            `${deed.id} was dropped from the view although it succeeded`,
+          );
       const { entries, pending, error } = view.getSnapshot();
       if (!app.isOpen || error !== null) return;
       const stored = referee.oracle.latest.values.get(this.#notes);

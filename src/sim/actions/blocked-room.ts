@@ -82,7 +82,9 @@ export class BlockedRoom {
     check(this.#failed.has(LOOP), 'no tab has learned that the timer has failed');
     if (!isOver) return;
     for (const { cluster, actions } of this.#members.values()) {
-      await actions.run('set', [], 0).catch((error: unknown) => check(false, `a call has ${String(error)}`));
+      await actions
+        .run('set', [], 0)
+        .catch((error: unknown) => check(false, `a call failed with ${String(error)}`));
       for (const id of healthy) {
         const value = (await cluster.get(id))?.value;
         const isRight = this.#failed.has(id) ? value === undefined && this.#crashes > 0 : value === 'rang';

@@ -115,7 +115,7 @@ export class Ledger {
     this.referee.check(
       collected >= this.#deletedUpTo,
       'receipts',
-      `the receipt of revision ${this.#deletedUpTo} is deleted, and the executor knows only of ${collected}`,
+      `the receipt for revision ${this.#deletedUpTo} was deleted, but the executor knows only of deletions up to ${collected}`,
     );
   }
 
@@ -126,7 +126,7 @@ export class Ledger {
       this.referee.check(
         executor.arrivedAt <= at,
         'deadline',
-        `${deed.id} came ${executor.arrivedAt - at} ms after the timer of ${id}, and runs first`,
+        `${deed.id} arrived ${executor.arrivedAt - at} ms after the timer of ${id} was due, but ran first`,
       );
   }
 
@@ -153,12 +153,12 @@ export class Ledger {
     const what = `${deed.kind} ${deed.id}`;
     if (executor !== null) {
       const isNamed = [...executor.pages].some((page) => this.#executorRecord.includes(page));
-      referee.check(isNamed, 'oneExecutor', `${what} has run in another page than ${this.#executorRecord}`);
+      referee.check(isNamed, 'oneExecutor', `${what} ran in a page other than ${this.#executorRecord}`);
       referee.check(executor.version >= this.#version, 'newest', `${what} has run in an outdated tab`);
       this.#version = executor.version;
     }
     if (deed.kind === 'ring') this.#ring(deed.id, executor?.now ?? 0);
-    else referee.check(!this.effects.has(deed.id), 'atMostOnce', `${what} is committed again`);
+    else referee.check(!this.effects.has(deed.id), 'atMostOnce', `${what} was committed twice`);
     if (deed.kind === 'arm') this.#arm(deed, executor?.now ?? 0);
     const expected = this.decideAt(this.position, deed);
     referee.check(
@@ -179,8 +179,12 @@ export class Ledger {
     const { referee } = this;
     const [name = '', timer] = [...this.timers].find(([, each]) => each.id === id) ?? [];
     referee.note('timer fired', id);
-    referee.check(timer !== undefined, 'firesOnce', `the timer of ${id} is not set, and fires`);
-    referee.check(now >= (timer?.at ?? 0), 'notEarly', `the timer of ${id} for ${timer?.at} fires at ${now}`);
+    referee.check(timer !== undefined, 'firesOnce', `the timer of ${id} fired although it is not set`);
+    referee.check(
+      now >= (timer?.at ?? 0),
+      'notEarly',
+      `the timer of ${id} was due at ${timer?.at}, but fired at ${now}`,
+    );
     this.timers.delete(name);
   }
 

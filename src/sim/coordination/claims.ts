@@ -84,7 +84,7 @@ export class LockClaims {
       const known = this.#holders.get(`${name} ${token}`) ?? id;
       this.#holders.set(`${name} ${token}`, known);
       if (known !== id)
-        violate('one holder a token', `requests ${known} and ${id} got "${name}" with ${token}`);
+        violate('one holder a token', `requests ${known} and ${id} got "${name}" with token ${token}`);
     }
   }
 
@@ -98,7 +98,8 @@ export class LockClaims {
         `"${name}" is held with the tokens ${other.token} and ${token} at once`,
       );
     const rival = this.#tokens.rivalOf(claim);
-    if (token <= rival) violate('tokens rise', `"${name}" was held with ${rival} before ${token}`);
+    if (token <= rival)
+      violate('tokens rise', `"${name}" was held with token ${rival} before token ${token}`);
     this.#tokens.add(claim);
     this.#claims.add(claim);
   }

@@ -139,7 +139,7 @@ export class Coordination extends Referee {
     const { violate } = this.parts;
     const alive = new Set(healthy.map(({ lease }) => lease.id));
     for (const { id, values } of healthy) {
-      if (!values.hasRevisions) violate('liveness', `${id} does not know revisions`);
+      if (!values.hasRevisions) violate('liveness', `${id} does not track revisions`);
       for (const [key] of values.entries()) {
         const { owner = 0, value, created, modified, version } = values.item(key) ?? {};
         const found = JSON.stringify({ value, created, modified, version });
@@ -147,7 +147,7 @@ export class Coordination extends Referee {
         if (found !== known)
           violate(
             'each key knows its revisions',
-            `${id} has "${key}" as ${found}, and the log says ${known}`,
+            `${id} has "${key}" as ${found}, but the log says ${known}`,
           );
         if (owner !== 0 && !alive.has(owner))
           violate('what a tab owns goes with it', `"${key}" outlives session ${owner}`);
@@ -160,7 +160,10 @@ export class Coordination extends Referee {
           );
     }
     for (const { name, token } of healthy.length > 0 ? this.#claims.active : [])
-      violate('who has lost a lock is told', `"${name}" is free, and somebody holds it with ${token}`);
+      violate(
+        'who has lost a lock is told',
+        `"${name}" is free, but a client still holds it with token ${token}`,
+      );
     // The clients of other nodes may wait forever.
     for (const [process, page] of this.#pages)
       if (!healthy.some((node) => node.process === process)) page.kill();

@@ -55,7 +55,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'expires-by-own-clock',
     breaks: 'same entries, same state',
-    bug: 'each node ends sessions by its own clock, not by the time in the log',
+    bug: 'each node expires sessions by its own clock instead of log time',
     assembled: ({ process, node: { machine } }) => {
       const apply = machine.apply.bind(machine);
       machine.apply = (command, index, timeMs) =>
@@ -65,7 +65,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'expires-by-writes',
     breaks: 'what a tab owns goes with it',
-    bug: 'sessions end only when somebody writes',
+    bug: 'sessions expire only when a client writes',
     assembled: ({ node: { machine } }) => {
       Object.defineProperty(machine, 'nextEndMs', { get: () => null });
     },
@@ -73,7 +73,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'lock-outlives-session',
     breaks: 'what a tab owns goes with it',
-    bug: 'a lock stays taken when the session of its holder ends',
+    bug: 'a lock stays held after its holder’s session ends',
     assembled: ({ node: { values } }) => {
       values.locks.releaseAllOf = () => [];
     },
@@ -81,7 +81,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'locks-not-in-snapshot',
     breaks: 'a restored state is the same',
-    bug: 'locks are missing in the snapshot, and are granted again',
+    bug: 'locks are missing from the snapshot, and are granted again',
     assembled: ({ node: { values } }) => {
       values.locks.snapshot = (writer) => writer.integer(0);
     },
@@ -89,7 +89,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'leader-frees-locks',
     breaks: 'deterministic state machine',
-    bug: 'a new leader knows of no holder, and grants locks a second time',
+    bug: 'a new leader forgets the lock holders, and grants their locks again',
     assembled: freeLocksWhenElected,
   },
   {
@@ -105,20 +105,20 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'lock-queues-twice',
     breaks: 'what a tab owns goes with it',
-    bug: 'a retried request for a lock stands in the queue twice, and nobody gives the second one back',
+    bug: 'a retried lock request is queued twice, and the duplicate is never released',
     lockRules: { isStray: () => false },
     assembled: askWithoutSession,
   },
   {
     name: 'given-up-lock-stays',
     breaks: 'what a tab owns goes with it',
-    bug: 'a request for a lock that was given up on its way gets the lock, and keeps it',
+    bug: 'a lock request that was aborted in flight acquires the lock and never releases it',
     lockRules: { isStray: () => false },
   },
   {
     name: 'token-of-session',
     breaks: 'tokens rise',
-    bug: 'the token of a lock names its holder, and does not rise',
+    bug: 'a lock’s fencing token identifies its holder instead of increasing',
     assembled: ({ node: { values } }) => {
       const queueOf = values.locks.queueOf.bind(values.locks);
       const withSession = (request: LockRequest): LockRequest =>
@@ -143,7 +143,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'watch-tells-again',
     breaks: 'a watch sees exactly the committed changes',
-    bug: 'a watch that goes on at a node that is behind tells changes a second time',
+    bug: 'a watch that resumes on a lagging node reports changes twice',
     assembled: ({ subscriptions: { watches }, node: { values } }) => {
       const add = watches.add.bind(watches);
       watches.add = ({ from, ...keys }, port) =>

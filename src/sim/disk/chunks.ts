@@ -95,7 +95,7 @@ export class SimChunks {
   check(snapshot: RaftSnapshot | null): void {
     if (this.#named.length === 0 || snapshot === null) return;
     if (crc32(this.#read()) !== snapshot.metadata.checksum)
-      throw new Error(`the snapshot at ${snapshot.metadata.index} has pieces of another one`);
+      throw new Error(`the snapshot at ${snapshot.metadata.index} has chunks of another snapshot`);
   }
 
   #read(): Uint8Array {
@@ -105,7 +105,7 @@ export class SimChunks {
 
   #chunk({ id }: StoredChunk): Uint8Array {
     const chunk = this.#stored.get(id);
-    if (chunk === undefined) throw new Error(`piece ${id} of a snapshot is missing`);
+    if (chunk === undefined) throw new Error(`snapshot chunk ${id} is missing`);
     return chunk;
   }
 }

@@ -72,7 +72,7 @@ export class SimLog {
     this.#log = this.#open(this.#files, true);
     const isUnchanged = holds(this.#log, this.image);
     if (!isUnchanged && whole !== null) this.image.apply(whole);
-    if (!isUnchanged && !holds(this.#log, this.image)) throw new Error('the log lost what was acknowledged');
+    if (!isUnchanged && !holds(this.#log, this.image)) throw new Error('the log lost acknowledged data');
     this.#checkDamaged(found);
     return !isUnchanged;
   }

@@ -34,7 +34,7 @@ export async function checkIdle(system: HealedSystem): Promise<readonly string[]
     const names = new Set(high.map(({ what }) => what));
     high = system.levels().filter((level) => names.has(level.what) && isHigh(level));
   }
-  return high.map(({ what, now, idle = 0 }) => `${what}: ${now}, and ${idle} when idle`);
+  return high.map(({ what, now, idle = 0 }) => `${what}: ${now}, compared with ${idle} when idle`);
 }
 
 function isHigh({ now, idle = 0 }: Level): boolean {

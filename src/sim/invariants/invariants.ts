@@ -128,7 +128,7 @@ export class Invariants {
     seen.configurationIndex = raft.log.lastIndex;
     const other = this.#leaders.get(raft.term);
     if (other !== undefined && other !== node.id)
-      this.violate('election safety', `${node.id} and ${other} both lead term ${raft.term}`, {
+      this.violate('election safety', `${node.id} and ${other} are both leaders in term ${raft.term}`, {
         term: raft.term,
       });
     this.#leaders.set(raft.term, node.id);
@@ -163,9 +163,11 @@ export class Invariants {
       this.#committedTerm = Math.max(this.#committedTerm, term);
       if (this.#committed[index] === term) continue;
       const detail = `${node.id} has committed entry ${index} of term ${term}`;
-      this.violate('state machine safety', `${detail}, another that of term ${this.#committed[index]}`, {
-        index,
-      });
+      this.violate(
+        'state machine safety',
+        `${detail}, but another node committed one of term ${this.#committed[index]}`,
+        { index },
+      );
     }
     seen.checkedIndex = Math.max(seen.checkedIndex, raft.commitIndex);
     this.#checkConfiguration(node);
@@ -177,7 +179,7 @@ export class Invariants {
     if (term !== null && term !== raft.term)
       this.violate(
         'commits its own term',
-        `${node.id} leads ${raft.term} and commits an entry of ${term} (§5.4.2)`,
+        `${node.id}, the leader in term ${raft.term}, commits an entry of term ${term} (§5.4.2)`,
         { index: raft.commitIndex },
       );
   }
@@ -193,12 +195,15 @@ export class Invariants {
     seen.snapshotIndex = index;
     const committed = this.#committed[index] ?? term;
     if (committed !== term) {
-      const detail = `${id} has one of entry ${index} with term ${term}`;
-      this.violate('a snapshot has the term of its last entry', `${detail}, and that entry has ${committed}`);
+      const detail = `${id} has a snapshot at entry ${index} with term ${term}`;
+      this.violate(
+        'a snapshot has the term of its last entry',
+        `${detail}, but that entry has term ${committed}`,
+      );
     }
     const expectedMs = this.machines.timeAt(index);
     if (expectedMs === null || timeMs === expectedMs) return;
-    const detail = `${id} has one of entry ${index} with time ${timeMs}`;
+    const detail = `${id} has a snapshot at entry ${index} with time ${timeMs}`;
     this.violate('a snapshot has the log time of its last command', `${detail}, not ${expectedMs}`);
   }
 
@@ -211,7 +216,7 @@ export class Invariants {
     if (!isDurable)
       this.violate(
         'own log is durable',
-        `${id} does not have entry ${index} on disk, and believes that it has`,
+        `${id} considers entry ${index} durable, but does not have it on disk`,
       );
   }
 
@@ -244,7 +249,10 @@ export class Invariants {
     this.#checkOwnChanges(node, seen);
     const { index, configuration } = configurationInForce(raft);
     if (index <= raft.commitIndex && findMember(configuration, node.id) === null)
-      this.violate('a removed leader steps down', `${node.id} leads on, though entry ${index} removed it`);
+      this.violate(
+        'a removed leader steps down',
+        `${node.id} is still the leader, although entry ${index} removed it`,
+      );
     for (const [id, progress] of raft.leadership?.progress ?? []) {
       this.#checkWindow(node, id, progress);
       const known = seen.match.get(id);
@@ -262,7 +270,7 @@ export class Invariants {
       if (term === null || follower?.raft.term !== raft.term) continue;
       if (follower.disk.holds(progress.matchIndex, term)) continue;
       const detail = `${id} has acknowledged entry ${progress.matchIndex} to ${node.id}`;
-      this.violate('acknowledged is durable', `${detail} and does not have it on disk`, {
+      this.violate('acknowledged is durable', `${detail} but does not have it on disk`, {
         index: progress.matchIndex,
       });
     }
@@ -274,7 +282,7 @@ export class Invariants {
     for (const append of inflight) bytes += append.bytes;
     if (bytes === inflightBytes && inflight.length <= raft.options.maxInflightAppends) return;
     const detail = `${leader} counts ${inflightBytes} bytes in ${inflight.length} appends to ${id}`;
-    this.violate('window of appends', `${detail}, which have ${bytes}`);
+    this.violate('window of appends', `${detail}, but they contain ${bytes} bytes`);
   }
 
   /**
@@ -291,7 +299,7 @@ export class Invariants {
     if (raft.log.termAt(index) === raft.term && before > raft.commitIndex)
       this.violate(
         'one change at a time',
-        `${id} changed it in entry ${index}, before entry ${before} was committed`,
+        `${id} changed the configuration in entry ${index}, before entry ${before} was committed`,
       );
   }
 
@@ -301,8 +309,8 @@ export class Invariants {
     if (own > (this.#configurations.at(-1) ?? 0)) this.#configurations.push(own);
     const expected = this.#configurations.findLast((index) => index <= raft.commitIndex) ?? own;
     if (own >= expected) return;
-    const detail = `${id} has that of entry ${own} at commit index ${raft.commitIndex}`;
-    this.violate('one configuration', `${detail}, and the newest committed one is in entry ${expected}`);
+    const detail = `${id} uses the configuration from entry ${own} at commit index ${raft.commitIndex}`;
+    this.violate('one configuration', `${detail}, but the newest committed one is in entry ${expected}`);
   }
 
   /**
@@ -314,7 +322,7 @@ export class Invariants {
     const detail = `${node.id} answered at entry ${appliedIndex}`;
     this.violate(
       'reads are not stale',
-      `${detail}, when ${committedBefore} was committed before it was asked`,
+      `${detail}, but entry ${committedBefore} was committed before the read began`,
       { index: committedBefore },
     );
   }
@@ -349,15 +357,18 @@ export class Invariants {
   ): void {
     const isSame = known.prevTerm === prevTerm && (known.entry === entry || samePayload(known.entry, entry));
     if (!isSame) {
-      const detail = `${id} has another entry ${entry.index} of term ${entry.term} than others`;
-      this.violate('log matching', `${detail}, or another one before it`, { index: entry.index });
+      const detail = `${id} differs from other nodes in entry ${entry.index} of term ${entry.term}`;
+      this.violate('log matching', `${detail}, or in the preceding entry`, { index: entry.index });
     }
   }
 
   /** Leader Append-Only (§5.3). */
   onTruncate(node: SimNode, from: number): void {
     if (node.raft.role === 'leader')
-      this.violate('leader append-only', `${node.id} removes its entries from ${from} on while it leads`);
+      this.violate(
+        'leader append-only',
+        `${node.id} truncates its log from entry ${from} while it is the leader`,
+      );
   }
 
   /** A client was told that its write is entry (`index`, `term`). This is checked at the end of the turn. */
@@ -370,7 +381,7 @@ export class Invariants {
       if (this.#committed[index] === term) continue;
       this.violate(
         'acknowledged is committed',
-        `entry ${index} of term ${term} is acknowledged, not committed`,
+        `entry ${index} of term ${term} is acknowledged but not committed`,
       );
     }
   }

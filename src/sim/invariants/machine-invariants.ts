@@ -41,9 +41,15 @@ export class MachineInvariants {
     const known = this.#responses.get(index);
     if (known === undefined) this.#responses.set(index, applied);
     else if (!sameBytes(known.command, command))
-      this.violate('state machine safety', `${node.id} applies another command at ${index} than others`);
+      this.violate(
+        'state machine safety',
+        `${node.id} applies a different command at index ${index} than other nodes`,
+      );
     else if (!sameBytes(known.answer, answer))
-      this.violate('deterministic state machine', `${node.id} answers otherwise at ${index} than others`);
+      this.violate(
+        'deterministic state machine',
+        `${node.id} returns a different result at index ${index} than other nodes`,
+      );
   }
 
   /** Compares the whole state, including the parts that no result shows. */
@@ -52,7 +58,10 @@ export class MachineInvariants {
     const known = this.#states.get(index);
     if (known === undefined) this.#states.set(index, checksum);
     if (known === undefined || known === checksum) return;
-    this.violate('same entries, same state', `${id} has another state after entry ${index} than others`);
+    this.violate(
+      'same entries, same state',
+      `${id} has a different state after entry ${index} than other nodes`,
+    );
   }
 
   /** Sessions expire by log time, so it never runs backwards (dissertation §6.3). */

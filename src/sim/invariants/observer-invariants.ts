@@ -23,7 +23,7 @@ export class ObserverInvariants {
     else if (raft.commitIndex > this.#committed)
       this.violate(
         'observers have committed entries only',
-        `${id} has committed entry ${raft.commitIndex}, and the members those up to ${this.#committed}`,
+        `${id} has committed entry ${raft.commitIndex}, but the members have committed only up to ${this.#committed}`,
       );
   }
 }

@@ -19,7 +19,7 @@ export function whyTooEarly(
     const isGone = id !== leader.id && raft.ticks - heardAtTick > patienceTicks;
     const read = nodeOf(id)?.level ?? clusterVersion;
     if (!isGone && read < clusterVersion)
-      return `${leader.id} raises the level to ${clusterVersion}, and ${id} reads ${read}`;
+      return `${leader.id} raises the cluster version to ${clusterVersion}, but ${id} supports only ${read}`;
   }
   return null;
 }

@@ -288,7 +288,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'counts-stale-vote',
     breaks: 'leader completeness',
-    bug: 'counts a vote reply of a stale term (little-raft)',
+    bug: 'counts a vote reply from a stale term (little-raft)',
     rules: () => ({ countsVote: () => true }),
   },
   {
@@ -328,7 +328,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'keeps-tail',
     breaks: 'log matching',
-    bug: 'overwrites a conflicting entry but keeps the tail behind it (mofa)',
+    bug: 'overwrites a conflicting entry but keeps the tail after it (mofa)',
     prepare: keepTail,
   },
   {
@@ -361,7 +361,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'offers-before-durable',
     breaks: 'committed is durable on a majority',
-    bug: 'a leader offers entries that it has sent, but does not store yet',
+    bug: 'a leader offers entries that it has sent, but has not stored yet',
     rules: () => ({ offeredIndex: (_durable, last) => last }),
   },
   {
@@ -379,7 +379,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'read-ignores-offers',
     breaks: 'reads are not stale',
-    bug: 'a read index leaves out what a follower has committed by an offer',
+    bug: 'a read index omits entries that a follower has committed through an offer',
     rules: () => ({ readIndex: (commitIndex) => commitIndex }),
   },
   {
@@ -392,21 +392,21 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'read-index-commits',
     breaks: 'committed is durable on a majority',
-    bug: 'a voter takes its read index as committed, although it is only offered',
+    bug: 'a voter treats its read index as committed, although it is only offered',
     prepare: offerToAll,
     rules: commitReadIndex,
   },
   {
     name: 'read-outlives-offer',
     breaks: 'reads wait for no lost entry',
-    bug: 'a read waits for an offered entry after the term of the offer',
+    bug: 'a read keeps waiting for an offered entry after the offer’s term has ended',
     prepare: offerToAll,
     rules: () => ({ isReadIndexVoid: () => false }),
   },
   {
     name: 'reports-waiting-writes',
     breaks: 'own log is durable',
-    bug: 'group commit: what waits for the write under way is reported as durable with it',
+    bug: 'group commit: queued writes are reported as durable when the write in flight completes',
     disk: reportWaiting,
   },
   {
@@ -455,7 +455,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'raises-terms',
     breaks: 'stable terms',
-    bug: 'a removed or one-way-cut node raises terms for ever (hashicorp)',
+    bug: 'a removed or asymmetrically partitioned node raises the term forever (hashicorp)',
     rules: () => ({ asksBeforeCampaign: () => false, hasRecentLeader: () => false }),
   },
   {
@@ -473,13 +473,13 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'retry-is-overtaken',
     breaks: 'commands take effect in call order',
-    bug: 'a command takes effect before an earlier one of its node that was lost or delayed',
+    bug: 'a command takes effect before an earlier, lost or delayed command from the same node',
     machine: (inner) => new AppliesAcrossGaps(inner),
   },
   {
     name: 'unknown-comes-late',
     breaks: 'commands take effect in call order',
-    bug: 'a command that timed out takes effect after a later one of its node',
+    bug: 'a command that timed out takes effect after a later one from the same node',
     machine: (inner) => new AppliesLateCommands(inner),
   },
   {
@@ -503,31 +503,31 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'keeps-replaced-log',
     breaks: 'contract of the store',
-    bug: 'a log in private files leaves the old file as it was when it is rewritten',
+    bug: 'an OPFS log leaves the old file unchanged when it is rewritten',
     files: keepReplacedLog,
   },
   {
     name: 'changes-under-way',
     breaks: 'deterministic state machine',
-    bug: 'a snapshot shows changes that came while its pieces were taken',
+    bug: 'a snapshot includes changes that were applied while its chunks were being captured',
     machine: (inner) => new ChangesInFlight(inner),
   },
   {
     name: 'piece-of-another-snapshot',
     breaks: 'contract of the store',
-    bug: 'a new snapshot overwrites the pieces of the one that still counts',
+    bug: 'a new snapshot overwrites the current snapshot’s chunks',
     pieces: () => new ReusedKeys(),
   },
   {
     name: 'loses-piece',
     breaks: 'contract of the store',
-    bug: 'a piece that two snapshots have goes with the older one',
+    bug: 'a chunk shared by two snapshots is deleted with the older one',
     pieces: () => new RemovesShared(),
   },
   {
     name: 'piece-not-awaited',
     breaks: 'contract of the store',
-    bug: 'a write names pieces of a snapshot that are not durable yet',
+    bug: 'a write refers to snapshot chunks that are not durable yet',
     storage: stageLater,
   },
   {
@@ -539,25 +539,25 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'refused-is-failed',
     breaks: 'what failed never happens',
-    bug: 'a command that a leader refuses is reported as failed, and a copy of it is done later',
+    bug: 'a command that a leader rejects is reported as failed, but a duplicate is applied later',
     rules: () => ({ staysPossible: () => false }),
   },
   {
     name: 'own-log-time',
     breaks: 'log time passes no faster than a clock',
-    bug: 'a server that leads again goes on with its own log time, so sessions end too early',
+    bug: 'a re-elected leader continues from its own log time, so sessions expire too early',
     rules: () => ({ logTimeOfLeader: (own, newestInLog) => Math.max(own, newestInLog) }),
   },
   {
     name: 'two-changes-at-once',
     breaks: 'one change at a time',
-    bug: 'a configuration follows on one that is not committed yet (dissertation §4.1)',
+    bug: 'a configuration change starts before the previous one is committed (dissertation §4.1)',
     rules: () => ({ mayChangeConfiguration: (termAtCommitIndex, term) => termAtCommitIndex === term }),
   },
   {
     name: 'read-joins-round',
     breaks: 'reads are not stale',
-    bug: 'a read is confirmed by answers from before it came (dissertation §6.4)',
+    bug: 'a read is confirmed by responses that predate it (dissertation §6.4)',
     rules: () => ({
       readsThatWait: ({ confirmedRound, readRound, roundReads, waitingReads }) =>
         confirmedRound < readRound ? roundReads : waitingReads,
@@ -566,7 +566,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'question-confirms-all',
     breaks: 'reads are not stale',
-    bug: 'a server that asks for a read confirms reads of others, which came after it had asked',
+    bug: 'a server’s read request also confirms other reads that arrived after it was sent',
     rules: () => ({
       readsConfirmedByQuestion: ({ waitingReads, roundReads }) => [
         ...waitingReads.keys(),
@@ -577,7 +577,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'read-counts-learners',
     breaks: 'reads are not stale',
-    bug: 'learners confirm that a leader still leads',
+    bug: 'learners count toward the quorum that confirms leadership',
     rules: () => ({
       isReadConfirmed: ({ members }, has) =>
         members.filter(({ id }) => has(id)).length * 2 >
@@ -593,37 +593,37 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'observer-reads-alone',
     breaks: 'reads are not stale',
-    bug: 'an observer answers a linearizable read without a question to its parent',
+    bug: 'an observer answers a linearizable read without asking its parent',
     prepare: readAsObserver,
   },
   {
     name: 'level-too-early',
     breaks: 'the level rises once every member reads it',
-    bug: 'a leader raises the level as soon as one member reads it',
+    bug: 'a leader raises the cluster version as soon as one member supports it',
     rules: () => ({ commonVersion: (read) => Math.max(...read) }),
   },
   {
     name: 'forgets-level',
     breaks: 'same entries, same state',
-    bug: 'a node that starts from a snapshot has forgotten the cluster’s level',
+    bug: 'a node that starts from a snapshot forgets the cluster version',
     machine: (inner) => new ForgetfulOfVersion(inner),
   },
   {
     name: 'abd-no-write-back',
     breaks: 'linearizability',
-    bug: 'a read does not write back what a minority holds',
+    bug: 'a read does not write back a value that only a minority stores',
     registerRules: { writesBack: () => false },
   },
   {
     name: 'abd-volatile-replica',
     breaks: 'an acknowledged write is durable on a majority',
-    bug: 'a replica acknowledges before it is durable',
+    bug: 'a replica acknowledges a write before it is durable',
     registerRules: { awaits: () => 0 },
   },
   {
     name: 'abd-no-query-phase',
     breaks: 'linearizability',
-    bug: 'a write picks its tag without asking (the Python system: a counter of its own)',
+    bug: 'a write picks its tag without querying the replicas (the Python system: a local counter)',
     registerRules: {
       nextTag: (_, writer, operation) => ({ counter: operation % 1000, writer, operation }),
     },
@@ -637,19 +637,19 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'abd-one-reply',
     breaks: 'an acknowledged write is durable on a majority',
-    bug: 'the first reply is enough',
+    bug: 'the first reply counts as a quorum',
     registerRules: { quorum: () => 1 },
   },
   {
     name: 'abd-counts-copies',
     breaks: 'an acknowledged write is durable on a majority',
-    bug: 'a reply that comes twice counts as two',
+    bug: 'a duplicated reply is counted twice',
     registerRules: { nameOfResponse: (from, responses) => `${from} ${responses}` },
   },
   {
     name: 'abd-overwrites',
     breaks: 'an acknowledged write is durable on a majority',
-    bug: 'a replica takes whatever it is sent, later or earlier',
+    bug: 'a replica stores every value that it receives, even one with an older tag',
     registerRules: { supersedes: () => true },
   },
   {
@@ -661,7 +661,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'abd-unsealed-transfer',
     breaks: 'what is handed over is durable',
-    bug: 'a replica goes on storing in an epoch that it has handed over',
+    bug: 'a replica keeps storing writes in an epoch that it has handed over',
     registerRules: { sealedOnTransfer: (sealed) => sealed },
   },
   {
@@ -681,19 +681,19 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'abd-majority-hands-over',
     breaks: 'liveness',
-    bug: 'a majority of the old replicas must hand over, so neither of two can go on without the other',
+    bug: 'a majority of the old replicas must hand over, so neither of two can continue without the other',
     registerRules: { transferQuorum: majorityOf },
   },
   {
     name: 'abd-no-transfer',
     breaks: 'linearizability',
-    bug: 'a new replica takes over nothing',
+    bug: 'a new replica copies no registers from the old ones',
     registerRules: { transferQuorum: () => 0 },
   },
   {
     name: 'abd-new-tag',
     breaks: 'linearizability',
-    bug: 'a write that goes on in a new epoch gets another tag, and is seen twice',
+    bug: 'a write that continues in a new epoch gets a new tag, and is seen twice',
     registerRules: { carriedOver: () => null },
   },
   {
@@ -705,13 +705,13 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   {
     name: 'abd-amnesia',
     breaks: 'linearizability',
-    bug: 'a replica that restarts goes on as if it had never held anything',
+    bug: 'a restarted replica continues as if it had never stored anything',
     storedRegisters: ({ state }) => ({ state, registers: [] }),
   },
   {
     name: 'abd-reused-tags',
     breaks: 'linearizability',
-    bug: 'a writer that restarts uses a tag again: neither operation nor incarnation is part of it',
+    bug: 'a restarted writer reuses a tag, because tags omit the operation and the incarnation',
     registerRules: {
       nextTag: (known, writer) => ({ ...REGISTER_RULES.nextTag(known, writer, 0), operation: 0 }),
     },

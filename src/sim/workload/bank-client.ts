@@ -94,7 +94,7 @@ export class BankClient {
     tally.certain += 1;
     // A node that ends or is cut off right after the commit cannot show it.
     const isShown = shown >= Number(result.value) || !app.isOpen || !referee.isCalmSince(calledAt);
-    referee.check(isShown, 'ownWrites', `${app.name} has written ${result.value}, and sees ${shown}`);
+    referee.check(isShown, 'ownWrites', `${app.name} has written ${result.value}, but sees ${shown}`);
     referee.finalChecks.push(() => {
       const count = Number(referee.oracle.latest.values.get(COUNTER));
       const detail = `the counter is ${count} after ${tally.certain} to ${tally.possible} increments`;

@@ -16,7 +16,7 @@ export class ChannelClient {
       const id = value.trimEnd();
       // That fault repeats messages above the layer that promises this.
       const isExcused = referee.hasStruck('bad-messages');
-      referee.check(!this.#heard.has(id) || isExcused, 'channel', `${name} hears ${id} twice`);
+      referee.check(!this.#heard.has(id) || isExcused, 'channel', `${name} receives ${id} twice`);
       this.#heard.add(id);
     });
     app.keepCalling([1, 8000], () => {

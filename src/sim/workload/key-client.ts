@@ -109,7 +109,7 @@ export class KeyClient {
       referee.check(
         isTrue,
         'outcome',
-        `${effect.what} gave ${JSON.stringify(result)}, and the log has [${found.join()}]`,
+        `${effect.what} returned ${JSON.stringify(result)}, but the log has [${found.join()}]`,
       );
     });
   }
@@ -126,7 +126,7 @@ export class KeyClient {
     for (const { what, isWrite, revisions } of this.#effects) {
       if (revisions === null) continue;
       const found = revisions.find((revision) => revision >= reached + Number(isWrite));
-      const detail = `${this.app.name}: ${what} fits [${revisions.join()}], but an earlier call is at ${reached}`;
+      const detail = `${this.app.name}: ${what} matches revisions [${revisions.join()}], but an earlier call is at ${reached}`;
       this.app.referee.check(found !== undefined, 'order', detail);
       reached = found ?? reached;
     }

@@ -108,7 +108,7 @@ export class LockClient {
     const { referee, page } = app;
     const { token, signal } = lock;
     const rival = (): number => tokens.rivalOf(lock);
-    referee.check(token > rival(), 'tokens', `${label} got ${token} after ${rival()}`);
+    referee.check(token > rival(), 'tokens', `${label} got token ${token} after token ${rival()}`);
     tokens.add(lock);
     this.onGrant?.(lock);
     // Some holders poll the signal, and the others rely on its event.
@@ -122,7 +122,7 @@ export class LockClient {
       referee.check(
         rival() <= token || isExcused,
         'oneHolder',
-        `${label} works with ${token} after ${rival()} was granted`,
+        `${label} still uses token ${token} after token ${rival()} was granted`,
       );
       if ((page.now() >= endsAt && referee.time.now >= app.busyUntil) || !referee.isBusy) return;
       const before = referee.time.now;

@@ -125,7 +125,7 @@ export class WatchClient {
     if (hasResumed?.() === true && skipped.length > historyChanges) return;
     const isHistoryShort = hasBulk || historyChanges < Infinity;
     const isExcused = isHistoryShort && (isFromThePast || !referee.isCalmSince(this.#startedAt));
-    referee.check(isExcused, 'watch', `${name} kept up, and missed changes`);
+    referee.check(isExcused, 'watch', `${name} kept up, but missed changes`);
   }
 
   #compare(found: string, expected: string): void {

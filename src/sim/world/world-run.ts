@@ -164,8 +164,8 @@ function describeTrouble(nodes: readonly SimNode[], written: boolean): string {
     const where = `term ${raft.term}, applied ${raft.appliedIndex} of ${raft.log.lastIndex}`;
     return `${nameOf(id)} is ${isUp ? raft.role : 'down'} (${where}, follows ${raft.leader === null ? 'nobody' : nameOf(raft.leader)})`;
   });
-  const what = written ? 'they do not agree' : 'nothing is committed';
-  return `${RECOVERY_MS / 1000} s after the faults ended ${what}: ${states.join('; ')}`;
+  const what = written ? 'the nodes disagree' : 'nothing is committed';
+  return `${RECOVERY_MS / 1000} s after the faults ended, ${what}: ${states.join('; ')}`;
 }
 
 async function checkReads(world: World, nodes: readonly SimNode[]): Promise<void> {
@@ -181,7 +181,7 @@ async function checkReads(world: World, nodes: readonly SimNode[]): Promise<void
   await world.runUntil(scheduler.now + 6000);
   const silent = nodes.find((node) => !answered.has(node) && world.isServed(node));
   if (silent !== undefined)
-    invariants.violate('liveness', `${nameOf(silent.id)} answers no linearizable read`);
+    invariants.violate('liveness', `${nameOf(silent.id)} cannot serve a linearizable read`);
 }
 
 /** The registers have moved to the current voters. Every node must serve a read of them. */
@@ -199,7 +199,7 @@ async function checkRegisters(world: World, nodes: readonly SimNode[]): Promise<
   while (silent() !== undefined && scheduler.now < deadline) await world.runUntil(scheduler.now + POLL_MS);
   const node = silent();
   if (node === undefined) return;
-  invariants.violate('liveness', `${nameOf(node.id)} reads no register (${world.describeEpochs()})`);
+  invariants.violate('liveness', `${nameOf(node.id)} cannot read a register (${world.describeEpochs()})`);
 }
 
 /** The cluster must free the keys and locks of dead tabs, even if no client writes. */
@@ -228,7 +228,7 @@ async function checkStability(world: World, nodes: readonly SimNode[]): Promise<
   if (invariants.violation !== null) return;
   const leaderAfter = nodes.find(({ raft }) => raft.role === 'leader')?.id;
   if (leaderAfter !== leaderBefore)
-    invariants.violate('stable leader', 'a leader of a majority without faults was deposed');
+    invariants.violate('stable leader', 'the leader of a healthy majority was deposed');
   for (const [position, node] of everyone.entries()) {
     const rise = node.raft.term - (termsBefore[position] ?? 0);
     if (rise > 1)

@@ -29,8 +29,8 @@ it('a system has come back if each level has been idle once', async () => {
 it('the check names the work that fails, and each level that stays high', async () => {
   expect(await check([levels(0, 0)], ['no write'])).toEqual(['no write']);
   expect(await check([levels(5, 4), levels(1, 3)])).toEqual([
-    'queue: 1, and 0 when idle',
-    'timers: 3, and 2 when idle',
+    'queue: 1, compared with 0 when idle',
+    'timers: 3, compared with 2 when idle',
   ]);
 });
 
@@ -72,7 +72,7 @@ describe('a run of nodes', () => {
     for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
     expect(await checkIdleWorld(world)).toEqual({
       invariant: COMES_BACK,
-      detail: 'timers in A: 3, and 2 when idle',
+      detail: 'timers in A: 3, compared with 2 when idle',
     });
   });
 
@@ -95,7 +95,7 @@ describe('a run of whole tabs', () => {
     [
       'a worker keeps a timer',
       ({ tab }) => tab.worker?.thread.after(1e6, never),
-      /^timers of a worker in 1: 3, and 2 when/,
+      /^timers of a worker in 1: 3, compared with 2 when/,
     ],
     [
       'a page keeps a listener',

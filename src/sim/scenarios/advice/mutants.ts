@@ -25,7 +25,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'last-tab-founds',
     breaks: 'no advice founds a room while another side answers',
-    bug: 'the last tab of a fork has lost its quorum, and founds a third room',
+    bug: 'the last tab of a fork has lost its quorum, and creates a third room',
     patchTabs: both(
       forgetOtherSide,
       patch(FounderElection.prototype, 'agree', (agree) => (isSearching) => agree(isSearching, false)),
@@ -34,7 +34,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'dismissal-founds',
     breaks: 'no advice founds a room while another side answers',
-    bug: 'the call that ends a report founds a room if the keeper is restarting',
+    bug: 'dismissing a fork creates a room if the keeper is restarting',
     patchTabs: patch(
       AppCluster.prototype,
       'dismissFork',

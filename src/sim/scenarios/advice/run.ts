@@ -160,7 +160,7 @@ class AdviceStory {
     referee.note('answer', key);
     for (const page of this.#site.pages) {
       const entry = await ('guest' in page ? page.guest : page.cluster).get(key, { timeoutMs });
-      referee.check(entry !== null, 'advised', `${page.name} is in another room, and is not told`);
+      referee.check(entry !== null, 'advised', `${page.name} is in another room, but was not notified`);
     }
     await this.#site.holdings.check();
     referee.note('united');

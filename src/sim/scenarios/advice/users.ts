@@ -152,7 +152,11 @@ export class Users {
       room.referee.check(isFresh, 'freshAdvice', `${name} has followed ${advice}, and gets it again`);
       const keys = await this.#keysOf(visit);
       const lost = keys === null ? [] : (kept ?? []).filter((key) => !keys.includes(key));
-      room.referee.check(lost.length === 0, 'keepsWrites', `${advice} has cost ${name} ${lost.join(', ')}`);
+      room.referee.check(
+        lost.length === 0,
+        'keepsWrites',
+        `following ${advice} made ${name} lose ${lost.join(', ')}`,
+      );
     }
     await restarting?.();
   }
@@ -218,11 +222,15 @@ export class Users {
       .answeringSince(before.at - 2000 - 10 * room.roundTripMs)
       .filter((other) => other !== invitation && canKnow(other) && !before.behind.includes(other));
     const isCutOff = cluster.status.signaling === 'lost';
-    room.referee.check(advice === 'start-anew', 'noThirdRoom', `${advice} has made ${name} found a room`);
+    room.referee.check(
+      advice === 'start-anew',
+      'noThirdRoom',
+      `following ${advice} made ${name} create a room`,
+    );
     room.referee.check(
       answering.length === 0 || isCutOff,
       'noThirdRoom',
-      `${name} founds a room beside an open one`,
+      `${name} creates a room while another one is open`,
     );
   }
 

@@ -25,7 +25,7 @@ export class KeeperVisit {
     await this.#rest();
     const last = room.pick(person.visits);
     const result = await room.settle(last.cluster.leave(), this.#limitMs);
-    room.referee.check(result !== null && 'value' in result, 'handOver', `leave of ${last.name} has failed`);
+    room.referee.check(result !== null && 'value' in result, 'handOver', `${last.name} failed to leave`);
     room.close(last);
     room.referee.note('keeper left', way);
     room.keepers = others;
@@ -44,6 +44,6 @@ export class KeeperVisit {
   async #rest(): Promise<void> {
     const { room } = this;
     const isRested = await room.until(() => room.visits.every(isReady), this.#limitMs, 2 * room.timeoutMs);
-    room.referee.check(isRested, 'works', 'the tabs do not become ready beside a keeper');
+    room.referee.check(isRested, 'works', 'the tabs do not become ready with a keeper in the room');
   }
 }

@@ -12,13 +12,13 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'parted-in-silence',
     breaks: 'copies never differ in silence',
-    bug: 'nodes with different histories ignore each other, and tell nobody',
+    bug: 'nodes with different histories ignore each other, and do not report the fork',
     patchTabs: patch(Lineage.prototype, 'reportFork', () => NOTHING),
   },
   {
     name: 'trusts-terms',
     breaks: 'no copy mixes two histories',
-    bug: 'a node takes the entries of another history if their terms fit',
+    bug: 'a node accepts entries from another history if their terms match',
     patchTabs: both(
       patch(CopyGuard.prototype, 'isApart', () => () => false),
       patch(CopyGuard.prototype, 'hasForgotten', () => () => false),
@@ -27,13 +27,13 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'drops-needed-vote',
     breaks: 'a copy without writes of its own catches up',
-    bug: 'a sole voter that has gone back is deleted with its vote',
+    bug: 'a sole voter whose storage was rolled back is deleted while it is still a voter',
     patchTabs: patch(Adoption.prototype, 'neededVoters', () => () => []),
   },
   {
     name: 'gives-up-own-writes',
     breaks: 'no call gives up the last copy of a write',
-    bug: 'a node takes the other side of a fork without asking its user',
+    bug: 'a node switches to the other side of a fork without asking its user',
     patchTabs: patch(CopyGuard.prototype, 'onSummary', (onSummary, guard) => (id, bytes) => {
       Object.defineProperty(guard.own, 'lastWrite', { value: 0 });
       onSummary(id, bytes);
@@ -48,7 +48,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'announcement-outlives-tab',
     breaks: 'an announcement ends with its tab',
-    bug: 'a tab that has crashed goes on asking to be a keeper',
+    bug: 'a tab that has crashed keeps asking to be a keeper',
     patchTabs: both(
       patch(Roster.prototype, 'onDisconnected', () => NOTHING),
       patch(
@@ -71,7 +71,7 @@ export const COPY_MUTANTS = [
   {
     name: 'lag-is-amnesia',
     breaks: 'only a restored or copied disk raises an alarm',
-    bug: 'a member that has only missed an election is taken for one that has forgotten its vote',
+    bug: 'a member that has only missed an election is mistaken for one that has forgotten its vote',
     runs: 'days' as const,
     patchTabs: patch(OwnHistory.prototype, 'summaryFor', (summaryFor, own) => (...given) => ({
       ...summaryFor(...given),

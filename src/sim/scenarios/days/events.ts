@@ -100,7 +100,11 @@ export class Events {
     await this.openTabs(people);
     await judge.await(judge.table.canWrite(room.present) ? 'table' : null);
     const isExcused = judge.isWriting || this.#newestConfiguration() !== known;
-    room.referee.check(isExcused, 'status', `${name} asked for ${asked.join(', ')} in vain`);
+    room.referee.check(
+      isExcused,
+      'status',
+      `${name} asked for ${asked.join(', ')}, but their return did not restore writes`,
+    );
   }
 
   /** The configuration of the newest log among the running nodes. */
@@ -215,7 +219,7 @@ export class Events {
       room.referee.check(
         outage?.cause === 'needs-reload',
         'status',
-        `${name} asks for no reload: ${message}`,
+        `${name} does not ask for a reload: ${message}`,
       );
     }
     const reload = async (visit: Visit): Promise<unknown> => {

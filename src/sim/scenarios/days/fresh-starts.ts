@@ -93,7 +93,11 @@ export class FreshStarts {
       if (room.chance(0.4)) await events.endTab(visit, 'close');
       else room.close(visit, room.chance(0.5));
     } else if (result instanceof ClusterError) {
-      room.referee.check(cluster.invitation === invitation, 'lastCopy', `${name} has failed, but has moved`);
+      room.referee.check(
+        cluster.invitation === invitation,
+        'lastCopy',
+        `${name} changed rooms although its call failed`,
+      );
       await this.judge.shown.check(visit);
       if (options === undefined) await this.#tryAgain(visit, result);
     } else {
@@ -227,7 +231,7 @@ export class FreshStarts {
     };
     const untold = (): Visit[] => room.visits.filter((visit) => isReady(visit) && !isTold(visit));
     await room.until(() => untold().length === 0, this.judge.limitMs);
-    room.referee.check(untold().length === 0, 'fork', `${untold()[0]?.name} is not told`);
+    room.referee.check(untold().length === 0, 'fork', `${untold()[0]?.name} was not notified of the fork`);
     if (room.visits.some(({ cluster }) => cluster.status.isForked)) this.events.count('fork');
   }
 }

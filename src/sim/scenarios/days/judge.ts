@@ -54,7 +54,7 @@ export class Judge {
       await room.sleep(100);
     }
     const said = room.visits.map(({ name, cluster }) => `${name}: ${cluster.status.message}`).join(' ');
-    room.referee.check(false, promise ?? 'status', `the tabs do not write. ${said}`);
+    room.referee.check(false, promise ?? 'status', `the tabs cannot write. ${said}`);
     return false;
   }
 
@@ -71,7 +71,7 @@ export class Judge {
       return isSame && isSettled && room.visits.every(isReady) && table.misplacement() === null;
     };
     const isPlaced = await room.until(isStill, PROBATION_MS + this.limitMs, IDLE_MS + 2 * room.roundTripMs);
-    room.referee.check(isPlaced, 'placement', table.misplacement() ?? 'the votes do not come to rest');
+    room.referee.check(isPlaced, 'placement', table.misplacement() ?? 'the voter set does not stabilize');
     table.onSettled();
     this.#keepers.checkFlags();
     await this.shown.record();

@@ -17,7 +17,7 @@ export class KeeperChecks {
         referee.check(
           isFlagged === keepers.includes(other.person),
           'status',
-          `${name} says that ${other.name} is ${isFlagged ? 'a' : 'no'} keeper`,
+          `${name} says that ${other.name} is ${isFlagged ? 'a' : 'not a'} keeper`,
         );
       }
       this.#voting = flagged.flatMap((member) => (member.kind === 'voter' ? member.name : []));

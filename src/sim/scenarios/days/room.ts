@@ -230,7 +230,7 @@ export class DayRoom extends SeededRoom {
       );
       if (outage?.cause === 'election') {
         cancel ??= page.after(ELECTION_TIMEOUTS * this.timeoutMs, () =>
-          referee.check(false, 'status', `${name} keeps saying that the tabs choose a leader`),
+          referee.check(false, 'status', `${name} keeps saying that the tabs are electing a leader`),
         );
       } else {
         cancel?.();

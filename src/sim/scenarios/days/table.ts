@@ -45,17 +45,17 @@ export class Table {
       (hasKeepers || staysWithKeepers) &&
       owners.some((owner) => owner !== undefined && !keepers.includes(owner))
     )
-      return `only keepers should vote, but the votes are with ${shown}`;
+      return `only keepers should vote, but the voters are ${shown}`;
     const fit = Math.min(policy.voters, present.length - 1 + (present.length % 2));
     const isKept = this.quorum === 'fixed' && !this.#hasLeaver && hasKeepers === this.#hadKeepers;
     const least = Math.max(fit, isKept ? this.#voting.length : 0);
     // A fixed quorum may grow while a browser's absence is not noticed yet.
     const most = this.quorum === 'fixed' ? policy.voters : fit;
     if (voting.length < least || voting.length > most || owners.length % 2 === 0)
-      return `${least} browsers should vote, but the votes are with ${shown}`;
+      return `${least} browsers should vote, but the voters are ${shown}`;
     if (voting.length > 1 && new Set(owners).size < owners.length) return `a browser votes twice: ${shown}`;
     if (voting.filter((person) => present.includes(person)).length < Math.min(present.length, voting.length))
-      return `a present browser should have the vote of an absent one: ${shown}`;
+      return `a present browser should have replaced an absent voter: ${shown}`;
     const hasMoved =
       isKept && this.#voting.length === 1 && voting.length === 1 && voting[0] !== this.#voting[0];
     return hasMoved ? `the first browser has lost its majority: ${shown}` : null;

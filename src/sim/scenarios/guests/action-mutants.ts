@@ -16,13 +16,13 @@ export const RECEIPT_MUTANTS: readonly TabMutant[] = [
   {
     name: 'quota-only-grows',
     breaks: 'an error has its cause',
-    bug: 'the executor never counts the stored results of an invitation again',
+    bug: 'the executor never recounts an invitation’s stored results',
     patchTabs: patch(ReceiptQuota.prototype, 'forget', () => () => undefined),
   },
   {
     name: 'resend-is-new-call',
     breaks: 'the actions of a guest take effect once, in order',
-    bug: 'a call that is sent again gets a newer revision, so the deletion of its receipt raises no doubt',
+    bug: 'a resent call gets a newer revision, so the deletion of its receipt goes undetected',
     patchTabs: both(
       patch(ActionCaller.prototype, 'ask', stampAnew),
       patch(ActionCaller.prototype, 'resend', stampAnew),
@@ -35,13 +35,13 @@ export const TRIAL_MUTANTS: readonly TabMutant[] = [
   {
     name: 'timer-always-trusted',
     breaks: 'a timer that blocks its executors fails, and no other does',
-    bug: 'each executor runs the timer that has blocked the former one',
+    bug: 'each executor runs the timer that blocked the previous executor',
     patchTabs: patch(TimerSuspects.prototype, 'standingOf', () => () => 'trusted'),
   },
   {
     name: 'suspect-is-guilty',
     breaks: 'a timer that blocks its executors fails, and no other does',
-    bug: 'each timer that a lost executor has left fails without a trial',
+    bug: 'every timer left by a lost executor fails without being tried',
     patchTabs: patch(TimerSuspects.prototype, 'standingOf', (standingOf) => (runId, at) => {
       const standing = standingOf(runId, at);
       return standing === 'suspect' ? 'guilty' : standing;

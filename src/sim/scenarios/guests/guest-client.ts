@@ -125,7 +125,7 @@ export class GuestClient {
     const isAllowed = mayRead(rights, typeof wanted === 'string' ? wanted : (wanted.prefix ?? ''), id);
     const entries = await this.#call(what, reading, isAllowed);
     if (entries instanceof ClusterError) return;
-    app.referee.check(isAllowed, 'readRights', `${stay.name} may ${what}`);
+    app.referee.check(isAllowed, 'readRights', `${stay.name} was wrongly allowed to ${what}`);
     app.referee.checkEntries(stay.name, entries);
     const found = describeKeys(entries.map(({ key, value }) => [key, value]));
     const fits = oracle.versions
@@ -173,7 +173,7 @@ export class GuestClient {
     }
     for (const presence of this.#presences) presence.check('served');
     for (const channel of this.stay.pass.rights.channels)
-      referee.check(this.heard.has(channel), 'served', `${name} hears nothing on ${channel}`);
+      referee.check(this.heard.has(channel), 'served', `${name} receives nothing on ${channel}`);
   }
 
   /** The call leaves the guest just before this time, and reaches the executor after it. */
@@ -246,6 +246,6 @@ export class GuestClient {
   #onForbidden(what: string, isAllowed: boolean): void {
     const { referee, name } = this.app;
     referee.note('guest refused', `${name} ${what}`);
-    referee.check(!isAllowed || this.#mayHaveEnded, 'served', `${name} may not ${what}`);
+    referee.check(!isAllowed || this.#mayHaveEnded, 'served', `${name} was wrongly forbidden to ${what}`);
   }
 }

@@ -55,7 +55,7 @@ export class GuestEffects {
     referee.finalChecks.push(() => {
       for (const { id, end, effect } of this.#effects.values())
         if (end !== undefined && 'outcome' in end && end.outcome === 'failed')
-          referee.check(effect === undefined, 'guestOnce', `${id} has failed, and has taken effect`);
+          referee.check(effect === undefined, 'guestOnce', `${id} was reported as failed, but took effect`);
     });
   }
 
@@ -70,7 +70,7 @@ export class GuestEffects {
     deed.end = end;
     if (!('result' in end)) return;
     const { id, effect } = deed;
-    const detail = `${id} gave ${end.result}, and the log has ${JSON.stringify(effect)}`;
+    const detail = `${id} returned ${end.result}, but the log has ${JSON.stringify(effect)}`;
     this.referee.check(
       effect !== undefined && end.result.trimEnd() === resultOf(effect),
       'guestOnce',
@@ -119,7 +119,7 @@ export class GuestEffects {
     this.#count = count;
     const deed = this.#effects.get(id);
     if (deed === undefined) {
-      referee.check(label === null, 'guestId', `${id} of a member has ${label}`);
+      referee.check(label === null, 'guestId', `a member’s call ${id} has the label ${label}`);
       return;
     }
     const { stay } = deed;
@@ -142,7 +142,7 @@ export class GuestEffects {
     );
     for (const { invariant, lastWrite } of invitations.endingsOf(stay))
       if (invariant !== 'expired')
-        referee.check(lastWrite === null, invariant, `${id} has taken effect after its guest's end`);
+        referee.check(lastWrite === null, invariant, `${id} took effect after its guest’s access ended`);
     deed.effect = effect;
     this.#last.set(stay, position);
   }

@@ -85,6 +85,10 @@ export class InvitationModel {
     this.#owners.set(id, owner);
     this.#ids.set(place, former);
     this.referee.check(owner === browser, 'guestId', `${stay.name} has the id of a guest in ${owner}`);
-    this.referee.check(former === id, 'guestId', `${stay.name} has the id ${id}, and had ${former}`);
+    this.referee.check(
+      former === id,
+      'guestId',
+      `${stay.name} has the id ${id}, but previously had ${former}`,
+    );
   }
 }

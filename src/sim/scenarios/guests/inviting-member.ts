@@ -145,7 +145,7 @@ export class InvitingMember extends MemberPerson {
       this.referee.check(
         stay.pass.rights.channels.includes(name),
         'channelRights',
-        `${stay.name} is on ${name}`,
+        `${stay.name} has access to the channel ${name}`,
       );
       this.referee.check(from === stay.id, 'guestId', `a value of ${stay.name} comes from ${from}`);
     });

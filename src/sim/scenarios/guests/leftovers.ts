@@ -7,9 +7,9 @@ export function checkLeftovers(referee: Referee): void {
   const { values } = referee.oracle.latest;
   const has = (path: string | undefined): boolean => values.has(`${GUESTS}invitations/${path}`);
   for (const [key, value] of values) {
-    if (key.startsWith(`${GUESTS}names/`)) referee.check(has(value), 'swept', `${key} is left`);
+    if (key.startsWith(`${GUESTS}names/`)) referee.check(has(value), 'swept', `${key} was not deleted`);
     if (!key.startsWith(`${RECEIPTS_PREFIX}guest-`)) continue;
     const [guest, invitation] = key.slice(RECEIPTS_PREFIX.length).split('.');
-    referee.check(has(invitation) && !has(`${invitation}/${guest}`), 'swept', `${key} is left`);
+    referee.check(has(invitation) && !has(`${invitation}/${guest}`), 'swept', `${key} was not deleted`);
   }
 }

@@ -79,7 +79,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-reads-neighbours',
     breaks: 'no hidden key reaches a guest',
-    bug: 'a right to read a prefix ignores its last character',
+    bug: 'a read permission ignores the last character of its prefix',
     patchTabs: allowing(
       (want, allows) => 'key' in want && allows({ prefix: `${want.key.replace(/[.0]$/, '')}/` }),
     ),
@@ -87,19 +87,19 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-range-runs-on',
     breaks: 'no hidden key reaches a guest',
-    bug: 'only the start of a range must be allowed',
+    bug: 'only the start of a range is checked against the permissions',
     patchTabs: allowing((want, allows) => 'range' in want && allows({ key: want.range.from })),
   },
   {
     name: 'guest-watch-unfiltered',
     breaks: 'no hidden key reaches a guest',
-    bug: 'the watch of a presence also has the keys further below its name',
+    bug: 'a presence watch also includes keys nested deeper under its name',
     patchTabs: readingAlso(({ presence }) => presence.map((name) => `${name}/`)),
   },
   {
     name: 'guest-reads-others',
     breaks: 'a guest reads its own keys, and those of no other guest',
-    bug: 'a right to read its own keys covers those of all guests',
+    bug: 'a guest’s permission to read its own keys covers the keys of all guests',
     patchTabs: readingAlso(({ readOwn = [] }) => readOwn.map((prefix) => `${prefix}guest-`)),
   },
   {
@@ -133,7 +133,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-hears-all',
     breaks: 'a guest uses only its channels',
-    bug: 'the member passes all channels on',
+    bug: 'the member forwards all channels to its guests',
     patchTabs: patch(ChannelHandler.prototype, 'toGuest', (toGuest, handler) => (packet) => {
       unchecked(sessionOf(handler).permit, () => toGuest(packet));
     }),
@@ -141,7 +141,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-names-sender',
     breaks: 'a guest keeps its id, and nobody else has it',
-    bug: 'the member believes the sender that a guest names on a channel',
+    bug: 'the member trusts the sender that a guest claims on a channel',
     patchTabs: patch(GuestSession.prototype, 'handle', (handle, session) => (request) => {
       believeSenders(session);
       handle(request);
@@ -150,7 +150,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-reads-locally',
     breaks: 'the reads of a guest are linearizable',
-    bug: 'the member answers the reads of guests from its own copy',
+    bug: 'the member serves guests’ reads from its local replica',
     patchTabs: patch(
       GuestSession.prototype,
       'handle',
@@ -160,7 +160,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-opening-per-member',
     breaks: 'the actions of a guest take effect once, in order',
-    bug: 'each member gives the actions of a guest an opening of its own',
+    bug: 'each member forwards a guest’s actions under a different caller id',
     patchTabs: patch(CallRouter.prototype, 'forward', (forward, { topics }) => (request) => {
       forward({ ...request, opening: `${request.opening}${topics.page}` });
     }),
@@ -168,7 +168,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-send-unconfirmed',
     breaks: 'a revocation is final',
-    bug: 'the member sends data without confirming the invitation, and only hangs up when it hears of the revocation',
+    bug: 'the member sends data without confirming the invitation, and disconnects only when it learns of the revocation',
     patchTabs: patch(GuestSession.prototype, 'send', (_, session) => (message) => {
       connectionOf(session).stream.send(message);
       return session.drained();
@@ -177,7 +177,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'executor-trusts-member',
     breaks: 'a revocation is final',
-    bug: 'the executor runs the calls that a member has passed on, even after the revocation',
+    bug: 'the executor runs the calls that a member has forwarded, even after the revocation',
     patchTabs: patch(GuestServer.prototype, 'readGrant', (readGrant) => (grant, source) => {
       const item = async (key: string): Promise<ItemView | undefined> => {
         const found = await source.item(key);
@@ -200,7 +200,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-removal-unread',
     breaks: 'a removed guest stays out',
-    bug: 'a member does not read whether a guest was removed',
+    bug: 'a member does not check whether a guest was removed',
     patchTabs: patch(SharedData.prototype, 'items', (items) => async (...given) => {
       return (await items(...given)).filter(
         ({ key }) => !key.startsWith(INVITATIONS_PREFIX) || !key.includes('/guest-'),
@@ -227,13 +227,13 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guests-stay-behind-in-fork',
     breaks: 'a live successor gets the guests',
-    bug: 'a cluster serves its guests beside a live successor',
+    bug: 'a cluster keeps serving its guests while a successor is running',
     patchTabs: patch(Forks.prototype, 'sendsGuestsOn', () => () => false),
   },
   {
     name: 'guests-not-warned',
     breaks: 'hosts and guests are told the problems of their room',
-    bug: 'a member tells its guests of no problem',
+    bug: 'a member does not report problems to its guests',
     patchTabs: patch(GuestServer.prototype, 'setProblems', () => () => undefined),
   },
   {
@@ -257,7 +257,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'never-sweeps',
     breaks: 'a revoked invitation leaves no keys',
-    bug: 'the names and receipts of revoked invitations stay',
+    bug: 'the names and receipts of revoked invitations are never deleted',
     patchTabs: patch(LeftoverCollector.prototype, 'review', () => () => undefined),
   },
   {

@@ -49,11 +49,11 @@ export class Wiretap {
     const { referee, invitations } = this;
     for (const secret of invitations.secrets)
       if (text.includes(secret) && !stay.pass.link.includes(secret))
-        referee.check(false, 'secrets', `${stay.name} has got ${secret}`);
+        referee.check(false, 'secrets', `${stay.name} received ${secret}`);
     for (const { area, number, owner } of tagsIn(text)) {
-      const what = `has got a text of ${area} by ${owner}`;
+      const what = `received a string from ${area}, written by ${owner}`;
       referee.check(maySee(stay, area, owner), invariantOf(area), `${stay.name} ${what}`);
-      invitations.checkStillInvited(stay, number, `${what}, which was written after its end`);
+      invitations.checkStillInvited(stay, number, `${what}, which was written after its access ended`);
     }
   }
 }

@@ -36,7 +36,11 @@ export class RestCalls {
     const revision = this.#revision;
     await room.sleep(LOCAL_MS + (visit === room.leader ? 0.5 : 1) * room.roundTripMs);
     for (const other of room.visits)
-      room.referee.check((this.#shown.get(other)?.() ?? 0) >= revision, 'noTimer', `${other.name} sees late`);
+      room.referee.check(
+        (this.#shown.get(other)?.() ?? 0) >= revision,
+        'noTimer',
+        `${other.name} sees the write too late`,
+      );
   }
 
   /** A tab that keeps its majority waits only for the elections that an awake room needs too. */

@@ -191,7 +191,7 @@ export class RestJudge {
       referee.check(
         !this.holders.owned(visit).includes(true),
         'silentLoses',
-        `${name} has its lock after ${silentMs} ms`,
+        `${name} still holds its lock after ${silentMs} ms`,
       );
     }
     const restarts = hadAt < this.#returnedAt + FLAKY_MS ? this.elections : 0;
@@ -201,7 +201,7 @@ export class RestJudge {
       referee.check(
         !this.#keepsVote(visit, spares),
         'placement',
-        `${name} has its vote after ${silentMs} ms`,
+        `${name} is still a voter after ${silentMs} ms`,
       );
   }
 

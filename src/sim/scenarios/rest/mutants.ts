@@ -26,37 +26,37 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'slow-room-rests',
     breaks: 'a room rests if it may',
-    bug: 'a room tries to rest, however long its round trips are',
+    bug: 'a room tries to quiesce, however long its round trips are',
     patchTabs: patch(RestRounds.prototype, 'isFit', () => () => true),
   },
   {
     name: 'flaky-room-rests',
     breaks: 'the votes are where the manual says',
-    bug: 'a room rests while a silent voter keeps its vote for longer',
+    bug: 'a room quiesces while an unresponsive voter has yet to be replaced',
     patchTabs: afterTurn((deps) => (deps.isNeeded = () => false)),
   },
   {
     name: 'rests-with-orphan',
     breaks: 'a tab that answers keeps its locks',
-    bug: 'a room rests although no member has named one of its leases',
+    bug: 'a room quiesces although one of its leases is not claimed by any member',
     patchTabs: patch(RestRounds.prototype, 'hasEachOwnerResponded', () => () => true),
   },
   {
     name: 'rests-without-renewal',
     breaks: 'a tab that answers keeps its locks',
-    bug: 'a member does not renew its lease before a rest',
+    bug: 'a member does not renew its lease before quiescing',
     patchTabs: patch(Lease.prototype, 'renewNow', () => (done) => done()),
   },
   {
     name: 'rests-while-busy',
     breaks: 'a call is prompt',
-    bug: 'a member that waits for its leader begins to rest',
+    bug: 'a member quiesces while it is waiting for its leader',
     patchTabs: patch(RestingNode.prototype, 'mayRest', () => () => true),
   },
   {
     name: 'round-of-majority',
     breaks: 'a resting room has only its rounds',
-    bug: 'a round is complete once most members have responded',
+    bug: 'a round is complete once a majority of the members have responded',
     patchTabs: patch(RestRounds.prototype, 'isComplete', () => (round) => {
       return 2 * round.leases.size > round.members.length;
     }),
@@ -64,19 +64,19 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'pong-too-soon',
     breaks: 'a resting room has only its rounds',
-    bug: 'a member holds its pong back for only half of a round',
+    bug: 'a member delays its pong for only half a round',
     patchTabs: patch(RestingNode.prototype, 'pauseMs', () => () => ROUND_MS / 2),
   },
   {
     name: 'rested-lease-too-long',
     breaks: 'no lease ends while its page trusts it',
-    bug: 'a holder counts a round that is not complete yet',
+    bug: 'a lock holder counts an incomplete round',
     patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() + ROUND_MS),
   },
   {
     name: 'rested-lease-too-short',
     breaks: 'a tab that answers keeps its locks',
-    bug: 'a holder does not count the pause of the members',
+    bug: 'a lock holder does not allow for the members’ pause',
     patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() - ROUND_MS),
   },
   {
@@ -92,7 +92,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'absence-stands-still',
     breaks: 'an absent learner is removed in time',
-    bug: 'a complete round adds nothing to the absence of a member',
+    bug: 'a complete round does not count toward a member’s absence',
     patchTabs: patch(Driver.prototype, 'noteRested', (noteRested) => (ms, outcome) => {
       noteRested(outcome === 'complete' ? 0 : ms, outcome);
     }),
@@ -106,7 +106,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'last-round-twice',
     breaks: 'no lease ends while its page trusts it',
-    bug: 'a node that wakes counts that time twice',
+    bug: 'a node that wakes counts the time of its last round twice',
     patchTabs: patch(RestingNode.prototype, 'restedMs', (restedMs) => () => 2 * restedMs()),
   },
   {
@@ -118,19 +118,19 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'wakes-alone',
     breaks: 'a call is prompt',
-    bug: 'a follower that hears no leader lets the others rest',
+    bug: 'a follower that has lost contact with the leader lets the others quiesce',
     patchTabs: patch(RestingNode.prototype, 'wakeOthers', () => NOTHING),
   },
   {
     name: 'lease-sleeps-on',
     breaks: 'a tab that answers keeps its locks',
-    bug: 'a node that wakes renews its lease no more',
+    bug: 'a node that wakes stops renewing its lease',
     patchTabs: patch(Lease.prototype, 'wake', () => NOTHING),
   },
   {
     name: 'pinger-sleeps-on',
     breaks: 'the status is true',
-    bug: 'a node that wakes still counts all members as heard',
+    bug: 'a node that wakes still counts all members as reachable',
     patchTabs: patch(Pinger.prototype, 'wake', () => NOTHING),
   },
   {
@@ -144,7 +144,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'learner-sees-late',
     breaks: 'no call or view waits for a timer',
-    bug: 'a learner hears of a commit only with a tick, or after its own response',
+    bug: 'a learner is notified of a commit only on a tick, or after its own response',
     patchTabs: afterTurn(({ raft }) => Object.assign(raft.options, { offersCommitted: false })),
   },
 ];

@@ -96,13 +96,13 @@ class RestRun {
       await room.sleep(AFTERMATH_MS);
       // The first pings of a link may pass through the server, which can halve their way.
       const mayTry = this.#slowestMs <= 2 * MAX_ROUND_TRIP_MS || wiretap.roundAt < room.now - ROUND_MS * 4;
-      referee.check(mayTry, 'rests', `a room tries to rest at a round trip of ${this.#slowestMs} ms`);
+      referee.check(mayTry, 'rests', `a room tries to quiesce at a round trip of ${this.#slowestMs} ms`);
       this.judge.onCalm();
       return;
     }
     const isQuiet = (): boolean => room.isResting && room.now - wiretap.lastWork.at > ROUND_MS + GRACE_MS;
     await room.sleep(AFTERMATH_MS);
-    referee.check(await room.until(isQuiet, SETTLE_MS), 'rests', `at last, ${wiretap.lastWork.what}`);
+    referee.check(await room.until(isQuiet, SETTLE_MS), 'rests', `last activity: ${wiretap.lastWork.what}`);
     this.judge.onCalm();
     const { rounds, lastWork } = wiretap;
     const forMs = room.draw(
@@ -158,7 +158,11 @@ class RestRun {
     else if (!isInRound) await this.#calls.makeFirst(room.pick(room.visits));
     const stage = isInRound ? 'later round' : moment;
     if (stage !== 'waking' && this.#slowestMs <= MAX_ROUND_TRIP_MS)
-      room.referee.check(await wiretap.next(stage, ASLEEP_MS), 'rests', `no ${stage} comes`);
+      room.referee.check(
+        await wiretap.next(stage, ASLEEP_MS),
+        'rests',
+        `timed out waiting for the stage "${stage}"`,
+      );
     const delays: Partial<Record<Moment, DurationRange>> = {
       ping: [0, 0],
       'mid-round': [0, ROUND_MS],
@@ -231,6 +235,10 @@ class RestRun {
     const waits = judge.elections - Number(kind === 'close');
     const limitMs = 500 + waits * judge.electionMs + 4 * judge.roundTripMs;
     room.referee.note('leader replaced');
-    room.referee.check(tookMs <= limitMs, 'replaced', `that takes ${tookMs} ms after a ${kind}`);
+    room.referee.check(
+      tookMs <= limitMs,
+      'replaced',
+      `replacing the leader takes ${tookMs} ms after a ${kind}`,
+    );
   }
 }

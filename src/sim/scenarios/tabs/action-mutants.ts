@@ -106,13 +106,13 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   {
     name: 'clock-steps-back',
     breaks: 'the time never runs backwards',
-    bug: 'the time follows each correction at once',
+    bug: 'the cluster time jumps with each correction',
     patchTabs: patch(SharedClock.prototype, 'now', (_, clock) => () => Math.floor(clock.estimate())),
   },
   {
     name: 'clock-of-own-date',
     breaks: 'the time passes as it does outside',
-    bug: 'a reloaded tab starts the time from the date of its device',
+    bug: 'a reloaded tab initializes the cluster time from its device’s clock',
     patchTabs: patch(SharedClock.prototype, 'set', (set) => () => set(0)),
   },
   {
@@ -128,13 +128,13 @@ export const ACTION_MUTANTS: readonly TabMutant[] = [
   {
     name: 'numbers-before-commit',
     breaks: 'an entry has the numbers that the log gives it',
-    bug: 'an action reads the version of a write that has no commit yet',
+    bug: 'an action reads the version of an uncommitted write',
     patchTabs: patch(BatchNumbers.prototype, 'onNumber', () => () => undefined),
   },
   {
     name: 'calls-before-timers',
     breaks: 'a timer goes before the calls that come after it',
-    bug: 'a timer waits for all calls, also for those that came after its time',
+    bug: 'a timer waits for all calls, including those that arrived after it was due',
     patchTabs: patch(CallSchedule.prototype, 'next', (next) => (_, skipped) => next(null, skipped)),
   },
   {

@@ -9,7 +9,7 @@ export const MESH_MUTANTS: readonly TabMutant[] = [
   {
     name: 'held-after-switch',
     breaks: 'calls succeed without faults',
-    bug: 'the messages of a new path wait for ever for the last one of the path that it has replaced',
+    bug: 'messages on a new path wait forever for the last message on the replaced path',
     patchTabs: patch(ControlChannel.prototype, 'onEnd', () => () => undefined),
   },
   {
@@ -21,7 +21,7 @@ export const MESH_MUTANTS: readonly TabMutant[] = [
   {
     name: 'relay-only-at-first',
     breaks: 'calls succeed without faults',
-    bug: 'a page accepts no circuit from a page to which it has had a path before',
+    bug: 'a page rejects circuits from any page that it was connected to before',
     patchTabs: patch(Remote.prototype, 'onCircuit', (onCircuit, remote) => (payload) => {
       if (remote.memberId === null || !isOpening(payload)) onCircuit(payload);
     }),

@@ -32,7 +32,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'lease-ignores-sleep',
     breaks: 'a lock has one holder',
-    bug: 'the lease stands still while the device sleeps',
+    bug: 'the lease timer stops while the device sleeps',
     patchTabs: both(
       patch(LeaseGuard.prototype, 'extend', (extend) => (term) => extend({ ...term, endsAt: Infinity })),
       patch(LeaseGuard.prototype, 'compareClocks', () => NOTHING),
@@ -41,7 +41,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'lease-trusts-date',
     breaks: 'a lock has one holder',
-    bug: 'a holder keeps its lock when its clocks part, so a date that is set back hides a sleep',
+    bug: 'a holder keeps its lock when its clocks diverge, so setting the date back hides a sleep',
     patchTabs: patch(LeaseGuard.prototype, 'compareClocks', () => NOTHING),
   },
   {
@@ -64,7 +64,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'denied-callback-again',
     breaks: 'errors are documented',
-    bug: 'a request that got null is repeated at the next node while its callback runs',
+    bug: 'a request that got null is retried on the next node while its callback runs',
     patchTabs: patch(PageLockRequest.prototype, 'deny', (deny, request) => async () => {
       const result = await request.given.callback(null);
       Object.assign(request.given, { callback: () => result });
@@ -146,7 +146,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'watch-starts-over',
     breaks: 'a watch gets every change once, in order',
-    bug: 'a watch starts with the state again at the next node',
+    bug: 'a watch delivers the initial state again on the next node',
     patchTabs: patch(
       Watch.prototype,
       'follow',
@@ -185,7 +185,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'goodbye-is-a-vote',
     breaks: 'a committed entry is stored by a majority',
-    bug: 'a leader counts a voter that has said goodbye as storing every entry',
+    bug: 'a leader counts a voter that has announced its departure as storing every entry',
     patchTabs: patch(VotePlacer.prototype, 'review', (review, placer) => () => {
       const { raft, roster } = Reflect.get(placer, 'deps') as PlacerDeps;
       raft.rules.quorumIndex = (configuration, matchIndexOf) =>
@@ -198,7 +198,7 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'demotes-first',
     breaks: 'a fixed quorum keeps its voters',
-    bug: 'a hand-over demotes the old voter before it promotes the new one',
+    bug: 'a handover demotes the old voter before it promotes the new one',
     patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
       const step = plan(leadership);
       const changes = step?.kind === 'change' ? step.changes.filter(({ kind }) => kind === 'demote') : [];

@@ -161,7 +161,11 @@ class TabRun implements FaultTargets {
     for (const { name, tab, app } of this.users) {
       const members = app?.cluster.status.members.map(({ id }) => id) ?? [];
       const left = tab.browser.storage.members.filter((id) => !members.includes(id) && !observers.has(id));
-      this.referee.check(left.length === 0, 'copies', `the browser of ${name} has ${left.join(', ')}`);
+      this.referee.check(
+        left.length === 0,
+        'copies',
+        `the browser of ${name} still stores ${left.join(', ')}`,
+      );
     }
   }
 

@@ -34,7 +34,7 @@ export class VoteChecks {
   #checkCommit(leader: Raft, index: number): void {
     const { referee } = this;
     const { id, term } = leader;
-    referee.check((this.#leaders.get(term) ?? id) === id, 'oneLeader', `term ${term} has a second one`);
+    referee.check((this.#leaders.get(term) ?? id) === id, 'oneLeader', `term ${term} has a second leader`);
     this.#leaders.set(term, id);
     const sets = electorates(configurationInForce(leader).configuration);
     const stores = (voter: MemberId): boolean => {
@@ -43,10 +43,18 @@ export class VoteChecks {
         raft !== undefined && raft.disk.durableIndex >= index && (raft.log.termAt(index) ?? term) === term
       );
     };
-    referee.check(isQuorum(sets, stores), 'majority', `entry ${index} of term ${term} is not`);
+    referee.check(
+      isQuorum(sets, stores),
+      'majority',
+      `entry ${index} of term ${term} is not durable on a majority`,
+    );
     for (const known of leader.configurations.filter((each) => each.index > this.floor.index)) {
       const { length } = voters(known.configuration);
-      referee.check(length >= this.floor.voters, 'votes', `entry ${known.index} leaves ${length}`);
+      referee.check(
+        length >= this.floor.voters,
+        'votes',
+        `entry ${known.index} reduces the number of voters to ${length}`,
+      );
     }
   }
 }

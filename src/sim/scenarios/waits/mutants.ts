@@ -22,7 +22,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'waits-in-silence',
     breaks: 'a wait has a reason',
-    bug: 'the status does not mention a call that waits for long',
+    bug: 'the status does not mention a long-pending call',
     patchTabs: patch(LongWaits.prototype, 'begin', () => () => () => undefined),
   },
 ];
