@@ -33,7 +33,7 @@ The areas are ${NAMES.join(', ')}
   --help          print this text
 
 Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
-2 bad usage, or there is no edit to make.`;
+2 bad usage, or there are no edits to make.`;
 
 const sources = new Sources(resolve(fileURLToPath(new URL('..', import.meta.url))));
 
@@ -68,7 +68,7 @@ async function main(): Promise<number> {
   const all = values.since === undefined ? found : changedSince(values.since, found);
 
   const edits = values.only?.split(',').map((id) => editNamed(id, all)) ?? sampleOf(all, seed, count);
-  if (edits.length === 0) throw new UsageError('There is no edit to make, so nothing was tested.');
+  if (edits.length === 0) throw new UsageError('There are no edits to make, so nothing was tested.');
   console.log(`${edits.length} of ${all.length} edits${values.only === undefined ? `, seed ${seed}` : ''}`);
   if (!values.list) return judgeAll(edits, testFiles, budgetMs, positionals);
   for (const edit of edits) console.log(diffOf(edit));

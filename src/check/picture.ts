@@ -54,7 +54,7 @@ export function drawKey(
   const explained = new Map(
     order.map(({ id }, position) => {
       const { found, left } = replayed[position] ?? { found: '', left: '' };
-      return [id, `Number ${position + 1}: it finds ${found} and leaves ${left}.`];
+      return [id, `Position ${position + 1} in the order. Before: ${found}. After: ${left}.`];
     }),
   );
   const end = replayed.at(-1)?.left ?? 'nothing';
@@ -72,7 +72,7 @@ export function drawKey(
     const barWidth = x(operation.return) - left;
     const what = describeOperation(operation, key.key);
     const label = `${operation.process}: ${what}`;
-    const why = `${label}. ${state ?? reasonFor(operation, isError, order.length === 0 ? null : `The order ends with ${end}.`)}${timesOf(operation, clock)}`;
+    const why = `${label}. ${state ?? reasonFor(operation, isError, order.length === 0 ? null : `Final state of this order: ${end}.`)}${timesOf(operation, clock)}`;
     return `<g tabindex="0" role="img" class="bar ${kind}" data-operation="${operation.id}" data-why="${escapeHtml(why)}"${isError ? ' data-error' : ''} aria-label="${escapeHtml(why)}"><rect x="${left}" y="${y(operation.process) + 4}" width="${barWidth}" height="${BAR_HEIGHT}" rx="4"/><text x="${left + TEXT_PADDING}" y="${y(operation.process) + 18}">${escapeHtml(abbreviate(what, barWidth))}</text></g>`;
   });
   const lanes = processes.map(
@@ -143,15 +143,15 @@ function path(
 }
 
 function reasonFor({ outcome, f }: HistoryOperation, isError: boolean, orderEnd: string | null): string {
-  if (outcome === 'fail') return 'It never happened.';
+  if (outcome === 'fail') return 'This operation did not take effect.';
   if (outcome === 'info')
     return f === 'get' || f === 'entries'
-      ? 'It is unknown what it read.'
-      : 'It is unknown whether it happened.';
+      ? 'The result of this read is unknown.'
+      : 'This operation may or may not have taken effect.';
   const end = orderEnd === null ? '' : ` ${orderEnd}`;
   return isError
-    ? `After its return, no order explains the history.${end}`
-    : `It has no place in this order.${end}`;
+    ? `The history is not linearizable once this operation returns.${end}`
+    : `This operation is not part of this order.${end}`;
 }
 
 function inMs(nanoseconds: number): string {

@@ -109,11 +109,11 @@ const FaultRuleSchema = v.pipe(
   v.check((rule) => rule.kind !== 'delay' || rule.delayMs !== undefined, 'expected delayMs with kind delay'),
   v.check(
     ({ kind, delayMs }) => (kind !== 'drop' && kind !== 'hold') || delayMs === undefined,
-    'expected no delayMs with kinds drop and hold: what is not delivered is not late',
+    'expected no delayMs with kinds drop and hold: an undelivered message cannot be delayed',
   ),
   v.check(
     ({ from, to }) => from === undefined || !isSameOne(from, to),
-    'expected from and to to be different members: nobody sends to itself',
+    'expected from and to to be different members: a member sends no messages to itself',
   ),
 );
 
@@ -125,7 +125,7 @@ const IceUrl = v.pipe(
   ),
   v.check(
     (url) => /^[^?]*(\?transport=(udp|tcp))?$/.test(url),
-    'expected nothing but ?transport=udp or ?transport=tcp behind a turn address: browsers refuse it',
+    'expected only ?transport=udp or ?transport=tcp after a turn address: browsers refuse it',
   ),
 );
 const IceServerSchema = Keys({
@@ -133,8 +133,8 @@ const IceServerSchema = Keys({
     [IceUrl, List(IceUrl, 1, 16)],
     'expected a stun:, stuns:, turn: or turns: address, or a list of them',
   ),
-  username: v.exactOptional(Text('a text', () => true)),
-  credential: v.exactOptional(Text('a text', () => true)),
+  username: v.exactOptional(Text('a string', () => true)),
+  credential: v.exactOptional(Text('a string', () => true)),
 });
 
 const IceServers = List(IceServerSchema, 0, 16);
@@ -177,7 +177,7 @@ const ConfigSchema = Keys({
       /** For the server only. */
       connectionsPerAddress: v.optional(Integer(1, 1_000_000), 1000),
       /** For the server only: the secret that it shares with the TURN servers, to make credentials that expire. */
-      turnSecret: v.optional(v.nullable(Text('a text', (text) => text !== '')), null),
+      turnSecret: v.optional(v.nullable(Text('a string', (text) => text !== '')), null),
       /** For the server only: the Redis server through which several servers share their rooms. */
       redis: v.optional(v.nullable(Text('a redis:// or rediss:// address', isRedisUrl)), null),
       /** For the server only, like its three rates: whether it carries the traffic of tabs without a direct path. */
@@ -251,7 +251,7 @@ export function parseIceServers(iceServers: unknown, hasTurnSecret: boolean): Ch
 }
 
 function missingCredentials({ iceServers }: Pick<Config, 'iceServers'>, secretOption: string): string[] {
-  const expected = `expected username and credential beside a turn address, or ${secretOption}`;
+  const expected = `expected username and credential with a turn address, or ${secretOption}`;
   return iceServers.flatMap((server, index) =>
     isTurnServer(server) && (server.username === undefined || server.credential === undefined)
       ? [`iceServers.${index}: ${expected}`]

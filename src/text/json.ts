@@ -15,11 +15,11 @@ const REASONS: Readonly<Record<string, string>> = {
   EndOfFileExpected: 'expected nothing after the first value',
   InvalidCommentToken: 'JSON has no comments',
   UnexpectedEndOfComment: 'JSON has no comments',
-  UnexpectedEndOfString: 'this text has no closing quote in its line',
+  UnexpectedEndOfString: 'this string has no closing quote on its line',
   UnexpectedEndOfNumber: 'this number is not complete',
   InvalidUnicode: 'expected four hexadecimal digits after \\u',
-  InvalidEscapeCharacter: 'this text has an unknown escape after \\',
-  InvalidCharacter: 'this text has a control character, which needs an escape',
+  InvalidEscapeCharacter: 'this string has an unknown escape after \\',
+  InvalidCharacter: 'this string has a control character, which needs an escape',
 };
 
 /** Parses JSON. Throws a `TextError` that names the place and the cause. `start` is where the text begins. */
@@ -66,7 +66,7 @@ export function repeatedKeys(text: string): string[] {
       if (earlier === undefined) return;
       const path = [...pathOf(), key].join('.');
       found.push(
-        `${path}: the key stands twice, in lines ${earlier} and ${line}, and only the later one counts`,
+        `${path}: the key appears twice, in lines ${earlier} and ${line}, and only the later one counts`,
       );
     },
   });

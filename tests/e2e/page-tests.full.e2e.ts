@@ -27,10 +27,12 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   await expect(faults).toHaveText(['A is cut off', 'B is cut off', 'C is cut off']);
   await page.getByRole('button', { name: 'Operations and their order' }).press('Enter');
   await expect(page.getByText('healed: C immediately read the write that it had missed')).toBeAttached();
-  const bar = page.getByRole('img', { name: /^first writer: put "before"\. Number 1: it finds nothing/ });
+  const bar = page.getByRole('img', {
+    name: /^first writer: put "before"\. Position 1 in the order\. Before: nothing/,
+  });
   await bar.focus();
   await page.keyboard.press('ArrowRight');
-  await expect(page.getByRole('status', { name: 'Selected operation' })).toHaveText(/writer at .*Number 2/);
+  await expect(page.getByRole('status', { name: 'Selected operation' })).toHaveText(/writer at .*Position 2/);
 });
 
 test('a test names the user’s fault that is in its way, and passes after the offered healing', async () => {

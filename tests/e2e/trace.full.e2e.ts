@@ -113,7 +113,7 @@ test('the monitor finds two leaders of one term, where voters forget their votes
       '--output',
       join(profile, 'merged.txt'),
     ]);
-    expect(out).toMatch(/election safety .*: VIOLATED\n {2}(\w+) and (\w+) both lead term \d+\n/);
+    expect(out).toMatch(/election safety .*: VIOLATED\n {2}(\w+) and (\w+) are both leaders in term \d+\n/);
     expect(out).toMatch(/one vote a term .*: VIOLATED\n/);
     expect(status).toBe(1);
   } finally {

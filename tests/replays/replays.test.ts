@@ -50,14 +50,14 @@ describe('a recording', () => {
   it.each<[string, number, (all: string[]) => string[]]>([
     ['it ends before it has the states of its cores', 1, () => ['']],
     ['it is not a line of a recording: header, state, step or rest', 1, () => ['nonsense']],
-    ['a recording must have one header, in its first line', 1, (all) => all.slice(1)],
+    ['a recording must have one header, on its first line', 1, (all) => all.slice(1)],
     [
-      'a recording must have one header, in its first line',
+      'a recording must have one header, on its first line',
       3,
       (all) => [...all.slice(0, 2), ...all.slice(0, 1)],
     ],
     [
-      `only recordings of version ${RECORDING_VERSION} can be replayed here; others by the release that made them`,
+      `only recordings of version ${RECORDING_VERSION} can be replayed here; replay others with the release that made them`,
       1,
       ([head = '']) => [head.replace(`"version":${RECORDING_VERSION}`, '"version":1')],
     ],

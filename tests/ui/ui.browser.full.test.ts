@@ -879,11 +879,15 @@ describe('the tests', () => {
     await page.getByText('Steps (1)').click();
     await expect.element(page.getByText(/Faults: isolate 3, flaky 2, crash 1/)).toBeVisible();
     await expect.element(field('Key shown')).toHaveTextContent('✗ k, 2 operations');
-    const wrong = page.getByRole('img', { name: /^client 2: .*no order explains the history/ });
+    const wrong = page.getByRole('img', {
+      name: /^client 2: .*not linearizable once this operation returns/,
+    });
     await expect.element(wrong).toBeVisible();
     wrong.element().dispatchEvent(new FocusEvent('focusin', { bubbles: true, composed: true }));
     const why = page.getByRole('status', { name: 'Selected operation' });
-    await expect.element(why).toHaveTextContent(/After its return, no order explains the history/);
+    await expect
+      .element(why)
+      .toHaveTextContent(/The history is not linearizable once this operation returns/);
     await expect.element(why).toHaveTextContent(/Called at \d\d:\d\d:\d\d\.\d{3}, returned at/);
     (wrong.element() as SVGElement).focus();
     await userEvent.keyboard('{ArrowLeft}');
@@ -936,7 +940,7 @@ describe('the tests', () => {
     await button('Operations and their order').click();
     const why = button('Why was there no response?');
     await expect.element(why).toBeDisabled();
-    const bar = page.getByRole('img', { name: /^client 1: .*unknown whether it happened/ }).element();
+    const bar = page.getByRole('img', { name: /^client 1: .*may or may not have taken effect/ }).element();
     (bar as SVGElement).focus();
     await why.click();
     await expect
@@ -1141,7 +1145,7 @@ describe('the promises', () => {
     const broken = row('election safety');
     await expect
       .element(broken)
-      .toHaveTextContent(/violated.*B and A both lead term 7.*A, event 1:1.*B, event 2:5/);
+      .toHaveTextContent(/violated.*B and A are both leaders in term 7.*A, event 1:1.*B, event 2:5/);
   });
 
   test('lead to an event that has just come, though the timeline is out of sight and behind', async () => {

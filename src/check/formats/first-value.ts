@@ -1,9 +1,9 @@
 import type { RegisterCall } from '../history/history.ts';
 
 const ZERO = '0';
-const STARTS_EMPTY = 'each register holds nil at first, and a read of nil found nil';
+const STARTS_EMPTY = 'each register is initially nil, and a read of nil is taken literally';
 const STARTS_WITH_ZERO =
-  'each register holds 0 at first, because 0 was read before it was written; a read of nil tells nothing';
+  'each register is initially 0, because 0 was read before it was written; a read of nil carries no information';
 
 /**
  * Chooses the initial value of the registers, which a history does not state. Jepsen's start as nil, and some of

@@ -221,10 +221,11 @@ export class TraceInvariants {
     const other = this.#leaders.get(event.term);
     if (other === undefined) this.#leaders.set(event.term, referenceTo(event));
     else if (other.node !== event.node)
-      this.#violate('electionSafety', `${nameOf(event)} and ${nameOf(other)} both lead term ${event.term}`, [
-        other,
-        referenceTo(event),
-      ]);
+      this.#violate(
+        'electionSafety',
+        `${nameOf(event)} and ${nameOf(other)} are both leaders in term ${event.term}`,
+        [other, referenceTo(event)],
+      );
     this.#checkCompleteness(node, event);
   }
 
@@ -310,7 +311,7 @@ export class TraceInvariants {
   #onTruncate(node: NodeState, event: TraceEvent & { kind: 'truncate' }): void {
     const { from } = event;
     if (node.commitIndex !== null && from <= node.commitIndex) {
-      const text = `${nameOf(event)} removes its entries from ${from} on, though it has committed up to ${node.commitIndex}`;
+      const text = `${nameOf(event)} truncates its log from entry ${from}, although it has committed up to ${node.commitIndex}`;
       this.#violate('stateMachineSafety', text, [referenceTo(event)]);
     }
     node.terms.clearFrom(from);
@@ -339,7 +340,7 @@ export class TraceInvariants {
     }
     this.#checked.stateMachineSafety += 1;
     if (other.term === term) return;
-    const text = `${nameOf(event)} has committed entry ${index} of term ${term}, and ${nameOf(other.by)} that of term ${other.term}`;
+    const text = `${nameOf(event)} has committed entry ${index} of term ${term}, but ${nameOf(other.by)} committed one of term ${other.term}`;
     this.#violate('stateMachineSafety', text, [other.by, referenceTo(event)]);
   }
 

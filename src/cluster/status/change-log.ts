@@ -45,7 +45,7 @@ export class ChangeLog {
     const members = all.map(({ name, kind }) => ({ name, kind }));
     const list = members.map(({ name, kind }) => `${name} (${kind})`).join(', ');
     if (list !== '') this.#sayIfNew('info', `The members are ${list}.`, { type: 'membership', members });
-    const message = `${leader ?? 'No known tab'} leads term ${term}, and this tab’s role is ${role}.`;
+    const message = `The leader in term ${term} is ${leader ?? 'unknown'}, and this tab’s role is ${role}.`;
     this.#sayIfNew('info', message, { type: 'election', term, leader, role });
     const count = resent - this.#resent;
     this.#resent = resent;

@@ -193,14 +193,14 @@ function whyUnconnected({ permission, failedConnections }: StatusSources): strin
 
 function spaceMessage({ room = 'ample', fullMembers }: NodeStatus): string | null {
   if (room === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[room];
-  return `The browser of tab ${fullMembers.join(', ')} has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
+  return `The browser of tab ${fullMembers.join(', ')} is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
 }
 
 const QUOTA_MESSAGES = {
   ample: null,
   low: 'This browser has used most of the space that it allows this site. Delete data that is no longer needed, or free space on this device.',
   short:
-    'This browser has hardly any space left for this site, so nothing can be added. Delete data that is no longer needed, or free space on this device.',
+    'This browser is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, or free space on this device.',
 } as const satisfies Record<QuotaState, string | null>;
 
 /** Null: the signaling server is not lost. */

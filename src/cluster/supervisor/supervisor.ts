@@ -237,7 +237,7 @@ export class Supervisor<R extends Supervised> {
     await former.end(false);
     await this.start();
     if (former.memberId === null || this.run?.memberId !== former.memberId)
-      throw new Error('The storage was not wiped: this tab does not run that member any more.');
+      throw new Error('The storage was not wiped: this tab no longer runs that member.');
   }
 
   #forgetMember(): void {
@@ -263,7 +263,7 @@ export class Supervisor<R extends Supervised> {
     if (!isRestarting) this.#givenUp = run;
     const outlook = isRestarting
       ? 'This tab’s node will restart automatically.'
-      : `This tab’s node was started again ${ATTEMPTS} times, and stopped each time. ${advice}`;
+      : `This tab’s node was restarted ${ATTEMPTS} times, and stopped each time. ${advice}`;
     const text = `${reason} ${outlook}`;
     this.deps.onNotice({ level: isRestarting ? 'warning' : 'error', text });
     return { reason: text, isRestarting };

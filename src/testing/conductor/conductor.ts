@@ -352,5 +352,5 @@ export function checkOptions(call: string, options: unknown, names: readonly str
 
 export function countOf(name: string, value: unknown, least = 0): number {
   if (Number.isSafeInteger(value) && Number(value) >= least) return Number(value);
-  throw new TypeError(`${name}: expected an integer from ${least}, received ${String(value)}`);
+  throw new TypeError(`${name}: expected an integer of at least ${least}, received ${String(value)}`);
 }

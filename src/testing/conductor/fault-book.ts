@@ -82,7 +82,7 @@ function problemOfMessages(kind: FaultKind, messages: readonly string[]): string
     messages.length === 0 ||
     messages.some((type: string) => !known.includes(type))
   )
-    return `expected a list of some of ${known.join(', ')}, received ${JSON.stringify(messages)}`;
+    return `expected a list of values from ${known.join(', ')}, received ${JSON.stringify(messages)}`;
   if ((kind === 'duplicate' || kind === 'reorder') && messages.includes(WIRE_MESSAGE))
     return 'the messages of a guest arrive once, and in order';
   return kind === 'duplicate' && messages.includes('channel')

@@ -67,7 +67,7 @@ export function faultKindsOf(
   const known = possible.map(({ name }) => name);
   if (!Array.isArray(names) || names.length === 0 || names.some((name: string) => !known.includes(name)))
     throw new TypeError(
-      `faults: expected a list of some of ${known.join(', ')}, received ${JSON.stringify(names)}`,
+      `faults: expected a list of values from ${known.join(', ')}, received ${JSON.stringify(names)}`,
     );
   return possible.filter(({ name }) => names.includes(name));
 }

@@ -38,7 +38,7 @@ export async function explore(scenario: Scenario, options: ExploreOptions = {}):
   const { seed: only, keep } = rest;
   if (typeof shrinks !== 'boolean') throw new TypeError('shrink: expected true or false');
   if (keep !== undefined && (only === undefined || !Array.isArray(keep)))
-    throw new TypeError('keep: expected a list of the numbers of faults, together with seed');
+    throw new TypeError('keep: expected a list of fault numbers, together with seed');
   for (const number of keep ?? []) countOf('keep', number, 1);
   const all =
     only === undefined ? Array.from({ length: countOf('seeds', seeds, 1) }, (_, at) => at + 1) : [only];
@@ -54,14 +54,14 @@ export async function explore(scenario: Scenario, options: ExploreOptions = {}):
     }
     const missing = rest.keep?.find((number) => !run.numbers.includes(number));
     if (missing !== undefined)
-      throw new Error(`keep: seed ${seed} ended without fault ${missing}, so it repeats nothing.`);
+      throw new Error(`keep: seed ${seed} ended without fault ${missing}, so it does not reproduce the run.`);
     total.operations += run.operations;
     total.faults += run.injected.length;
     hasHadEffect ||= run.hasHadEffect;
   }
   if (hasHadEffect || only !== undefined) return total;
   throw new Error(
-    `No fault hit anything in ${all.length} seeds. Faults start once two tabs are ready, so the scenario must go on after that.`,
+    `No fault hit anything in ${all.length} seeds. Faults start once two tabs are ready, so the scenario must continue after that.`,
   );
 }
 

@@ -32,7 +32,7 @@ export async function startBrowser(
     ...(await start(executablePath, profile, ['--no-sandbox', ...args])),
     sandboxNotice: `Chromium runs without its sandbox, because ${reason}. Open only pages that you trust.`,
   });
-  if (process.getuid?.() === 0) return startWithoutSandbox('this user is root');
+  if (process.getuid?.() === 0) return startWithoutSandbox('it was started as root');
   try {
     return { ...(await start(executablePath, profile, args)), sandboxNotice: null };
   } catch (error) {

@@ -13,14 +13,14 @@ const isTime = (value: unknown): boolean => typeof value === 'number' && value >
 const isText = (value: unknown): boolean => typeof value === 'string';
 
 const CHECKS = {
-  count: { holds: isCount, expected: 'a whole number from 0 on' },
+  count: { holds: isCount, expected: 'a non-negative integer' },
   ms: { holds: isTime, expected: `a number from 0 to ${MAX_TIME_MS}` },
-  text: { holds: isText, expected: 'a text' },
+  text: { holds: isText, expected: 'a string' },
   flag: { holds: (value) => typeof value === 'boolean', expected: 'true or false' },
   counts: { holds: (value) => isListOf(value, isCount), expected: 'a list of whole numbers' },
-  digests: { holds: (value) => isListOf(value, isDigest), expected: 'a list of numbers of 32 bits' },
-  texts: { holds: (value) => isListOf(value, isText), expected: 'a list of texts' },
-  facts: { holds: isFacts, expected: 'numbers, texts and flags by name' },
+  digests: { holds: (value) => isListOf(value, isDigest), expected: 'a list of 32-bit numbers' },
+  texts: { holds: (value) => isListOf(value, isText), expected: 'a list of strings' },
+  facts: { holds: isFacts, expected: 'an object of numbers, strings and booleans' },
 } as const satisfies Record<string, Check>;
 
 function checkOf(type: FieldType): Check {

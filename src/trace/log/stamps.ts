@@ -92,7 +92,7 @@ export class StampReader {
   read(reader: Reader): Stamp | null {
     const form = reader.byte();
     if (form === FORMS.none) return null;
-    if (form > FORMS.whole) throw new DecodeError(`${form} is no form of a stamp`);
+    if (form > FORMS.whole) throw new DecodeError(`${form} is not a known stamp format`);
     const seq = reader.integer();
     const time = reader.integer() / 1000;
     const nodes: MemberId[] = [];

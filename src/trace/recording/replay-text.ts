@@ -37,7 +37,7 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'snapshotStaged':
       return `the snapshot of entry ${input.index}, ${input.bytes} bytes, is in the storage`;
     case 'snapshotFailed':
-      return `there is no room for the snapshot of entry ${input.index}`;
+      return `there is no space for the snapshot of entry ${input.index}`;
     case 'partStaged':
       return `${input.bytes} bytes of the snapshot of entry ${input.metadata.index} are durable`;
     case 'stateLoaded':
@@ -45,13 +45,13 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
     case 'request':
       return `request ${input.request}: ${input.operation.kind}`;
     case 'expire':
-      return `request ${input.request} has no more time`;
+      return `request ${input.request} timed out`;
     case 'disk':
-      return `the disk has ${input.isShort ? 'hardly any room' : 'room again'}`;
+      return `the disk ${input.isShort ? 'is almost full' : 'has space again'}`;
     case 'links':
       return `links to ${input.linked.map(nameOf).join(', ') || 'nobody'}`;
     case 'level':
-      return `${nameOf(input.member)} reads up to level ${input.level}`;
+      return `${nameOf(input.member)} supports cluster versions up to ${input.level}`;
     case 'epoch':
       return `epoch ${input.epoch.number} of the registers`;
     case 'tick':

@@ -43,7 +43,7 @@ const LineSchema = v.variant(
       type: v.literal('recording'),
       version: v.literal(
         RECORDING_VERSION,
-        `only recordings of version ${RECORDING_VERSION} can be replayed here; others by the release that made them`,
+        `only recordings of version ${RECORDING_VERSION} can be replayed here; replay others with the release that made them`,
       ),
       node: v.string(),
       name: v.nullable(v.string()),
@@ -80,7 +80,7 @@ export function parseRecording(text: string): ParseOutcome {
     if (!parsed.success) return reject(parsed.issues[0].message);
     const { output } = parsed;
     if ((header === null) !== (output.type === 'recording'))
-      return reject('a recording must have one header, in its first line');
+      return reject('a recording must have one header, on its first line');
     if (output.type === 'recording') header = output as unknown as RecordingHeader;
     else if (output.type === 'state') states.set(output.core, output.state);
     else if (output.type === 'step') steps.push(output);

@@ -29,7 +29,7 @@ it('marks the first error of a bad one, and says why', () => {
   const events = mutated(linearizableHistory({ seed: 8, operations: 40, clients: 4, values: 1000 }), 8, 3);
   const html = page('history.jsonl', events);
   expect(html).toContain('data-error aria-label');
-  expect(html).toContain('After its return, no order explains the history');
+  expect(html).toContain('The history is not linearizable once this operation returns');
   expect(html.match(/<svg/g)?.length).toBeGreaterThan(0);
 });
 
@@ -78,6 +78,6 @@ it('says what each operation finds and leaves, also of locks and several keys', 
     { ...at, type: 'ok', f: 'transact', key: '', value: null },
   ]).replaceAll('&#34;', '"');
   expect(html).toContain('<h2>Lock "job" with key "report" ');
-  expect(html).toContain('it finds "job" free and leaves "job" held with token 7.');
-  expect(html).toContain('it finds "report": nothing, "job" held with token 7 and leaves "report": "1", ');
+  expect(html).toContain('Before: "job" free. After: "job" held with token 7.');
+  expect(html).toContain('Before: "report": nothing, "job" held with token 7. After: "report": "1", ');
 });

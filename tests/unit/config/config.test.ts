@@ -135,7 +135,7 @@ describe('config.json', () => {
     ],
     [
       { iceServers: [{ urls: 'turn:10.0.0.1?transport=tls', username: 'u', credential: 'c' }] },
-      'iceServers.0.urls: expected nothing but ?transport=udp or ?transport=tcp behind a turn address: browsers refuse it, received "turn:10.0.0.1?transport=tls"',
+      'iceServers.0.urls: expected only ?transport=udp or ?transport=tcp after a turn address: browsers refuse it, received "turn:10.0.0.1?transport=tls"',
     ],
     [
       { iceServers: [{ urls: 'http://x' }] },
@@ -184,14 +184,14 @@ describe('config.json', () => {
   test('a turn address needs a credential, or the secret that makes one', () => {
     const iceServers = [{ urls: 'stun:x' }, { urls: ['turn:x'] }];
     const problem =
-      'iceServers.1: expected username and credential beside a turn address, or signaling.turnSecret if tabraft’s server reads this file';
+      'iceServers.1: expected username and credential with a turn address, or signaling.turnSecret if tabraft’s server reads this file';
     expect(problemsOf({ iceServers })).toEqual([problem]);
     expect(problemsOf({ iceServers, signaling: { turnSecret: 'shared' } })).toEqual([]);
     expect(parseConfig({ iceServers, signaling: { turnSecret: 'shared' } }, 'other')).toMatchObject({
       config: { signaling: { turnSecret: 'other' } },
     });
     expect(problemsOf({ signaling: { turnSecret: ['shared'], redis: 'http://:hunter2@x' } })).toEqual([
-      'signaling.turnSecret: expected a text',
+      'signaling.turnSecret: expected a string',
       'signaling.redis: expected a redis:// or rediss:// address',
     ]);
   });

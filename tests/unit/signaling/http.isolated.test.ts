@@ -435,14 +435,14 @@ describe('config.json', () => {
     const address = await start();
     const read = async (): Promise<unknown> => (await fetch(`http://${address}/config.json`)).json();
     const warning =
-      'config.json: timing: the key stands twice, in lines 1 and 2, and only the later one counts';
+      'config.json: timing: the key appears twice, in lines 1 and 2, and only the later one counts';
     expect(warn.mock.calls).toEqual([[warning]]);
     expect(await read()).toMatchObject({ timing: { tickMs: 50, heartbeatMs: 50 } });
     await writeFile(options.configFile, '{"timing": {"tickMs": 10, "tickMs": 20}}');
     expect(await read()).toMatchObject({ timing: { tickMs: 20 } });
     expect(warn.mock.calls).toEqual([
       [warning],
-      [expect.stringContaining('timing.tickMs: the key stands twice')],
+      [expect.stringContaining('timing.tickMs: the key appears twice')],
     ]);
   });
 
@@ -450,7 +450,7 @@ describe('config.json', () => {
     const text =
       '{"signaling": {"turnSecret": "north"}, "iceServers": [{"urls": "turn:x"}], "signaling": {}}';
     await writeFile(options.configFile, text);
-    await expect(startServer(options)).rejects.toThrow(/turnSecret.*\n {2}signaling: the key stands twice/);
+    await expect(startServer(options)).rejects.toThrow(/turnSecret.*\n {2}signaling: the key appears twice/);
   });
 
   test('wrong at the start: the server does not start', async () => {

@@ -279,7 +279,9 @@ describe('tabs', () => {
   test('bad arguments get an error that names the cause', async () => {
     expect(() => createTestNetwork({ sead: 1 } as never)).toThrow('there is no option "sead"');
     expect(() => createTestNetwork({ seed: 0.5 })).toThrow('seed: expected an integer');
-    expect(() => createTestNetwork({ latencyMs: [5, 1] })).toThrow('latencyMs: expected an integer from 5');
+    expect(() => createTestNetwork({ latencyMs: [5, 1] })).toThrow(
+      'latencyMs: expected an integer of at least 5',
+    );
     const { network, a, b, c } = await three();
     expect(() => network.openTab({ name: 'tab 1' })).toThrow('there is a tab "tab 1" already');
     const cases: [Promise<unknown>, string][] = [
@@ -292,9 +294,9 @@ describe('tabs', () => {
       [network.drop({ messages: ['append'] }), 'appendRequest'],
       [network.delay(-1), 'delayMs'],
       [network.preset('storm' as never), 'There is no preset "storm"'],
-      [network.nemesis(() => null, { faults: ['reload'] }), 'faults: expected a list of some of isolate'],
+      [network.nemesis(() => null, { faults: ['reload'] }), 'faults: expected a list of values from isolate'],
       [network.sleep(NaN), 'expected a time'],
-      [network.openTabs(0, APP), 'count: expected an integer from 1'],
+      [network.openTabs(0, APP), 'count: expected an integer of at least 1'],
     ];
     await Promise.all(cases.map(([call, message]) => expect(call).rejects.toThrow(message)));
   });

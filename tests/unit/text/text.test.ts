@@ -61,7 +61,7 @@ describe('JSON that is wrong', () => {
     ['{“a”: 1}', 'line 1, column 2: this is not a JSON value'],
     ['{"a": 1, }', 'line 1, column 10: expected a name in double quotes'],
     ['// comment\n{}', 'line 1, column 1: JSON has no comments'],
-    ['{"a": "b\nc"}', 'line 1, column 7: this text has no closing quote in its line'],
+    ['{"a": "b\nc"}', 'line 1, column 7: this string has no closing quote on its line'],
     [`{"a": "b${INVALID}"}`, 'line 1, column 9: the bytes here are neither UTF-8 nor UTF-16'],
     ['['.repeat(100_000), 'line 1, column 1: it is nested too deeply'],
   ])('%j is rejected with place and cause', (text, message) => {
@@ -71,10 +71,10 @@ describe('JSON that is wrong', () => {
 
 it.each<[string, string[]]>([
   ['{"a": {"a": 1}, "b": [{"a": 1}, {"a": "\\"a\\": 1"}]}', []],
-  ['{"a": {"b": 1},\r\n"\\u0061": 2}', ['a: the key stands twice, in lines 1 and 2']],
+  ['{"a": {"b": 1},\r\n"\\u0061": 2}', ['a: the key appears twice, in lines 1 and 2']],
   [
     '{"a": [0, {"b": 1,\n"b": 1,\n"b": 1}]}',
-    ['a.1.b: the key stands twice, in lines 1 and 2', 'lines 2 and 3'],
+    ['a.1.b: the key appears twice, in lines 1 and 2', 'lines 2 and 3'],
   ],
 ])('the repeated keys of %j are named with their paths and lines', (text, named) => {
   expect(repeatedKeys(text)).toEqual(named.map((part): unknown => expect.stringContaining(part)));

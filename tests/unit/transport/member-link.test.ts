@@ -356,7 +356,7 @@ describe('invalid bytes', () => {
     ['9 is not a kind of frame', Uint8Array.of(2, 9)],
     ['200 is not a type of message', Uint8Array.of(2, 1, 0, 200)],
     ['the data ends too early', Uint8Array.of(2, 1)],
-    ['3 is no form of a stamp', Uint8Array.of(2, 1, 3)],
+    ['3 is not a known stamp format', Uint8Array.of(2, 1, 3)],
     ['the data ends too early', helloFrame(Uint8Array.of(1))],
     ['90 bytes, but the limit is 64', helloFrame(new Uint8Array(91).fill(90))],
   ])('are rejected (%s), and the link stays open', (reason, frame) => {

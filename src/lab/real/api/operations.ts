@@ -204,7 +204,7 @@ async function readLog(
   const node = deps.running()?.node ?? null;
   if (node === null) throw new Error(NOT_RUNNING.reason);
   if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1) {
-    throw new TypeError('log: expected `from` and `to` to be indexes, from 1 on');
+    throw new TypeError('log: expected `from` and `to` to be positive indexes');
   }
   return node.log(from, Math.min(to, from + deps.config.limits.logPageEntries - 1));
 }
@@ -277,7 +277,7 @@ function checkSession(value: unknown): SessionUse | null {
   const isPlace = (number: unknown): number is number => Number.isSafeInteger(number) && Number(number) >= 1;
   if (isPlace(id) && isPlace(sequence) && isPlace(lowestPending) && lowestPending <= sequence)
     return { id, sequence, lowestPending };
-  throw new TypeError('session: expected { id, sequence, lowestPending }, integers from 1 on');
+  throw new TypeError('session: expected { id, sequence, lowestPending }, all positive integers');
 }
 
 function checkKeys(keys: unknown, maxBytes: number): string | null {

@@ -102,14 +102,14 @@ describe('the EDN of Jepsen and Knossos', () => {
   it('judges a read of nil, which finds a register that is empty', () => {
     const lost = [...REGISTER.slice(0, 5), ...REGISTER.slice(0, 2)].join('\n');
     expect(verdictOf(lost)).toBe('not linearizable');
-    expect(choiceIn(lost)).toContain('holds nil at first');
+    expect(choiceIn(lost)).toContain('is initially nil');
   });
 
   it('begins with 0 if 0 was read before it was written, and says so', () => {
     const read = (value: string): string =>
       `{:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value ${value}}`;
     const text = `[${read('0')} ${REGISTER.slice(2, 5).join(' ')} ${read('3')} ${read('nil')}]`;
-    expect(choiceIn(text)).toContain('holds 0 at first');
+    expect(choiceIn(text)).toContain('is initially 0');
     expect(verdictOf(text)).toBe('linearizable');
     expect(verdictOf(text.replace(read('3'), read('0')))).toBe('not linearizable');
     expect(verdictOf(`[${read('1')}]`)).toBe('not linearizable');

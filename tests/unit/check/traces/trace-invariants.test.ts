@@ -83,7 +83,7 @@ const BEGIN: readonly Step[] = [
 
 describe('each promise is found broken', () => {
   it.each<[TraceInvariant, string, readonly Step[]]>([
-    ['electionSafety', 'B and A both lead term 2', [['B', leads(2)]]],
+    ['electionSafety', 'B and A are both leaders in term 2', [['B', leads(2)]]],
     [
       'oneVote',
       'C votes for two candidates in term 3',
@@ -141,7 +141,7 @@ describe('each promise is found broken', () => {
     ],
     [
       'stateMachineSafety',
-      'C has committed entry 2 of term 1, and A that of term 2',
+      'C has committed entry 2 of term 1, but A committed one of term 2',
       [
         ['C', starts(0, 0)],
         ['C', appends(1, 0, [1, 1])],
@@ -150,7 +150,7 @@ describe('each promise is found broken', () => {
     ],
     [
       'stateMachineSafety',
-      'B removes its entries from 2 on, though it has committed up to 2',
+      'B truncates its log from entry 2, although it has committed up to 2',
       [['B', truncates(2)]],
     ],
     ['commitMonotonic', 'the commit index of B falls from 2 to 1', [['B', commits(2, 1, 2)]]],

@@ -123,7 +123,7 @@ it(
     tab.browser.storage.close();
     await tabs.until(() => cluster.status.phase === 'stopped');
     expect(cluster.status.message).toBe(
-      'The browser has closed this tab’s storage. This tab’s node was started again 5 times, and stopped each time. Reload the page.',
+      'The browser has closed this tab’s storage. This tab’s node was restarted 5 times, and stopped each time. Reload the page.',
     );
     tab.crash();
     expect(await (await tabs.open(tab)).cluster.get('before')).toMatchObject({ value: 'closing' });

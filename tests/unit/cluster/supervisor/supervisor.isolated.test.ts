@@ -239,7 +239,7 @@ describe('a restart', () => {
     plans = [{}, { member: 'other' }];
     const supervisor = await startMember();
     runOf(supervisor).hasNode = false;
-    await expect(supervisor.restart(true)).rejects.toThrow('this tab does not run that member any more');
+    await expect(supervisor.restart(true)).rejects.toThrow('this tab no longer runs that member');
     expect(happened()).toEqual(['end new 1', 'start other']);
   });
 
@@ -411,7 +411,7 @@ describe('a node that has stopped', () => {
       expect(await after(pauseMs === 0 ? 0 : 1, supervisor)).toEqual(RESTARTED);
     }
     const reason =
-      'The storage was closed. This tab’s node was started again 5 times, and stopped each time. Reload the page.';
+      'The storage was closed. This tab’s node was restarted 5 times, and stopped each time. Reload the page.';
     expect(runOf(supervisor).options.onStopped(LOST)).toEqual({ reason, isRestarting: false });
     expect(await after(600_000, supervisor)).toEqual([`error: ${reason}`]);
 

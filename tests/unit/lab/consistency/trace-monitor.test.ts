@@ -40,7 +40,7 @@ it('the first violation of a property counts against one test only', async () =>
   expect(monitor.takeViolations()).toEqual([]);
   await monitor.read(['C', 'B']);
   expect(monitor.takeViolations()).toEqual([
-    { property: 'election safety', section: '§5.2', detail: 'B and A both lead term 2' },
+    { property: 'election safety', section: '§5.2', detail: 'B and A are both leaders in term 2' },
   ]);
   await monitor.read(['A', 'B']);
   expect(monitor.hasViolations).toBe(false);

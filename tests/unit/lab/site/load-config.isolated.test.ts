@@ -34,7 +34,7 @@ describe('the page', () => {
     answering(200, '{"timing": {"heartbeatMs" : 50,\n"heartbeatMs": 60}}');
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
     expect(warn.mock.calls).toEqual([
-      [expect.stringContaining('config.json: timing.heartbeatMs: the key stands twice, in lines 1 and 2')],
+      [expect.stringContaining('config.json: timing.heartbeatMs: the key appears twice, in lines 1 and 2')],
     ]);
     warn.mockRestore();
   });

@@ -64,7 +64,7 @@ it.each([
     const [a] = all;
     const { storage } = all[at].tab.browser;
     const isReported = ({ cluster }: OpenTab) =>
-      cluster.status.message?.includes('hardly any space') === true;
+      cluster.status.message?.includes('almost out of storage space') === true;
     // A node sets its reserve of space aside after ten seconds. Without one, a full disk would stop it.
     await tabs.until(() => storage.usedBytes > 1e6);
     await untilResting(tabs, all);

@@ -44,7 +44,7 @@ test.each<[object, string]>([
   ],
   [
     { iceServers: [{ urls: 'turn:a' }], turnSecret: undefined },
-    'iceServers.0: expected username and credential beside a turn address, or turnSecret',
+    'iceServers.0: expected username and credential with a turn address, or turnSecret',
   ],
   [{ turnSecret: '' }, 'turnSecret: expected the secret of the TURN servers'],
   [{ stun: 3478 }, 'stun: expected true, false or an object such as { port: 3478 }, received 3478'],

@@ -94,7 +94,7 @@ describe('npm run check', () => {
       ...['register', 'independent'].map((name) => `tests/fixtures/histories/${name}.edn`),
     );
     expect(out).toMatch(
-      /register\.edn: linearizable \(5 operations, \d+ ms\)\n {2}each register holds nil at first/,
+      /register\.edn: linearizable \(5 operations, \d+ ms\)\n {2}each register is initially nil/,
     );
     expect(out).toContain('\n  ignored fields: :error\n');
     expect(out).toContain('independent.edn: not linearizable (4 operations');

@@ -199,7 +199,7 @@ describe('npm run monitor', () => {
     }
     const { status, err } = await monitor();
     expect(err).toMatch(
-      /election safety \(§5\.2.*\): VIOLATED\n {2}[AB] and [AB] both lead term 7\n( {4}2026\S+ [AB] \d+:\d+\n){2}/,
+      /election safety \(§5\.2.*\): VIOLATED\n {2}[AB] and [AB] are both leaders in term 7\n( {4}2026\S+ [AB] \d+:\d+\n){2}/,
     );
     expect(err).toMatch(/\nVerdict: the trace violates 1 invariant: election safety\.\n$/);
     expect(status).toBe(1);

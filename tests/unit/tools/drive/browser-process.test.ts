@@ -39,7 +39,7 @@ describe.skipIf(process.platform === 'win32')('the browser of `client`', () => {
   test('has no sandbox for root, and says so', async () => {
     const { starts, sandboxNotice } = await startAs(0);
     expect(starts).toEqual(['without']);
-    expect(sandboxNotice).toContain('without its sandbox, because this user is root');
+    expect(sandboxNotice).toContain('without its sandbox, because it was started as root');
   });
 
   test.each([

@@ -65,7 +65,7 @@ it.each([
 it('a run without any edit is no success', () => {
   const args = ['--import', 'tsx', 'mutate/main.ts', 'src/check/history/event-error.ts'];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  expect(stderr).toContain('There is no edit to make');
+  expect(stderr).toContain('There are no edits to make');
   expect(status).toBe(2);
 });
 

@@ -89,8 +89,8 @@ describe('a full disk', () => {
       all[1].tab.browser.storage.quotaBytes = QUOTA_BYTES;
       const count = await fill(all[writer].cluster);
       await tabs.sleep(1000);
-      expect(all[0].cluster.status.message).toContain('The browser of tab B has hardly any space left');
-      expect(all[1].cluster.status.message).toContain('This browser has hardly any space left');
+      expect(all[0].cluster.status.message).toContain('The browser of tab B is almost out of storage space');
+      expect(all[1].cluster.status.message).toContain('This browser is almost out of storage space');
       await expectToRecover(tabs, all[writer], count);
       all.forEach(expectNoRestart);
     })(),
