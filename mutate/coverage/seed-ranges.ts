@@ -7,7 +7,7 @@ export interface SeedRange {
   readonly seeds: number;
 }
 
-/** The seeds that CI runs. `npm run coverage` lists the branches that none of them takes. */
+/** The fixed seeds of `.ci/run --all`. `npm run coverage` lists the branches that none of them takes. */
 export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'tabs', nodes: 3, from: 101, seeds: 36 },
   { algorithm: 'tabs', nodes: 5, from: 201, seeds: 8 },

@@ -1,7 +1,7 @@
 import { SEED_RANGES } from '../../mutate/coverage/seed-ranges.ts';
-import { describeSeeds } from './support/seeds.ts';
+import { describeSeeds, firstHalfOf } from './support/seeds.ts';
 
-describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm !== 'days'));
+describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm !== 'days').map(firstHalfOf));
 
 describeSeeds([
   // A second tab takes the place of the fifth browser in a full cluster.

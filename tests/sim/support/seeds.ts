@@ -3,6 +3,11 @@ import { run } from '../../../src/sim/run.ts';
 import { algorithmOf } from '../../../src/sim/sweep.ts';
 import type { SeedRange } from '../../../mutate/coverage/seed-ranges.ts';
 
+/** The part of a range that the gate runs. */
+export function firstHalfOf(range: SeedRange): SeedRange {
+  return { ...range, seeds: Math.ceil(range.seeds / 2) };
+}
+
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
 export function describeSeeds(ranges: readonly SeedRange[]): void {
   describe.each(ranges)(
