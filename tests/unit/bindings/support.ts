@@ -1,4 +1,4 @@
-import { createElement as h, StrictMode, type ReactNode } from 'react';
+import { createElement as h, StrictMode, useEffect, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { onTestFinished, vi } from 'vitest';
@@ -21,11 +21,28 @@ export function createNetwork(): TestNetwork {
 export function createScreen(): (node: ReactNode) => void {
   const errors: unknown[] = [];
   const root = createRoot(document.createElement('div'), { onUncaughtError: (error) => errors.push(error) });
-  onTestFinished(() => root.unmount());
+  onTestFinished(() => {
+    root.unmount();
+    return drainReact();
+  });
   return (node) => {
     flushSync(() => root.render(h(StrictMode, null, node)));
     if (errors.length > 0) throw errors.pop();
   };
+}
+
+/**
+ * Waits for React's queued tasks by queuing one behind them. They read `window`, so they would throw if Vitest removed
+ * jsdom first.
+ */
+function drainReact(): Promise<void> {
+  return new Promise((resolve) => {
+    function Last(): null {
+      useEffect(resolve);
+      return null;
+    }
+    createRoot(document.createElement('div')).render(h(Last));
+  });
 }
 
 /** A component that calls a hook. `results` has the result of each render, without immediate repetitions. */
