@@ -229,6 +229,7 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
       await add(first, 'Salad');
       const bob = await visit(bobsBrowser, await first.evaluate<string>(link?.code ?? ''));
       await expectList([first, bob], ['Salad']);
+      await expect(first.getByRole('link', { name: 'Link for guests' })).toHaveAttribute('href', /#g=/);
       await first.close();
       await expect
         .poll(() => bob.evaluate('globalThis.bannerTimer?.delayMs'), { timeout: ADVICE_MS })
