@@ -32,7 +32,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'promotes-first',
     breaks: 'the votes are where the manual says',
-    bug: 'a hand-over promotes the new voter, and leaves the old one its vote',
+    bug: 'a handover promotes the new voter, but does not demote the old one',
     patchTabs: patch(VotePlacer.prototype, 'plan', (plan) => (leadership) => {
       const step = plan(leadership);
       const changes = step?.kind === 'change' ? step.changes.filter(({ kind }) => kind === 'promote') : [];
@@ -42,7 +42,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'close-does-not-wait',
     breaks: 'an awaited departure hands over',
-    bug: 'a closing tab does not stay for its hand-over',
+    bug: 'a closing tab does not wait for its handover',
     patchTabs: patch(HandOver.prototype, 'yield', () => () => Promise.resolve()),
   },
   {
@@ -58,7 +58,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'election-for-ever',
     breaks: 'the status is true',
-    bug: 'the status says that the tabs choose a leader, however long that takes',
+    bug: 'the status says that the tabs are electing a leader, however long that takes',
     patchTabs: patch(OverdueTimer.prototype, 'update', () => NOTHING),
   },
   {
@@ -70,7 +70,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'shows-older-copy',
     breaks: 'what a tab has shown never goes back',
-    bug: 'a tab that gets another member answers local reads from that older copy',
+    bug: 'a tab that switches to another member serves local reads from that older replica',
     patchTabs: patch(WorkerMain.prototype, 'claim', (claim, worker) => (options) => {
       const kind = Reflect.get(worker, 'kind') as { start: (parts: object) => unknown };
       Reflect.set(worker, 'kind', {
@@ -89,7 +89,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'drops-writes-of-fetch',
     breaks: 'no call gives up the last copy of a write',
-    bug: 'a tab joins a successor without the writes that it has made while it fetched that one',
+    bug: 'a tab joins a successor without the writes that it made while fetching the successor',
     patchTabs: patch(AppCluster.prototype, 'startAnew', (startAnew, cluster) => async (options) => {
       const countKeys = (): Promise<number> =>
         cluster.entries({}, { consistency: 'local' }).then(
@@ -143,7 +143,7 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'people-vote-beside-keeper',
     breaks: 'the votes are where the manual says',
-    bug: 'the leader places the votes without regard to keepers',
+    bug: 'the leader chooses voters without regard to keepers',
     patchTabs: patch(
       VotePlacer.prototype,
       'members',
