@@ -89,6 +89,6 @@ async function campaignInMinority(
   const [change] = log.of(candidate, 'role', seq);
   if (change?.role !== 'leader') return votes.every((vote) => vote.seq < (change?.seq ?? Infinity));
   const { name, section } = TRACE_INVARIANTS.electionSafety;
-  const detail = `${candidate} leads term ${term} with the votes of ${supporters.length + 1} of ${run.voters.length} voters`;
+  const detail = `${candidate} is the leader in term ${term} with the votes of ${supporters.length + 1} of ${run.voters.length} voters`;
   throw new PropertyViolated({ property: name, section, detail });
 }

@@ -169,7 +169,7 @@ export class Scenario {
   async elect(candidate: string, voters?: string[]): Promise<number> {
     const term = await this.campaign(candidate, voters);
     this.need(term !== null, `${candidate} was not elected`);
-    this.run.step(`${candidate} leads term ${term}`);
+    this.run.step(`${candidate} is the leader in term ${term}`);
     return term;
   }
 
