@@ -16,7 +16,8 @@ test('a write of a tab that is cut off ends as unknown, and the page tells why a
   const outcome = page.getByRole('status', { name: 'Latest outcome' }).first();
   await expect(outcome).toContainText('unknown');
   expect(await page.evaluate(() => window.tabraft.faults.list())).toEqual([]);
-  await page.getByRole('button', { name: /^Why\?/ }).click();
+  await page.getByRole('button', { name: /^Why\?/ }).press('Enter');
+  await expect(page.getByRole('button', { name: 'Check again' })).toBeFocused();
   const story = page.locator('tabraft-operation-history .story');
   await expect(story).toContainText(`${name} was the leader in term`);
   await expect(story).toContainText(`The fault “isolate ${name}” affected its messages until`);

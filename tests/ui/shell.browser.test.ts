@@ -46,6 +46,18 @@ test.each(['start', 'lessons', 'data', 'faults', 'join'])(
   },
 );
 
+test.each(['Present', 'Start over'])('the focus returns to the menu button after %s', async (item) => {
+  await page.viewport(1280, 800);
+  await open('start');
+  for (const name of ['Menu', item]) {
+    button(name).element().focus();
+    await userEvent.keyboard('{Enter}');
+  }
+  await expect.element(page.getByRole('dialog').or(page.getByRole('alertdialog'))).toBeVisible();
+  await userEvent.keyboard('{Escape}');
+  await expect.poll(() => focused()?.ariaLabel).toBe('Menu');
+});
+
 test('a place without controls gets the focus itself', async () => {
   const app = await open('curves');
   app.shadowRoot?.querySelector<HTMLElement>('.skip')?.focus();

@@ -34,16 +34,14 @@ export function whyView(record: OperationRecord): unknown {
   const ask = ({ currentTarget }: Event): void => {
     currentTarget?.dispatchEvent(new ActionEvent({ kind: 'explain', id }));
   };
-  if (story === undefined)
-    return html`<wa-button appearance="outlined" size="s" @click=${ask}
-      >${label(text.why, text.whyOf(describeOperation(operation)))}</wa-button
-    >`;
-  const { event, sentences } = story;
+  const event = story?.event ?? null;
   const show = ({ currentTarget }: Event): void => {
     if (event !== null) currentTarget?.dispatchEvent(new RevealEvent(event));
   };
-  return html`<p class="story">${sentences.join(' ')}</p>
-    <wa-button appearance="plain" size="s" @click=${ask}>${text.askAgain}</wa-button>
+  const caption = story ? text.askAgain : label(text.why, text.whyOf(describeOperation(operation)));
+  // The same button serves both states, so that it keeps the focus.
+  return html`${story ? html`<p class="story">${story.sentences.join(' ')}</p>` : nothing}
+    <wa-button appearance=${story ? 'plain' : 'outlined'} size="s" @click=${ask}>${caption}</wa-button>
     ${
       event === null
         ? nothing

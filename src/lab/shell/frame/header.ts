@@ -18,6 +18,7 @@ export class Header extends LitElement {
   /** The id of the place that shows. */
   @property({ attribute: false }) here = '';
   @query('#menu') private readonly menu?: HTMLElement;
+  @query('.more') private readonly menuButton?: HTMLElement;
 
   static override readonly styles = [controls, popoverStyles, styles];
 
@@ -69,19 +70,25 @@ export class Header extends LitElement {
     if (isShown)
       return html`<span aria-current="true">${label}<span class="hidden-text">${text.shown}</span></span>`;
     const show = (): void => {
-      this.menu?.hidePopover();
+      this.#closeMenu();
       this.dispatchEvent(new ActionEvent({ kind }));
     };
     return html`<button @click=${show}>${label}</button>`;
   }
 
-  readonly #startOver = (): void => {
+  /** Moves the focus out of the menu first, so that a dialog has a visible element to return it to. */
+  #closeMenu(): void {
+    if (this.menu?.matches(':focus-within') === true) this.menuButton?.focus();
     this.menu?.hidePopover();
+  }
+
+  readonly #startOver = (): void => {
+    this.#closeMenu();
     this.dispatchEvent(new ActionEvent({ kind: 'start-over' }));
   };
 
   readonly #present = (): void => {
-    this.menu?.hidePopover();
+    this.#closeMenu();
     this.dispatchEvent(new Event('present'));
   };
 }
