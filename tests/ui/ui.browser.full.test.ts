@@ -231,7 +231,7 @@ describe('what the page says', () => {
       const status = { ...view.status, members, peers: [] };
       return wordsOf(bannersOf({ ...view, phase: 'no-quorum', nodes, status })[0]);
     };
-    const asleep = /B’s tab is asleep.*Click it.*pin them/;
+    const asleep = /B’s tab is asleep.*click it.*pin them/;
     const closed = /Reopen the missing tabs/;
     expect(textWith('running', 'asleep', 'gone')).toMatch(asleep);
     expect(textWith('running', 'asleep', 'gone')).toMatch(closed);
