@@ -11,6 +11,7 @@ function open(limitsOf?: (clock: { now(): number }) => StreamLimits) {
   const state = {
     now: 0,
     ends: 0,
+    progressReports: 0,
     isBusy: false,
     sent: [] as string[],
     received: [] as unknown[],
@@ -33,6 +34,7 @@ function open(limitsOf?: (clock: { now(): number }) => StreamLimits) {
     onMessage: (message: unknown) => state.received.push(message),
     onEnd: () => (state.ends += 1),
     isBusy: () => state.isBusy,
+    onProgress: () => (state.progressReports += 1),
   };
   const pass = (ms: number) => {
     state.now += ms;
@@ -63,6 +65,35 @@ it('a message travels in parts that are whole Unicode, and waits for credit', as
   }
   await drained;
   expect([receiver.state.received, sender.stream.queuedChars, isDrained]).toEqual([[message], 0, true]);
+});
+
+it('a stalled message reports no further progress', () => {
+  const { stream, wire, state } = open();
+  wire.onText('+"first part');
+  stream.tick();
+  stream.tick();
+  expect(state.progressReports).toBe(1);
+});
+
+const memberLimits = (clock: { now(): number }): StreamLimits => ({
+  messageChars: 4,
+  input: new Budget(clock, 1e7, 1e7),
+  output: new Budget(clock, 1e7, 1e7),
+  uplink: { unacknowledgedBytes: 0 },
+});
+
+it.each([
+  ['member', 1024, memberLimits],
+  ['guest', 8192, undefined],
+])('after late acks, a %s sends parts of %i characters', (_, partChars, limitsOf) => {
+  const { stream, wire, state, pass } = open(limitsOf);
+  stream.send('x'.repeat(1_000_000));
+  wire.onText('!');
+  for (let acks = 0; acks < 40; acks += 1) {
+    pass(acks === 0 ? 250 : 125);
+    wire.onText('!');
+  }
+  expect(state.sent.findLast((text) => text.startsWith('+'))?.slice(1).length).toBe(partChars);
 });
 
 it('a silent peer is pinged from the third tick, and lost with the seventh', () => {

@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { ControlSender, type ControlPath } from '../../../../../src/cluster/mesh/messages/control-sender.ts';
 import { parseControl } from '../../../../../src/cluster/mesh/messages/messages.ts';
+import { PacedQueue } from '../../../../../src/cluster/mesh/messages/paced-queue.ts';
 import {
   MAX_MESSAGE_CHARS,
   PartJoiner,
   splitMessage,
 } from '../../../../../src/cluster/mesh/messages/parts.ts';
 import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
+import { MAX_BUFFERED_BYTES } from '../../../../../src/transport/data-channel.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
 
 const MEMBER = 'member-of-tests-1';
 
@@ -125,6 +128,24 @@ describe('a page sends a large message', () => {
     sender.onGreeted(connection, ['part']);
     expect(sent.length).toBeGreaterThan(2);
     expect(refused).toEqual([]);
+  });
+
+  it('that exactly fills the connection’s buffer', () => {
+    const { sender, connection } = createSender();
+    expect(sender.send({ ...connection, bufferedBytes: MAX_BUFFERED_BYTES - large.length }, large)).toBe(
+      true,
+    );
+  });
+
+  it('through a bounded queue, which splits it only if it exceeds one part', () => {
+    const { sender, connection, sent } = createSender();
+    const queue = new PacedQueue(new ManualClock(), (lines) => sent.push(lines));
+    const enqueue = (length: number) =>
+      sender.enqueue(connection, queue, { text: 'x'.repeat(length), lane: null });
+    queue.start();
+    expect([enqueue(2000), sent]).toEqual([true, ['x'.repeat(2000)]]);
+    const lengths = [MAX_MESSAGE_CHARS + 1, MAX_MESSAGE_CHARS, MAX_BUFFERED_BYTES - MAX_MESSAGE_CHARS, 1];
+    expect(lengths.map(enqueue)).toEqual([false, true, true, false]);
   });
 
   it('only as far as the connection has room, and says so', () => {
