@@ -183,7 +183,7 @@ async function restoreRoom(
         );
       });
     const subject = named === null ? 'The backup' : `Room ${id}`;
-    const restored = `${subject} was restored as ${room}. Its new member’s link is in ${file.path}.`;
+    const restored = `${subject} was restored as ${room}. Its new member link is in ${file.path}.`;
     const message = withLeftover(restored, unsaved);
     return { room, state: 'restored', message: withLeftover(message, await finishTask(keeper, id)) };
   });

@@ -214,7 +214,8 @@ export class GuestData<V> extends ReadableData<V> {
     const refusal = this.permit?.refusal(keyScopeOf(scope)) ?? null;
     if (refusal !== null) return refusal;
     if (this.#fed.size < MAX_WATCHES) return null;
-    return new ClusterError('overloaded', 'failed', `A guest can have ${MAX_WATCHES} watches and views.`);
+    const message = `A guest can have ${MAX_WATCHES} watches and views. Its actions use one of them.`;
+    return new ClusterError('overloaded', 'failed', message);
   }
 
   #nextId(): number {
