@@ -109,7 +109,9 @@ export class Forks {
     const fingerprint = this.fingerprint.current;
     if (fingerprint === 'pending') return null;
     const survivor = survivorOf([{ ...this.self, fingerprint }, ...others]);
-    return others.find((side) => side === survivor) ?? null;
+    if (survivor === undefined || !others.includes(survivor)) return null;
+    // The other sides rank themselves without a side that has no quorum, so its missing fingerprint must not matter.
+    return this.deps.run.status?.hasQuorum === true ? survivor : (survivorOf(others) ?? null);
   }
 
   /** Whether the side that stays is chosen without regard to writes, because a tab runs 0.6.0 or older. */

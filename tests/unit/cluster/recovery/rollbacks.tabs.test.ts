@@ -375,3 +375,28 @@ it(
     );
   }),
 );
+
+// The rooms' secrets break ties, so the test needs several seeds.
+it.each([1, 2, 3, 4])('a tab without a quorum joins the successor that has its writes (seed %i)', (seed) =>
+  inTabs(
+    async (tabs) => {
+      const [a, b, c] = await tabs.openThree();
+      c.tab.close();
+      await a.cluster.put('late', '1');
+      for (const { tab } of [a, b]) tab.close();
+      const outdated = await reopen(tabs, c);
+      await startAnew(tabs, outdated);
+      await outdated.cluster.ready();
+      outdated.tab.closeWithGoodbye();
+      const current = await reopen(tabs, a);
+      await startAnew(tabs, current);
+      await reopen(tabs, outdated);
+      const { cluster } = await reopen(tabs, b);
+      await tabs.sleep(30_000);
+      expect(cluster.status.advice).toBe('join-other-side');
+      await cluster.joinOtherSide();
+      expect([cluster.invitation, await keysOf(cluster)]).toEqual([current.cluster.invitation, ['late']]);
+    },
+    { seed },
+  )(),
+);
