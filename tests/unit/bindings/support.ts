@@ -13,7 +13,11 @@ export function createNetwork(): TestNetwork {
     return timer;
   });
   vi.stubGlobal('clearTimeout', (timer?: { isActive: boolean }) => timer && (timer.isActive = false));
-  onTestFinished(() => void vi.unstubAllGlobals());
+  onTestFinished(() => {
+    vi.unstubAllGlobals();
+    // A tab that outlived jsdom would dispatch Node's events to jsdom's targets, which throws.
+    network.close();
+  });
   return network;
 }
 
