@@ -188,3 +188,29 @@ test('a private window of Firefox has no private files, and the lab works withou
   expect((await tab.ready()).memberId).not.toBe(memberId);
   expect(await tab.get('key')).toMatchObject({ outcome: 'ok', value: 'private, by tab 2' });
 });
+
+test('a Firefox tab crashes and restarts another node in quick succession', async ({ firefox, server }) => {
+  const [caller, target] = await openFirefoxCluster(firefox, server.url, 2);
+  if (caller === undefined || target === undefined) throw new Error('two tabs');
+  const name = await nameOf(target);
+  // The crash ends the connection a few milliseconds later. These pauses send the restart before and after that.
+  for (const pauseMs of [0, 5, 20, 50]) {
+    await expectWorkerChannels([caller, target]);
+    await caller.page.evaluate(
+      async ({ who, ms }) => {
+        await window.tabraft.node.crash(who);
+        await new Promise((resolve) => setTimeout(resolve, ms));
+        await window.tabraft.node.restart(who);
+      },
+      { who: name, ms: pauseMs },
+    );
+    await expect.poll(async () => (await target.status()).role).not.toBe('stopped');
+    await expectAgreement([caller, target], `restarted after ${pauseMs} ms`);
+  }
+
+  await caller.page.evaluate(async (who) => {
+    await window.tabraft.node.restart(who);
+    await window.tabraft.node.crash(who);
+  }, name);
+  expect((await target.status()).role).toBe('stopped');
+});

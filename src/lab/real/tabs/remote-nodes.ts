@@ -15,6 +15,8 @@ const PERIODS_AT_REST = 5;
 const REPORT_TIMEOUT_MS = 1000;
 /** A restart may have to wait for a worker that hangs. */
 const ACT_TIMEOUT_MS = 10_000;
+/** A restart, or a crash in Firefox, disconnects a page. Actions wait this long for it to reconnect. */
+const RECONNECT_TIMEOUT_MS = 5000;
 
 export type RemoteNodeReport = Extract<LabMessage, { type: 'report' }>;
 
@@ -68,6 +70,8 @@ export class RemoteNodes {
   readonly #lastSights = new Map<string, TabSight | null>();
   readonly #calling = new Map<number, Calling>();
   readonly #awaiting = new Set<RollCall>();
+  /** The members whose pages have disconnected. Each wait ends with the member's next report. */
+  readonly #reconnecting = new Map<string, RollCall>();
   readonly #turns = new InTurn();
   #asking: ReturnType<typeof setInterval> | null = null;
   /** The state that all connected pages were last told. */
@@ -157,6 +161,8 @@ export class RemoteNodes {
   onReport(page: string, memberId: string, report: RemoteNodeReport): void {
     this.#reports.set(memberId, report);
     this.#lastSights.delete(memberId);
+    this.#reconnecting.get(memberId)?.answered(memberId);
+    this.#reconnecting.delete(memberId);
     for (const reports of this.#awaiting) reports.answered(page);
     if (report.state !== 'stopped') return;
     for (const call of this.#calling.values())
@@ -202,17 +208,33 @@ export class RemoteNodes {
       this.#reports.delete(memberId);
       // A node that has stopped leaves the others, and its tab is awake.
       this.#lastSights.set(memberId, state === 'stopped' ? null : sight);
+      if (sight !== 'closing')
+        this.#reconnecting.set(memberId, new RollCall([memberId], RECONNECT_TIMEOUT_MS));
       if (test !== null) this.deps.onTestAbandoned();
     }
   }
 
   /** Asks the member's tab to act on its node. Throws the reason if that fails. */
   async act(member: RemoteMember, action: NodeAction): Promise<void> {
+    const reconnecting = this.#reconnecting.get(member.id);
+    if (reconnecting !== undefined) await reconnecting.missing;
+    const page = this.deps.pageOf(member.id);
     const outcome = await this.call(member, `node.${action}`, [], ACT_TIMEOUT_MS);
+    if (outcome.kind === 'answered') return;
     // A restarted or wiped node comes back over a new connection, so the end of the old one is the answer.
     const endsConnection = action === 'restart' || action === 'wipe';
-    if (outcome.kind === 'answered' || (outcome.kind === 'ended' && endsConnection)) return;
-    throw new Error(outcome.reason);
+    if (outcome.kind !== 'ended' || !endsConnection) throw new Error(outcome.reason);
+    void this.#resendIfLost(member, action, page);
+  }
+
+  /**
+   * An earlier crash may have ended the connection before the request arrived. Each run of a node has a new page ID, so
+   * a stopped node that reconnects with the same ID did not receive it.
+   */
+  async #resendIfLost(member: RemoteMember, action: NodeAction, page: string | null): Promise<void> {
+    await this.#reconnecting.get(member.id)?.missing;
+    if (this.deps.pageOf(member.id) === page && this.reportOf(member.id)?.state === 'stopped')
+      await this.call(member, `node.${action}`, [], ACT_TIMEOUT_MS);
   }
 
   async call(

@@ -39,7 +39,8 @@ function rig(isResting = false): {
   const own: { state: RemoteNodeReport['state'] } = { state: 'running' };
   const nodes = new RemoteNodes({
     connectedPages: () => [...connected],
-    pageOf: (memberId) => (memberId === 'B' ? 'page-B' : null),
+    pageOf: (memberId) =>
+      memberId === 'B' ? ([...connected].find((page) => page.startsWith('page-B')) ?? 'page-B') : null,
     send: (page, message) => {
       sent.push([page, message]);
       return connected.has(page);
@@ -224,6 +225,52 @@ describe('nodes of other tabs', () => {
     nodes.onReport('page-B', 'B', { ...RUNNING, state: 'stopped' });
     nodes.onResponse({ type: 'answer', token: 1, answer: null, problem: 'No node.' });
     expect(await acting).toBe('No node.');
+  });
+
+  it('an action waits for a tab that has just disconnected', async () => {
+    const { nodes, connected, sent } = rig();
+    nodes.onReport('page-B', 'B', RUNNING);
+    connected.clear();
+    nodes.onPages();
+    const acting = outcome(nodes.act(B, 'pause'));
+    await vi.advanceTimersByTimeAsync(4000);
+    connected.add('page-B2');
+    nodes.onReport('page-B2', 'B', RUNNING);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(sent).toMatchObject([['page-B2', { method: 'node.pause' }]]);
+    nodes.onResponse({ type: 'answer', token: 1, answer: null, problem: null });
+    expect(await acting).toBe('done');
+  });
+
+  it.each([
+    ['visible', 5000],
+    ['closing', 0],
+  ] as const)('an action on a %s tab that never reconnects fails after %i ms', async (sight, ms) => {
+    const { nodes, connected } = rig();
+    nodes.onReport('page-B', 'B', { ...RUNNING, sight });
+    connected.clear();
+    nodes.onPages();
+    const start = Date.now();
+    const acting = outcome(nodes.act(B, 'restart')).then((text) => [text, Date.now() - start]);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(await acting).toEqual(['There is no connection to B’s tab.', ms]);
+  });
+
+  it.each([
+    [2, 'page-B', 'stopped'],
+    [1, 'page-B', 'running'],
+    [1, 'page-B2', 'stopped'],
+  ] as const)('a restart is sent %i times if %s reconnects as %s', async (count, page, state) => {
+    const { nodes, connected, sent } = rig();
+    nodes.onReport('page-B', 'B', { ...RUNNING, state });
+    const acting = nodes.act(B, 'restart');
+    connected.clear();
+    nodes.onPages();
+    await acting;
+    connected.add(page);
+    nodes.onReport(page, 'B', { ...RUNNING, state });
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(sent).toMatchObject(Array(count).fill(['page-B', { method: 'node.restart' }]));
   });
 
   it('who does not answer may be frozen, who has no connection is not asked', async () => {
