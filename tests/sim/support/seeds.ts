@@ -18,7 +18,7 @@ export function describeSeeds(ranges: readonly SeedRange[]): void {
         async (seed) => {
           const chosen = algorithmOf(seed, algorithm === 'both' ? null : algorithm);
           const { violation, acknowledged } = await run({ seed, nodes, algorithm: chosen, mutant: null });
-          expect(violation).toBeNull();
+          expect(violation, JSON.stringify(violation)).toBeNull();
           expect(acknowledged).toBeGreaterThan(0);
         },
       );
