@@ -85,6 +85,9 @@ export class NodeTrace {
       case 'overflow':
         this.onRejected('overflow', null, event.what);
         return;
+      case 'close-failed':
+        this.tracer.record({ kind: 'error', message: `Could not close the storage: ${event.reason}` });
+        return;
       default:
     }
   }

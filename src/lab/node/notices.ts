@@ -48,7 +48,9 @@ export function describeEvent(
     case 'resumed':
       return info('This node resumed.');
     case 'overflow':
-      return warning(`Lost for lack of space: ${event.what}.`);
+      return warning(`Dropped ${event.what} because the queue is full.`);
+    case 'close-failed':
+      return warning(`Could not close the storage: ${event.reason}`);
     case 'vote':
     case 'truncate':
     case 'refused':

@@ -60,7 +60,9 @@ export type DriverEvent =
   /** The tab slept: nothing ran for `gapMs`. */
   | { readonly kind: 'gap'; readonly gapMs: number }
   | { readonly kind: 'paused' | 'resumed' }
-  | { readonly kind: 'overflow'; readonly what: string };
+  | { readonly kind: 'overflow'; readonly what: string }
+  /** The node has stopped, but its storage could not be closed. */
+  | { readonly kind: 'close-failed'; readonly reason: string };
 
 type OnResult = (result: OperationResult) => void;
 
@@ -375,7 +377,7 @@ export class Driver {
     this.#inputs = [];
     this.#outbox.clear();
     void this.disk.close().catch((error: unknown) => {
-      this.deps.onEvent({ kind: 'overflow', what: `closing the storage: ${messageOf(error)}` });
+      this.deps.onEvent({ kind: 'close-failed', reason: messageOf(error) });
     });
     const failure = { code: 'not-running', reason: `This node stopped. ${reason}` } as const;
     for (const request of unsent) this.#requests.answer(request, { outcome: 'failed', ...failure });

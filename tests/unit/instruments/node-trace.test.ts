@@ -34,3 +34,17 @@ it('all that happened in one step has the time of the step, so that time never g
     ['removed', 2000],
   ]);
 });
+
+it('records a failure to close the storage as an error', () => {
+  const tracer = new Tracer(id('A'), new MemoryTrace(2 ** 20), {
+    now: () => 0,
+    after: () => () => undefined,
+    onFailure: (reason) => expect.fail(reason),
+  });
+  const trace = new NodeTrace(tracer, CoreCluster.of('A').raft('A'));
+  const { seq } = tracer;
+  trace.onDriverEvent({ kind: 'close-failed', reason: 'The file is busy.' });
+  expect(tracer.log.recent(seq)).toMatchObject([
+    { kind: 'error', message: 'Could not close the storage: The file is busy.' },
+  ]);
+});

@@ -7,3 +7,10 @@ test('a leader whose name is not known yet does not read like the member A', () 
   expect(describeEvent(event, () => 'B')?.text).toBe('B is the leader in term 2.');
   expect(describeEvent(event, () => null)?.text).toBe('One of the members is the leader in term 2.');
 });
+
+test.each([
+  [{ kind: 'overflow', what: 'messages' }, 'Dropped messages because the queue is full.'],
+  [{ kind: 'close-failed', reason: 'The file is busy.' }, 'Could not close the storage: The file is busy.'],
+] as const)('the warning for %j names its cause', (event, text) => {
+  expect(describeEvent(event, () => null)).toEqual({ level: 'warning', text });
+});

@@ -213,6 +213,14 @@ describe('time', () => {
 });
 
 describe('pause and stop', () => {
+  it('a stopping node reports why its storage could not be closed', async () => {
+    const { driver, storage, events } = rig();
+    vi.spyOn(storage, 'close').mockRejectedValue(new Error('The file is busy.'));
+    driver.stop('Stopped.');
+    await settled();
+    expect(events.at(-1)).toEqual({ kind: 'close-failed', reason: 'The file is busy.' });
+  });
+
   it('a paused node keeps a limited number of messages, and answers nothing', () => {
     const { driver, clock, events } = rig();
     driver.pause();
