@@ -61,7 +61,7 @@ export class TestClient {
   /** All operations that have ended, and those that succeeded. */
   ended = 0;
   completed = 0;
-  readonly #patience: Patience;
+  #patience: Patience;
   readonly #recorder: Recorder | null;
   #session: ClientSession | null = null;
   readonly #avoidedUntil = new Map<string, number>();
@@ -70,6 +70,10 @@ export class TestClient {
     this.#patience = { ...DEFAULT_PATIENCE, ...parts.patience };
     const { name, history } = parts;
     this.#recorder = history === null ? null : new Recorder(name, history, () => performance.now());
+  }
+
+  setAttemptTimeout(attemptMs: number): void {
+    this.#patience = { ...this.#patience, attemptMs };
   }
 
   /** For Raft only. Opens the session before the first write, with the default timeouts. False: that failed. */

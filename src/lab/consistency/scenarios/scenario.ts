@@ -1,5 +1,5 @@
 import type { MessageType } from '../../../core/message.ts';
-import type { FaultRule } from '../../model/api.ts';
+import type { FaultRule, WriteResult } from '../../model/api.ts';
 import type { TestClient } from '../common/client.ts';
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
@@ -14,6 +14,7 @@ export interface Roles {
 }
 
 type Heal = () => Promise<void>;
+type Write = (client: TestClient) => Promise<WriteResult>;
 type Links = Pick<FaultRule, 'from' | 'to'>;
 
 const STEP_TIMEOUT_MS = 20_000;
@@ -187,7 +188,7 @@ export class Scenario {
   async writeAlone(
     leader: string,
     count: number,
-    write = (client: TestClient): Promise<unknown> => client.put(this.key, this.#nextValue()),
+    write: Write = (client) => client.put(this.key, this.#nextValue()),
   ): Promise<Heal> {
     const { run, log } = this;
     const clients = Array.from({ length: count }, (_, at) =>
@@ -198,13 +199,28 @@ export class Scenario {
     const shared = log.lastIndex(leader);
     await this.untilCommitted(run.voters, shared);
     const heal = await this.fault('drop', ['appendRequest'], { from: leader });
-    await Promise.all(clients.map(write));
+    await Promise.all(clients.map((client) => this.#append(client, write)));
     await this.until(
       `${leader} to append ${plural(count, 'entry', 'entries')}`,
       () => log.lastIndex(leader) >= shared + count,
     );
     run.step(`only ${leader} has entries ${shared + 1} to ${log.lastIndex(leader)}`);
     return heal;
+  }
+
+  /**
+   * The write must time out before the next step, or it would follow the next leader. However, a leader drops a large
+   * write that times out during its preload (docs/decisions/slow-networks.md), so slow links need a longer timeout.
+   */
+  async #append(client: TestClient, write: Write): Promise<void> {
+    for (let timeoutMs = ONE_ATTEMPT.attemptMs; ; timeoutMs *= 2) {
+      client.setAttemptTimeout(timeoutMs);
+      const result = await write(client);
+      if (result.outcome !== 'failed') return;
+      this.run.checkCancelled();
+      const needsMoreTime = result.code === 'timed-out' && timeoutMs < STEP_TIMEOUT_MS / 2;
+      this.need(needsMoreTime, `the leader did not append a write (${reasonOf(result)})`);
+    }
   }
 
   /** Reads at a leader that must not respond yet. If it does, the checker judges the value. */

@@ -71,6 +71,13 @@ describe.each(SEEDS)('with seed %i', (seed) => {
     ),
   );
 
+  it('figure-8 appends its large entries over slow links', () =>
+    inLab(seed, configOf(5), async (run, _tab, lab) => {
+      vi.spyOn(lab.links.paths, 'arrivalBetween').mockImplementation(() => lab.time.now + 150);
+      const { error, steps } = await run('figure-8');
+      expect(error, steps.join('\n')).toBeUndefined();
+    }));
+
   // That bug shows while the first tab is the only voter, and a page does not read so far back.
   const bugs = STORY_BUGS.filter(({ name }) => name !== 'own-write-not-awaited');
   it.each(bugs)('$test catches $name', ({ name, test, property }) => {
@@ -117,7 +124,7 @@ it('figure-8 is inconclusive if the configuration rejects its large entries', ()
   const config = configOf(3);
   return inLab(1, { ...config, limits: { ...config.limits, valueBytes: 1000 } }, async (run) => {
     const { inconclusive, error } = await run('figure-8');
-    expect(error).toMatch(/^The scenario could not be staged: /);
+    expect(error).toMatch(/^The scenario could not be staged: the leader did not append a write/);
     expect(inconclusive).toBe(true);
   });
 });
