@@ -116,6 +116,11 @@ export class MemberLink<S = never> {
     this.#bulk.pause(maxMs);
   }
 
+  /** Bulk data waits for `setNewestVersion`. */
+  get isPaused(): boolean {
+    return this.#bulk.isPaused;
+  }
+
   get hasFlowControl(): boolean {
     return this.#bulk.window !== null;
   }

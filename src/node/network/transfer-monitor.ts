@@ -15,7 +15,7 @@ export interface MonitorDeps {
   readonly raft: Raft;
   readonly driver: Pick<Driver, 'noteDelivering'>;
   readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
-  linkTo(member: MemberId): Pick<MemberLink, 'isTransferring' | 'isDelivering'> | undefined;
+  linkTo(member: MemberId): Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPaused'> | undefined;
   /** Whether writes wait for their admission to this node's log. */
   isAdmitting(): boolean;
   /** This tab's calls may be waiting for a transfer that is making progress. */
@@ -49,7 +49,7 @@ export class TransferMonitor {
       const link = this.deps.linkTo(member);
       if (link?.isTransferring !== true || (pinger.silentMs(member) ?? Infinity) > MAX_SILENCE_MS) continue;
       if (link.isDelivering) driver.noteDelivering(member);
-      hasProgress ||= this.#callsDependOn(member) && pinger.isReachable(member);
+      hasProgress ||= !link.isPaused && this.#callsDependOn(member) && pinger.isReachable(member);
       this.start();
     }
     if (hasProgress) this.deps.onProgress();

@@ -151,9 +151,11 @@ it.each([true, false])('bulk data waits for the version of the other side, which
   for (const message of messages) leader.send(message);
   clock.advance(1000);
   expect(seen.received).toHaveLength(1);
+  expect(leader.isPaused).toBe(true);
   if (comes) leader.setNewestVersion(FRAME_VERSIONS.newest);
   clock.advance(comes ? 1000 : 2100);
   expect([seen.received, clock.pendingTimers]).toEqual([messages.map(digestOf), 0]);
+  expect(leader.isPaused).toBe(false);
 });
 
 it('the links of a node share the first burst', () => {
