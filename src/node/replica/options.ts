@@ -5,6 +5,7 @@ import { CLUSTER_VERSION, RANGE_VERSION } from '../../core/common/cluster-versio
 import { firstConfiguration } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../../core/raft/log-entry.ts';
+import { PROFILES } from '../../core/raft/profiles.ts';
 import { mixSeed } from '../../core/common/random.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
 import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
@@ -42,18 +43,8 @@ export function raftOptions(
     maxStateBytes: MAX_STATE_BYTES,
     maxPendingRequests: limits.pendingRequests,
     targetVoters: servers.length,
-    // Only apps have a voting policy. The lab teaches the commits and the split votes of the paper.
-    ...(voting !== undefined && {
-      driverPlacesVotes: true,
-      offersToAll: true,
-      offersCommitted: true,
-      yieldsToRival: true,
-    }),
-    commitsOnResponses: true,
-    offersCommit: true,
-    repeatsOnNewLink: true,
-    forwardsWithJoin: true,
-    retainsForTransfers: true,
+    // Only apps have a voting policy.
+    ...(voting === undefined ? PROFILES.lab : PROFILES.room),
     level: CLUSTER_VERSION,
     memberNames: servers.map(({ name }) => name),
   };

@@ -1,0 +1,25 @@
+import type { RaftOptions } from './interface.ts';
+
+/** The options that select a variant of the protocol. */
+export type Profile = {
+  readonly [Name in keyof RaftOptions as RaftOptions[Name] extends true | undefined ? Name : never]?: true;
+};
+
+const RELEASED_SEEDS: Profile = { commitsOnResponses: true, offersCommit: true };
+
+const LAB: Profile = {
+  ...RELEASED_SEEDS,
+  repeatsOnNewLink: true,
+  forwardsWithJoin: true,
+  retainsForTransfers: true,
+};
+
+/** Products, simulators and the explorer all take their options from here, so that the tests run what ships. */
+export const PROFILES = {
+  /** The lab teaches the paper's commits, split votes and joint consensus. */
+  lab: LAB,
+  /** An app's room. */
+  room: { ...LAB, driverPlacesVotes: true, offersToAll: true, offersCommitted: true, yieldsToRival: true },
+  /** No product runs this one. It replays the seeds and links of earlier releases. */
+  released: RELEASED_SEEDS,
+} as const satisfies Record<string, Profile>;
