@@ -266,6 +266,8 @@ function heardFrom(raft: Raft, id: MemberId, what: string): Progress | null {
  * Commits what a quorum stores, if that entry is of the current term (§5.3, §5.4). The leader counts its own disk.
  */
 export function advanceCommit(raft: Raft, leadership: Leadership): void {
+  // A leader's term and vote are durable, so only a hand-over can leave this write pending.
+  if (!raft.rules.mayCountReplicas(raft.disk.termSequence > raft.disk.durableSequence)) return;
   const { configuration } = configurationInForce(raft);
   const own = raft.rules.ownMatchIndex(raft.disk.durableIndex, raft.log.lastIndex);
   const reached = raft.rules.quorumIndex(configuration, (id) =>

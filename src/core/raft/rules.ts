@@ -270,6 +270,14 @@ export const RULES = {
   },
 
   /**
+   * A sole voter that hands over its vote counts the new voters only once that configuration is durable. Until then, a
+   * crash would make it the sole voter again, without the entries that the new voters store.
+   */
+  mayCountReplicas(isHandOverPending: boolean): boolean {
+    return !isHandOverPending;
+  },
+
+  /**
    * The cluster version that all members can follow, given the highest version that each of them reads
    * (docs/internals/compatibility.md).
    */

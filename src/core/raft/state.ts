@@ -291,7 +291,7 @@ interface Disk {
   lastSequence: number;
   /** The newest batch that is durable. */
   durableSequence: number;
-  /** The newest batch that every message waits for. It changed the term or the vote, or gave away a sole vote. */
+  /** The newest batch that every message and a leader's commits wait for. It changed the term or the vote, or gave away a sole vote. */
   termSequence: number;
   /** The batch that carried the snapshot. 0: it was stored before this server started. */
   snapshotSequence: number;

@@ -609,6 +609,12 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     machine: (inner) => new ForgetfulOfVersion(inner),
   },
   {
+    name: 'commit-during-hand-over',
+    breaks: 'committed is durable on a majority',
+    bug: 'a sole voter counts the new voters before its hand-over is durable (tabraft 0.3.0 to 0.7.0)',
+    rules: () => ({ mayCountReplicas: () => true }),
+  },
+  {
     name: 'abd-no-write-back',
     breaks: 'linearizability',
     bug: 'a read does not write back a value that only a minority stores',

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { PROFILES } from '../../../../src/core/raft/profiles.ts';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
 import { command, configuration, CoreCluster, id, logOf } from '../../../support/core-cluster.ts';
 
@@ -10,7 +11,7 @@ function led(voters: string, learners: string, isApp = true): CoreCluster {
     entries: logOf(configuration(voters, learners)),
   };
   for (const name of voters + learners)
-    cluster.add(name, stored, { targetVoters: voters.length, ...(isApp && { driverPlacesVotes: true }) });
+    cluster.add(name, stored, { targetVoters: voters.length, ...(isApp ? PROFILES.room : PROFILES.lab) });
   cluster.elect('A');
   cluster.tick(4);
   return cluster;
@@ -41,6 +42,20 @@ describe('the only voter of an app', () => {
     cluster.isolate('A');
     cluster.tick(100);
     expect(leadersOf(cluster)).toBe('A');
+  });
+
+  it('acknowledges no write before its disk has that configuration', () => {
+    const cluster = led('A', 'B');
+    cluster.autoPersist = false;
+    const write = cluster.request('A', command(1));
+    cluster.settle();
+    cluster.persistOne('B');
+    cluster.settle();
+    handOver(cluster, 'B');
+    expect(cluster.node('A').replies.get(write)).toBeUndefined();
+    cluster.persistOne('A');
+    cluster.persistOne('A');
+    expect(cluster.node('A').replies.get(write)).toMatchObject({ outcome: 'ok' });
   });
 
   it('hands over with one message, and does not lead alone after a restart', () => {
