@@ -37,11 +37,12 @@ export function changeConfiguration(raft: Raft, changes: readonly ConfigurationC
   }
   const next = applyChanges(configuration, changes, raft.options.memberNames);
   if (!next.ok) return next;
-  const isDirect = raft.options.driverPlacesVotes === true && voters(configuration).length === 1;
+  const isDirect =
+    raft.options.driverPlacesVotes === true && raft.rules.isSoleVoter(voters(configuration), raft.id);
   if (!isDirect || next.configuration.outgoing === null)
     return { ok: true, index: appendConfiguration(raft, next.configuration) };
   // A sole voter is the whole old majority. Once its disk has the new configuration, the old one can elect no leader
-  // without it. So it needs no joint configuration, but must send nothing before that write (docs/decisions/membership.md).
+  // without it. So it needs no joint configuration, but must neither send nor commit before that write.
   raft.disk.termSequence = raft.disk.lastSequence + 1;
   return { ok: true, index: appendConfiguration(raft, leaveJoint(next.configuration)) };
 }

@@ -270,6 +270,14 @@ export const RULES = {
   },
 
   /**
+   * Only the sole voter may skip joint consensus, because its own disk is the whole old majority. The leader may be
+   * another server: a candidate can win its election after its demotion (docs/decisions/membership.md).
+   */
+  isSoleVoter(voters: readonly MemberId[], leader: MemberId): boolean {
+    return voters.length === 1 && voters[0] === leader;
+  },
+
+  /**
    * A sole voter that hands over its vote counts the new voters only once that configuration is durable. Until then, a
    * crash would make it the sole voter again, without the entries that the new voters store.
    */

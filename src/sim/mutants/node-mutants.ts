@@ -615,6 +615,12 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     rules: () => ({ mayCountReplicas: () => true }),
   },
   {
+    name: 'demoted-leader-hands-over',
+    breaks: 'committed is durable on a majority',
+    bug: 'a demoted candidate that wins its election acts as the sole voter (tabraft 0.3.0 to 0.7.0)',
+    rules: () => ({ isSoleVoter: (voters) => voters.length === 1 }),
+  },
+  {
     name: 'abd-no-write-back',
     breaks: 'linearizability',
     bug: 'a read does not write back a value that only a minority stores',

@@ -106,3 +106,25 @@ it('a leader of several voters hands over by a joint configuration, and starts t
   cluster.settle();
   expect(leadersOf(cluster)).toBe('C');
 });
+
+it('a demoted candidate that wins its election cannot move the vote without the sole voter', () => {
+  const cluster = led('AB', 'C');
+  cluster.autoPersist = false;
+  cluster.request('A', { kind: 'change', changes: [{ kind: 'demote', id: id('B') }] });
+  cluster.request('B', command(1));
+  cluster.settle();
+  // B is a candidate by the time that the response to its write tells it that its demotion is committed.
+  cluster.input('B', { type: 'campaign' });
+  cluster.autoPersist = true;
+  cluster.settle();
+  expect(leadersOf(cluster)).toBe('B');
+
+  cluster.isolate('A');
+  const changes = [
+    { kind: 'demote', id: id('A') },
+    { kind: 'promote', id: id('C') },
+  ] as const;
+  cluster.request('B', { kind: 'change', changes });
+  cluster.tick(100);
+  expect(leadersOf(cluster)).toBe('A');
+});
