@@ -124,7 +124,8 @@ export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
 export function versionOnlySnapshot(raft: Raft): RaftSnapshot {
   const data = encodeVersionOnlySnapshot(versionInForce(raft));
   const { index: configurationIndex, configuration } = configurationInForce(raft);
-  const { lastIndex: index, lastTerm: term } = raft.log;
+  const index = raft.log.lastIndex;
+  const term = raft.rules.termOfVersionOnlySnapshot(raft.log.lastTerm);
   const covered = { index, term, timeMs: raft.logTimeMs, configuration, configurationIndex };
   return { metadata: { ...covered, bytes: data.length, checksum: crc32(data) }, data };
 }

@@ -293,6 +293,14 @@ export const RULES = {
     return Math.min(...read);
   },
 
+  /**
+   * A receiver commits the entry that a snapshot names. A version-only snapshot ends at the leader's last entry, which
+   * may be uncommitted, so it has a term that no entry has.
+   */
+  termOfVersionOnlySnapshot(_lastTerm: number): number {
+    return 0;
+  },
+
   /** Dissertation §4.2.2: a leader steps down once a configuration without it is committed. */
   leavesWhenRemoved(): boolean {
     return true;

@@ -27,7 +27,7 @@ export function handleSnapshotRequest(raft: Raft, message: SnapshotRequest): voi
 /** The sender is this server's leader, or its parent. */
 export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
   const { metadata, offset, part, from } = message;
-  if (isCovered(raft, metadata)) {
+  if (isCovered(raft, { ...metadata, term: committedTerm(raft, message) })) {
     raft.snapshots.incoming = null;
     respondAccepted(raft, from, raft.commitIndex);
     return;
@@ -53,6 +53,12 @@ export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
   if (isNext) incoming.chunks.push(part);
   if (incoming.receivedBytes >= metadata.bytes) installCollected(raft, from, incoming);
   else respondReceived(raft, from, metadata.index, incoming.receivedBytes);
+}
+
+/** Up to release 0.7.0, a leader's version-only snapshot names an entry that may be uncommitted. */
+function committedTerm({ rules }: Raft, { metadata, part }: SnapshotRequest): number {
+  const isVersionOnly = part.length === metadata.bytes && isVersionOnlySnapshot(part);
+  return isVersionOnly ? rules.termOfVersionOnlySnapshot(metadata.term) : metadata.term;
 }
 
 /** Whether the log has everything that the snapshot covers. A leader's snapshot covers only committed entries. */

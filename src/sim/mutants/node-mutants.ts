@@ -621,6 +621,12 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     rules: () => ({ isSoleVoter: (voters) => voters.length === 1 }),
   },
   {
+    name: 'version-snapshot-commits',
+    breaks: 'committed is durable on a majority',
+    bug: 'a version-only snapshot commits the leader’s last entry (tabraft 0.1.0 to 0.7.0)',
+    rules: () => ({ termOfVersionOnlySnapshot: (lastTerm) => lastTerm }),
+  },
+  {
     name: 'abd-no-write-back',
     breaks: 'linearizability',
     bug: 'a read does not write back a value that only a minority stores',
