@@ -113,7 +113,7 @@ function sendOffer(
 ): void {
   const progress = leadership.progress.get(to);
   if (progress !== undefined) progress.offeredIndex = storedIndex;
-  leadership.offeredIndex = Math.max(leadership.offeredIndex, storedIndex);
+  leadership.offeredIndex = raft.rules.highestOffer(leadership.offeredIndex, storedIndex);
   send(raft, { type: 'commitOffer', from: raft.id, to, term: raft.term, storedIndex, placements });
 }
 

@@ -175,6 +175,11 @@ export const RULES = {
     return termAtCommitIndex === term;
   },
 
+  /** A learner's offer can be lower than an earlier offer to a voter, which still counts for reads. */
+  highestOffer(offeredIndex: number, storedIndex: number): number {
+    return Math.max(offeredIndex, storedIndex);
+  },
+
   /** A read must see every write that has ended. A follower may have ended one by an offer, before the leader knows. */
   readIndex(commitIndex: number, offeredIndex: number): number {
     return Math.max(commitIndex, offeredIndex);

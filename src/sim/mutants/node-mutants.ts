@@ -627,6 +627,12 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     rules: () => ({ termOfVersionOnlySnapshot: (lastTerm) => lastTerm }),
   },
   {
+    name: 'offered-index-falls',
+    breaks: 'reads are not stale',
+    bug: 'a read index includes the latest offer instead of the highest one',
+    rules: () => ({ highestOffer: (_highest, latest) => latest }),
+  },
+  {
     name: 'abd-no-write-back',
     breaks: 'linearizability',
     bug: 'a read does not write back a value that only a minority stores',
