@@ -13,7 +13,7 @@ export interface Commit {
 }
 
 /** The previous release, which is the baseline of idle rooms and keepers. */
-export const RELEASE = { name: 'release 0.6.0', commit: 'b1931c3b' };
+export const RELEASE = { name: 'release 0.7.0', commit: '72e2b249' };
 
 export const LIBRARY_ENTRY = 'src/cluster/index.ts';
 export const SERVER_ENTRY = 'signaling/http.ts';

@@ -1,73 +1,44 @@
 import { join } from 'node:path';
-import { addActions, expectChannelAmong, run } from './support/app-rules.ts';
 import { gather, test as appTest } from './support/app-site.ts';
 import { expect, test } from './support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from './support/release-builds.ts';
 import { expectLabsToCooperate } from './support/release-labs.ts';
+import { expectRollingUpgrade } from './support/rolling-upgrade.ts';
 
-// guests.e2e.ts has the guests of these releases.
+// guests.e2e.ts has the guests of these releases, and older-releases.full.e2e.ts has more pairs.
 
 const OLD = '/old';
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
 
-for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const) {
+appTest('tabs of 0.7.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
+  await expectRollingUpgrade('0.7.0', { otherBrowser, site });
+});
+
+test('the labs of 0.7.0 and of this release share a cluster', async ({ context, profile }) => {
+  await expectLabsToCooperate('0.7.0', context, profile);
+});
+
+for (const release of ['0.6.0', '0.7.0'] as const)
   appTest(
-    `tabs of ${release} share actions with this release, which opens their storage as each is reloaded`,
+    `a member keeps the self.id that ${release} has stored in IndexedDB`,
     async ({ otherBrowser, site }) => {
       await buildReleaseLibrary(release, join(site.folder, OLD));
-      const pages = [];
-      for (let count = 0; count < 3; count += 1) {
-        const page = await (await otherBrowser()).newPage();
-        await page.goto(site.url);
-        pages.push(page);
-      }
-      const storageOf = (at: number) => (at === 1 ? 'opfs' : 'indexeddb');
-      const tabs = await gather(pages, (at) => ({ library: `${OLD}/index.js`, storage: storageOf(at) }));
-      await addActions(tabs, OLD);
-      let count = 0;
-      const addInEach = async (): Promise<void> => {
-        for (const tab of tabs) {
-          count += 1;
-          expect(await run(tab, 'add')).toBe(count);
-        }
-      };
-      await addInEach();
-      for (const [at, reloaded] of tabs.entries()) {
-        const { name } = await reloaded.status();
-        await reloaded.page.reload();
-        await reloaded.open({ storage: storageOf(at) });
-        await reloaded.until({ phase: 'ready', name });
-        await addActions([reloaded]);
-        await addInEach();
-        await expectChannelAmong(tabs);
-      }
-      for (const { page } of tabs)
-        expect(await page.evaluate(() => appCluster.get('before'))).toMatchObject({ value: 'yes' });
+      const page = await (await otherBrowser()).newPage();
+      await page.goto(site.url);
+      const [tab] = await gather([page], { library: `${OLD}/index.js` });
+      const { id, invitation } = await page.evaluate(() => ({
+        id: appCluster.self.id,
+        invitation: appCluster.invitation,
+      }));
+
+      await page.reload();
+      // localStorage has a second copy of the id.
+      await page.evaluate(() => localStorage.clear());
+      await tab.open({ invitation });
+      expect(await page.evaluate(() => appCluster.self.id)).toBe(id);
     },
   );
-}
-
-test('the labs of 0.6.0 and of this release share a cluster', async ({ context, profile }) => {
-  await expectLabsToCooperate('0.6.0', context, profile);
-});
-
-appTest('a member keeps the `self.id` that 0.6.0 has stored in IndexedDB', async ({ otherBrowser, site }) => {
-  await buildReleaseLibrary('0.6.0', join(site.folder, OLD));
-  const page = await (await otherBrowser()).newPage();
-  await page.goto(site.url);
-  const [tab] = await gather([page], { library: `${OLD}/index.js` });
-  const { id, invitation } = await page.evaluate(() => ({
-    id: appCluster.self.id,
-    invitation: appCluster.invitation,
-  }));
-
-  await page.reload();
-  // localStorage has a second copy of the id.
-  await page.evaluate(() => localStorage.clear());
-  await tab.open({ invitation });
-  expect(await page.evaluate(() => appCluster.self.id)).toBe(id);
-});
 
 appTest(
   'a fork between tabs of 0.5.0 and of this release is reported to all, and ends from either',

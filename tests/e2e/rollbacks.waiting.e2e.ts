@@ -52,3 +52,32 @@ test('a fork with a successor of 0.6.0 is resolved, and its rollback is restored
   }, '/lib/index.js');
   expect(seen).toEqual({ seats: ['Bob', 'Ada'], older: [], afterDeletion: [] });
 });
+
+test('a rollback that 0.7.0 has stored in IndexedDB is restored', async ({ otherBrowser, site }) => {
+  test.skip(!hasReleases(), 'It needs the git history.');
+  await buildReleaseLibrary('0.7.0', join(site.folder, 'old'));
+  const library = '/old/index.js';
+  const pages = [await (await otherBrowser()).newPage(), await (await otherBrowser()).newPage()] as const;
+  for (const page of pages) await page.goto(site.url);
+  const [ada, bob] = await gather(pages, (at) => (at === 0 ? { library } : {}));
+  const invitation = await ada.page.evaluate(() => appCluster.invitation);
+  await ada.page.reload();
+  await expect.poll(async () => (await bob.status()).outage?.needed).toBe(1);
+  await bob.call('startAnew');
+  await bob.page.evaluate(() => appCluster.put('seat', 'Bob'));
+  await ada.open({ invitation, library });
+  await ada.page.evaluate(() => appCluster.put('seat', 'Ada'));
+  await ada.until({ advice: 'join-other-side' });
+  await ada.page.evaluate(() => appCluster.joinOtherSide({ dropWrites: true }));
+
+  await ada.page.reload();
+  await ada.open({ invitation });
+  const seat = await ada.page.evaluate(async (current) => {
+    const { createCluster } = (await import(current)) as typeof Library;
+    const [rollback] = await appCluster.rollbacks();
+    if (rollback === undefined) throw new Error('There is no rollback.');
+    const restored = await createCluster({ app: 'test', from: rollback.backup });
+    return restored.get('seat');
+  }, '/lib/index.js');
+  expect(seat).toMatchObject({ value: 'Ada' });
+});

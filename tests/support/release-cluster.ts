@@ -5,6 +5,7 @@ import type { Message } from '../../src/core/message.ts';
 import { firstConfiguration } from '../../src/core/raft/configuration.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
 import type { OperationResult } from '../../src/core/raft/message.ts';
+import { PROFILES, type Profile } from '../../src/core/raft/profiles.ts';
 import type { KnownVersion, Raft } from '../../src/core/raft/state.ts';
 import { createRandom } from '../../src/core/common/random.ts';
 import { createReplica } from '../../src/node/replica/replica.ts';
@@ -24,6 +25,7 @@ import * as v0_3_0 from '../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../fixtures/0.6.0/node.js';
+import * as v0_7_0 from '../fixtures/0.7.0/node.js';
 import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -36,7 +38,9 @@ export type Release = Version | number;
 const versionOf = (release: Release): number =>
   typeof release === 'number'
     ? release
-    : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6, '0.4.0': 6, '0.5.0': 6, '0.6.0': 6 }[release];
+    : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6, '0.4.0': 6, '0.5.0': 6, '0.6.0': 6, '0.7.0': 6 }[
+        release
+      ];
 
 interface Code {
   readonly createReplica: typeof createReplica;
@@ -51,6 +55,7 @@ const EARLIER_CODE: Partial<Record<Release, Code>> = {
   '0.4.0': v0_4_0,
   '0.5.0': v0_5_0,
   '0.6.0': v0_6_0,
+  '0.7.0': v0_7_0,
 };
 
 const codeOf = (release: Release): Code => EARLIER_CODE[release] ?? { createReplica, MemberLink };
@@ -250,12 +255,15 @@ type Create = (
   wires: Wires,
 ) => Parts;
 
+/** These nodes have no page, so the core has to place the votes. A release ignores the options that it does not know. */
+const PROFILE: Profile = Object.fromEntries(
+  Object.entries(PROFILES.room).filter(([name]) => name !== 'driverPlacesVotes'),
+);
+
 const optionsOf = (name: string, release: Release): RaftOptions =>
   options(name, {
     replaceVoterTicks: 100,
-    offersCommit: true,
-    offersToAll: true,
-    yieldsToRival: true,
+    ...PROFILE,
     ...(release === '0.0.1' ? {} : { level: versionOf(release) }),
   });
 

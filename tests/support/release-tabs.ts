@@ -32,7 +32,7 @@ export interface ReleaseCode {
 }
 
 /** Builds the page's and the worker's code of a release from the repository's history. */
-export async function loadRelease(version: '0.4.0' | '0.5.0' | '0.6.0'): Promise<ReleaseCode> {
+export async function loadRelease(version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0'): Promise<ReleaseCode> {
   let code = '';
   await withSources(version, async (resolveDir) => {
     const { outputFiles } = await build({

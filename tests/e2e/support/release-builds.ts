@@ -57,6 +57,7 @@ const PAGE_BUILDERS = {
   '0.4.0': withOwnConfig,
   '0.5.0': withOwnConfig,
   '0.6.0': withOwnConfig,
+  '0.7.0': withOwnConfig,
 } satisfies Partial<Record<Version, Builder>>;
 
 /** Builds the page of an earlier release. */

@@ -20,6 +20,7 @@ import * as v0_3_0 from '../../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../../fixtures/0.6.0/node.js';
+import * as v0_7_0 from '../../fixtures/0.7.0/node.js';
 import { bytes, id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createMemoryLink } from '../../support/memory-carrier.ts';
@@ -254,7 +255,14 @@ describe('the form of messages', () => {
     );
   });
 
-  const releases = { '0.2.0': v0_2_0, '0.3.0': v0_3_0, '0.4.0': v0_4_0, '0.5.0': v0_5_0, '0.6.0': v0_6_0 };
+  const releases = {
+    '0.2.0': v0_2_0,
+    '0.3.0': v0_3_0,
+    '0.4.0': v0_4_0,
+    '0.5.0': v0_5_0,
+    '0.6.0': v0_6_0,
+    '0.7.0': v0_7_0,
+  };
   const inReleases = MESSAGE_TYPES.flatMap((name) =>
     (Object.keys(releases) as (keyof typeof releases)[]).map((release) => [name, release] as const),
   );

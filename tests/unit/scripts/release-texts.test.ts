@@ -120,12 +120,17 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
       ),
       call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
     ];
+    const isReworded = release >= '0.7.0';
     expect(said(translated)).toEqual([
       '12:34:56',
-      'No leader heard: this tab waits for one',
-      'From A to B the link is cut, and back it works',
+      ...(isReworded
+        ? [
+            'No Raft leader: this tab is waiting for one',
+            'The link from A to B is cut, and the reverse direction is healthy',
+          ]
+        : ['No leader heard: this tab waits for one', 'From A to B the link is cut, and back it works']),
       // A text that a release lacks falls back to today's.
-      release < '0.3.0' ? '†x is 1, with tag 1·A' : '†x is 1, with the tag 1·A',
+      release < '0.3.0' || isReworded ? '†x is 1, with tag 1·A' : '†x is 1, with the tag 1·A',
     ]);
     // From 0.5.0 on, the page inserts the version.
     const footer = release < '0.5.0' ? /^tabraft \d+\.\d+/ : /^tabraft \{version\}$/;

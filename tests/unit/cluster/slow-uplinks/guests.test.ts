@@ -55,17 +55,20 @@ it.runIf(hasReleases())('guests of 0.6.0 load their views without disturbing the
   await inSlowRoom(DSL, (room) => expectCalmViews(room, () => new ReleaseTab(release, room.tabs)))();
 });
 
-it.runIf(hasReleases())('a guest reads a long message from a member of 0.6.0', async () => {
-  const release = await loadRelease('0.6.0');
-  await inTabs(async (tabs) => {
-    const { tab, cluster } = await tabs.open(new ReleaseTab(release, tabs));
-    await fillRows(cluster, 40);
-    const invitation = await cluster.invite({ read: ['row/'] });
-    tab.browser.uplink.limit = MOBILE;
-    const guest = await tabs.openTab().openGuest({ app: 'test', signaling: '/signaling', invitation });
-    expect(await guest.entries(ROWS)).toHaveLength(40);
-  })();
-});
+it.runIf(hasReleases()).each(['0.6.0', '0.7.0'] as const)(
+  'a guest reads a long message from a member of %s',
+  async (version) => {
+    const release = await loadRelease(version);
+    await inTabs(async (tabs) => {
+      const { tab, cluster } = await tabs.open(new ReleaseTab(release, tabs));
+      await fillRows(cluster, 40);
+      const invitation = await cluster.invite({ read: ['row/'] });
+      tab.browser.uplink.limit = MOBILE;
+      const guest = await tabs.openTab().openGuest({ app: 'test', signaling: '/signaling', invitation });
+      expect(await guest.entries(ROWS)).toHaveLength(40);
+    })();
+  },
+);
 
 it(
   'a guest’s default timeout follows its download, and an explicit one does not',

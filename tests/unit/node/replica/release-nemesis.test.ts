@@ -17,7 +17,7 @@ interface Write {
 
 it.each<[Release, number]>([
   ['0.2.0', 1],
-  ['0.2.0', 2],
+  ['0.2.0', 5],
   ['0.2.0', 3],
   ['0.2.0', 4],
   ['0.3.0', 1],
@@ -28,6 +28,8 @@ it.each<[Release, number]>([
   ['0.5.0', 2],
   ['0.6.0', 3],
   ['0.6.0', 4],
+  ['0.7.0', 1],
+  ['0.7.0', 2],
 ])('tabs of %s and of this release write in bursts under a nemesis, with seed %i', async (old, seed) => {
   const random = createRandom(seed);
   const draw = (max: number): number => nextInteger(random, 0, max);

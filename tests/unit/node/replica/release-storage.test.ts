@@ -19,6 +19,7 @@ import * as v0_3_0 from '../../../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../../../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../../../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../../../fixtures/0.6.0/node.js';
+import * as v0_7_0 from '../../../fixtures/0.7.0/node.js';
 import { id, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
@@ -29,6 +30,7 @@ const RELEASES = {
   '0.4.0': v0_4_0,
   '0.5.0': v0_5_0,
   '0.6.0': v0_6_0,
+  '0.7.0': v0_7_0,
   current: { loadState, createReplica, openLogStorage },
 };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
@@ -168,6 +170,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ['0.4.0', 6],
     ['0.5.0', 6],
     ['0.6.0', 6],
+    ['0.7.0', 6],
   ] as const)(
     'of release %s on cluster version %i opens with its values and revisions',
     async (release, clusterVersion) => {
@@ -202,6 +205,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     [6, '0.4.0'],
     [6, '0.5.0'],
     [6, '0.6.0'],
+    [6, '0.7.0'],
   ] as const)('of cluster version %i opens in release %s', async (clusterVersion, release) => {
     const member = new Member(form);
     const node = await member.start('current', clusterVersion);
@@ -217,6 +221,7 @@ it.each([
   ['0.4.0', 6],
   ['0.5.0', 6],
   ['0.6.0', 6],
+  ['0.7.0', 6],
 ] as const)('a backup of release %s is restored', async (release, clusterVersion) => {
   const member = new Member('a log');
   const old = await member.start(release, clusterVersion);

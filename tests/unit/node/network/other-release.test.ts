@@ -4,8 +4,14 @@ import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../support/release-tabs.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 
-it.runIf(hasReleases()).each([0, 1])('large writes reach all tabs if tab %i runs 0.6.0', async (oldAt) => {
-  const earlier = await loadRelease('0.6.0');
+// Release 0.7.0 added flow control, with frame version 4.
+it.runIf(hasReleases()).each([
+  [0, '0.6.0'],
+  [1, '0.6.0'],
+  [0, '0.7.0'],
+  [1, '0.7.0'],
+] as const)('large writes reach all tabs if tab %i runs %s', async (oldAt, release) => {
+  const earlier = await loadRelease(release);
   await inTabs(async (tabs) => {
     const all: OpenTab[] = [];
     for (let at = 0; at < 5; at += 1) {
