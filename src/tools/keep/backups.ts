@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { PageRollback } from './page/page-rollbacks.ts';
@@ -15,6 +15,8 @@ const ROLLBACK_NAME = /^([\da-f]{8})-\d{8}T\d{9}Z-rollback-[\da-f]{8}\.jsonl$/;
 const MAX_ROLLBACK_FILES = 10;
 const EMPTY = '-empty.jsonl';
 const LAST = '-last.jsonl';
+/** A backup's first line is shorter than this. */
+const HEADER_BYTES = 4096;
 
 /** The id of the room whose backup has this path. */
 export function roomOfBackup(file: string): string | undefined {
@@ -70,7 +72,10 @@ export class RoomBackups {
     return false;
   }
 
-  /** Writes a backup, and returns its path. Deletes the surplus of its kind only once the new file is durable. */
+  /**
+   * Writes a backup, and returns its path. Deletes the surplus of its kind only once the new file is durable. A later file
+   * can have older data, from a lagging replica or a reverted profile, so it never replaces one with a higher revision.
+   */
   async add(text: string): Promise<string> {
     const { folder, count } = this.policy;
     const ending = hasAppKeys(text) ? (this.isStopping ? LAST : '.jsonl') : EMPTY;
@@ -82,8 +87,17 @@ export class RoomBackups {
     // The next backup removes what a killed command has left of this one.
     await writePrivateFile(file, text, this.#partFile);
     for (const surplus of this.isRoomReplaced ? [] : older.slice(ending === LAST ? 0 : count - 1))
-      await rm(join(folder, surplus), { force: true });
+      if (await this.isSuperseded(surplus, revisionOf(text)))
+        await rm(join(folder, surplus), { force: true });
     return file;
+  }
+
+  /** Whether a backup at `revision` may replace the file. An unreadable file is kept. */
+  isSuperseded(name: string, revision: number): Promise<boolean> {
+    return readHeader(join(this.policy.folder, name)).then(
+      (header) => revisionOf(header) <= revision,
+      () => false,
+    );
   }
 
   /** Takes all rollbacks that the browser has, and writes those that the folder lacks. Calls `onSaved` for each new file. */
@@ -138,4 +152,19 @@ function hasAppKeys(text: string): boolean {
   const lines = text.trimEnd().split('\n');
   if (!/^\{"end":true.*\}$/.test(lines.at(-1) ?? '')) throw new Error('The export is truncated.');
   return lines.some((line) => (JSON.parse(line) as { key?: string }).key?.startsWith(RESERVED) === false);
+}
+
+async function readHeader(file: string): Promise<string> {
+  const handle = await open(file, 'r');
+  try {
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(HEADER_BYTES), 0, HEADER_BYTES, 0);
+    return buffer.toString('utf8', 0, bytesRead);
+  } finally {
+    await handle.close();
+  }
+}
+
+/** The revision in a backup's first line, or 0 if it has none. */
+function revisionOf(text: string): number {
+  return Number(/^[^\n]*"revision":(\d+)/.exec(text)?.[1] ?? 0);
 }

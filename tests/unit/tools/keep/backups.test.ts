@@ -58,3 +58,16 @@ test('the backup of a stop replaces only that of the stop before, and makes none
   expect(names()).toEqual([nameAt(2), nameAt(3), nameAt(6, '-last'), nameAt(7, '-empty')]);
   expect([await at(6001).isDue(), await at(7000).newest()]).toEqual([true, join(folder, nameAt(6, '-last'))]);
 });
+
+test.each([
+  ['shutdown', '-last'],
+  ['regular', ''],
+])('a %s backup of older data does not replace one of newer data', async (kind, mark) => {
+  const folder = keepersFolder();
+  let now = 0;
+  const backups = new RoomBackups({ folder, everyMs: 1000, count: 1 }, 'aaaaaaaa', () => (now += 1000));
+  backups.isStopping = kind === 'shutdown';
+  for (const revision of [900, 9, 10])
+    await backups.add(backupOf('dish').replace('}', `,"revision":${revision}}`));
+  expect(readdirSync(folder).sort()).toEqual([nameAt(1, mark), nameAt(3, mark)]);
+});
