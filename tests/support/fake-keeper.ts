@@ -47,6 +47,9 @@ export class FakeMachine {
   /** The process is killed before its effect of this number. */
   killAt = Infinity;
   onKilled = (): void => undefined;
+  onLeave = (): void => undefined;
+  /** Replaces fields in the diagnosis of each stored room. */
+  diagnosis: object = {};
   #restores = 0;
 
   constructor(links: string) {
@@ -139,8 +142,12 @@ export class FakeMachine {
         }),
       leave: () =>
         unlessFailing('leave', () => {
+          this.onLeave();
+          // The last member keeps its replica.
+          if (!this.hosted.has(secret)) return false;
           this.stored.delete(secret);
           this.left.add(secret);
+          return true;
         }),
       close: () => {
         if (purpose === 'keep' && this.pages.includes(secret))
@@ -158,8 +165,17 @@ export class FakeMachine {
       this.left.delete(secret);
     }
     if (!this.stored.has(secret))
-      return openRoom({ phase: 'joining', name: null, message: 'It looks for a tab.' });
-    return openRoom({ node: { appliedIndex: 9 }, links: this.hosted.has(secret) ? [HEIR] : [] });
+      return openRoom({
+        phase: 'joining',
+        name: null,
+        node: { lastIndex: 0 },
+        message: 'It looks for a tab.',
+      });
+    return openRoom({
+      node: { appliedIndex: 9 },
+      links: this.hosted.has(secret) ? [HEIR] : [],
+      ...this.diagnosis,
+    });
   }
 }
 

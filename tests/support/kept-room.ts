@@ -73,7 +73,7 @@ export function fakePage() {
     restore: vi.fn<RoomPage['restore']>().mockResolvedValue(`#c=${OTHER_SECRET}`),
     erase: vi.fn<RoomPage['erase']>().mockResolvedValue(),
     storedRooms: vi.fn<RoomPage['storedRooms']>().mockResolvedValue([]),
-    leave: vi.fn<RoomPage['leave']>().mockResolvedValue(),
+    leave: vi.fn<RoomPage['leave']>().mockResolvedValue(true),
     close: vi.fn<RoomPage['close']>().mockResolvedValue(),
   };
 }

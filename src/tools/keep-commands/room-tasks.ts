@@ -34,6 +34,8 @@ export interface TaskResult {
 }
 
 const POLL_MS = 100;
+const UNFINISHED = 'The command is unfinished, and the keeper will retry it.';
+const MAY_BE_STALE = 'The room could not confirm that its backup has the latest writes.';
 const NO_BACKUP = '--restore: the file is corrupt or is not a backup.';
 const UNKNOWN_ROOM =
   '--restore: the file does not identify its room. Add --room ID to replace an existing room, or add --site with the app’s URL.';
@@ -51,8 +53,14 @@ export async function runTask(keeper: Keeper, task: RoomTask): Promise<TaskResul
 /** A command that was killed ends first. A copy that cannot be deleted yet holds no other command up. */
 function afterEarlierTask<T>(keeper: Keeper, id: string, task: () => Promise<T>): Promise<T> {
   return keeper.exclusively(id, async () => {
-    await finishTask(keeper, id);
-    return task();
+    const hasLeftover = (await finishTask(keeper, id)) !== null;
+    return task().catch(async (error: unknown) => {
+      // The owner must not take a command that will still take effect for one that has failed.
+      const step = (await keeper.deps.journal.read(id))?.step;
+      if (step === 'leave' || step === 'unlist' || (step === 'erase' && !hasLeftover))
+        throw new Error(`${causeOf(error)} ${UNFINISHED}`, { cause: error });
+      throw error;
+    });
   });
 }
 
@@ -81,12 +89,13 @@ async function addRoom(keeper: Keeper, text: string): Promise<TaskResult> {
 async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const link = await expectLink(keeper, id);
   const room = await openedRoom(keeper, link);
-  const file = await room.backUp().catch((error: unknown) => {
+  const { file, isLinearizable } = await room.backUp().catch((error: unknown) => {
     throw new Error(`Room ${id} was not backed up. ${withoutSecrets(causeOf(error), link.secret)}`, {
       cause: error,
     });
   });
-  return { room: id, state: 'backed-up', message: `Room ${id} was backed up to ${file}` };
+  const saved = `Room ${id} was backed up to ${file}`;
+  return { room: id, state: 'backed-up', message: isLinearizable ? saved : `${MAY_BE_STALE} ${saved}` };
 }
 
 /** Gives a room back to its other members. */
@@ -99,7 +108,8 @@ async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   if (obstacle !== null) throw new Error(`The room was not released. ${obstacle}`);
   await takeLeaveStep(keeper, link).catch(async (error: unknown) => {
     // Once the keeper has begun to leave, only another look tells whether it has.
-    if ((await keeper.deps.journal.read(id)) === null) throw error;
+    const step = (await keeper.deps.journal.read(id))?.step;
+    if (step !== 'leave' && step !== 'unlist') throw error;
   });
   const left = await finishTask(keeper, id);
   return {
@@ -161,18 +171,24 @@ async function restoreRoom(
       const stored = await page.storedRooms().catch(() => null);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
       const secret = (await page.restore(backup.bytes)).slice('#c='.length);
-      if (former !== null && stored?.includes(former.secret) !== false)
-        unsaved = await saveNewerData(keeper, former);
+      const hasReplica =
+        former !== null && (stored?.includes(former.secret) !== false || hasData(keeper, id));
+      const problem = hasReplica ? await saveNewerData(keeper, former) : null;
+      if (problem !== null)
+        unsaved = `The old replica stays in the profile until you run --forget ${id}. ${problem}`;
       const retirement = {
         note: `Room ${id} was restored as ${roomIdOf(secret)}`,
         successor: withSecret(link, secret),
       };
-      await journal.write(id, { step: 'unlist', url: former?.url ?? null, ...retirement });
+      const url = hasReplica && problem === null ? former.url : null;
+      await journal.write(id, { step: 'unlist', url, ...retirement });
       return roomIdOf(secret);
     };
     const room = await keeper
       .exclusively(FOUNDING, () => withLendingPage(keeper, link, found))
       .catch(async (error: unknown) => {
+        // A write can fail after it has taken effect.
+        if ((await journal.read(id))?.step === 'unlist') throw error;
         keeper.setReplaced(id, false);
         await finishTask(keeper, id);
         if (hasPage || former !== null) throw error;
@@ -205,18 +221,22 @@ async function expectNoFork(keeper: Keeper, backup: BackupFile, replaced: string
   );
 }
 
+/** A room that has moved to a successor has data, although the browser no longer lists the link's secret. */
+function hasData(keeper: Keeper, id: string): boolean {
+  return (keeper.roomOf(id)?.diagnosis?.node?.appliedIndex ?? 0) > 0;
+}
+
 /**
- * The copy that a restore deletes may be newer than every backup. It may also be too damaged for a backup, and the restore
- * must then go on. Returns a sentence about that. Null: the copy is saved.
+ * Backs up the replica that a restore replaces, which may be newer than every backup. Returns why it must not be deleted,
+ * or null. A failure does not stop the restore, because the replica may be corrupt.
  */
 async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | null> {
   if (keeper.roomOf(link.id) === null) keeper.open(link, true);
   keeper.setReplaced(link.id, true);
   const room = await openedRoom(keeper, link);
   return room.backUp().then(
-    () => null,
-    (error: unknown) =>
-      `The old replica could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
+    ({ isLinearizable }) => (isLinearizable ? null : MAY_BE_STALE),
+    (error: unknown) => `It could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
   );
 }
 
@@ -231,14 +251,18 @@ async function linkAtSite(keeper: Keeper, id: string, site: string | null): Prom
   return link;
 }
 
-/** Opens the room if the keeper is stopped, and waits until a page has it. */
+/** Opens the room if the keeper is stopped, and waits until it is ready or has a lasting problem. */
 async function openedRoom(keeper: Keeper, link: RoomLink): Promise<KeptRoom> {
   const room = keeper.roomOf(link.id) ?? keeper.open(link, true);
   const { clock, timeoutMs } = keeper.deps.depsOf(link);
   const deadline = clock.now() + timeoutMs;
-  const isOpen = (): boolean => room.diagnosis !== null && room.diagnosis.phase !== 'starting';
-  while (!isOpen() && clock.now() < deadline && !keeper.isStopped) await sleep(clock, POLL_MS);
+  while (!isSettled(room) && clock.now() < deadline && !keeper.isStopped) await sleep(clock, POLL_MS);
   return room;
+}
+
+function isSettled({ diagnosis }: KeptRoom): boolean {
+  if (diagnosis === null || diagnosis.phase === 'starting') return false;
+  return diagnosis.phase === 'ready' || (diagnosis.message !== null && diagnosis.advice !== 'wait');
 }
 
 async function expectLink(keeper: Keeper, id: string): Promise<RoomLink> {

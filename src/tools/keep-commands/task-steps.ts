@@ -9,6 +9,8 @@ import { causeOf, stateOf, withoutSecrets } from '../keep/room-state.ts';
 
 /** Only one restore founds a room at a time, so that undoing one deletes no room of another. */
 export const FOUNDING = 'founding';
+/** A release gives up after leaving this many times. Deploys leave a profile with only a few replicas of a room. */
+const MAX_LEAVES = 8;
 
 /**
  * Takes the room's remaining steps. Throws if the command has to be undone, or cannot go on now. If only the deletion of
@@ -16,15 +18,18 @@ export const FOUNDING = 'founding';
  */
 export async function finishTask(keeper: Keeper, id: string): Promise<string | null> {
   const { journal, file } = keeper.deps;
+  let leftover: string | null = null;
   for (let task = await journal.read(id); task !== null; task = await journal.read(id)) {
     if (task.step === 'leave') await takeLeaveStep(keeper, linkOf(task.url));
     else if (task.step === 'unlist') {
       await keeper.close(id);
-      // Each comment leads to the next older room, so the oldest goes first.
-      for (const room of [...(task.note === null ? await file.predecessorsOf(id) : []), id]) {
-        if (task.note === null) await keeper.deps.backupsOf(room).deleteAll();
-        await file.retire(room, task);
+      if (task.note === null) {
+        // Each comment leads to the next older room, so the oldest goes first.
+        for (const room of await file.predecessorsOf(id))
+          leftover = (await forgetPredecessor(keeper, room)) ?? leftover;
+        await keeper.deps.backupsOf(id).deleteAll();
       }
+      await file.retire(id, task);
       await journal.write(id, task.url === null ? null : { step: 'erase', url: task.url });
     } else {
       try {
@@ -35,42 +40,68 @@ export async function finishTask(keeper: Keeper, id: string): Promise<string | n
       await journal.write(id, null);
     }
   }
-  return null;
+  return leftover;
 }
 
-/** Hands the votes over. The journal then has the next step, or none if the room stays. */
+/** A restore keeps the replica that it cannot back up, so a replaced room may have more than backups. */
+function forgetPredecessor(keeper: Keeper, id: string): Promise<string | null> {
+  const { journal, file } = keeper.deps;
+  return keeper.exclusively(id, async () => {
+    const url = (await file.noteOf(id))?.link?.url ?? (await journal.read(id))?.url ?? null;
+    await journal.write(id, { step: 'unlist', url, note: null });
+    return finishTask(keeper, id);
+  });
+}
+
+/**
+ * Hands the votes over. The journal then has the next step, or none if the room stays.
+ *
+ * Only the library knows whether the room still needs a replica, because the other members may leave at any moment. So
+ * the keeper leaves with each of its replicas, until the library has deleted them all.
+ */
 export async function takeLeaveStep(keeper: Keeper, link: RoomLink): Promise<void> {
+  const { id, url } = link;
+  await keeper.close(id);
+  for (let leaves = 0; leaves < MAX_LEAVES; leaves += 1)
+    if (await withPage(keeper, link, (page) => leaveOnce(keeper, link, page)))
+      return keeper.deps.journal.write(id, { step: 'unlist', url, note: `Room ${id} was released` });
+  return refuseRelease(keeper, id, 'The profile still has a replica. Run the command again.');
+}
+
+/** Leaves with one replica. Returns whether the profile has no other one. */
+async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promise<boolean> {
   const { journal } = keeper.deps;
   const { id, url } = link;
   const deps = keeper.deps.depsOf(link);
   const hasBegun = (await journal.read(id))?.step === 'leave';
-  const refuse = async (obstacle: string): Promise<never> => {
-    if (!keeper.isStopped) await journal.write(id, null);
-    throw new Error(`The room was not released. ${obstacle}`);
-  };
-  await keeper.close(id);
-  await withPage(keeper, link, async (page) => {
-    await page.load(link, 'keep');
-    const deadline = deps.clock.now() + deps.timeoutMs;
-    for await (const state of pollPage(page, deps)) {
-      if (state.kind !== 'open') continue;
-      const obstacle = obstacleToLeaving(state.diagnosis);
-      if (obstacle === null) break;
-      if (deps.clock.now() < deadline) continue;
-      // A keeper that has left has no copy.
-      return hasBegun && state.diagnosis.name === null ? undefined : refuse(obstacle);
-    }
-    const backups = keeper.deps.backupsOf(id);
-    await backups.add(await page.export());
-    // Leaving erases the browser's rollbacks.
-    await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
-    await journal.write(id, { step: 'leave', url });
-    await page.leave().catch((error: unknown) => {
-      if (hasBegun) return refuse(causeOf(error));
-      throw error;
-    });
+  await page.load(link, 'leave');
+  const deadline = deps.clock.now() + deps.timeoutMs;
+  for await (const state of pollPage(page, deps)) {
+    if (state.kind !== 'open') continue;
+    const obstacle = obstacleToLeaving(state.diagnosis);
+    if (obstacle === null) break;
+    if (deps.clock.now() < deadline) continue;
+    return (hasBegun && hasNoReplica(state.diagnosis)) || refuseRelease(keeper, id, obstacle);
+  }
+  const backups = keeper.deps.backupsOf(id);
+  await backups.add(await page.export());
+  // Leaving erases the browser's rollbacks.
+  await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
+  await journal.write(id, { step: 'leave', url });
+  return page.leave().catch((error: unknown) => {
+    if (hasBegun) return refuseRelease(keeper, id, causeOf(error));
+    throw error;
   });
-  await journal.write(id, { step: 'unlist', url, note: `Room ${id} was released` });
+}
+
+/** A missing name is not enough, because a node that cannot load its replica has none either. */
+function hasNoReplica({ phase, node, links }: Diagnosis): boolean {
+  return phase === 'joining' && node?.lastIndex === 0 && !links.some(({ channel }) => channel === 'local');
+}
+
+async function refuseRelease(keeper: Keeper, id: string, obstacle: string): Promise<never> {
+  if (!keeper.isStopped) await keeper.deps.journal.write(id, null);
+  throw new Error(`The room was not released. ${obstacle}`);
 }
 
 export function obstacleToLeaving(diagnosis: Diagnosis): string | null {
@@ -94,7 +125,11 @@ async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] |
     const steps = await Promise.all((await journal.rooms()).map((id) => journal.read(id)));
     const successors = steps.flatMap((task) => (task?.step === 'unlist' ? (task.successor ?? []) : []));
     const listed = roomsIn([...successors, await file.text()].join('\n'));
-    for (const secret of await page.storedRooms())
+    const current = await page.storedRooms();
+    // A kept room that has moved to a successor has a new secret too, and cannot be told from the restored one.
+    if ((await file.rooms()).some(({ secret }) => stored.includes(secret) && !current.includes(secret)))
+      return;
+    for (const secret of current)
       if (!stored.includes(secret) && !listed.includes(roomIdOf(secret))) await page.erase(secret);
   };
   return keeper.exclusively(FOUNDING, () => withLendingPage(keeper, link, undo));

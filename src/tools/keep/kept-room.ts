@@ -23,7 +23,11 @@ export interface KeptRoomDeps extends DeployPlanDeps {
   onError(message: string): void;
 }
 
-type BackupPath = Awaited<ReturnType<RoomBackups['add']>>;
+interface SavedBackup {
+  readonly file: string;
+  /** False: the backup is a local export, which can lack writes that the browser has stored. */
+  readonly isLinearizable: boolean;
+}
 
 const RETRY_MS = { first: 500, most: 30_000 };
 const BACKUP_RETRY_MS = 60_000;
@@ -100,15 +104,20 @@ export class KeptRoom {
   }
 
   /**
-   * Writes a backup and any new rollbacks, and returns the backup's path. If one fails, it still writes the other. Called
+   * Writes a backup and any new rollbacks. If one fails, it still writes the other. Called
    * when a backup is due, for `--backup-now`, when the keeper stops, and before a restore replaces the room.
    */
-  backUp(): Promise<BackupPath> {
-    return this.#inTurn(() =>
-      this.#export()
-        .then((text) => this.deps.backups.add(text))
-        .finally(() => this.#saveRollbacks()),
-    );
+  backUp(): Promise<SavedBackup> {
+    return this.#inTurn(() => {
+      // If this page fails after its export, its rollbacks must count as unsaved.
+      const page = this.diagnosis === null ? null : this.#page;
+      return this.#export()
+        .then(async ({ text, isLinearizable }) => ({
+          file: await this.deps.backups.add(text),
+          isLinearizable,
+        }))
+        .finally(() => page && this.#saveRollbacks(page));
+    });
   }
 
   /** Backups and rollbacks are written one at a time, because they share the room's temporary file. */
@@ -118,14 +127,13 @@ export class KeptRoom {
     return result;
   }
 
-  async #saveRollbacks(): Promise<void> {
+  async #saveRollbacks(page: RoomPage): Promise<void> {
     const { deps } = this;
-    if (this.#page === null || this.diagnosis === null) return;
     // This bypasses the rate limit, so that the app's errors cannot hide it.
     const report = (file: string): void =>
       deps.onError(`Recovery discarded data that may be missing from the room. It was saved to ${file}`);
     try {
-      await this.#page.withRollbacks((rollbacks) => deps.backups.addRollbacks(rollbacks, report));
+      await page.withRollbacks((rollbacks) => deps.backups.addRollbacks(rollbacks, report));
     } catch (error) {
       throw new Error(`A rollback could not be saved: ${causeOf(error)}`, { cause: error });
     }
@@ -135,12 +143,14 @@ export class KeptRoom {
    * Returns the text of a backup: a linearizable one if possible, and otherwise this browser's own data, which may be
    * stale.
    */
-  async #export(): Promise<string> {
+  async #export(): Promise<{ readonly text: string; readonly isLinearizable: boolean }> {
     const page = this.#page;
     if (page === null || this.diagnosis === null) throw new Error('No page has the room open.');
-    if (this.diagnosis.phase === 'ready') return page.export().catch(() => page.export('local'));
-    if (!this.diagnosis.node?.appliedIndex) throw new Error('This profile has no data for the room.');
-    return page.export('local');
+    const isReady = this.diagnosis.phase === 'ready';
+    if (!isReady && !this.diagnosis.node?.appliedIndex)
+      throw new Error('This profile has no data for the room.');
+    const text = isReady ? await page.export().catch(() => null) : null;
+    return { text: text ?? (await page.export('local')), isLinearizable: text !== null };
   }
 
   /**
@@ -270,7 +280,7 @@ export class KeptRoom {
       const saved = this.#rollbacksSaved;
       if (diagnosis.phase === 'ready' && (await backups.isDue())) await this.backUp();
       else if (this.#failedBackup || saved?.page !== page || saved.mark !== mark)
-        await this.#inTurn(() => this.#saveRollbacks());
+        await this.#inTurn(() => this.#saveRollbacks(page));
       this.#rollbacksSaved = { page, mark };
       this.#failedBackup = null;
     } catch (error) {

@@ -24,9 +24,9 @@ export interface RoomPage extends LoadedPage {
   /** Gets each new `lastError`, each error in the page's console, and the library's warnings. */
   onError: (message: string) => void;
   /**
-   * Navigates to the link. `keep`: the page opens the room as a keeper, to serve or to leave it.
-   * `trial`: it tries a new deploy, and its actions commit
-   * nothing yet. `restore`: it does not open the room, and only restores, lists or deletes rooms.
+   * Navigates to the link. `keep`: the page serves the room as a keeper. `trial`: it tries a new deploy, and its actions
+   * commit nothing yet. `leave`: it opens the room only to leave it. `restore`: it does not open the room, and only
+   * restores, lists or deletes rooms.
    */
   load(link: RoomLink, purpose: AgentOptions['purpose']): Promise<void>;
   /** The actions of a page with the purpose `trial` may execute from now on. */
@@ -45,8 +45,9 @@ export interface RoomPage extends LoadedPage {
   storedRooms(): Promise<string[]>;
   /**
    * Hands the keeper's vote to the other members, and removes it from the room, for `--release`. Rejects if that fails.
+   * Resolves with whether the library has deleted the browser's last replica of the room. It needs the purpose `leave`.
    */
-  leave(): Promise<void>;
+  leave(): Promise<boolean>;
   /** It never rejects, and may be called again. */
   close(): Promise<void>;
 }
@@ -218,11 +219,17 @@ export class ChromiumPage implements RoomPage {
     return this.#withDeadline(listRooms(this.page));
   }
 
-  leave(): Promise<void> {
-    return this.#withDeadline(
-      this.page.evaluate(() => tabraftKeeper.room().leave()),
-      BULK_FACTOR * this.timeoutMs,
-    );
+  leave(): Promise<boolean> {
+    return this.#withDeadline(this.#leave(), BULK_FACTOR * this.timeoutMs);
+  }
+
+  /** `leave()` also resolves for the room's last member. Every release lists a room for as long as it keeps a replica. */
+  async #leave(): Promise<boolean> {
+    // After a recovery, this is not the link's secret.
+    const secret = await this.page.evaluate(() => tabraftKeeper.room().invitation.slice('#c='.length));
+    const before = await listRooms(this.page);
+    await this.page.evaluate(() => tabraftKeeper.room().leave());
+    return before.includes(secret) && !(await listRooms(this.page)).includes(secret);
   }
 
   close(): Promise<void> {

@@ -13,9 +13,10 @@ export interface AgentOptions {
   readonly secret: string;
   /**
    * `keep`: the page serves the room. `trial`: it tries a new deploy beside the serving page. `restore`: the app's call
-   * of `openCluster` stays pending, and the command uses its options to restore, list or delete rooms.
+   * of `openCluster` stays pending, and the command uses its options to restore, list or delete rooms. `leave`: the app's
+   * calls also stay pending, and the agent opens the room once, so that the app cannot add replicas.
    */
-  readonly purpose: 'keep' | 'trial' | 'restore';
+  readonly purpose: 'keep' | 'trial' | 'restore' | 'leave';
 }
 
 export interface OpenRoom extends ActionsFindings {
@@ -40,11 +41,11 @@ export interface KeeperAgent {
   /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
   /** Throws if the page has not opened the room, or has closed it. */
-  room(): Pick<Cluster, 'export' | 'leave' | 'close'> & {
+  room(): Pick<Cluster, 'invitation' | 'export' | 'leave' | 'close'> & {
     /** Absent in release 0.6.0 and older. */
     rollbacks?(): Promise<{ readonly savedAt: number; readonly backup: Blob }[]>;
   };
-  /** The app's pending call on a page with the purpose `restore`. Throws if there is none. */
+  /** The app's pending call on a page with the purpose `restore` or `leave`. Throws if there is none. */
   pendingOpening(): RoomOpening<unknown>;
 }
 
@@ -58,7 +59,7 @@ declare global {
  */
 export function installAgent({ hook, origin, secret, purpose }: AgentOptions, scope = globalThis): void {
   let pageState: PageState = { kind: 'no-room' };
-  let rooms: Pick<Cluster, 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
+  let rooms: Pick<Cluster, 'invitation' | 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
   let pendingOpening: RoomOpening<unknown> | null = null;
   let hasChanged = false;
   let wake: (() => void) | null = null;
@@ -95,11 +96,11 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       }
       // The command polls only the main frame, so it could not watch a room in an iframe.
       if (scope.top !== scope.self) throw agent.refuse('A keeper does not open its room in a frame.');
+      const forever = new Promise<never>(() => undefined);
+      if (purpose === 'leave' && pendingOpening !== null) return forever;
       page.set({ kind: 'opening' });
-      if (purpose === 'restore') {
-        pendingOpening = opening as RoomOpening<unknown>;
-        return new Promise(() => undefined);
-      }
+      if (purpose === 'restore' || purpose === 'leave') pendingOpening = opening as RoomOpening<unknown>;
+      if (purpose === 'restore') return forever;
       try {
         const room = await opening.asKeeper();
         rooms.push(room);
@@ -110,10 +111,11 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
         room.addEventListener('change', () => page.onChange());
         // `poll` ignores this state while the room is open, and reports it once the app has closed the room.
         page.set({ kind: 'no-room' });
-        return room;
+        if (purpose !== 'leave') return room;
       } catch (error) {
         throw agent.refuse((error as Error).message);
       }
+      return forever;
     },
   };
   Reflect.set(scope, Symbol.for(hook), keeperHook);

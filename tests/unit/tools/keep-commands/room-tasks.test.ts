@@ -268,6 +268,32 @@ describe('a restore', () => {
     expect(message).not.toContain(SECRET);
   });
 
+  test.each([
+    [
+      'the backup folder is unwritable',
+      (machine: FakeMachine) => writeFileSync(join(machine.folder, 'backups'), ''),
+    ],
+    ['the room has no quorum', (machine: FakeMachine) => (machine.diagnosis = { phase: 'no-quorum' })],
+  ])('keeps the old replica until --forget if %s', async (_, spoil) => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    spoil(machine);
+    expect((await runTask(keeper, restoreOf(machine))).message).toContain(`--forget ${LINK.id}`);
+    expect(machine.stored.has(SECRET)).toBe(true);
+    rmSync(join(machine.folder, 'backups'), { recursive: true });
+    await runTask(keeper, FORGET);
+    expect([...machine.stored].sort()).toEqual(secretsIn(machine.links).sort());
+  });
+
+  test('that is undone spares the successor to which another room has moved', async () => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    await keeper.deps.journal.write(LINK.id, { step: 'found', url: LINK.url, stored: [...machine.stored] });
+    machine.stored.add('successorsuccessorsu_A').delete(OTHER_SECRET);
+    await runTask(keeper, { kind: 'backup-now', room: LINK.id });
+    expect(machine.stored.size).toBe(2);
+  });
+
   test('refuses the backup of another room that is kept', async () => {
     const machine = machineWithRooms();
     const file = join(machine.folder, `${OTHER_ID}-20260504T180002114Z.jsonl`);
@@ -314,6 +340,15 @@ describe('a restore', () => {
 });
 
 describe('a release', () => {
+  test('that resumes does not mistake a replica that cannot be loaded for a deleted one', async () => {
+    const machine = machineWithRooms();
+    const keeper = machine.start();
+    await keeper.deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });
+    machine.diagnosis = { phase: 'starting', name: null, node: null };
+    await expect(runTask(keeper, RELEASE)).rejects.toThrow('was not released');
+    expect(machine.stored.has(SECRET)).toBe(true);
+  });
+
   test('writes a backup, and its room can be forgotten afterwards', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
@@ -328,6 +363,10 @@ describe('a release', () => {
 
   test.each([
     ['No other member', (machine: FakeMachine) => machine.hosted.clear()],
+    [
+      'No other member has it open',
+      (machine: FakeMachine) => (machine.onLeave = () => machine.hosted.clear()),
+    ],
     ['leave has failed', (machine: FakeMachine) => machine.failing.add('leave')],
     ['cannot be loaded', (machine: FakeMachine) => (machine.isSiteDown = true)],
   ])('that fails with "%s" changes nothing', async (cause, spoil) => {
@@ -347,16 +386,16 @@ describe('a rollback that the keeper has not noticed yet', () => {
     ['release', () => RELEASE, ''],
     ['restore', restoreOf, ''],
     ['restore whose backup fails', restoreOf, 'export'],
-  ])('is saved before a %s deletes the copy, and stays until --forget', async (_, taskOf, failing) => {
+  ])('is saved by a %s, and stays until --forget', async (_, taskOf, failing) => {
     const { machine, keeper } = await running();
     const saved = () => machine.backups.filter((name) => name.includes('rollback'));
     machine.rollbacks.push(rollback);
     machine.failing.add(failing);
     const { room } = await runTask(keeper, taskOf(machine));
-    expect(machine.stored.has(SECRET)).toBe(false);
+    expect(machine.stored.has(SECRET)).toBe(failing !== '');
     expect(saved()).toContainEqual(expect.stringContaining(LINK.id));
     await runTask(keeper, { kind: 'forget', room });
-    expect(saved()).toEqual([]);
+    expect([saved(), [...machine.stored]]).toEqual([[], [OTHER_SECRET]]);
   });
 
   test('and cannot save stops a release, and is reported by a restore', async () => {

@@ -187,11 +187,11 @@ test('a backup on demand needs a page with data, but no quorum', async () => {
   page.poll.mockResolvedValue(openRoom({ phase: 'no-quorum', node: { appliedIndex: 5 } }));
   await pass(250);
   expect(room.diagnosis?.phase).toBe('no-quorum');
-  await expect(room.backUp()).resolves.toBe('the path');
+  await expect(room.backUp()).resolves.toEqual({ file: 'the path', isLinearizable: false });
   page.poll.mockResolvedValue(openRoom());
   await pass(250);
   page.export.mockRejectedValueOnce(new Error('The quorum has just gone.'));
-  await expect(room.backUp()).resolves.toBe('the path');
+  await expect(room.backUp()).resolves.toEqual({ file: 'the path', isLinearizable: false });
   expect(page.export.mock.calls).toEqual([['local'], [], ['local']]);
 });
 
