@@ -129,11 +129,14 @@ export class Forks {
     const own = this.fingerprint.current;
     if (typeof own !== 'object' || side.fingerprint === undefined)
       return side.isSuccessor && revision <= (side.base?.lastIndex ?? Infinity);
-    return revision <= commonIndex(own, side.fingerprint) || !hasOwnWrites(own, side.fingerprint);
+    if (revision <= commonIndex(own, side.fingerprint)) return true;
+    // The fingerprint is polled, and proves nothing about a later invitation.
+    return revision <= own.lastWrite && !hasOwnWrites(own, side.fingerprint);
   }
 
   close(): void {
     this.fingerprint.setWatching(false);
+    this.#cancelOtherOrigin?.();
   }
 
   /**

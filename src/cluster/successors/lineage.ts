@@ -46,6 +46,9 @@ const MAX_PREDECESSORS = 6;
  * the data of a cluster that has lost its majority, the predecessor. If two sides go on writing, that is a fork, and the
  * status reports it for a week or until a member ends the report. Clusters are named by their secrets. All of this is a
  * hint.
+ *
+ * A change of several keys ends with the key that marks it as done, so that it is repeated after a crash. A key that must
+ * also be cleared for other tabs is overwritten, because they restore a removed hint from their own copy.
  */
 export class Lineage {
   constructor(
@@ -78,8 +81,8 @@ export class Lineage {
   }
 
   setSuccessor(successor: Successor | null): void {
-    this.#set(STORAGE_KEYS.successor.key(this.clusterId), successor?.secret ?? null);
     if (successor?.base) this.#setBase(successor.secret, successor.base);
+    this.#set(STORAGE_KEYS.successor.key(this.clusterId), successor?.secret ?? null);
   }
 
   /**
@@ -99,9 +102,9 @@ export class Lineage {
     const secret = this.#get(STORAGE_KEYS.successor.key(this.clusterId));
     if (secret === null) return;
     this.#set(STORAGE_KEYS.otherSide.key(this.clusterId), secret);
-    this.setSuccessor(null);
     // A returning tab's old news must not reopen an ended report. `Forks` reports a successor that is still open.
     if (!this.hasEndedFork) this.reportFork('started-anew');
+    this.setSuccessor(null);
   }
 
   /**
@@ -114,7 +117,7 @@ export class Lineage {
 
   setFailed(secret: string, code: JoinFailure): void {
     // The room may have been written to since it was behind.
-    if (code === 'newer-copy') this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, 'behind'), null);
+    if (code === 'newer-copy') this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, 'behind'), '');
     this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, code), secret);
   }
 
@@ -204,8 +207,8 @@ export class Lineage {
    */
   mergeRecord({ stamp, kind, leftMs }: ForkRecord): void {
     if (stamp <= this.record.stamp) return;
+    this.#set(STORAGE_KEYS.forkedUntil.key(this.clusterId), String(leftMs === 0 ? 0 : this.#now + leftMs));
     this.#set(STORAGE_KEYS.forkRecord.key(this.clusterId), `${stamp} ${kind}`);
-    this.#set(STORAGE_KEYS.forkedUntil.key(this.clusterId), leftMs === 0 ? null : String(this.#now + leftMs));
   }
 
   reportFork(kind: ForkKind): void {
@@ -222,13 +225,16 @@ export class Lineage {
    */
   reportClosedCopy(member: string): void {
     if (this.#get(STORAGE_KEYS.reportedMember.key(this.clusterId, member)) !== null) return;
-    this.#set(STORAGE_KEYS.reportedMember.key(this.clusterId, member), '1');
     this.reportFork('copied-browser');
+    this.#set(STORAGE_KEYS.reportedMember.key(this.clusterId, member), '1');
   }
 
   /** Changes the report, with a stamp that wins over the known one even if this device's date is behind. */
   #changeRecord(kind: ForkKind, leftMs: number): void {
-    this.mergeRecord({ stamp: Math.max(this.#now, this.record.stamp + 1), kind, leftMs });
+    const earliest = Math.max(this.#now, this.record.stamp + 1);
+    // Reports get odd stamps and dismissals even ones. Gossip would never resolve a tie between the two.
+    const parity = leftMs === 0 ? 0 : 1;
+    this.mergeRecord({ stamp: earliest % 2 === parity ? earliest : earliest + 1, kind, leftMs });
   }
 
   /** Stores the first `MAX_PREDECESSORS`. Each countdown becomes a date, so that it also runs while the browser is closed. */
