@@ -192,6 +192,18 @@ const api = {
     );
     return outcome;
   },
+
+  /** Only records of up to `maxBytes` find space. */
+  async withLittleSpace(number: number, batch: WriteBatch, maxBytes: number): Promise<Outcome<void>> {
+    const { prototype } = FileSystemSyncAccessHandle;
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its file below
+    const { write } = prototype;
+    prototype.write = function (this: FileSystemSyncAccessHandle, bytes, options) {
+      if (bytes.byteLength > maxBytes) throw new DOMException('full', 'QuotaExceededError');
+      return write.call(this, bytes, options);
+    };
+    return outcomeOf(() => store(number).write(batch)).finally(() => (prototype.write = write));
+  },
 };
 
 export type OpfsWorker = typeof api;

@@ -180,6 +180,22 @@ describe('a log in private files', () => {
   });
 
   it.each([
+    ['omits an optional snapshot', { isSnapshotOptional: true }, { value: undefined }],
+    ['rejects any other snapshot', {}, { kind: 'quota' }],
+    ['rejects another history', { replacesHistory: true, truncateFrom: 1 }, { kind: 'quota' }],
+  ] as const)('%s that does not fit, and keeps its log', async (_, fields, outcome) => {
+    const identity = newIdentity();
+    const number = await valueOf(api.open(identity));
+    await valueOf(api.write(number, NEXT_OF_NOTHING));
+    const large = batch({ ...fields, snapshot: snapshotAt(3, 1, 'x'.repeat(5000)) });
+    expect(await api.withLittleSpace(number, large, 1000)).toMatchObject(outcome);
+    await valueOf(api.close(number));
+    const again = await open(identity, { mustExist: true });
+    expect(await again.load()).toMatchObject({ snapshot: null, entries: entries(1, 3) });
+    await again.close();
+  });
+
+  it.each([
     ['newer-version', CHUNKED_FORMAT_VERSION + 1],
     ['older-version', LOG_VERSION - 1],
   ])('is rejected where its version is not this one’s: %s', async (kind, version) => {

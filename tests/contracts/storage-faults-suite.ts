@@ -76,8 +76,8 @@ async function play(
     if (!isStruck && at < sequence.length - 1) continue;
 
     const possible = [stored];
-    // On a full disk, a store may keep its log in place of a snapshot.
-    if (isStruck && fault.steps === 2 && batch.truncateFrom === null)
+    // On a full disk, a store may keep its log in place of an optional snapshot.
+    if (isStruck && fault.steps === 2 && batch.isSnapshotOptional === true)
       possible.push(contentAfter(before, { ...batch, snapshot: null }));
     if (error === null) {
       const copy = await disk.inspect();
@@ -98,7 +98,7 @@ async function play(
 }
 
 async function write(storage: Storage, batch: WholeBatch, isStaged: boolean): Promise<void> {
-  if (batch.snapshot === null || !isStaged) return storage.write(batch);
+  if (batch.snapshot === null || !isStaged || batch.replacesHistory === true) return storage.write(batch);
   const { metadata, data } = batch.snapshot;
   const half = data.length >> 1;
   await storage.staging?.stage(metadata.index, 0, data.slice(0, half), true);

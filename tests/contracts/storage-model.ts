@@ -29,7 +29,7 @@ export const changes = fc.record({
   hardState: fc.constantFrom('same', 'commit', 'vote', 'term'),
   removed: fc.constantFrom(0, 0, 0, 1, 3),
   added: fc.nat(4),
-  snapshot: fc.constantFrom('none', 'none', 'none', 'taken', 'compacted', 'installed'),
+  snapshot: fc.constantFrom('none', 'none', 'none', 'taken', 'compacted', 'installed', 'adopted'),
   isStaged: fc.boolean(),
   register: fc.constantFrom(null, null, 'x', 'y'),
 });
@@ -48,14 +48,18 @@ export function batchFor(change: Change, stored: Content): WholeBatch {
   }[change.hardState];
   const { term } = hardState ?? old;
   const isInstalled = change.snapshot === 'installed';
-  const kept = isInstalled ? end + 2 : Math.max(covered, end - change.removed);
-  const hasSnapshot = change.snapshot !== 'none' && kept > covered;
+  const isAdopted = change.snapshot === 'adopted';
+  const ownEnd = isInstalled ? end + 2 : Math.max(covered, end - change.removed);
+  const kept = isAdopted ? Math.max(1, covered - change.removed) : ownEnd;
+  const hasSnapshot = isAdopted || (change.snapshot !== 'none' && kept > covered);
   const counter = stored.replica.ready + 1;
   return {
     hardState,
     snapshot: hasSnapshot ? snapshotAt(kept, term) : null,
     compactTo: hasSnapshot && change.snapshot === 'compacted' ? kept : null,
-    truncateFrom: isInstalled ? 1 : kept < end ? kept + 1 : null,
+    ...(change.snapshot === 'compacted' && { isSnapshotOptional: true }),
+    ...(isAdopted && { replacesHistory: true }),
+    truncateFrom: isInstalled || isAdopted ? 1 : kept < end ? kept + 1 : null,
     entries: entries(kept + 1, kept + change.added, term),
     ...(change.register !== null && {
       registers: [

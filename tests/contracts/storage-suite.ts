@@ -351,7 +351,29 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
+    it.each([2, 6, 20])('replaces its history with one whose snapshot is at %i', async (index) => {
+      const { storage, reopen } = await make();
+      await storage.load();
+      await storage.write(batch({ hardState: VOTE, entries: entries(1, 6) }));
+      await storage.write(batch({ snapshot: snapshotAt(6), compactTo: 6 }));
+      await storage.write(batch({ hardState: { ...VOTE, commitIndex: 8 }, entries: entries(7, 9) }));
+      const other = {
+        hardState: { ...VOTE, commitIndex: index },
+        snapshot: snapshotAt(index, 2, 'other'),
+        entries: entries(index + 1, index + 2, 2),
+      };
+      await storage.write(batch({ ...other, replacesHistory: true, truncateFrom: 1 }));
+      expect(await storage.load()).toEqual(other);
+      await storage.close();
+      if (reopen === null) return;
+      const again = await reopen();
+      expect(await again.load()).toEqual(other);
+      await again.close();
+    });
+
     it.each([
+      ['another history without a snapshot', batch({ replacesHistory: true, truncateFrom: 1 })],
+      ['another history that keeps entries', batch({ replacesHistory: true, snapshot: snapshotAt(3) })],
       ['a snapshot older than the stored one', batch({ snapshot: snapshotAt(3) })],
       ['compaction beyond the snapshot', batch({ compactTo: 5 })],
       ['compaction beyond the snapshot it comes with', batch({ snapshot: snapshotAt(5), compactTo: 6 })],

@@ -9,6 +9,7 @@ import {
   openIndexedDbStorage,
 } from '../../src/storage/indexeddb/indexeddb.ts';
 import { DATABASE_VERSION, databaseName } from '../../src/storage/indexeddb/member-database.ts';
+import { CHUNK_BYTES } from '../../src/storage/common/chunks.ts';
 import { MemoryStorage } from '../../src/storage/memory.ts';
 import {
   fillReserve,
@@ -202,7 +203,9 @@ describe('IndexedDB storage', () => {
     });
     await storage.write(batch({ entries: entries(4, 6) }));
     expect(isFull).toBe(false);
-    await storage.write(batch({ snapshot: snapshotAt(5, 1), compactTo: 5, entries: entries(7, 8) }));
+    await storage.write(
+      batch({ snapshot: snapshotAt(5, 1), isSnapshotOptional: true, compactTo: 5, entries: entries(7, 8) }),
+    );
     await storage.write(batch({ entries: entries(9, 9) }));
     await storage.close();
     vi.restoreAllMocks();
@@ -558,6 +561,46 @@ describe('a snapshot in chunks', () => {
     await storage.close();
     return { identity, snapshot };
   }
+
+  /** A replica of another history, whose snapshot has three chunks. */
+  function otherHistory(index: number): WriteBatch {
+    const snapshot = snapshotAt(
+      index,
+      2,
+      ['x', 'y', 'z'].map((letter) => letter.repeat(CHUNK_BYTES)).join(''),
+    );
+    return batch({ replacesHistory: true, truncateFrom: 1, snapshot });
+  }
+
+  it.each([3, 4, 5])('is replaced by that of another history at %i, and leaves no chunk', async (index) => {
+    const { identity } = await stored();
+    const storage = await open(identity);
+    await storage.load();
+    await storage.write(otherHistory(index));
+    await storage.close();
+    const again = await open(identity);
+    const { snapshot } = await load(again);
+    expect(crc32(snapshot?.data ?? new Uint8Array())).toBe(otherHistory(index).snapshot?.metadata.checksum);
+    await again.close();
+    expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
+  });
+
+  it.each([3, 4, 5])('stays intact if that of another history at %i does not fit', async (index) => {
+    const { identity, snapshot } = await stored();
+    const storage = await open(identity);
+    await storage.load();
+    onPut((store, put) => {
+      if (store.name === 'snapshot') throw new DOMException('full', 'QuotaExceededError');
+      return put();
+    });
+    await expect(storage.write(otherHistory(index))).rejects.toMatchObject({ kind: 'quota' });
+    vi.restoreAllMocks();
+    await storage.close();
+    const again = await open(identity);
+    expect(await load(again)).toMatchObject({ snapshot, entries: entries(1, 9) });
+    await again.close();
+    expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
+  });
 
   it('several chunks are stored in one turn, and are read as they were stored', async () => {
     const storage = await open(newIdentity());

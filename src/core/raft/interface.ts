@@ -123,6 +123,8 @@ export type Effect =
        * already.
        */
       readonly snapshot: HeldSnapshot | null;
+      /** The snapshot only summarizes entries that the stored log keeps without it, so a full disk may omit it. */
+      readonly isSnapshotOptional?: true;
       /** Older snapshots that members are still getting. The storage keeps their chunks. Absent: none. */
       readonly inTransfer?: readonly number[];
       /** Entries up to and including this one may be deleted. */

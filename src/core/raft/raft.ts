@@ -340,12 +340,18 @@ function emitWrites(raft: Raft): void {
   const isNewHardState = isNewVote || commitIndex !== writtenHardState.commitIndex;
   const hardState = isNewHardState ? { term, votedFor, commitIndex } : null;
   if (hardState !== null) raft.disk.writtenHardState = hardState;
+  // An installed snapshot removes the stored log. A taken one may have compacted entries that were never written.
+  const isSnapshotOptional =
+    raft.unwritten.snapshot &&
+    raft.unwritten.removeFrom === null &&
+    raft.unwritten.from >= raft.log.firstIndex;
   const inTransfer = raft.unwritten.snapshot ? snapshotsInTransfer(raft) : [];
   raft.effects.push({
     type: 'persist',
     sequence: raft.disk.lastSequence,
     hardState,
     snapshot: raft.unwritten.snapshot ? raft.snapshot : null,
+    ...(isSnapshotOptional && { isSnapshotOptional }),
     ...(inTransfer.length > 0 && { inTransfer }),
     compactTo: raft.unwritten.compactTo,
     truncateFrom: raft.unwritten.removeFrom,

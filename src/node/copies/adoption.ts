@@ -29,23 +29,33 @@ export class Adoption {
   }
 
   /**
-   * Stores the fetched copy as `newMember`. Call this before `replace`, so that a crash never leaves the browser without
-   * a replica. `newMember` is null for a stand-in, which has no tab to continue in.
+   * Stores the fetched copy as `newMember`, and only then replaces the node's own member, so that a crash never leaves the
+   * browser without a replica. `newMember` is null for a stand-in, which has no tab to continue in.
    */
-  async begin(newMember: MemberId | null): Promise<void> {
-    const { stored, copy } = this;
+  async replaceOwn(own: MemberId, newMember: MemberId | null): Promise<void> {
+    const { stored, copy, guard } = this;
     this.#needed = this.neededVoters(await stored.list());
+    if (newMember === null) return this.replace(own, guard.own);
     // `ifClosed` is called only to hold the member's lock. No worker runs the new member yet.
-    if (newMember !== null) await stored.ifClosed(newMember, () => stored.create(newMember, copy));
+    await stored.ifClosed(newMember, async () => {
+      await stored.create(newMember, copy);
+      try {
+        await this.replace(own, guard.own);
+      } catch (error) {
+        // A needed voter still has a replica, and the next attempt needs this space.
+        if (this.#needed.includes(own)) await stored.delete(newMember);
+        throw error;
+      }
+    });
   }
 
-  /** Deletes an old member, whose lock the caller holds. If its vote is still needed, it is stored again with the fetched copy. */
+  /** Deletes an old member, whose lock the caller holds. If its vote is still needed, it gets the fetched copy instead. */
   async replace(member: MemberId, { term }: CopyHistory): Promise<void> {
     const { stored, copy } = this;
-    await stored.delete(member);
+    if (!this.#needed.includes(member)) return stored.delete(member);
     // The member may have voted in this term. A vote for itself keeps it from granting another one.
     const hardState = { ...copy.hardState, term: Math.max(term, copy.hardState.term), votedFor: member };
-    if (this.#needed.includes(member)) await stored.create(member, { ...copy, hardState });
+    await stored.replace(member, { ...copy, hardState });
   }
 
   /**

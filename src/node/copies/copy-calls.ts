@@ -65,10 +65,9 @@ export function createCopyCalls(
       const survivor = await fingerprinter.take(adoption.adopted.state);
       const terms = { ...target, survivor, ownWrites: guard.wasRejectedByUser ? 'drop' : 'save' } as const;
       const results = [
-        await discarder.discard(whole(), terms, async () => {
-          await adoption.begin(newMember as MemberId | null);
-          await adoption.replace(core.raft.id, guard.own);
-        }),
+        await discarder.discard(whole(), terms, () =>
+          adoption.replaceOwn(core.raft.id, newMember as MemberId | null),
+        ),
       ];
       // A closed replica of the side that the user has left would bring the fork back.
       if (guard.wasRejectedByUser)

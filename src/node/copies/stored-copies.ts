@@ -20,7 +20,7 @@ export interface ReadCopy {
 /**
  * Reads, creates and deletes the copies of one cluster in this browser. A copy is one member's stored log and state,
  * and is "closed" while no worker runs it. Copies are compared by their marks: the first entry of each leader. A caller
- * of `read`, `create` or `delete` must hold the member's lock.
+ * of `read`, `create`, `replace` or `delete` must hold the member's lock.
  */
 export class StoredCopies {
   /** The last write that each closed copy has applied, as its page noted it. The stored commit index may be lower. */
@@ -91,14 +91,16 @@ export class StoredCopies {
    */
   async create(member: MemberId, copy: LogCopy): Promise<void> {
     try {
-      await this.#use(member, true, async (storage) => {
-        await storage.load(); // A store takes no write before that.
-        await storage.write({ ...copy, compactTo: null, truncateFrom: null });
-      });
+      await this.#use(member, true, (storage) => writeCopy(storage, copy));
     } catch (error) {
       await this.delete(member);
       throw error;
     }
+  }
+
+  /** Gives a stored member a fetched copy in one batch. After a crash or an error, it has either that copy or its own. */
+  async replace(member: MemberId, copy: LogCopy): Promise<void> {
+    await this.#use(member, false, (storage) => writeCopy(storage, copy));
   }
 
   async delete(memberId: MemberId): Promise<void> {
@@ -119,6 +121,11 @@ export class StoredCopies {
     );
     return use(storage).finally(() => storage.close());
   }
+}
+
+async function writeCopy(storage: Storage, copy: LogCopy): Promise<void> {
+  await storage.load(); // A store takes no write before that.
+  await storage.write({ ...copy, replacesHistory: true, compactTo: null, truncateFrom: 1 });
 }
 
 /** Derives the state and the history of a stored or fetched copy. */

@@ -76,13 +76,14 @@ export class Disk {
 
 /**
  * One batch with the effect of all. It has the newest hard state and snapshot, and no entry that a later batch
- * removes.
+ * removes. Its snapshot takes the place of the earlier ones, so it is optional only if all of them are.
  */
 export function mergeBatches(batches: readonly WriteBatch[]): WriteBatch {
   const [only] = batches;
   if (only !== undefined && batches.length === 1) return only;
   let hardState: WriteBatch['hardState'] = null;
-  let snapshot: Pick<WriteBatch, 'snapshot' | 'inTransfer'> = { snapshot: null };
+  let snapshot: Pick<WriteBatch, 'snapshot' | 'inTransfer' | 'isSnapshotOptional'> = { snapshot: null };
+  let isSnapshotOptional = true;
   let compactTo: number | null = null;
   let truncateFrom: number | null = null;
   let entries: WriteBatch['entries'] = [];
@@ -92,8 +93,14 @@ export function mergeBatches(batches: readonly WriteBatch[]): WriteBatch {
   let ownFrom = Number.POSITIVE_INFINITY;
   for (const batch of batches) {
     hardState = batch.hardState ?? hardState;
-    if (batch.snapshot !== null)
-      snapshot = { snapshot: batch.snapshot, ...(batch.inTransfer && { inTransfer: batch.inTransfer }) };
+    if (batch.snapshot !== null) {
+      isSnapshotOptional &&= batch.isSnapshotOptional === true;
+      snapshot = {
+        snapshot: batch.snapshot,
+        ...(isSnapshotOptional && { isSnapshotOptional }),
+        ...(batch.inTransfer && { inTransfer: batch.inTransfer }),
+      };
+    }
     replica = batch.replica ?? replica;
     for (const register of batch.registers ?? []) registers.set(register.key, register);
     if (batch.compactTo !== null) compactTo = Math.max(compactTo ?? 0, batch.compactTo);

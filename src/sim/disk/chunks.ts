@@ -83,6 +83,7 @@ export class SimChunks {
   apply(batch: WriteBatch): WriteBatch {
     const { snapshot, inTransfer } = batch;
     if (snapshot === null) return batch;
+    if (batch.replacesHistory === true) this.#known.beginHistory();
     const { metadata, data } = snapshot;
     const named = data === null ? this.#known.staged(metadata.index, metadata.bytes) : [];
     for (const id of this.#known.obsolete(metadata.index, named, inTransfer)) this.#stored.delete(id);

@@ -55,6 +55,18 @@ export class StoredChunks {
     this.#newestId = Math.max(this.#newestId, ...named.map(({ id }) => id), ids.at(-1) ?? 0);
   }
 
+  /**
+   * Call this before a snapshot of another history is written, whose index may be lower than the stored one's, or equal.
+   * The stored snapshot moves to index 0, so that its chunks stay until it is replaced, and no longer.
+   */
+  beginHistory(): void {
+    const stored = this.#snapshots.get(this.#storedIndex);
+    this.#snapshots.clear();
+    if (stored !== undefined) this.#snapshots.set(0, stored);
+    this.#storedIndex = 0;
+    this.#replacedIndex = 0;
+  }
+
   /** Call this before a chunk is stored. False: the earlier chunks of its snapshot were discarded. */
   mayStage(index: number, offset: number): boolean {
     if (offset === 0) this.#discarded.delete(index);

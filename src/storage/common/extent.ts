@@ -15,7 +15,10 @@ export interface LogExtent {
 export function checkBatch(batch: WriteBatch, stored: LogExtent): LogExtent {
   const { truncateFrom, compactTo, entries } = batch;
   const snapshotIndex = batch.snapshot?.metadata.index ?? stored.snapshotIndex;
-  if (snapshotIndex < stored.snapshotIndex) throw contractError('a snapshot replaces a newer one');
+  if (batch.replacesHistory === true) {
+    if (!batch.snapshot?.data || truncateFrom !== 1)
+      throw contractError('a history is replaced only in part');
+  } else if (snapshotIndex < stored.snapshotIndex) throw contractError('a snapshot replaces a newer one');
   if (compactTo !== null && compactTo > snapshotIndex)
     throw contractError(`entries up to ${compactTo} are removed, but the snapshot ends at ${snapshotIndex}`);
   if (truncateFrom !== null && (truncateFrom < 1 || truncateFrom > stored.lastIndex + 1))

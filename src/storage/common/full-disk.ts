@@ -32,7 +32,7 @@ async function withMoreSpace<T>(
 }
 
 /**
- * Writes a batch on a disk that may be full. It retries with the reserve's space, and then without snapshots.
+ * Writes a batch on a disk that may be full. It retries with the reserve's space, and then without an optional snapshot.
  * `tryToWrite` returns whether there was space. If not, it must have changed nothing.
  */
 export async function writeWithSpace(
@@ -42,13 +42,16 @@ export async function writeWithSpace(
 ): Promise<void> {
   if (await tryToWrite(batch)) return;
   const staged = batch.snapshot?.data === null ? batch.snapshot.metadata.index : null;
-  // The stored log may stay longer instead. But a snapshot that replaces the log is needed, and a staged one frees space.
-  const needsSnapshot = batch.truncateFrom !== null || staged !== null;
-  const smallest = needsSnapshot ? batch : { ...batch, snapshot: null, compactTo: null };
+  // A staged snapshot already has its space, so omitting it would save nothing.
+  const omitsSnapshot = batch.isSnapshotOptional === true && staged === null;
+  const smallest = omitsSnapshot ? { ...batch, snapshot: null, compactTo: null } : batch;
   const written = await withMoreSpace(space, staged, async (isLastResort) =>
     (await tryToWrite(isLastResort ? smallest : batch)) ? true : null,
   );
-  if (written === null) throw noSpace();
+  if (written !== null) return;
+  // The last attempt may have stored some chunks of a large snapshot.
+  await space.discard((index) => index !== staged);
+  throw noSpace();
 }
 
 /**

@@ -28,6 +28,13 @@ export interface WriteBatch {
    * its index.
    */
   readonly snapshot: HeldSnapshot | null;
+  /** The stored log and `entries` contain all that the snapshot covers, so a full disk may omit it, and `compactTo`. */
+  readonly isSnapshotOptional?: true;
+  /**
+   * The batch replaces the log and the snapshot with those of another history, so its snapshot may be older than the
+   * stored one. It needs a snapshot with data, and a `truncateFrom` of 1.
+   */
+  readonly replacesHistory?: true;
   /** Older snapshots in chunks that can still be read after this one has replaced them. Absent: none. */
   readonly inTransfer?: readonly number[];
   /** The store may remove entries up to this one, which the snapshot covers, now or later. Null: it must keep all. */

@@ -222,8 +222,9 @@ class IndexedDbStorage implements Storage {
   async #write(given: WriteBatch): Promise<void> {
     if (!this.#isLoaded)
       throw new StorageError('contract', 'The store must be loaded before the first write.');
+    if (given.replacesHistory === true) this.#chunks.known.beginHistory();
+    const extent = checkBatch(given, this.#extent);
     const batch = await this.#inChunks(given);
-    const extent = checkBatch(batch, this.#extent);
     const state = this.#stateToPut(batch);
     const stores = storesOf(batch, state, this.db.version);
     if (stores.length === 0) return;
@@ -261,7 +262,6 @@ class IndexedDbStorage implements Storage {
     if (batch.snapshot === null) return batch;
     const { metadata, data } = batch.snapshot;
     if (data === null || data.length <= CHUNK_BYTES) return batch;
-    checkBatch(batch, this.#extent);
     for (let offset = 0; offset < data.length; offset += CHUNK_BYTES) {
       const chunk = data.slice(offset, offset + CHUNK_BYTES);
       await this.#stage(metadata.index, offset, chunk, await digestOf(chunk));

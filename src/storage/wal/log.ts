@@ -137,6 +137,7 @@ export class WriteAheadLog {
   append(batch: WriteBatch): void {
     checkBatch(batch, this.#live.extent);
     if (storedVersion(batch) > FIRST_CLUSTER_VERSION) this.#upgradeTo(UPGRADED_FORMAT_VERSION);
+    if (batch.replacesHistory === true) this.#chunks.beginHistory();
     const { snapshot, inTransfer } = batch;
     const { index, bytes } = snapshot?.metadata ?? { index: 0, bytes: 0 };
     const chunks = snapshot?.data === null ? this.#chunks.staged(index, bytes) : [];

@@ -148,7 +148,7 @@ describe('a disk that has gone back', () => {
     'keeps its copy, and stops with the cause, if it cannot store the newer one',
     inTabs(async (tabs) => {
       const { backup, bobsTab } = await yesterday(tabs);
-      vi.spyOn(Adoption.prototype, 'begin').mockRejectedValue(new Error('No space.'));
+      vi.spyOn(Adoption.prototype, 'replaceOwn').mockRejectedValue(new Error('No space.'));
       const ada = await tabs.open(laptopWith(tabs, backup));
       await tabs.open(bobsTab);
       await tabs.until(() => ada.cluster.status.phase === 'stopped');
@@ -297,7 +297,7 @@ describe('histories that have parted', () => {
     'are still reported by a tab that could not store the other side',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
-      vi.spyOn(Adoption.prototype, 'begin').mockImplementation(() => {
+      vi.spyOn(Adoption.prototype, 'replaceOwn').mockImplementation(() => {
         // Otherwise the next run would find the fork again.
         ada.tab.close();
         return Promise.reject(new Error('The disk is full.'));

@@ -1,11 +1,22 @@
 import { describe, expect, it } from 'vitest';
+import { storedConfigurations } from '../../../../src/core/raft/state.ts';
 import { Adoption } from '../../../../src/node/copies/adoption.ts';
+import type { LogCopy } from '../../../../src/node/copies/log-copy.ts';
 import { StoredCopies } from '../../../../src/node/copies/stored-copies.ts';
+import { createState } from '../../../../src/node/replica/replica.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
+import { snapshotAt } from '../../../contracts/storage-suite.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { GuardedNode, markedLog, type Step } from '../../../support/marked-log.ts';
 
 const ADOPTED: readonly Step[] = [[4, 8], 'write'];
+
+/** A fetched copy whose entries all follow an empty snapshot. */
+function copyWith(steps: readonly Step[]): LogCopy {
+  const log = markedLog(steps);
+  const metadata = { ...snapshotAt(0, 0).metadata, ...storedConfigurations(log)[0], index: 0 };
+  return { ...log, snapshot: { metadata, data: createState().machine.snapshot() } } as LogCopy;
+}
 
 function browser() {
   const disks = new Map<string, MemoryStorage>();
@@ -23,7 +34,7 @@ function browser() {
   };
   disks.set(id('A'), new MemoryStorage());
   const stored = new StoredCopies(platform as never, 'cluster', 'indexeddb');
-  const adoptionOf = ({ guard }: GuardedNode) => new Adoption(guard, stored, markedLog(ADOPTED) as never);
+  const adoptionOf = ({ guard }: GuardedNode) => new Adoption(guard, stored, copyWith(ADOPTED));
   return { disks, state, stored, adoptionOf };
 }
 
@@ -47,20 +58,19 @@ describe('an adoption', () => {
     const { disks, adoptionOf } = browser();
     const node = new GuardedNode('A', [[own, 7, 'AB']]);
     const adoption = adoptionOf(node);
-    await adoption.begin(id('N'));
-    await adoption.replace(id('A'), node.guard.own);
+    await adoption.replaceOwn(id('A'), id('N'));
     expect((await disks.get(id('A'))?.load())?.hardState).toEqual({
       term,
       votedFor: id('A'),
       commitIndex: 5,
     });
-    expect(await disks.get(id('N'))?.load()).toEqual(markedLog(ADOPTED));
+    expect(await disks.get(id('N'))?.load()).toEqual(copyWith(ADOPTED));
   });
 
   it('finds the closed copies of the side that it leaves', async () => {
     const { stored, adoptionOf } = browser();
-    await stored.create(id('D'), markedLog([[3, 7], 'write']) as never);
-    await stored.create(id('E'), markedLog([]) as never);
+    await stored.create(id('D'), copyWith([[3, 7], 'write']));
+    await stored.create(id('E'), copyWith([]));
     const parted: string[] = [];
     await stored.forEachParted(adoptionOf(new GuardedNode('A', [])).adopted.history, (member) =>
       Promise.resolve(void parted.push(member)),
@@ -71,7 +81,9 @@ describe('an adoption', () => {
   it('changes nothing on a full disk', async () => {
     const { disks, state, adoptionOf } = browser();
     state.isFull = true;
-    await expect(adoptionOf(new GuardedNode('A', [])).begin(id('N'))).rejects.toThrow('No space.');
+    await expect(adoptionOf(new GuardedNode('A', [])).replaceOwn(id('A'), id('N'))).rejects.toThrow(
+      'No space.',
+    );
     expect([...disks.keys()]).toEqual([id('A')]);
   });
 });

@@ -77,7 +77,9 @@ describe('a log on a full disk', () => {
     await storage.write(batch({ entries: entries(1, 10) }));
     const { metadata } = snapshotAt(8, 1);
     const snapshot = { metadata: { ...metadata, bytes: 5000 }, data: new Uint8Array(5000) };
-    await storage.write(batch({ snapshot, compactTo: 8, entries: entries(11, 12) }));
+    await storage.write(
+      batch({ snapshot, isSnapshotOptional: true, compactTo: 8, entries: entries(11, 12) }),
+    );
     await storage.write(batch({ entries: entries(13, 13) }));
     expect(reopened(files)).toMatchObject({ snapshot: null, entries: entries(1, 13) });
   });
