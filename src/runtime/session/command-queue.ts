@@ -19,6 +19,8 @@ export class Batch {
   bytes: number;
   /** How often the batch was given to the driver. */
   attempts = 0;
+  /** It was sent, alone or in a batch that was split. It keeps its place in the send window until it ends. */
+  isAdmitted = false;
   /** How many of its requests have no result and are not reported as lost. */
   inFlight = 0;
   /** The round of the `SendWindow` in which it was last sent. */
@@ -57,7 +59,7 @@ export class CommandQueue {
   cursor: Batch | null = null;
   /** The number of commands. */
   size = 0;
-  /** The size of the batches that were sent at least once. */
+  /** The size of the admitted batches. */
   sentBytes = 0;
   lastSequence = 0;
 
@@ -75,7 +77,13 @@ export class CommandQueue {
     return batch;
   }
 
-  /** Adds to the last batch, which was not sent yet. */
+  /** The batch that the next command may join: it is unsent, and the next sequence number continues it. */
+  openBatch(): Batch | null {
+    const { last } = this;
+    return last?.lastSequence === this.lastSequence && !last.isAdmitted ? last : null;
+  }
+
+  /** Adds to the open batch. */
   extend(batch: Batch, command: Command): void {
     this.takeSequence();
     batch.commands.push(command);
@@ -90,7 +98,7 @@ export class CommandQueue {
     return batch.commands.map((command, at) => {
       const single = new Batch(batch.sequence + at, command);
       single.attempts = attempts;
-      if (attempts > 0) this.sentBytes += single.bytes;
+      this.#admit(single);
       this.#insert(single, previous);
       this.rewindTo(single);
       previous = single;
@@ -100,7 +108,7 @@ export class CommandQueue {
 
   /** Counts an attempt, and moves the cursor past the batch. */
   onSent(batch: Batch): void {
-    if (batch.attempts === 0) this.sentBytes += batch.bytes;
+    this.#admit(batch);
     batch.attempts += 1;
     batch.inFlight += 1;
     this.cursor = batch.next;
@@ -111,7 +119,7 @@ export class CommandQueue {
     this.#link(previous, next);
     if (this.cursor === batch) this.cursor = next;
     this.size -= batch.commands.length;
-    if (batch.attempts > 0) this.sentBytes -= batch.bytes;
+    if (batch.isAdmitted) this.sentBytes -= batch.bytes;
     batch.isEnded = true;
     batch.previous = null;
     batch.next = null;
@@ -133,6 +141,11 @@ export class CommandQueue {
     const batches: Batch[] = [];
     for (let batch = this.first; batch !== null; batch = batch.next) batches.push(batch);
     return batches;
+  }
+
+  #admit(batch: Batch): void {
+    if (!batch.isAdmitted) this.sentBytes += batch.bytes;
+    batch.isAdmitted = true;
   }
 
   #insert(batch: Batch, previous: Batch | null): void {

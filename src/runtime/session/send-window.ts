@@ -41,8 +41,9 @@ export class SendWindow {
   }
 
   admits(batch: Batch, lowestPending: number, sentBytes: number): boolean {
-    const { lastSequence, previous, attempts, inFlight, bytes } = batch;
-    if (attempts === 0 && sentBytes >= MAX_SENT_BYTES) return false;
+    const { lastSequence, previous, isAdmitted, inFlight, bytes } = batch;
+    // Later batches wait for an admitted one, so it must never wait for their bytes.
+    if (!isAdmitted && sentBytes >= MAX_SENT_BYTES) return false;
     if (inFlight >= MAX_COPIES || inFlight * bytes > MAX_COPIED_BYTES) return false;
     // The state machine would drop a reply that this node still needs.
     if (lastSequence - lowestPending > MAX_REPLIES) return false;

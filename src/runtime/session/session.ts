@@ -125,7 +125,7 @@ export class NodeSession {
   /** Like `command`. The commands of one task with one deadline form a batch. */
   add(command: Command): void {
     const { clock, maxPending, limits } = this.deps;
-    const { size, last } = this.#queue;
+    const { size } = this.#queue;
     if (size >= maxPending) {
       const reason = `This node already has ${size} operations in progress.`;
       clock.soon(() => command.onResult({ outcome: 'failed', code: 'overloaded', reason }));
@@ -137,8 +137,9 @@ export class NodeSession {
       if (mayHaveExpired) this.#probe ??= this.#queue.takeSequence();
     }
     const mayBatch = this.deps.clusterVersion() >= ORDER_VERSION && this.deps.takesBatches();
-    if (mayBatch && last !== null && fits(command, last, limits.commandBatchBytes)) {
-      this.#queue.extend(last, command);
+    const open = mayBatch ? this.#queue.openBatch() : null;
+    if (open !== null && fits(command, open, limits.commandBatchBytes)) {
+      this.#queue.extend(open, command);
       return;
     }
     this.#untimed.push(this.#queue.add(command));
@@ -371,7 +372,7 @@ export class NodeSession {
 
 function fits({ bytes, deadline }: Command, batch: Batch, maxBytes: number): boolean {
   const count = batch.commands.length + 1;
-  if (batch.attempts > 0 || deadline !== batch.deadline || count > MAX_BATCH_COMMANDS) return false;
+  if (deadline !== batch.deadline || count > MAX_BATCH_COMMANDS) return false;
   return batch.bytes + bytes.length + count * MAX_ENVELOPE_BYTES <= maxBytes;
 }
 

@@ -17,7 +17,7 @@ it.each([0, 1])('a batch that is split after %i attempts keeps its place and its
     [3, 20],
     [4, 100],
   ]);
-  expect([queue.size, queue.cursor?.sequence, queue.sentBytes]).toEqual([4, 2, 1 + 30 * attempts]);
+  expect([queue.size, queue.cursor?.sequence, queue.sentBytes]).toEqual([4, 2, 31]);
 });
 
 it('a command queue behaves like an array with a cursor', () => {

@@ -34,7 +34,7 @@ const MEBIBYTE = 1024 * 1024;
 it.each<[string, Partial<Batch>, number, boolean]>([
   ['a new command below 2 MiB in flight', {}, 2 * MEBIBYTE - 1, true],
   ['a new command at 2 MiB in flight', {}, 2 * MEBIBYTE, false],
-  ['a retry at 2 MiB in flight', { attempts: 1 }, 2 * MEBIBYTE, true],
+  ['a retry at 2 MiB in flight', { isAdmitted: true }, 2 * MEBIBYTE, true],
   ['an eighth copy', { inFlight: 7 }, 0, true],
   ['a ninth copy', { inFlight: 8 }, 0, false],
   ['a copy beside 16 KiB of copies', { inFlight: 2, bytes: 8192 }, 0, true],
