@@ -83,7 +83,9 @@ export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes:
   const { leader } = raft;
   const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
-  if (bytes <= incoming.stagedBytes || bytes > incoming.receivedBytes) return;
+  if (bytes > incoming.receivedBytes) return;
+  // The final report counts every time: the previous one may have been from before the transfer restarted.
+  if (bytes <= incoming.stagedBytes && bytes < metadata.bytes) return;
   incoming.stagedBytes = bytes;
   if (bytes >= metadata.bytes) {
     if (!isIntact(raft, leader, incoming)) return;
@@ -97,6 +99,8 @@ export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, cluste
   const { leader } = raft;
   const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
+  // The transfer has restarted since, which has discarded the loaded state.
+  if (incoming.stagedBytes < metadata.bytes) return;
   raft.snapshots.incoming = null;
   if (!isCovered(raft, metadata)) {
     checkClusterVersion(raft, clusterVersion);

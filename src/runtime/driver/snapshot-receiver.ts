@@ -25,9 +25,19 @@ export interface SnapshotReceiverDeps {
   readonly fail: (error: unknown) => void;
 }
 
-/** Consecutive chunks of one snapshot, which are stored as one. */
-interface Batch {
+/**
+ * One attempt to receive a snapshot. A late chunk of another snapshot ends it, and the same snapshot may then start
+ * again. Metadata therefore does not identify a transfer, and a transfer inherits nothing from the previous one.
+ */
+interface Transfer {
   readonly metadata: SnapshotMetadata;
+  readonly decoder: SnapshotDecoder;
+  storedBytes: number;
+}
+
+/** Consecutive chunks of one transfer, which are stored as one. */
+interface Batch {
+  readonly transfer: Transfer;
   readonly offset: number;
   readonly chunks: Uint8Array[];
   bytes: number;
@@ -41,19 +51,24 @@ export class SnapshotReceiver {
   #lastWrite: Promise<void> = Promise.resolve();
   /** The newest batch, until its write starts. */
   #open: Batch | null = null;
-  /** How much of a snapshot is stored without a gap. */
-  #staged = { index: 0, bytes: 0 };
-  #decoder: SnapshotDecoder | null = null;
+  #transfer: Transfer | null = null;
 
   constructor(private readonly deps: SnapshotReceiverDeps) {}
 
-  /** The core passes on a snapshot's chunks without a gap. Offset 0 starts a snapshot. */
+  /** The core passes on a snapshot's chunks without a gap. Offset 0 starts a transfer. */
   stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): void {
-    const batch = this.#batchFor(metadata, offset, chunk.length);
+    if (offset === 0)
+      this.#transfer = {
+        metadata,
+        decoder: new SnapshotDecoder(this.deps.machine.restoring()),
+        storedBytes: 0,
+      };
+    const transfer = this.#transfer;
+    if (transfer?.metadata.index !== metadata.index) return;
+    const batch = this.#batchFor(transfer, offset, chunk.length);
     batch.chunks.push(chunk);
     batch.bytes += chunk.length;
-    if (offset === 0) this.#decoder = new SnapshotDecoder(this.deps.machine.restoring());
-    this.#decoder?.add(chunk);
+    transfer.decoder.add(chunk);
   }
 
   /**
@@ -64,31 +79,33 @@ export class SnapshotReceiver {
     await this.#lastWrite;
   }
 
-  /** All chunks are durable, and match the snapshot's checksum. Throws `DecodeError`. */
+  /** All chunks have arrived, and match the snapshot's checksum. Throws `DecodeError`. */
   load(metadata: SnapshotMetadata): void {
     const { maxClusterVersion, isComing, feed } = this.deps;
-    if (this.#decoder === null || !isComing(metadata)) return;
-    feed({ type: 'stateLoaded', metadata, level: this.#decoder.end(maxClusterVersion) });
+    const transfer = this.#transfer;
+    // The core may have acted on a report of the previous transfer. It asks again once this one is stored.
+    if (transfer?.storedBytes !== metadata.bytes || !isComing(metadata)) return;
+    feed({ type: 'stateLoaded', metadata, level: transfer.decoder.end(maxClusterVersion) });
   }
 
   /** Gives the state machine the state that was loaded. */
   install(): void {
-    if (this.#decoder === null) throw new Error('The state of a snapshot is not loaded.');
-    this.#decoder.install();
+    if (this.#transfer === null) throw new Error('The state of a snapshot is not loaded.');
+    this.#transfer.decoder.install();
     this.forget();
   }
 
   /** Drops the decoded state, because no snapshot is incoming. */
   forget(): void {
-    this.#decoder = null;
+    this.#transfer = null;
   }
 
   /** The open batch if the chunk continues it and fits. Otherwise a new one, which is written after all others. */
-  #batchFor(metadata: SnapshotMetadata, offset: number, bytes: number): Batch {
+  #batchFor(transfer: Transfer, offset: number, bytes: number): Batch {
     const open = this.#open;
-    const isNext = open?.metadata.index === metadata.index && open.offset + open.bytes === offset;
+    const isNext = open?.transfer === transfer && open.offset + open.bytes === offset;
     if (isNext && open.bytes + bytes <= MAX_JOINED_CHUNKS * this.deps.chunkBytes) return open;
-    const batch = { metadata, offset, chunks: [], bytes: 0 };
+    const batch = { transfer, offset, chunks: [], bytes: 0 };
     this.#open = batch;
     this.#lastWrite = this.#lastWrite
       .then(() => this.#write(batch))
@@ -99,18 +116,17 @@ export class SnapshotReceiver {
   async #write(batch: Batch): Promise<void> {
     if (this.#open === batch) this.#open = null;
     const { staging, isComing, feed, inShortTasks } = this.deps;
-    const { metadata, offset, chunks, bytes } = batch;
+    const { transfer, offset, chunks, bytes } = batch;
+    const { metadata } = transfer;
     // The storage may have discarded a snapshot that the core no longer waits for.
     if (staging === null || !isComing(metadata)) return;
-    const { index } = metadata;
-    // The earlier chunks were skipped, because another snapshot was incoming then. They will be sent again.
-    if (offset > 0 && (this.#staged.index !== index || this.#staged.bytes !== offset)) return;
+    if (transfer !== this.#transfer || transfer.storedBytes !== offset) return;
     // The acknowledgement also waits for the decoder, so that the leader's window limits what it has left to do.
     await Promise.all([
-      staging.stage(index, offset, concatenate(chunks, bytes), true),
-      this.#decoder?.decode(inShortTasks),
+      staging.stage(metadata.index, offset, concatenate(chunks, bytes), true),
+      transfer.decoder.decode(inShortTasks),
     ]);
-    this.#staged = { index, bytes: offset + bytes };
-    feed({ type: 'partStaged', metadata, bytes: offset + bytes });
+    transfer.storedBytes += bytes;
+    if (transfer === this.#transfer) feed({ type: 'partStaged', metadata, bytes: transfer.storedBytes });
   }
 }

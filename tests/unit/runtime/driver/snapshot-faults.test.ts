@@ -132,6 +132,13 @@ describe('the receiver of a snapshot', () => {
     for (const offset of [0, 10, 20]) receiver.stage(METADATA, offset, new Uint8Array(10));
   }
 
+  async function store(receiver: SnapshotReceiver, data: Uint8Array): Promise<SnapshotMetadata> {
+    const metadata = { ...METADATA, bytes: data.length };
+    receiver.stage(metadata, 0, data);
+    await receiver.settled();
+    return metadata;
+  }
+
   it('stages a copy of each part as needed, and no part that does not continue its snapshot', async () => {
     const spy = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     const { receiver, fed } = rig({ stage: spy });
@@ -207,29 +214,30 @@ describe('the receiver of a snapshot', () => {
     expect(fed.at(-1)).toEqual({ type: 'stateLoaded', metadata: METADATA, level: FIRST_CLUSTER_VERSION });
   });
 
-  it('reports a cluster version that is too high, although it cannot decode the state', () => {
+  it('reports a cluster version that is too high, although it cannot decode the state', async () => {
     const { receiver, restoring, fed } = rig({ stage });
     restoring.add.mockImplementation(() => {
       throw BROKEN;
     });
-    receiver.stage(METADATA, 0, encodeVersionOnlySnapshot(CLUSTER_VERSION + 1));
-    receiver.load(METADATA);
-    expect(fed).toEqual([{ type: 'stateLoaded', metadata: METADATA, level: CLUSTER_VERSION + 1 }]);
+    const metadata = await store(receiver, encodeVersionOnlySnapshot(CLUSTER_VERSION + 1));
+    receiver.load(metadata);
+    expect(fed.at(-1)).toEqual({ type: 'stateLoaded', metadata, level: CLUSTER_VERSION + 1 });
   });
 
-  it('throws for a state of its own cluster version that it cannot decode', () => {
+  it('throws for a state of its own cluster version that it cannot decode', async () => {
     const { receiver, restoring } = rig({ stage });
     restoring.add.mockImplementation(() => {
       throw BROKEN;
     });
-    receiver.stage(METADATA, 0, encodeVersionOnlySnapshot(CLUSTER_VERSION));
-    expect(() => receiver.load(METADATA)).toThrow(BROKEN);
+    const metadata = await store(receiver, encodeVersionOnlySnapshot(CLUSTER_VERSION));
+    expect(() => receiver.load(metadata)).toThrow(BROKEN);
   });
 
-  it('installs a loaded state once, and none that was forgotten', () => {
+  it('installs a loaded state once, and none that was forgotten', async () => {
     for (const end of ['install', 'forget'] as const) {
       const { receiver, restoring } = rig({ stage });
       arrive(receiver);
+      await receiver.settled();
       receiver.load(METADATA);
       receiver[end]();
       expect(() => receiver.install()).toThrow('not loaded');
@@ -272,10 +280,10 @@ describe('the receiver of a snapshot', () => {
       expect(fed).toEqual([{ type: 'partStaged', metadata: METADATA, bytes: chunk.length }]);
     });
 
-    it('decodes each byte once if the core loads the state between two tasks', async () => {
-      const { receiver, slices, runTasks } = await afterFirstTask();
-      receiver.load(METADATA);
-      expect(concatenate(slices())).toEqual(chunk);
+    it('loads no state between two tasks', async () => {
+      const { receiver, fed, slices, runTasks } = await afterFirstTask();
+      receiver.load({ ...METADATA, bytes: chunk.length });
+      expect(fed).toEqual([]);
       await runTasks(3);
       expect(slices()).toHaveLength(3);
     });
