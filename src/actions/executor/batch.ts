@@ -104,6 +104,8 @@ export class ActionBatch {
   #size = EMPTY_COMMIT;
   /** The number of conditions that `#size` includes. */
   #measuredConditions = 0;
+  /** The number of conditions on which the writes and outcomes so far depend. Nothing may remove these. */
+  #requiredConditions = 0;
   #dependsOnCallsInFlight = false;
   #actions = 0;
   #chars = 0;
@@ -190,6 +192,7 @@ export class ActionBatch {
     for (const write of run.writes) this.#write(write);
     const charsBefore = this.served.has(queue) ? receipt.chars : 0;
     receipt.add(call.number, facts.now, run.outcome);
+    this.#requireConditions();
     this.#chars += receipt.chars - charsBefore;
     queue.continueAfter(call.number);
     this.served.set(queue, call.number);
@@ -369,7 +372,7 @@ export class ActionBatch {
 
   /** Ends the batch without the action that has just run. */
   #postpone(state: BatchState): null {
-    this.conditions.length = this.#measuredConditions;
+    this.conditions.length = this.#requiredConditions;
     this.state = state;
     return null;
   }
@@ -387,6 +390,12 @@ export class ActionBatch {
     this.#chars += write.key.length + (write.val?.length ?? 0);
     this.writes.set(write.key, write);
     this.#timers.noteWrite(write);
+    this.#requireConditions();
+  }
+
+  /** A write or an outcome depends on everything read before it, even if no action has run for it. */
+  #requireConditions(): void {
+    this.#requiredConditions = this.conditions.length;
   }
 }
 
